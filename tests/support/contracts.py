@@ -32,9 +32,9 @@ def make_contract(**fields: Any) -> Contract:
 
 
 def try_to_propose(destination: Destination, by: str = ANN, **changes: Any) -> DestinationContract | None:
-    """Propose a destination's next contract version, and return it, or None if the proposal is refused.
+    """Propose a destination's next contract version. Return the new version, or None if the proposal is refused.
 
-    By default, the new version delivers to a different folder.
+    By default, the new version specifies a different delivery folder.
     """
     number = load_versions(destination).latest_number
     values: dict[str, Any] = {"expected_version": number, "reason": "agreed by mail", "proposed_by": by}

@@ -30,7 +30,7 @@ SAFE_ANSWERS = Answers(
 
 
 def proof(job: ExportJob) -> PartnerStatement:
-    """Build a partner's confirmation of the size and hash of the export's file."""
+    """Build a statement in which the partner confirms receiving the export's file, with the correct size and hash."""
     return PartnerStatement(
         received=True,
         reference="mail of 3 May",
@@ -42,9 +42,9 @@ def proof(job: ExportJob) -> PartnerStatement:
 
 
 def decision(job: ExportJob, status: Status = Status.COMPLETED, **changes: Any) -> Decision:
-    """Build a user's decision about an export's outcome, based on the current status and evidence.
+    """Build a `Decision` that sets an export's outcome to `status`.
 
-    `changes` overrides fields of the decision.
+    The decision refers to the export's current status and evidence. Keyword arguments override the decision's fields.
     """
     defaults = Decision(
         tenant_id=job.tenant_id,

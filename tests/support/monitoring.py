@@ -27,7 +27,10 @@ class CounterSnapshot:
         self._before = _read_counters()
 
     def increase(self, name: str, **labels: str) -> float:
-        """Return how much a counter has increased since the snapshot. Omit the `exports_` prefix from `name`."""
+        """Return how much a Prometheus counter has increased since this snapshot was taken.
+
+        `name` is the counter's name without its `exports_` prefix.
+        """
         key = (f"exports_{name}", tuple(sorted(labels.items())))
         return _read_counters().get(key, 0.0) - self._before.get(key, 0.0)
 

@@ -28,7 +28,7 @@ def get_attempt_id(job: ExportJob) -> UUID:
 
 
 def get_file_hash(job: ExportJob) -> str:
-    """Return the SHA-256 hex digest of the export's authorized file."""
+    """Return the SHA-256 hex digest that was recorded for the export's file at delivery authorization."""
     return bytes(job.expected_file_sha256 or b"").hex()
 
 

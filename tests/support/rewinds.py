@@ -20,7 +20,10 @@ CONFIRMATIONS = ("cancellations", "privacy_requests", "imports", "contracts", "a
 
 
 def lose_an_hour() -> None:
-    """Make the database appear to have lost its last hour of commits, so that the next check detects a rewind."""
+    """Make the database appear to have lost its last hour of commits.
+
+    The next call to `check_for_rewind()` will detect a database rewind.
+    """
     run_as("worker", check_for_rewind)
     DatabaseIdentity.objects.update(checked_at=F("checked_at") - timedelta(hours=1))
 
@@ -33,7 +36,7 @@ def rewind_database() -> DatabaseRewind:
 
 
 def decide(user: RoleClient, choices: dict[UUID | str, str]) -> Any:
-    """Submit a decision for each export on the page that reviews a database rewind, and return the response."""
+    """Submit the review form for a database rewind with the given choice for each export. Return the response."""
     form = fields_of(user.get(REVIEW_URL), "decide-form")
     return user.post(REVIEW_URL, form | {str(name): choice for name, choice in choices.items()})
 

@@ -53,7 +53,7 @@ def role(alias: str) -> Iterator[None]:
 def run_as(alias: str, function: Callable[Params, Result], /, *args: Params.args, **kwargs: Params.kwargs) -> Result:
     """Call a function under a database role.
 
-    Raise TypeError if the result is lazy, because its queries would run later as the table owner.
+    Raise TypeError if the function returns a QuerySet or generator, whose queries would run later under the wrong role.
     """
     with role(alias):
         result = function(*args, **kwargs)
@@ -121,6 +121,6 @@ class RoleClient(Client):
         confirm_identity(self.session, user)
 
     def request(self, **request: Any) -> Any:
-        """Serve one request under the client's database role. Unhandled exceptions become 500 responses."""
+        """Serve one request under this test client's database role. Unhandled exceptions become 500 responses."""
         with role(self.alias):
             return super().request(**request)

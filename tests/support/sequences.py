@@ -58,9 +58,10 @@ class Series:
 
     @contextmanager
     def freeze(self, point: str = "delivery.before_publish", job: ExportJob | None = None) -> Iterator[ExportJob]:
-        """Pause a worker at a failpoint until the block ends, and yield the export that the worker is running.
+        """Pause a worker at a failpoint for the duration of the `with` block, and yield the export being processed.
 
-        During the pause, the export's status is set to `OutcomeUnknown`, as recovery would set it.
+        Before the block starts, the export's lease is expired and its status is set to `OutcomeUnknown`, to simulate
+        the recovery job.
         """
         job = job or ExportFactory.create(destination=self.recipient.destination)
         with paused_at(point) as pause:
@@ -79,7 +80,7 @@ class Series:
         assert worker.result(WAIT_TIMEOUT_SECONDS)
 
     def lose(self, queued: ExportJob | None = None) -> ExportJob:
-        """Return an export whose outcome is unknown and whose file never arrived."""
+        """Run an export so that its file never reaches the partner and its outcome is unknown. Return the export."""
         with self.freeze(job=queued) as job:
             for file in self.account.directory.glob(f".*{job.attempt_id}*"):
                 file.unlink()

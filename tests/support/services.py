@@ -29,7 +29,10 @@ class Services:
         self._started: list[Process] = []
 
     def start(self, *names: str, **variables: str) -> Process:
-        """Start services with extra environment variables, wait until all are ready, and return the first."""
+        """Start the named services with extra environment variables, and wait until all are ready.
+
+        Return the process of the first named service.
+        """
         processes = {name: self._spawn(*_SERVICES[name][:2], variables) for name in names}
         for name, process in processes.items():
             process.wait_for(_SERVICES[name][2])
@@ -41,7 +44,7 @@ class Services:
         return process.wait(60), process.read_output()
 
     def stop(self) -> None:
-        """Kill every process, with its children."""
+        """Kill all processes that this object started, and their child processes."""
         for process in self._started:
             if process.is_running:
                 os.killpg(process.pid, signal.SIGKILL)

@@ -23,7 +23,7 @@ def make_due(subscription: Subscription, **values: Any) -> None:
 
 
 def send_all() -> int:
-    """Send all due notifications, and return the number of attempts."""
+    """Send all due notifications, and return how many sends were attempted."""
     run_as("worker", number_events)
     count = 0
     while run_as("worker", send_next):

@@ -103,7 +103,7 @@ def finish(
 
 
 def fail(job: ExportJob, reason: FailureReason = FailureReason.BUILD_FAILED, detail: str | None = None) -> ExportJob:
-    """Fail a running export before delivery, and return the updated export."""
+    """Mark a running export as failed before its delivery is authorized, and return the updated export."""
     written = ExportJob.objects.db_manager("worker").finish_failed(
         job_id=job.id, attempt_id=get_attempt_id(job), worker_id=WORKER_ID, reason=reason, detail=detail
     )
@@ -112,7 +112,7 @@ def fail(job: ExportJob, reason: FailureReason = FailureReason.BUILD_FAILED, det
 
 
 def stop(job: ExportJob) -> ExportJob:
-    """Stop a running export that has a stop request, and return the updated export."""
+    """Stop a running export as its worker would after a stop request, and return the updated export."""
     written = ExportJob.objects.db_manager("worker").finish_stopped(
         job_id=job.id, attempt_id=get_attempt_id(job), worker_id=WORKER_ID, stop_point="build"
     )

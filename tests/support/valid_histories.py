@@ -37,7 +37,7 @@ def canceled(destination: Destination) -> ExportJob:
 
 
 def rejected(destination: Destination) -> ExportJob:
-    """Create an export that the policy rejected."""
+    """Create an export with the status `Rejected`."""
     job = ExportFactory.create(destination=destination)
     ExportJob.objects.db_manager("worker").reject(job_id=job.id, checked_version=1, reasons=["test"])
     return reload(job)
@@ -103,7 +103,7 @@ def exhausted(destination: Destination) -> ExportJob:
 
 
 def completed(destination: Destination) -> ExportJob:
-    """Create a completed export with a cancellation request that came too late."""
+    """Create a completed export, then request its cancellation."""
     job = finish(ExportFactory.create(destination=destination, delivering=True))
     submit(build_cancellation(job))
     return reload(job)
@@ -124,7 +124,7 @@ def unknown_by_recovery(destination: Destination) -> ExportJob:
 
 
 def failed_by_recovery(destination: Destination) -> ExportJob:
-    """Create an export that was authorized but never published, and let recovery mark it as `Failed`."""
+    """Create an export that recovery marked as `Failed`, because its file was authorized but never published."""
     job = ExportFactory.create(destination=destination, delivering=True)
     expire_lease(job)
     recover()
@@ -190,7 +190,7 @@ def delivering_replacement(destination: Destination) -> ExportJob:
 
 
 def replaced(destination: Destination) -> ExportJob:
-    """Create a completed replacement of an undelivered export."""
+    """Create an undelivered export and a completed replacement for it, and return the replacement."""
     return finish(delivering_replacement(destination))
 
 

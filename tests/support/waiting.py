@@ -47,7 +47,10 @@ def lock_export_tables() -> Iterator[int]:
 
 @contextmanager
 def lock_contacts() -> Iterator[psycopg.Connection[Any]]:
-    """Lock the contacts table to block every build. Commit the yielded connection to unlock the table early."""
+    """Lock the contacts table, so that no worker can build an export file.
+
+    Yield the connection that holds the lock. To unlock the table early, commit that connection's transaction.
+    """
     with closing(psycopg.connect(**connections["default"].get_connection_params())) as connection:
         connection.execute("LOCK TABLE contacts IN ACCESS EXCLUSIVE MODE")
         yield connection

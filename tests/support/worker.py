@@ -67,7 +67,7 @@ class LocalWorker:
         return message.acknowledged == 1
 
     def start(self, job: ExportJob, using: str = "worker") -> Future[bool]:
-        """Call `run()` in a background thread."""
+        """Process one wake-up message for an export in a background thread, and return a `Future` for the result."""
         return self.call(lambda: self.run(job, using), using)
 
     def call(self, work: Callable[[], Result], using: str = "worker") -> Future[Result]:

@@ -47,7 +47,7 @@ def test_decrypting_with_wrong_keys_fails_without_revealing_the_secret(keys: lis
 
 
 @pytest.mark.parametrize("text", ["", "[]", "5", '{"password": 5}', '{"colour": "blue"}', "{"])
-def test_malformed_secret_is_rejected_without_quoting_it(text: str) -> None:
+def test_error_for_a_malformed_secret_does_not_reveal_the_secret(text: str) -> None:
     with pytest.raises(SecretError) as caught:
         Secret.from_text(text)
     assert "blue" not in str(caught.value)

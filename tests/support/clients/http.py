@@ -36,7 +36,7 @@ NOT_FOUND: ParsedResponse = REFUSED, Observation(frozenset({MISSING}))
 
 @dataclass(frozen=True, slots=True)
 class Operation:
-    """A client operation on one export. `request` is the idempotency key that retries share."""
+    """A client operation on one export. The `request` field is an idempotency key, which every retry reuses."""
 
     action: str
     job: str

@@ -25,7 +25,7 @@ _COMMAND_SECONDS = 120
 
 @dataclass(frozen=True)
 class Scratch:
-    """The name and connection settings of a temporary database, which the test must create."""
+    """The name and connection settings for a temporary database. The test must create the database itself."""
 
     name: str
     admin_url: str

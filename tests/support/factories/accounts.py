@@ -110,7 +110,10 @@ class Caller:
 
 
 class CallerFactory(Factory[Caller]):
-    """Creates an API client with a token. Accepts the token's `approver` and the arguments of `ClientFactory`."""
+    """Creates an API client with a token.
+
+    Accepts the arguments of `ClientFactory`, plus `approver`, which is passed to `issue_token()`.
+    """
 
     class Meta:
         model = Caller

@@ -101,7 +101,7 @@ FROM batch
 class ExportBatchFactory(Factory[list[tuple[UUID, str]]]):
     """Creates `count` exports in `state`, and returns the ID and file name of each.
 
-    A queued export's last wake-up message is two hours old. In any other state, the export's lease expired
+    Queued exports get a wake-up message that is two hours old. Exports in any other state get a lease that expired
     `expired_seconds` ago.
     """
 

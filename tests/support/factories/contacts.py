@@ -63,7 +63,7 @@ class ImportFactory(DjangoModelFactory[ContactImport]):
 
 
 class SyncFactory(DjangoModelFactory[DatabaseSync]):
-    """Creates a contact sync that points to a nonexistent database server."""
+    """Creates the configuration for syncing contacts from an external database. The database server does not exist."""
 
     class Meta:
         model = DatabaseSync

@@ -148,7 +148,7 @@ class OverwriteAgreementFactory(DjangoModelFactory[OverwriteAgreement]):
 
 
 class ScheduleFactory(DjangoModelFactory[Schedule]):
-    """Creates a yearly export schedule. This year's run is due, and its start window is still open."""
+    """Creates a yearly export schedule. This year's run is due, and its deadline for starting has not passed."""
 
     class Meta:
         model = Schedule
@@ -175,7 +175,7 @@ class Recipient:
         return self.inbox / f"contacts-{job.delivery_key}.csv"
 
     def list_files(self) -> list[str]:
-        """Return the sorted names of all entries in the inbox, including temporary files."""
+        """Return the sorted names of all entries in the partner's delivery folder, including temporary files."""
         return sorted(entry.name for entry in self.inbox.iterdir())
 
     def has_authorized_file(self, job: ExportJob) -> bool:

@@ -9,10 +9,10 @@ from exports.states import HoldCause
 
 
 class HoldFactory(DjangoModelFactory[Hold]):
-    """Creates a hold, by default a pause of all exports.
+    """Creates a hold (a recorded reason why exports wait). By default, the hold pauses all exports.
 
-    Pass `destination` or `tenant` to limit the hold's scope. The `frozen` trait creates a freeze instead of a pause.
-    The `ended` trait creates a hold that has already ended, and creates no wake-up messages.
+    Pass `destination` or `tenant` to limit the hold's scope. The `frozen` trait sets the cause to `Frozen` instead of
+    `Paused`. The `ended` trait marks the hold as ended, without sending wake-up messages for the affected exports.
     """
 
     class Meta:

@@ -1,4 +1,4 @@
-"""A table of the worker's database writes, with the expected result of each after a lost response."""
+"""Test cases for the worker's database writes, with the results to expect when a request or response is lost."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ class AttemptWrite:
 
     Attributes:
         applied: The result if the statement committed.
-        after_lost_request: The result if the first request never committed.
+        after_lost_request: The result if the statement is lost on its way to the database the first time it is sent.
         unknown: The result if the database stays unreachable.
         before: The export's status before the write.
         after: The export's status after the write.
@@ -71,7 +71,7 @@ class AttemptWrite:
     def prepare(self, recipient: Recipient, using: str) -> WriteContext:
         """Create an export in the state that this database write requires, and return a `WriteContext`.
 
-        `using` is the Django database alias through which the write will be sent.
+        The `using` argument names the Django database connection that will perform the write.
         """
         job = self.arrange(recipient)
         attempt_id = reload(job).attempt_id or uuid.uuid4()
@@ -81,7 +81,7 @@ class AttemptWrite:
         return WriteContext(recipient, job, writes)
 
     def retries(self) -> bool:
-        """Return whether the worker automatically retries this database write if the request is lost."""
+        """Return whether the worker automatically retries this write if its SQL statement never reaches PostgreSQL."""
         return bool(self.after_lost_request == self.applied)
 
 

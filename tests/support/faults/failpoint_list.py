@@ -42,7 +42,7 @@ def _imports_failpoint(tree: ast.Module) -> bool:
 
 
 def _names(argument: ast.expr, tree: ast.Module) -> Iterator[str]:
-    """Yield every name that can result from the source code expression passed to a failpoint.
+    """Yield every failpoint name that the expression `argument` can evaluate to.
 
     The expression must be a string literal, or an f-string that consists of one variable and a fixed suffix.
     """

@@ -46,7 +46,7 @@ class Scenario:
         role: The database role of the process that performs the action.
         arrange: Creates the initial state and returns the export's ID.
         act: Performs the action, given the export's ID and a database alias.
-        points: The failpoints that the action passes.
+        points: The failpoints that the action reaches.
         final_statuses: The statuses that the export may have after recovery.
         contract: Contract terms that override the defaults.
     """
@@ -65,7 +65,7 @@ class Scenario:
         return RecipientFactory.create(account=account, terms=self.contract or {})
 
     def get_settings(self) -> ExportSettings:
-        """Return the current settings with this scenario's attempt limit."""
+        """Return a copy of the application's settings, with `max_attempts` taken from this scenario."""
         return replace(get_settings(), max_attempts=self.max_attempts)
 
 
@@ -91,7 +91,7 @@ def _cancel(job_id: uuid.UUID, using: str) -> None:
 
 
 def _wake_and_stop(job_id: uuid.UUID, using: str) -> None:
-    """Run an export, and request that it stop just before its build starts."""
+    """Run an export, and record a stop request just before the worker starts to build the export's file."""
     failpoints.arm("build.before", lambda: _request_stop(job_id, using))
     try:
         wake(job_id, using)
@@ -102,7 +102,7 @@ def _wake_and_stop(job_id: uuid.UUID, using: str) -> None:
 def _request_stop(job_id: uuid.UUID, using: str) -> None:
     """Record a request to stop a running export.
 
-    A separate connection is needed, because a worker process has no database alias for the API role.
+    This function opens its own database connection under the API role, which the worker's settings do not include.
     """
     job = ExportJob.objects.using(using).get(id=job_id)
     request = {"tenant_id": job.tenant_id, "job_id": job_id, "request_id": uuid.uuid4()}

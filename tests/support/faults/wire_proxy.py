@@ -70,7 +70,7 @@ class InjectedFault:
         self.released.set()
 
     def run_callback(self) -> None:
-        """Run the callback, and close any database connections that it opened in the proxy's thread."""
+        """Run this fault's callback, and close any database connections that the callback opened in this thread."""
         self.then()
         connections.close_all()
 
@@ -128,7 +128,8 @@ class WireProxy(Relay):
     def find(self, text: str) -> InjectedFault | None:
         """Return the fault to inject for this SQL statement, if any.
 
-        A fault triggers on the nth statement that it matches, and each call counts as one statement.
+        A fault triggers on its nth matching statement. Every call advances that count, so call this method only once
+        per statement.
         """
         with self._faults_lock:
             for injected in [each for each in self._faults if each.matches(text)]:
@@ -251,7 +252,7 @@ class _PostgresWire(Wire):
             self._intercept_response(injected, held)
 
     def _intercept_response(self, injected: InjectedFault, response: bytes) -> None:
-        """Drop or delay a complete response."""
+        """Drop or delay PostgreSQL's response to a statement, as the injected fault specifies."""
         injected.run_callback()
         if injected.fault is Fault.CUT_REPLY:
             self.link.cut()

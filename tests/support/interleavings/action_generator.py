@@ -155,7 +155,7 @@ def _wrong_corrections(job: Job, call: Call) -> Iterator[Action]:
 
 
 def _sweeper_actions(setup: Setup, job: Job, call: Call) -> Iterator[Action]:
-    """Yield a transaction that runs the `sweep` statement, provided that the sweeper would select `job`."""
+    """Yield a transaction that runs sweep.sql, or nothing if that statement would not select the export `job`."""
     due = [each for each in setup.jobs.values() if each.woken is Woken.LONG_AGO] or [setup.subject.job]
     if job == due[0]:
         yield Action("sweep", "sweep", call)
@@ -177,7 +177,7 @@ def _original_actions(setup: Setup, job: Job, call: Call) -> Iterator[Action]:
 
 
 def by_second_caller(action: Action) -> Action:
-    """Return a copy of an action with different IDs, as if a second caller performed it."""
+    """Return a copy of a test transaction as a second caller would run it, with new IDs for the records it creates."""
     call = action.call
     if action.program == "claim":
         call = replace(call, attempt=f"{call.attempt} too")

@@ -38,7 +38,7 @@ WOKEN_BEFORE = "woken before the moment given"
 def parameters(call: Call, index: int) -> dict[str, Any]:
     """Return a value for every parameter that the SQL statements use.
 
-    `index` is the number of the database session, and gives each session a different worker name.
+    `index` identifies the database session. The worker name includes this index, so each session has its own name.
     """
     return _identities(call) | _actors(call, index) | _values(call) | _texts(call) | _found(call)
 
@@ -277,7 +277,7 @@ class Action:
 
     @property
     def role(self) -> Role:
-        """The database role that runs the action."""
+        """The database role under which this transaction runs."""
         return PROGRAMS[self.program][0] if self.program in PROGRAMS else MODELS[self.program].role
 
     @property

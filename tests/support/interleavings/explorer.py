@@ -238,9 +238,9 @@ class ScheduleRun:
 
 
 def expect_all(harness: Harness, scenario: Interleaving, kind: str) -> None:
-    """Assert that a scenario's transactions behave as the model predicts in every order.
+    """Assert that a scenario's transactions behave as the model predicts, in whatever order they run.
 
-    `kind` labels the counters in the test summary.
+    The test summary reports the number of orders tested under the label `kind`.
     """
     for outcome in explore(harness, scenario):
         harness.counters[f"{kind}: schedules"] += 1
@@ -268,7 +268,7 @@ def explore(harness: Harness, scenario: Interleaving) -> Iterator[ScheduleOutcom
 def _play(harness: Harness, scenario: Interleaving, choices: Choices, known: set[str]) -> ScheduleOutcome | None:
     """Run the concurrent transactions in the order given by `choices`, and return the outcome.
 
-    Return None if that order cannot be reproduced, because PostgreSQL keeps unblocking the sessions in another order.
+    Return None if, despite several retries, PostgreSQL unblocks the waiting sessions in a different order.
     """
     other_orders = 0
     for _ in range(MAX_TRIES):

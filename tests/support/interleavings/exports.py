@@ -46,7 +46,7 @@ NAMES = {str(uid(name)): name for name in (ORIGINAL, REPLACEMENT, SIBLING, *_CRE
 
 
 def message_of(job_name: str, number: int) -> str:
-    """Return the model's name for the outbox message with the given number that belongs to an export."""
+    """Return the name that identifies an outbox message in the model, given its export's name and its number."""
     return f"{job_name} wake-up {number}"
 
 
@@ -61,7 +61,7 @@ class Lease(Enum):
 
     @property
     def is_over(self) -> bool:
-        """Whether the lease has ended, so that recovery may take over."""
+        """Whether the lease has expired or was released, which allows the recovery job to process the export."""
         return self in {Lease.EXPIRED, Lease.RELEASED}
 
 
@@ -70,10 +70,10 @@ HOLD = "hold"
 
 
 class Hold(Enum):
-    """The holds that can exist at the start of an interleaving test.
+    """The holds that can exist at the start of an interleaving test. A hold is a recorded reason why exports wait.
 
-    Each value is a tuple of the hold's cause, destination, tenant and export version. Three more items are optional:
-    whether the hold has ended, its duration, and the name of its export.
+    Each value is a tuple of the hold's cause, destination, tenant and export version. Three optional items may follow:
+    whether the hold has ended, how long it lasts, and the name of the export that it applies to.
     """
 
     NONE = None
@@ -214,7 +214,7 @@ class History:
         return self._ends(EventKind.DELIVERY_AUTHORIZED, status=Status.DELIVERING, authorized=True).observed("worker-0")
 
     def failed(self, reason: FailureReason) -> Self:
-        """Return a copy of this export history in which the attempt failed before delivery authorization."""
+        """Return a copy of this export history in which the export failed before its delivery was authorized."""
         return self._ends(EventKind.FAILED, status=Status.FAILED, reason=reason, lease=Lease.NONE)
 
     def stopped(self) -> Self:
@@ -244,7 +244,7 @@ class History:
         return self._ends(EventKind.CORRECTED, detail, status=to, reason=reason, corrected=True)
 
     def about_to_publish(self) -> Self:
-        """Return a copy of this export history in which the attempt recorded its intent to publish."""
+        """Return a copy of this export history in which the worker recorded that it is about to publish the file."""
         return self.observed("worker-0", ABOUT_TO_PUBLISH)
 
     def observed(self, by: str, detail: str = "seen") -> Self:

@@ -104,7 +104,7 @@ class Harness:
             assert not violated, f"{setup.name} is not a valid initial state: {violated}"
 
     def expire(self) -> bool:
-        """Wait until the test's short-lived leases expire. Return False if they expired before this call."""
+        """Wait until the short-lived leases in the test data expire. Return False if they had already expired."""
         query = f"SELECT clock_timestamp() >= '{self._expires_at}'"
         was_current = self.owner.execute(query) == [("f",)]
         while self.owner.execute(query) == [("f",)]:
@@ -129,8 +129,8 @@ class Harness:
     def inspect(self, ending: Hashable) -> tuple[dict[str, Facts], list[str]]:
         """Return each export's database state, keyed by export name, and a list of invariant violations.
 
-        `ending` identifies the final state of the test run. If an earlier run with the same `ending` passed the audit,
-        the audit is not repeated.
+        `ending` is a cache key for the final database state. The invariant checks are skipped if they have already
+        passed for the same `ending`.
         """
         self._schedule_count += 1
         if self._schedule_count % _VACUUM_EVERY == 0:

@@ -1,8 +1,8 @@
 """Generate the SQL that loads the initial database state of an interleaving test.
 
-Each state includes two bystander exports, which no transaction should change. One has the same state as the export
-under test, and the other has an unknown outcome. A statement that does not filter by ID would change a bystander, which
-fails the test.
+The SQL also inserts two unrelated (bystander) exports, which no transaction should change. One bystander is in the same
+state as the export under test, and the other has an unknown outcome. A statement that does not filter by ID would
+change a bystander and fail the test.
 """
 
 from collections.abc import Iterable
@@ -55,12 +55,12 @@ _CLEAR_SETUP = "DELETE FROM holds;" + "".join(
 
 
 def key_of(name: str) -> str:
-    """Return the delivery key of the original export with this name."""
+    """Return the delivery key shared by the named test export and its replacements."""
     return f"key-{name}"
 
 
 def request_of(job: Job, outcome: str) -> str:
-    """Return the model's name for an export's cancellation request with the given outcome."""
+    """Return the name that identifies a cancellation request in the model, given the request's export and outcome."""
     return f"{job.name} {outcome}"
 
 
@@ -162,7 +162,7 @@ def _inserts(histories: list[History]) -> Iterable[str]:
 
 
 def _count_ends(history: History) -> int:
-    """Return how many outcomes were recorded for an export: the first, plus each reconciliation and correction."""
+    """Return how many times an outcome was recorded for an export, including reconciliations and corrections."""
     if history.job.status in {Status.QUEUED, Status.RUNNING, Status.DELIVERING}:
         return 0
     return 1 + sum(event.kind in {EventKind.RECONCILED, EventKind.CORRECTED} for event in history.events)
@@ -201,7 +201,8 @@ def _text(value: str | None) -> str:
 def _moment(job: Job, number: int, kind: str) -> str:
     """Return an SQL expression for the timestamp of an event in the test data.
 
-    The events of original exports are the oldest, followed by corrections and then by the events of replacements.
+    The timestamps order the events in three groups: the ordinary events of original exports, then the corrections of
+    those exports, then all events of replacement exports.
     """
     hours = {"Corrected": 36}.get(kind, 72) if job.original is None else 24
     return f"date_trunc('day', clock_timestamp()) - interval '{hours} hours' + interval '{number} seconds'"

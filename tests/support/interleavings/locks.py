@@ -53,10 +53,10 @@ class Transactions:
         mine.required_locks = MODELS[step.statement].required_locks(self._view(name), step.call)
 
     def waits_for(self, name: str, step: StatementCall, *, certain_only: bool = True) -> set[str]:
-        """Acquire a session's locks in the model, and return the names of the sessions that block it.
+        """Acquire a session's locks in the model, and return the names of any sessions that block this session.
 
-        Locks are acquired in order until the first conflict. Some locks are taken only under certain query plans; they
-        cause a conflict only if `certain_only` is False.
+        Locks are acquired in order until the first conflict. If `certain_only` is True, ignore conflicts over locks
+        that PostgreSQL takes only under some query plans.
         """
         mine = self.open[name]
         for wanted in mine.required_locks:
@@ -92,7 +92,7 @@ class Transactions:
             self.committed = self.committed | changes
 
     def expire(self) -> None:
-        """Mark the model's short-lived export leases as expired."""
+        """Change every modeled lease that is about to expire (`Lease.EXPIRING`) to `Lease.EXPIRED`."""
         expiring = {
             name: replace(row, lease=Lease.EXPIRED)
             for name, row in self.committed.items()

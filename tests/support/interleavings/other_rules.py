@@ -33,9 +33,9 @@ def slot_of(original: str | None) -> str:
 
 
 class Correct(Rule):
-    """Predicts the locks and result of correct.sql.
+    """Predicts the locks and result of the statement in correct.sql.
 
-    The model includes the unique indexes on corrections and on active replacements.
+    The prediction accounts for two unique indexes, which limit an export to one correction and one active replacement.
     """
 
     def required_locks(self, view: View, call: Call) -> list[Lock]:
@@ -64,9 +64,9 @@ class Claim:
     role: Role = Role.WORKER
 
     def required_locks(self, view: View, call: Call) -> list[Lock]:
-        """Return the locks that a claim needs: the destination's advisory lock, then the export's row lock.
+        """Return the locks needed to claim an export: the destination's advisory lock, then the export's row lock.
 
-        The row lock may be skipped if the destination has reached its concurrency limit.
+        PostgreSQL might not take the row lock if the destination has reached its concurrency limit.
         """
         row = [replace(lock, is_certain=not _is_full(view, call)) for lock in RULES["claim"].required_locks(view, call)]
         return [Lock(f"gate of {call.destination}", Mode.CHANGE), *row]
@@ -117,7 +117,10 @@ class Authorize:
 
 @dataclass(frozen=True)
 class AppendEvidence:
-    """Predicts the locks and result of append_evidence.sql. The attempt does not need to own the export."""
+    """Predicts the locks and result of the statement in append_evidence.sql.
+
+    The statement accepts evidence from any of an export's attempts, including an attempt that has lost its lease.
+    """
 
     role: Role = Role.WORKER
 
@@ -267,7 +270,10 @@ class Sweep:
         return []
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Wake the modeled export if it has been queued for too long. Skip an export that is on hold or locked."""
+        """Record a new wake-up message for a modeled export that has been queued for too long.
+
+        Skip the export if it is on hold or its row is locked.
+        """
         job = view.job(call.target)
         due = job.status is Status.QUEUED and job.woken is Woken.LONG_AGO and view.rows[HOLD] in _INAPPLICABLE_HOLDS
         if not due or job.name in view.held:
@@ -305,7 +311,7 @@ class OpenHold:
     role: Role = Role.WORKER
 
     def required_locks(self, _: View, call: Call) -> list[Lock]:
-        """Return a lock on the unique index entry for the destination's hold."""
+        """Return a lock on the unique index entry that is created when the destination is put on hold."""
         return [Lock(f"hold of {call.destination}", Mode.INSERT)]
 
     def apply(self, _: View, call: Call) -> tuple[str, Change]:

@@ -67,9 +67,9 @@ def _pairs_of(setup: Setup, one: Action, other: Action) -> Iterator[Interleaving
 
 
 def _conflict_key(rows: Rows, one: Action, other: Action) -> Hashable:
-    """Return a key that is equal for pairs of actions that conflict in the same way.
+    """Return a hashable value for grouping pairs of transactions that conflict in the same way.
 
-    The key contains each action's expected results when it runs first and when it runs second.
+    The value includes two expected results for each transaction: one for running first, and one for running second.
     """
     is_one_export = one.call.target == other.call.target
     return frozenset(

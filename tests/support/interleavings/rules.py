@@ -40,7 +40,7 @@ def conflict(one: Mode, other: Mode) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class Lock:
-    """A lock on a row, an index entry or an advisory key."""
+    """A modeled PostgreSQL lock: a row lock, a lock on an index entry, or an advisory lock."""
 
     resource: str
     mode: Mode
@@ -172,7 +172,7 @@ def evidence_of(view: View, attempt: str) -> int:
 
 
 def publishing_of(attempt: str) -> str:
-    """Return the name of the model row which records that an attempt is about to publish its file."""
+    """Return the name of the modeled record of an attempt's intent to publish the export's file."""
     return f"publishing of {attempt}"
 
 

@@ -33,7 +33,7 @@ class Setup:
 
     @property
     def subject(self) -> History:
-        """The history of the export under test: `other` if it is set, and otherwise `original`."""
+        """The history of the export under test, which is the second export if this setup has two."""
         return self.other or self.original
 
     @property
@@ -66,7 +66,7 @@ class Setup:
 
 
 def _after_many(history: History, attempts: int) -> History:
-    """Return an export history with `attempts` attempts that released their lease, followed by a running attempt."""
+    """Return a copy of `history` in which the export was claimed and released `attempts` times, then claimed again."""
     for _ in range(attempts):
         history = history.claimed().requeued(released=True)
     return history.claimed()

@@ -63,8 +63,8 @@ def claimed_by(pid: int) -> set[uuid.UUID]:
 def verify_deliveries(requested: set[uuid.UUID], recipient: Recipient, *, max_interrupted: int) -> int:
     """Check the requested exports against the delivered files, and return the number of unknown outcomes.
 
-    At most `max_interrupted` exports may be interrupted, which means that their outcome is unknown or that they failed
-    as not delivered. All other exports must be completed.
+    Every export must be completed, except that up to `max_interrupted` exports may have an unknown outcome or may have
+    failed with the reason `NOT_DELIVERED`.
     """
     jobs = {job.id: job for job in ExportJob.objects.all()}
     assert jobs.keys() == requested

@@ -35,7 +35,10 @@ class EventLog:
 
 @contextmanager
 def watching(directory: Path) -> Iterator[EventLog]:
-    """Record the directory's events during the block. The yielded log is filled when the block exits."""
+    """Record a directory's inotify events during the `with` block.
+
+    Yield an `EventLog`, which stays empty until the block exits.
+    """
     if sys.platform != "linux":
         pytest.skip("events are watched through inotify")
     libc = ctypes.CDLL(None, use_errno=True)

@@ -79,7 +79,7 @@ class Outcome(Enum):
 
     @property
     def arrives(self) -> bool:
-        """Whether the partner reads the file."""
+        """Whether the simulated partner receives and reads the export's file when a delivery has this outcome."""
         return self in (Outcome.DELIVERED, Outcome.UNKNOWN_ARRIVED, Outcome.REJECTED)
 
     @property
@@ -183,7 +183,7 @@ class Product:
         return contents
 
     def has_notice(self, job_id: UUID, person: str) -> bool:
-        """Return whether any privacy notice about a person refers to the given export. Unsent notices count too."""
+        """Return whether a privacy notice, sent or unsent, refers to both the given person and the given export."""
         notices = PrivacyNotice.objects.filter(request__contact_ids__contains=[self.numbers[person]])
         return notices.filter(export_ids__contains=[job_id]).exists()
 
@@ -256,9 +256,9 @@ class Product:
         return created.job.id if isinstance(created, Created) else None
 
     def run_export(self, index: int, job_id: UUID, outcome: Outcome) -> Result:
-        """Run an export until it ends, and collect its file from the partner's server.
+        """Run an export to its end, then read and remove its file from the partner's server.
 
-        If a safety check puts the export on hold, the hold is released.
+        If a safety check puts the export on hold, end the hold and run the export again.
         """
         job = get_export(job_id)
         inbox = self._get_inbox(index)
@@ -310,8 +310,8 @@ class Product:
     def correct(self, job_id: UUID, *, is_delivered: bool) -> str:
         """Request a correction of an export's outcome, and return the export's status afterwards.
 
-        Fail the test if the application refuses the correction, except for two valid reasons: two replacements of one
-        export would count as delivered, or another export's file has the same name and content.
+        The application may refuse the correction if two replacements of one export would count as delivered, or if
+        another export's file has the same name and content. Any other refusal fails the test.
         """
         correct = decisions.correct_to_delivered if is_delivered else decisions.correct
         result = correct(get_export(job_id))

@@ -87,7 +87,8 @@ all_terms = st.builds(Terms, **{name: st.sampled_from(choices) for name, choices
 class Oracle(RuleBasedStateMachine):
     """A Hypothesis state machine that applies random operations to a tenant with two partners.
 
-    A single rule chooses the operation, because Hypothesis cannot weight rules.
+    Hypothesis cannot give `@rule` methods different probabilities, so a single such method chooses among all
+    operations.
     """
 
     data: st.DataObject
@@ -246,7 +247,7 @@ class Oracle(RuleBasedStateMachine):
         self.partners[index].change_terms(new, is_new_list=is_new_list)
 
     def resend_all(self) -> None:
-        """Request that the first partner's next delta contains all contacts."""
+        """Request that the next delta file for partner 0 include all contacts, not only the changed ones."""
         self.product.resend_all(0)
 
     def export(self) -> None:

@@ -33,7 +33,11 @@ IDENTIFIERS = ("id", "email", "hash", "phone")
 
 @dataclass(frozen=True)
 class Terms:
-    """A simplified partner contract for the reference model. `key` and `has_removals` apply only to delta files."""
+    """A simplified partner contract for the reference model.
+
+    Delta files identify each contact by the column that `key` names. If `has_removals` is true, they also list the
+    contacts that the partner must remove.
+    """
 
     key: str = "id"
     other_columns: tuple[str, ...] = ("email", "notes")
@@ -67,7 +71,7 @@ class Terms:
 
     @property
     def may_reject(self) -> bool:
-        """Whether the partner can reject a file. Rejections are possible only if file names are unique."""
+        """Whether the partner can report that it rejected a file. Such reports require unique file names."""
         return self.reports_rejections and self.has_unique_names
 
     def matches(self, values: Values) -> bool:
@@ -153,7 +157,7 @@ class Company:
         return request
 
     def is_suppressed(self, person: str) -> bool:
-        """Whether a privacy request covers a contact, directly or through its email address."""
+        """Return whether any privacy request covers the given contact, by contact ID or by email address."""
         own = self.get_addresses([person])
         return any(
             person in each.people or own & (each.addresses | self.get_addresses(each.people)) for each in self.requests
@@ -162,7 +166,7 @@ class Company:
     def select(self, terms: Terms) -> dict[str, Row]:
         """Return the rows that a partner should have, keyed by contact ID.
 
-        For delta files, rows with an empty or repeated key are left out.
+        If the partner receives delta files, omit each row whose identifier column is empty or repeats an earlier row's.
         """
         rows: dict[str, Row] = {}
         for person in self.known_addresses:
@@ -173,5 +177,5 @@ class Company:
         return rows
 
     def count_matching(self, terms: Terms) -> int:
-        """Count the contacts that the contract selects, even if a delta file would omit them."""
+        """Count the contacts that the contract selects, including any that a delta file would omit."""
         return sum(terms.matches(values) and not self.is_suppressed(who) for who, values in self.contacts.items())

@@ -40,7 +40,7 @@ class Export:
 
     @property
     def keys(self) -> set[str]:
-        """The key column's values in the exported file, including the keys of removed contacts."""
+        """The values in the exported file's identifier column, including those in rows that remove a contact."""
         return self.removed | {row[self.terms.key] for row in self.rows.values()}
 
     @property
@@ -55,7 +55,7 @@ class Export:
 
     @property
     def is_replaceable(self) -> bool:
-        """Whether the test may try to replace the export, which is true for every status except `Completed`."""
+        """Whether the test may request a replacement for this export. Only `Completed` exports are excluded."""
         return self.status != "Completed"
 
     @property
@@ -93,9 +93,9 @@ def parse(content: bytes, terms: Terms) -> list[Row]:
 
 
 class Partner:
-    """A simulated partner that updates its contact list from each file, in order.
+    """A simulated partner that updates its contact list from each received file, in order.
 
-    If file names are meant to be unique, a file with a repeated name is ignored.
+    If the contract gives every delivery a unique file name, the partner ignores a file whose name it has seen before.
     """
 
     def __init__(self, terms: Terms) -> None:
@@ -119,14 +119,18 @@ class Partner:
     def change_terms(self, terms: Terms, *, is_new_list: bool) -> None:
         """Give the simulated partner new contract terms.
 
-        The partner's contact list is cleared when the contract switches to delta files or changes their key column.
+        If the new terms specify delta files, the partner's contact list is cleared in three cases: the old terms
+        specified full files, the identifier column has changed, or `is_new_list` is true.
         """
         if terms.is_delta and (is_new_list or not self.terms.is_delta or terms.key != self.terms.key):
             self.held = {}
         self.terms = terms
 
     def check_name(self, export: Export, name: str) -> bool:
-        """Check a received file's name against invariant I8, and return whether the file is a duplicate."""
+        """Check a received file's name, and return whether the file repeats an earlier delivery.
+
+        The partner must be able to recognize a repeated delivery by its file name (invariant I8).
+        """
         names = {known for known, key in self._delivery_keys.items() if key == export.delivery_key}
         assert names <= {name}, f"I8: {names} was delivered again as {name}"
         is_repeat = any(each.has_arrived and each.delivery_key == export.delivery_key for each in self.exports)
@@ -139,7 +143,7 @@ class Partner:
     def check_content(self, content: bytes, selection: dict[str, Row]) -> tuple[dict[str, Row], set[str]]:
         """Check that a sent file contains only approved data (invariant I11).
 
-        Return the file's data rows, keyed by contact ID, and the keys that the file marks as removed.
+        Return the file's data rows by contact ID, and the identifiers of the contacts that the file marks as removed.
         """
         rows: dict[str, Row] = {}
         removed: set[str] = set()
@@ -169,7 +173,7 @@ class Partner:
             self.held[row[self.terms.key] if self.terms.is_delta else person] = person, row
 
     def check_convergence(self, selection: dict[str, Row]) -> None:
-        """Check that the partner has the selected contacts after accepting a file (invariant I12)."""
+        """Check that the partner's contact list matches `selection` once a file has been accepted (invariant I12)."""
         if not self.terms.is_delta:
             assert self.held.keys() >= selection.keys(), f"I12: the partner lacks some of {selection}"
             return
@@ -184,10 +188,10 @@ class Partner:
             assert not stale, f"I12: the partner still holds {stale}"
 
     def read_notice(self, content: bytes, requesters: set[str]) -> None:
-        """Check the content of a privacy notice against invariant I11.
+        """Check that a privacy notice discloses no unapproved data (invariant I11).
 
-        The notice may name only people who made a request. It may contain only values that the partner has already
-        received.
+        The notice may name only people who made a privacy request, and may contain only values that the partner has
+        already received.
         """
         if self.terms.packaging == "pgp":
             assert not content.startswith(b"{"), "I11: files are encrypted, but a notice is not"

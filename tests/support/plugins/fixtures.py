@@ -111,10 +111,7 @@ def audited(transactional_db: None) -> Iterator[None]:  # noqa: ARG001 - must ru
 
 @pytest.fixture
 def short_timeouts(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    """Reduce the timeouts of the `lossy` database connection to under a second.
-
-    Both the statement timeout and the response timeout are reduced.
-    """
+    """Reduce the statement and response timeouts to under a second for the worker's proxied database connection."""
     monkeypatch.setattr(sessions, "RESPONSE_MARGIN_SECONDS", 0.1)
     options = dict(connections.databases[LOSSY]["OPTIONS"])
     connections.databases[LOSSY]["OPTIONS"] |= {"options": "-c statement_timeout=300ms"}
@@ -176,7 +173,7 @@ def _disarm_failpoints() -> Iterator[None]:
 
 @pytest.fixture(autouse=True)
 def web_process(settings: Any) -> None:
-    """Serve static files from their source directories and reset the rate limits."""
+    """Prepare Django for test requests: reset the rate limits, and serve static files without `collectstatic`."""
     cache.clear()
     settings.WHITENOISE_AUTOREFRESH = True
     settings.WHITENOISE_USE_FINDERS = True

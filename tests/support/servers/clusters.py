@@ -59,7 +59,7 @@ class Server:
         self.postgres.stop()
 
     def crash(self) -> None:
-        """Stop without a checkpoint, so that the next start runs crash recovery."""
+        """Stop PostgreSQL without a checkpoint, so that it runs crash recovery when it next starts."""
         postmaster = int((self.data / "postmaster.pid").read_text().split()[0])
         os.kill(postmaster, signal.SIGQUIT)
         self.stop()

@@ -166,9 +166,9 @@ async def _stop(server: Any) -> None:
 
 @contextmanager
 def collect_files_immediately(root: Path) -> Iterator[Counter[str]]:
-    """Simulate a partner that removes each published file within milliseconds.
+    """Simulate a partner that removes each published file from its server within milliseconds.
 
-    Yield a `Counter` of how many times each file name was collected.
+    Yield a `Counter` that maps each file name to the number of times that the partner removed such a file.
     """
     taken: Counter[str] = Counter()
     is_over = threading.Event()

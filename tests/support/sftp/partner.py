@@ -106,7 +106,7 @@ class MemoryRecorder:
         return allowed
 
     def confirm_ownership(self) -> bool:
-        """Return True, meaning that the attempt still owns the export."""
+        """Return True, because a delivery attempt in these tests never loses ownership of its export."""
         return True
 
     def hold(self, cause: HoldCause, message: str) -> None:
@@ -124,7 +124,7 @@ class MemoryRecorder:
 class Export:
     """A test export that makes one attempt to deliver `content` over SFTP.
 
-    The delivery key is random unless the export is a replacement.
+    A new export gets a random delivery key. A replacement reuses the delivery key of the original export.
     """
 
     partner: TestPartner
@@ -151,7 +151,7 @@ class Export:
         return Export(self.partner, content or os.urandom(100_000), self.key, original=self, **changes)
 
     def plan(self) -> PartnerDelivery:
-        """Create the object that delivers the file, as a worker does after building the file."""
+        """Return a `PartnerDelivery` for this export's file, like the one that a worker creates after a build."""
         contract = self.partner.contract
         case = Case(
             contract=contract,
@@ -183,9 +183,9 @@ class Export:
         return verdict
 
     def deliver_until_held(self) -> Verdict:
-        """Run the delivery until it requests a hold, then stop it and return its verdict.
+        """Run the delivery until it tries to put exports on hold, then stop the delivery and return its verdict.
 
-        Without the stop, the delivery would keep retrying until its deadline.
+        If it were not stopped, the delivery would keep retrying until its deadline.
         """
         with closing(self.plan()) as delivery:
             self.recorder.on_hold = delivery.request_shutdown

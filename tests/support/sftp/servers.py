@@ -31,7 +31,7 @@ def require_program(name: str) -> str:
 
 
 def make_key(algorithm: str = "ssh-ed25519") -> asyncssh.SSHKey:
-    """Make a fresh key pair."""
+    """Generate a new SSH key pair."""
     return asyncssh.generate_private_key(algorithm)
 
 
@@ -46,7 +46,7 @@ def private_text(key: asyncssh.SSHKey, form: str = "openssh") -> str:
 
 
 def write_private(path: Path, text: str) -> None:
-    """Write a file with mode 0600, which servers require for keys."""
+    """Write a file that only its owner can access (mode 0600), as SSH servers require for private keys."""
     path.touch(mode=0o600)
     path.write_text(text)
 

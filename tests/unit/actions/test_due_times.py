@@ -44,7 +44,7 @@ def test_daily_schedule_is_due_once_per_day_for_twenty_years(zone: str, at: time
         assert exists or (run - timedelta(minutes=1)).astimezone(time_zone).utcoffset() != local.utcoffset(), day
 
 
-def test_schedule_is_due_once_if_daylight_saving_skips_or_repeats_its_time() -> None:
+def test_schedule_is_due_once_if_daylight_saving_skips_or_repeats_the_scheduled_time() -> None:
     spring = datetime(2026, 3, 28, 12, tzinfo=UTC)
     autumn = datetime(2026, 10, 24, 12, tzinfo=UTC)
 

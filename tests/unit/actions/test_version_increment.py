@@ -29,7 +29,7 @@ def test_statement_that_changes_export_terms_also_increments_the_export_version(
     assert not writes_terms_without_increment(STATEMENTS[name].text)
 
 
-def test_version_increment_check_includes_the_statements_of_both_apps() -> None:
+def test_version_increment_check_covers_both_export_and_reconciliation_statements() -> None:
     assert {"change_terms", "sweep", "requeue", "correct"} <= STATEMENTS.keys()
 
 

@@ -1,4 +1,4 @@
-"""Tests for validation of settings, derived secrets, and discovery of a local installation."""
+"""Tests for validating settings, deriving secrets and finding a local installation."""
 
 import os
 from collections.abc import Iterator
@@ -60,14 +60,14 @@ def _empty_environment() -> Iterator[None]:
         ("EXPORT_API_CANCELS_PER_MINUTE", "0"),
     ],
 )
-def test_error_for_an_invalid_setting_includes_the_name_but_not_the_password(name: str, value: str) -> None:
+def test_error_message_names_the_invalid_setting_without_revealing_a_password(name: str, value: str) -> None:
     os.environ.update(REQUIRED | {name: value})
     with pytest.raises(ImproperlyConfigured, match=name) as raised:
         read_environment()
     assert "hunter2" not in str(raised.value)
 
 
-def test_derived_secrets_are_distinct_and_stable() -> None:
+def test_secrets_derived_from_the_master_secret_are_distinct_and_reproducible() -> None:
     os.environ.update(REQUIRED)
     variables = resolve_variables()
     passwords = {parse_database_url(variables[name])["password"] for name in URL_VARIABLE.values()}
@@ -76,7 +76,7 @@ def test_derived_secrets_are_distinct_and_stable() -> None:
     assert variables["CREDENTIAL_KEYS"] == "0H3DSxctedcrHoB7muIUO1KM_xHtuS-VJGftj_lWKP4="
 
 
-def test_printed_environment_has_only_the_settings_its_process_needs(tmp_path: Path) -> None:
+def test_show_settings_command_prints_only_the_variables_that_the_given_process_needs(tmp_path: Path) -> None:
     (tmp_path / "key").write_text("first line\n\nit's the last\n")
     with mock.patch.dict(os.environ, REQUIRED, PGP_SIGNING_KEY_FILE=str(tmp_path / "key")):
         expected = build_environment("worker", resolve_variables())
@@ -101,7 +101,7 @@ def test_printed_environment_has_only_the_settings_its_process_needs(tmp_path: P
         (["run-data"], {"WORKER_DATABASE_URL_FILE": "elsewhere"}, None),
     ],
 )
-def test_local_installation_is_chosen_in_order_of_precedence(
+def test_settings_are_loaded_from_the_local_data_directory_with_the_highest_precedence(
     tmp_path: Path,
     monkeypatch: pytest.MonkeyPatch,
     existing: list[str],

@@ -10,7 +10,7 @@ from exports.queue import heartbeats
 from tests.support.installation import run_python
 
 
-def test_every_queue_has_a_process_with_the_right_role() -> None:
+def test_every_queue_is_consumed_by_a_process_with_the_required_database_role() -> None:
     consumed = {
         (process.roles[0], queue)
         for process in PROCESSES.values()

@@ -44,11 +44,11 @@ def test_different_spellings_of_a_value_are_normalized_to_the_same_form(
 
 
 @given(st.sampled_from(FieldType), st.text() | st.text("0123456789+-., "))
-def test_normalization_is_idempotent(field_type: FieldType, text: str) -> None:
+def test_normalizing_a_contact_value_is_idempotent(field_type: FieldType, text: str) -> None:
     canonical = normalize(field_type, text)
 
     assert canonical is None or normalize(field_type, canonical) == canonical
 
 
-def test_long_text_is_composed_across_its_whole_length() -> None:
+def test_unicode_normalization_applies_to_the_whole_of_a_long_text() -> None:
     assert normalize("text", "e\u0301\nx" * 1_000 + "語" * 1_234) == "é\nx" * 1_000 + "語" * 1_234

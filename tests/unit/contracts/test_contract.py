@@ -39,7 +39,7 @@ def test_minimal_contract_has_safe_defaults() -> None:
     assert not contract.size_identifies
 
 
-def test_contract_describes_every_field() -> None:
+def test_every_contract_field_has_a_description() -> None:
     assert all(info.description for info in Contract.model_fields.values())
 
 
@@ -146,7 +146,7 @@ json_values = st.recursive(
 
 
 @given(st.dictionaries(st.sampled_from([*Contract.model_fields, "format"]), json_values, max_size=3))
-def test_arbitrary_json_round_trips_or_fails_validation(raw: dict[str, Any]) -> None:
+def test_arbitrary_contract_json_is_either_rejected_or_survives_a_serialization_round_trip(raw: dict[str, Any]) -> None:
     try:
         contract = Contract.model_validate(MINIMAL | raw)
     except ValidationError as error:

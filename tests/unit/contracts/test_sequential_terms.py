@@ -55,5 +55,7 @@ def test_unsafe_combination_of_contract_terms_is_rejected(terms: dict[str, Any],
         ("{yyyy}{mm}{dd}", "20270231", None),
     ],
 )
-def test_parsing_a_file_name_recovers_its_pattern_values(pattern: str, name: str, expected: ParsedName | None) -> None:
+def test_parsing_a_file_name_extracts_the_placeholder_values(
+    pattern: str, name: str, expected: ParsedName | None
+) -> None:
     assert parse_name(pattern, name) == expected

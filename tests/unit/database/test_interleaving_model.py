@@ -14,7 +14,7 @@ def test_interleaving_model_has_exactly_one_rule_per_sql_statement() -> None:
     assert MODELS.keys() - READS.keys() == STATEMENTS.keys()
 
 
-def test_every_sql_statement_is_run_by_an_action_of_the_interleaving_model() -> None:
+def test_interleaving_tests_run_every_sql_statement() -> None:
     run = {name for setup in SETUPS.values() for action in actions_on(setup) for name in action.statements}
     assert run == STATEMENTS.keys()
 

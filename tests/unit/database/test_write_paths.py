@@ -1,4 +1,4 @@
-"""Scan the source code to verify that only registered statements write to the protocol tables."""
+"""Scan the source code to verify that only registered SQL statements write to the tables of export state."""
 
 from __future__ import annotations
 
@@ -89,7 +89,7 @@ def sql_in_strings(tree: ast.AST) -> Iterator[int]:
             yield node.lineno
 
 
-def test_python_code_does_not_write_protocol_tables_directly() -> None:
+def test_python_code_does_not_write_directly_to_export_state_tables() -> None:
     found = []
     for file in python_files():
         if "migrations" not in file.parts:
@@ -98,12 +98,12 @@ def test_python_code_does_not_write_protocol_tables_directly() -> None:
     assert found == []
 
 
-def test_only_registered_statements_write_protocol_tables() -> None:
+def test_only_registered_sql_statements_write_to_export_state_tables() -> None:
     writing = {file.stem for file in sql_files() if file != DEMO_HISTORY and WRITES_SQL.search(_without_comments(file))}
     assert writing <= STATEMENTS.keys()
 
 
-def test_migrations_do_not_write_to_protocol_tables() -> None:
+def test_migrations_do_not_write_to_export_state_tables() -> None:
     for file in PROJECT.glob("*/migrations/*.py"):
         text = file.read_text(encoding="utf-8")
         assert "exports.sql" not in text, file
@@ -123,7 +123,7 @@ def test_migrations_do_not_write_to_protocol_tables() -> None:
         "cursor.execute('INSERT INTO terms_changes VALUES (1)')",
     ],
 )
-def test_source_scan_detects_a_direct_write_to_a_protocol_table(source: str) -> None:
+def test_source_scan_detects_a_direct_write_to_an_export_state_table(source: str) -> None:
     tree = ast.parse(source)
     assert [*orm_writes(tree), *sql_in_strings(tree)] == [1]
 

@@ -139,7 +139,9 @@ PRESENT = StatResult(found=Found.PRESENT)
         ([NotPublished(reason=NotPublishedReason.ORIGINAL_DELIVERED)], Conclusion.ORIGINAL_DELIVERED),
     ],
 )
-def test_evidence_yields_the_expected_conclusion(evidence: list[Evidence], outcome: Conclusion) -> None:
+def test_recorded_evidence_determines_whether_a_file_counts_as_delivered(
+    evidence: list[Evidence], outcome: Conclusion
+) -> None:
     assert conclude(*evidence) is outcome
 
 
@@ -153,7 +155,7 @@ def test_evidence_yields_the_expected_conclusion(evidence: list[Evidence], outco
         (LaterCheck(files={FILE.name: OURS_BY_CONTENT}), "people.csv", UNKNOWN),
     ],
 )
-def test_ambiguous_evidence_is_ignored_only_if_recorded_after_fencing(
+def test_ambiguous_evidence_proves_delivery_only_if_recorded_before_the_attempt_was_fenced(
     proof: Evidence, pattern: str, after_fence: Conclusion
 ) -> None:
     fence = Fenced(by_job_id=UUID(int=1))
@@ -169,13 +171,13 @@ def test_ambiguous_evidence_is_ignored_only_if_recorded_after_fencing(
         (Reply.ACCEPTED, OURS, UNKNOWN),
     ],
 )
-def test_overwriting_an_identical_file_is_proven_only_by_an_accepted_rename_and_a_matching_hash(
+def test_delivery_that_overwrites_an_identical_file_needs_a_successful_rename_and_matching_hash_as_proof(
     reply: Reply, after: StatResult, outcome: Conclusion
 ) -> None:
     assert conclude(plan(OURS_BY_CONTENT), result(reply, after), if_name_taken=IfNameTaken.OVERWRITE) is outcome
 
 
-def test_missing_file_proves_that_the_partner_collected_it_only_if_checked_within_an_hour() -> None:
+def test_missing_file_counts_as_picked_up_by_the_partner_only_within_an_hour_of_publishing() -> None:
     gone: list[Evidence] = [plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT, seconds=3_600)]
     late: list[Evidence] = [plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT, seconds=3_601)]
 
@@ -183,7 +185,7 @@ def test_missing_file_proves_that_the_partner_collected_it_only_if_checked_withi
     assert conclude(*late, immediate_pickup=True) is UNKNOWN
 
 
-def test_rename_alone_proves_delivery_of_a_hidden_file_only_if_the_contract_allows_it() -> None:
+def test_successful_rename_proves_delivery_without_a_file_check_only_if_the_contract_allows_it() -> None:
     hidden: list[Evidence] = [plan(HIDDEN), result(Reply.ACCEPTED, HIDDEN)]
 
     assert conclude(*hidden) is UNKNOWN
@@ -260,7 +262,7 @@ def test_partner_response_decides_the_outcome_unless_other_evidence_contradicts_
         (Evaluator.USER, [NotPublished(reason=NotPublishedReason.NAME_TAKEN)], {}, UNKNOWN),
     ],
 )
-def test_conclusion_drawn_from_evidence_depends_on_who_evaluates_it(
+def test_delivery_verdict_depends_on_which_component_or_user_evaluates_the_evidence(
     evaluator: Evaluator, evidence: list[Evidence], changes: dict[str, object], outcome: Conclusion
 ) -> None:
     assert conclude(*evidence, evaluator=evaluator, **changes) is outcome
@@ -279,7 +281,7 @@ def test_conclusion_drawn_from_evidence_depends_on_who_evaluates_it(
         (ABSENT, {"original_acknowledged": True}, NotPublishedReason.ORIGINAL_DELIVERED),
     ],
 )
-def test_existing_file_at_the_target_name_determines_whether_publishing_is_blocked(
+def test_check_for_an_existing_file_with_the_same_name_decides_whether_publishing_may_proceed(
     found: StatResult, changes: dict[str, object], reason: NotPublishedReason | None
 ) -> None:
     case = replace(Case(CONTRACT, (FILE,)), **changes)  # type: ignore[arg-type]
@@ -295,7 +297,7 @@ def test_replacement_is_blocked_once_the_partner_acknowledges_the_original_expor
     assert find_obstacle(replace(case, evidence=[]), {}) is None
 
 
-def test_partner_confirmation_completes_a_replacement_only_if_its_file_differs_from_the_original() -> None:
+def test_partner_confirmation_proves_delivery_of_a_replacement_only_if_the_original_file_was_different() -> None:
     case = Case(CONTRACT, (FILE,), [*INCONCLUSIVE, RECEIVED])
 
     assert evaluate(replace(case, original=FILE), Evaluator.USER).conclusion is UNKNOWN

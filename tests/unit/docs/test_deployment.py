@@ -25,7 +25,7 @@ APP = COMPOSE["services"]["app"]
 UNIT = DEPLOY / "contact-exports.service"
 
 
-def test_compose_restarts_every_service_and_passes_all_settings() -> None:
+def test_compose_file_sets_restart_policy_environment_and_security_options() -> None:
     assert {service["restart"] for service in COMPOSE["services"].values()} == {"unless-stopped"}
     assert APP["env_file"] == ".env"
     assert APP["environment"].keys() <= VARIABLES.keys()
@@ -33,7 +33,7 @@ def test_compose_restarts_every_service_and_passes_all_settings() -> None:
     assert APP["cap_drop"] == ["ALL"]
 
 
-def test_start_script_generates_secrets_once_and_keeps_settings(tmp_path: Path) -> None:
+def test_rerunning_the_start_script_preserves_generated_secrets_and_user_settings(tmp_path: Path) -> None:
     script = shutil.copy(DEPLOY / "start.sh", tmp_path)
     (tmp_path / "docker").symlink_to(require_program("true"))
     file = tmp_path / ".env"
@@ -52,7 +52,7 @@ def test_start_script_generates_secrets_once_and_keeps_settings(tmp_path: Path) 
     assert read_env_file(file) == generated | {"OIDC_NAME": "Acme"}
 
 
-def test_systemd_accepts_unit(tmp_path: Path) -> None:
+def test_systemd_unit_file_is_valid(tmp_path: Path) -> None:
     assert set(re.findall(r"manage\.py (\w+)", UNIT.read_text())) <= get_commands().keys()
     copy = tmp_path / UNIT.name
     copy.write_text(UNIT.read_text().replace("/opt/contact-exports/.venv/bin/python", "/bin/true"))

@@ -39,7 +39,7 @@ def test_relative_links_point_to_existing_files(page: Path) -> None:
 
 
 @for_each_page
-def test_documented_paths_exist(page: Path) -> None:
+def test_file_paths_mentioned_in_the_documentation_exist(page: Path) -> None:
     paths = [code for code in find_inline_code(page) if re.fullmatch(r"[\w.-]+/[\w./-]*", code)]
 
     assert [path for path in paths if path.endswith(PATH_SUFFIXES) and not (PROJECT / path).exists()] == []
@@ -63,7 +63,7 @@ def test_documented_settings_exist(page: Path) -> None:
 
 
 @pytest.mark.parametrize("codes", [Status, FailureReason, CancellationOutcome, HoldCause])
-def test_status_reference_lists_every_code(codes: type[StrEnum]) -> None:
+def test_status_documentation_lists_every_status_and_reason_code(codes: type[StrEnum]) -> None:
     text = (DOCS / "statuses.md").read_text()
 
     assert [code for code in codes if f"| `{code}` |" not in text] == []

@@ -22,7 +22,7 @@ HASH = "ab" * 32
         (b"a.csv\na.csv\n", ListedFile()),
     ],
 )
-def test_partner_list_is_parsed_in_common_formats(content: bytes, expected: ListedFile) -> None:
+def test_list_of_received_files_can_be_parsed_from_common_formats(content: bytes, expected: ListedFile) -> None:
     assert read_partner_list(content, ["a.csv", "b.csv"]) == {"a.csv": {expected}}
 
 
@@ -34,7 +34,7 @@ def test_partner_list_is_parsed_in_common_formats(content: bytes, expected: List
         (b'name\na.csv\n"b.csv\n', 3, "a quotation mark left open"),
     ],
 )
-def test_oversized_or_malformed_list_is_rejected(start: bytes, lines: int, words: str) -> None:
+def test_oversized_or_malformed_list_of_received_files_is_rejected(start: bytes, lines: int, words: str) -> None:
     with pytest.raises(PartnerListError, match=words):
         read_partner_list(start + b"a.csv\n" * lines, ["a.csv"])
 
@@ -50,12 +50,14 @@ def test_oversized_or_malformed_list_is_rejected(start: bytes, lines: int, words
     ],
     ids=["unit", "too long", "unit in header", "other hash", "unknown headers"],
 )
-def test_partner_file_list_is_rejected_if_it_contains_an_unusable_value(content: bytes, message: str) -> None:
+def test_list_of_received_files_is_rejected_if_a_size_or_hash_cannot_be_interpreted(
+    content: bytes, message: str
+) -> None:
     with pytest.raises(PartnerListError, match=message):
         read_partner_list(content, ["a.csv"])
 
 
-def test_every_reconciliation_group_except_unclear_maps_to_a_status() -> None:
+def test_every_bulk_reconciliation_category_has_a_target_status_except_the_unclear_category() -> None:
     assert set(bulk_reconciliation.STATUS_BY_GROUP) == set(bulk_reconciliation.Group) - {
         bulk_reconciliation.Group.UNCLEAR
     }

@@ -47,7 +47,7 @@ FINAL_STATE = Observation(frozenset({"Canceled"}), 1, 1, "a")
         ([received(1, REFUSED, request="r")], {"r": (CHANGED, 5.0)}, ""),
     ],
 )
-def test_checker_distinguishes_valid_histories_from_contradictions(
+def test_consistency_checker_accepts_valid_histories_and_rejects_contradictory_ones(
     responses: list[Response], requests: dict[str, tuple[str, float]], found: str
 ) -> None:
     contradictions = "\n".join(find_contradictions(responses, Snapshot({"1": Row(FINAL_STATE)}, requests)))

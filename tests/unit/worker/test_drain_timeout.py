@@ -29,7 +29,7 @@ def test_starting_graceful_shutdown_twice_keeps_the_first_deadline() -> None:
     assert drain.ends_at == ends_at
 
 
-def test_drain_timeout_runs_only_registered_callbacks(settings: Any) -> None:
+def test_drain_timeout_runs_callbacks_except_those_that_were_removed(settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, drain_seconds=0.05)
     drain = Drain()
     unregistered = threading.Event()

@@ -11,7 +11,7 @@ if TYPE_CHECKING:
     import pytest
 
 
-def test_stop_signal_keeps_the_first_reason() -> None:
+def test_setting_the_stop_signal_again_does_not_change_its_reason() -> None:
     stop = StopSignal()
     assert (stop.is_set, stop.reason) == (False, None)
 
@@ -21,7 +21,7 @@ def test_stop_signal_keeps_the_first_reason() -> None:
     assert (stop.is_set, stop.reason) == (True, StopReason.LEASE_LOST)
 
 
-def test_callbacks_run_once_when_the_signal_is_set() -> None:
+def test_setting_the_stop_signal_runs_each_callback_once() -> None:
     stop = StopSignal()
     calls = list[str]()
     stop.on_set(lambda: calls.append("first"))
@@ -34,7 +34,7 @@ def test_callbacks_run_once_when_the_signal_is_set() -> None:
     assert calls == ["first", "second"]
 
 
-def test_callback_registered_after_the_signal_runs_immediately() -> None:
+def test_callback_runs_immediately_if_the_stop_signal_is_already_set() -> None:
     stop = StopSignal()
     calls = list[bool]()
     stop.set(StopReason.DRAINING)
@@ -45,7 +45,7 @@ def test_callback_registered_after_the_signal_runs_immediately() -> None:
     assert calls == [True]
 
 
-def test_unregistered_callback_does_not_run() -> None:
+def test_callback_removed_from_the_stop_signal_does_not_run() -> None:
     stop = StopSignal()
     calls = list[str]()
     unregister = stop.on_set(lambda: calls.append("taken back"))
@@ -58,7 +58,9 @@ def test_unregistered_callback_does_not_run() -> None:
     assert calls == ["kept"]
 
 
-def test_failing_callback_does_not_block_the_others(caplog: pytest.LogCaptureFixture) -> None:
+def test_exception_in_one_stop_signal_callback_does_not_prevent_other_callbacks(
+    caplog: pytest.LogCaptureFixture,
+) -> None:
     stop = StopSignal()
     calls = list[str]()
 
@@ -73,7 +75,7 @@ def test_failing_callback_does_not_block_the_others(caplog: pytest.LogCaptureFix
     assert [record.message for record in caplog.records] == ["stop_callback_failed"]
 
 
-def test_callback_can_use_the_signal_without_a_deadlock() -> None:
+def test_stop_signal_callback_can_register_another_callback_without_a_deadlock() -> None:
     stop = StopSignal()
     calls = list[StopReason | None]()
     stop.on_set(lambda: stop.on_set(lambda: calls.append(stop.reason)))
