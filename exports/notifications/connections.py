@@ -2,6 +2,7 @@
 
 import http.client
 import io
+import socket
 from contextlib import closing
 from typing import Final
 from urllib.parse import unquote
@@ -93,10 +94,17 @@ def _send_request(url: str, body: bytes, headers: dict[str, str]) -> tuple[int, 
         # Stop after the headers: the response body is not needed, and could be endless.
         while not isinstance(event := protocol.next_event(), h11.Response):
             if event is h11.NEED_DATA:
-                data = stream.recv(io.DEFAULT_BUFFER_SIZE)
-                if connection.is_aborted:
-                    raise TimeoutError("timed out")
-                if not data:
-                    raise ConnectionError("the receiver closed the connection")
-                protocol.receive_data(data)
+                protocol.receive_data(_receive(stream, connection))
         return event.status_code, event.reason.decode("latin-1")
+
+
+def _receive(stream: socket.socket, connection: OutboundConnection) -> bytes:
+    try:
+        data = stream.recv(io.DEFAULT_BUFFER_SIZE)
+    finally:
+        # Depending on the TLS library, an aborted read returns nothing or raises a misleading error.
+        if connection.is_aborted:
+            raise TimeoutError("timed out")
+    if not data:
+        raise ConnectionError("the receiver closed the connection")
+    return data
