@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
-DEEPLY_NESTED = "[" * 20_000 + "]" * 20_000
+DEEPLY_NESTED = "[" * 400_000 + "]" * 400_000
 
 
 def assert_error(response: Any, status: int, code: str) -> dict[str, Any]:
@@ -57,6 +57,14 @@ def send(browser: RoleClient, caller: Caller, body: Any, content_type: str = "ap
 )
 def test_invalid_json_is_reported_as_malformed(browser: RoleClient, caller: Caller, body: bytes) -> None:
     assert_error(send(browser, caller, body), 400, "Malformed")
+
+
+@pytest.mark.parametrize("depth", [800, 20_000])  # The depth that the JSON parser accepts varies by Python version.
+@pytest.mark.parametrize("field", ["id", "destination_id", "selection", "not_before"])
+def test_deeply_nested_value_is_rejected(browser: RoleClient, caller: Caller, field: str, depth: int) -> None:
+    body = f'{{"{field}": {"[" * depth}{"]" * depth}}}'
+
+    assert send(browser, caller, body).status_code == 400
 
 
 def test_response_to_an_empty_request_body_lists_the_required_fields(browser: RoleClient, caller: Caller) -> None:
