@@ -74,7 +74,15 @@ def test_process_refuses_to_run_with_transaction_or_statement_pooling(
     assert "Traceback" not in result.stderr
 
 
-@pytest.mark.parametrize("name", [name for name, process in PROCESSES.items() if process.roles])
+@pytest.mark.parametrize(
+    "name",
+    [
+        # The other processes are Celery workers too, and differ only in their queues and roles.
+        name if name in {"web", "worker", "dispatcher"} else pytest.param(name, marks=pytest.mark.soak)
+        for name, process in PROCESSES.items()
+        if process.roles
+    ],
+)
 def test_every_process_in_the_process_list_refuses_transaction_pooling(
     name: str, stack: Stack, spool: Path, pooler_directory: Path
 ) -> None:
