@@ -41,8 +41,8 @@ def build_selection(
     Args:
         tenant_id: The tenant whose contacts are selected.
         request_id: Used to derive the selection's ID, so that a retry with the same content gets the same ID.
-        conditions: Conditions in addition to the contract's.
-        external_ids: The CRM's IDs, or None for no list. Their order and duplicates do not matter.
+        conditions: Conditions that apply in addition to the contract's filter.
+        external_ids: The CRM IDs to send, in any order. None means that contacts are not restricted by ID.
     """
     ids = None if external_ids is None else sorted(set(map(normalize_id, external_ids)))
     stored_conditions = [condition.model_dump(mode="json") for condition in conditions]

@@ -64,8 +64,11 @@ class Match:
 def find_matches(tenant_id: UUID, subject: Subject) -> list[Match]:
     """Return the contacts that may be the person in a privacy request.
 
-    The contact with the external ID given in `subject` matches. So does any contact that has ever had the email address
-    given in `subject`, or one of that first contact's email addresses.
+    A contact matches in any of these cases:
+
+    - It has the external ID in `subject`.
+    - It has ever had the email address in `subject`.
+    - It has ever had an email address of the contact with that external ID.
 
     Raises:
         SubjectError: The subject is invalid, or more than MAX_MATCHES contacts have the given address.

@@ -52,10 +52,10 @@ class DispatchResult:
 
 
 def run_once(limit: int, after_tenant: UUID = NO_TENANT) -> DispatchResult:
-    """Publish one batch of wake-ups. Database and broker errors propagate, and leave the batch unpublished.
+    """Publish one batch of outbox messages. Database and broker errors propagate, and leave the batch unpublished.
 
-    Once the broker's queue has shrunk to half of EXPORT_DISPATCH_DEPTH, it is refilled up to that limit. Concurrent
-    dispatchers can together exceed the limit.
+    Once the broker's queue has shrunk to half of EXPORT_DISPATCH_DEPTH, it is refilled to that depth. Concurrent
+    dispatchers can together exceed the depth.
 
     Args:
         limit: The maximum batch size.

@@ -196,7 +196,7 @@ def _discount_after_fence(case: Case) -> Iterator[Evidence]:
 
 
 def _read_reply(results: list[PublishedFile], *, requests: int) -> Reply:
-    """Reduce the server's replies to all requests to publish a file to a single `Reply`.
+    """Combine the server's replies to a file's publish requests into one `Reply`.
 
     If no request was accepted and any response was lost, the result is `NO_RESPONSE`, even if a retry was refused.
     """

@@ -238,7 +238,7 @@ def _explain_not_delivered(case: Case, verdict: Verdict) -> Verdict:
 def find_obstacle(case: Case, found: Mapping[str, StatResult]) -> NotPublishedReason | None:
     """Return the reason why the files must not be published, or None if publishing may proceed (invariant I8).
 
-    `found` contains the stat result of each final name.
+    `found` shows what the server already has under each name that is about to be published.
     """
     if case.original_acknowledged or any(each.accepted for each in find_acknowledgments(case, Binding.ORIGINAL)):
         return NotPublishedReason.ORIGINAL_DELIVERED

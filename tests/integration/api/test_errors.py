@@ -231,7 +231,7 @@ def test_unavailable_database_returns_503_with_retry_after(caller: Caller, desti
     assert not ExportJob.objects.exists()
 
 
-def test_error_response_after_a_commit_does_not_state_that_nothing_was_saved(
+def test_error_response_is_truthful_if_the_change_was_already_committed(
     caller: Caller, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def lose_the_database(jobs: list[ExportJob]) -> Any:

@@ -37,7 +37,7 @@ def superuser(stack: Stack, transactional_db: None) -> Iterator[psycopg.Connecti
         yield session
 
 
-def test_single_export_statements_use_the_id_index_despite_stale_statistics(
+def test_lookups_by_export_id_use_the_index_despite_stale_statistics(
     superuser: psycopg.Connection,
 ) -> None:
     superuser.execute("DELETE FROM export_jobs WHERE status <> 'Completed'")

@@ -151,7 +151,7 @@ def test_rename_is_not_repeated_if_the_connection_drops_partway_through_it(
 def test_delayed_rename_is_awaited_and_not_repeated(
     partner: TestPartner, behaviour: Behaviour, monkeypatch: pytest.MonkeyPatch, min_wait: float, upload: float
 ) -> None:
-    """Some servers rename a file by copying it, so the worker allows a rename at least as much time as the upload."""
+    """Some servers rename a file by copying it, so the worker waits at least as long as the upload took."""
     monkeypatch.setattr(final_names, "MIN_RENAME_WAIT_SECONDS", min_wait)
 
     async def delay(request: str, files: FlakyFiles) -> None:

@@ -105,7 +105,7 @@ def end_outage(proxy: WireProxy, accepted_before: int, refused: threading.Event)
 
 @each_write
 @pytest.mark.usefixtures("short_timeouts")
-def test_write_is_confirmed_after_its_response_times_out(
+def test_worker_finds_that_its_write_committed_after_a_response_timeout(
     write: AttemptWrite, proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     context = write.prepare(recipient, lossy)

@@ -375,7 +375,7 @@ def test_privacy_notices_for_requests_made_before_a_database_rewind_wait_for_the
     assert collect_ids() == ["000001"]
 
 
-def test_console_shows_the_period_of_data_loss_and_possible_disclosures_after_a_database_rewind(
+def test_console_shows_what_may_have_been_lost_after_a_database_restore(
     recipient: Recipient, administrator: RoleClient
 ) -> None:
     name = f"contacts-{uuid4()}.csv"
