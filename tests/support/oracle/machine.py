@@ -7,6 +7,7 @@ Each run uses a random subset of the operations and outcomes (swarm testing), be
 another. For example, resending all contacts repairs a wrong delta baseline.
 """
 
+import sys
 from collections import Counter
 from collections.abc import Callable, Iterable
 from dataclasses import replace
@@ -17,6 +18,7 @@ from hypothesis import HealthCheck, Phase, assume, seed, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, rule, run_state_machine_as_test
 
+from tests.support.audit import find_violations
 from tests.support.oracle.driver import Outcome, Product, Servers
 from tests.support.oracle.model import (
     COUNTRIES,
@@ -350,8 +352,11 @@ class Oracle(RuleBasedStateMachine):
                         assert names <= partner.notified, f"I14: no notice named {names}"
 
     def teardown(self) -> None:
-        """Delete the rows and files that this run created."""
+        """Audit the database, then delete the rows and files that this run created."""
+        violations = find_violations()
         self.product.close()
+        # During a failure, the audit's findings would replace the original error.
+        assert sys.exception() or not violations, violations
 
 
 def run_oracle(servers: Servers, *, steps: int, first_seed: int, shrinks: bool = False) -> Counter[str]:
