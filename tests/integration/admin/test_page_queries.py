@@ -75,6 +75,9 @@ def test_crawler_covers_all_console_urls() -> None:
 def test_pages_have_no_per_row_queries_or_full_scans() -> None:
     data = PageData()
     data.grow(ROWS)
+    with connections["default"].cursor() as cursor:
+        # Earlier tests leave dead rows. In such small tables, a bloated index makes the planner choose another one.
+        cursor.execute(f"VACUUM FULL ANALYZE {', '.join(connections['default'].introspection.table_names())}")
     browser = sign_in_with_all_roles(data.tenant)
 
     queries = {page.name: capture_page_queries(browser, page) for page in list_pages(data.tenant)}
