@@ -113,9 +113,9 @@ class HoldAdmin(ConsoleAdmin):
         return format_html(_("Ended {}"), render_component("byline", at=hold.ended_at, by=hold.ended_by))
 
     @admin.display(description=gettext_lazy("reason for ending"))
-    def end_reason(self, hold: Hold) -> str | None:
+    def end_reason(self, hold: Hold) -> str:
         """Return the reason that was given for ending the hold."""
-        return hold.ended_reason or None
+        return hold.ended_reason or "—"
 
 
 def may_end(request: HttpRequest, hold: Hold) -> bool:
