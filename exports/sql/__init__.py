@@ -11,7 +11,7 @@ would not help: the right ones exist, but stale statistics make a wrong plan loo
 
 - Statements that find a row by ID compare `status || ''`, which no index matches. With a plain `status`, the planner
   prefers a partial index such as the index of queued exports, expects that index to be empty, and scans the queue for
-  every claim.
+  every claim. Likewise, the query for a partner's latest completed export would sort the partner's whole history.
 - The worker, acknowledger and dispatcher roles set `enable_seqscan = off`. A sequential scan is the cheapest plan for
   a small table, and would stay in use as the table grows. Bulk operations on contacts choose their own setting.
 
@@ -22,12 +22,11 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, Self
+from typing import Any
 
-import psycopg
 from django.db import DEFAULT_DB_ALIAS, connections
-from django.db.backends.base.base import BaseDatabaseWrapper
-from django.db.backends.utils import CursorWrapper
+
+from exports.compat.prepared_cursor import open_cursor
 
 HEADER_FIELDS = ("Transition", "Guard", "Locks", "Role", "Returns")
 PARAMETER = re.compile(r"%\((\w+)\)s")
@@ -49,37 +48,9 @@ def execute(
     Returns:
         The result rows, or an empty list if the statement has no result set.
     """
-    with _open_cursor(connections[using], _PreparedCursor if prepare else _UnpreparedCursor) as cursor:
+    with open_cursor(connections[using], prepare=prepare) as cursor:
         cursor.execute(text, params)
         return [] if cursor.rownumber is None else cursor.fetchall()
-
-
-class _PreparedCursor(psycopg.Cursor[Row]):
-    """A cursor that supplies psycopg's `prepare` argument, because Django's cursor does not forward it."""
-
-    prepare = True
-
-    def execute(self, query: Any, params: Any = None, **options: Any) -> Self:
-        return super().execute(query, params, prepare=self.prepare, **options)
-
-
-class _UnpreparedCursor(_PreparedCursor):
-    prepare = False
-
-
-def _open_cursor(connection: BaseDatabaseWrapper, cursor_class: type[psycopg.Cursor[Row]]) -> CursorWrapper:
-    """Return a Django cursor that wraps a psycopg cursor of the given class.
-
-    Django's `server_side_binding` option would affect every ORM query, and not all ORM queries can be prepared.
-    """
-    with connection.cursor() as cursor:  # connects, or reconnects after a failed health check
-        driver_connection = cursor.connection
-    default_class = driver_connection.cursor_factory
-    driver_connection.cursor_factory = cursor_class
-    try:
-        return connection.cursor()
-    finally:
-        driver_connection.cursor_factory = default_class
 
 
 @dataclass(frozen=True, slots=True)

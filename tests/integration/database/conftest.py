@@ -17,9 +17,9 @@ HERE = Path(__file__).parent
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Apply the django_db marker to every test in this directory."""
+    """Apply the django_db marker to the tests in this directory, unless a test or its module has that marker."""
     for item in items:
-        if item.path.is_relative_to(HERE):
+        if item.path.is_relative_to(HERE) and item.get_closest_marker("django_db") is None:
             item.add_marker(pytest.mark.django_db)
 
 

@@ -1,0 +1,39 @@
+"""Django cursors that bind parameters on the server, and that can prepare their statements.
+
+Private API: the `cursor` attribute of Django's `CursorWrapper`, which holds the psycopg cursor.
+
+Reason: PostgreSQL takes longer to plan the protocol's statements than to run them, so they must be prepared. Django's
+`server_side_binding` option would affect every ORM query, and not all ORM queries can be prepared.
+
+Contract test: tests/integration/database/test_prepared_cursor.py. Django is pinned to one feature release.
+"""
+
+from typing import Any, Self
+
+import psycopg
+from django.db.backends.base.base import BaseDatabaseWrapper
+from django.db.backends.utils import CursorWrapper
+
+
+def open_cursor(connection: BaseDatabaseWrapper, *, prepare: bool) -> CursorWrapper:
+    """Return a Django cursor that binds parameters on the server.
+
+    If `prepare` is true, the database session caches each statement and its plan.
+    """
+    wrapper = connection.cursor()
+    cursor_class = _PreparedCursor if prepare else _UnpreparedCursor
+    wrapper.cursor = cursor_class(wrapper.cursor.connection)
+    return wrapper
+
+
+class _PreparedCursor(psycopg.Cursor[tuple[Any, ...]]):
+    """A cursor that supplies psycopg's `prepare` argument, because Django's cursor does not forward it."""
+
+    prepare = True
+
+    def execute(self, query: Any, params: Any = None, **options: Any) -> Self:
+        return super().execute(query, params, prepare=self.prepare, **options)
+
+
+class _UnpreparedCursor(_PreparedCursor):
+    prepare = False
