@@ -11,11 +11,12 @@ from exports.models import AuthorizedFile, ExportJob, Hold
 from exports.sql import execute
 from exports.states import HoldCause
 
-_LAST_COUNTS = """
+# An authorized export that has none of these statuses is Completed. See "Planner hints" in exports.sql.
+PREVIOUS_COUNTS = """
 SELECT counts::text FROM authorized_files
 WHERE attempt_id = (SELECT attempt_id FROM export_jobs
-                    WHERE destination_id = %(destination_id)s::uuid AND status = 'Completed'
-                      AND delivery_authorized_at IS NOT NULL
+                    WHERE destination_id = %(destination_id)s::uuid AND delivery_authorized_at IS NOT NULL
+                      AND status || '' NOT IN ('Delivering', 'Failed', 'OutcomeUnknown')
                     ORDER BY delivery_authorized_at DESC LIMIT 1)
   AND counts ? 'selected'
 """
@@ -26,7 +27,7 @@ def find_unreleased(job: ExportJob, contract: Contract, file: ExportFile) -> lis
 
     The export must be held if there are any findings.
     """
-    last = execute(_LAST_COUNTS, {"destination_id": job.destination_id})
+    last = execute(PREVIOUS_COUNTS, {"destination_id": job.destination_id})
     previous_size = BuildCounts.model_validate_json(last[0][0]).contract_size if last else None
     findings = list(run_checks(contract, file.counts, rows=file.rows, previous_size=previous_size, now=timezone.now()))
     released = _load_released(job) if findings else []

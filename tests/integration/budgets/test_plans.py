@@ -2,7 +2,6 @@
 
 import re
 from collections.abc import Iterator
-from dataclasses import replace
 
 import psycopg
 import pytest
@@ -11,7 +10,8 @@ from django.test.utils import CaptureQueriesContext
 
 from config.dev.stack import Stack
 from exports.conf import get_settings
-from exports.sql import STATEMENTS, Statement
+from exports.sql import PARAMETER, STATEMENTS
+from exports.worker.file_checks import PREVIOUS_COUNTS
 from reconciliation.recovery import find_expired_attempts
 from tests.support.factories.export_history import fill_jobs
 from tests.support.routing import run_as
@@ -46,26 +46,44 @@ def test_lookups_by_export_id_use_the_index_despite_stale_statistics(
     names = [
         name for name, each in STATEMENTS.items() if "job_id" in each.parameters and "batch" not in each.parameters
     ]
-    read = {name: _find_indexes(superuser, STATEMENTS[name]) for name in names}
+    read = {name: _find_indexes(superuser, STATEMENTS[name].text) for name in names}
     assert {name: found for name, found in read.items() if not found <= BY_ID} == {}
 
-    claim = STATEMENTS["claim"]
-    without_hint = replace(claim, name="without_hint", text=claim.text.replace(" || ''", ""))
+    without_hint = STATEMENTS["claim"].text.replace(" || ''", "")
     assert _find_indexes(superuser, without_hint) - BY_ID, "the planner no longer needs the hint"
 
 
-def _find_indexes(superuser: psycopg.Connection, statement: Statement) -> set[str]:
+def _find_indexes(superuser: psycopg.Connection, statement: str) -> set[str]:
     """Return the names of the export_jobs indexes used by a statement's generic plan.
 
     If the plan scans the table itself, the table's name is included.
     """
-    names = sorted(statement.parameters)
-    text = re.sub(r"%\((\w+)\)s", lambda match: f"${names.index(match[1]) + 1}", statement.text)
-    superuser.execute(f"PREPARE {statement.name} AS {text}".encode())
-    plan = superuser.execute(
-        f"EXPLAIN EXECUTE {statement.name} ({', '.join(['NULL'] * len(names))})".encode()
-    ).fetchall()
-    return set(re.findall(r"Scan (?:using|on) (\w*export_jobs\w*)", "\n".join(row[0] for row in plan)))
+    return set(re.findall(r"Scan (?:using|on) (\w*export_jobs\w*)", _explain(superuser, statement)))
+
+
+def _explain(superuser: psycopg.Connection, statement: str) -> str:
+    """Prepare an SQL statement that has named placeholders, and return its query plan as text."""
+    names = sorted(set(PARAMETER.findall(statement)))
+    text = PARAMETER.sub(lambda match: f"${names.index(match[1]) + 1}", statement)
+    superuser.execute(f"PREPARE explained AS {text}".encode())
+    plan = superuser.execute(f"EXPLAIN EXECUTE explained ({', '.join(['NULL'] * len(names))})".encode()).fetchall()
+    superuser.execute("DEALLOCATE explained")
+    return "\n".join(line for (line,) in plan)
+
+
+def test_previous_file_is_found_without_sorting_the_export_history(superuser: psycopg.Connection) -> None:
+    """The plan is chosen while few exports are completed, and stays in use as their number grows."""
+    superuser.execute("""
+        UPDATE export_jobs SET status = 'Queued', attempt_id = NULL, claimed_by = NULL, expected_file_name = NULL,
+            expected_file_bytes = NULL, expected_file_sha256 = NULL, delivery_authorized_at = NULL
+        WHERE id IN (SELECT id FROM export_jobs WHERE status = 'Completed' OFFSET 20)""")
+    superuser.execute("VACUUM FULL ANALYZE export_jobs")
+    superuser.execute("SET plan_cache_mode = force_generic_plan")
+
+    assert "Sort" not in _explain(superuser, PREVIOUS_COUNTS)
+
+    without_hint = re.sub(r"status \|\| '' NOT IN \(.*\)", "status = 'Completed'", PREVIOUS_COUNTS)
+    assert "Sort" in _explain(superuser, without_hint), "the planner no longer needs the hint"
 
 
 def test_query_for_exports_to_re_enqueue_uses_an_index_range_scan() -> None:
