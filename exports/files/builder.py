@@ -25,14 +25,12 @@ from psycopg.pq.abc import PGconn, PGresult
 
 from exports.compat.driver_connection import open_driver_connection
 from exports.conf import get_settings
-from exports.contacts.fields import get_fields
 from exports.contracts.checks import describe_character
 from exports.contracts.contract import Contract
 from exports.contracts.file_format import LineEnd
 from exports.contracts.selection import Condition
 from exports.errors import BuildInterruptedError, BuildStoppedError, ExportBuildError, ExportError
 from exports.files import deltas
-from exports.files.conditions import Fields, get_field
 from exports.files.contact_set import ContactSet
 from exports.files.counts import BuildCounts
 from exports.files.layout import begin_file, compose_copy, end_file
@@ -61,6 +59,14 @@ SETTINGS: Final = {
     "bytea_output": "hex",
 }
 """PostgreSQL settings for the build's transaction."""
+
+# The lock precedes the snapshot: a table that is rewritten while the build waits would appear empty.
+_TRANSACTION: Final = sql.SQL("""
+BEGIN ISOLATION LEVEL REPEATABLE READ {access};
+{settings};
+LOCK TABLE contacts IN ACCESS SHARE MODE;
+{queries};
+COMMIT""")
 
 _NON_BLOCKING: Final = 1
 _UNTRANSLATABLE_CHARACTER: Final = "22P05"
@@ -108,7 +114,7 @@ def build(
         tenant_id: The tenant whose contacts are read.
         contract: Defines the selection and the format.
         stop: Ends the build within 100 ms, even while the query waits for a lock.
-        contract_id: The contract's version. If given, the fields that it uses are cached.
+        contract_id: The contract's version. If given, the build's SQL is cached.
         name: The file's name at the partner.
         day: The date for header and trailer records. Defaults to today in the contract's time zone.
         conditions: Narrows the contract's selection with further conditions.
@@ -121,16 +127,22 @@ def build(
         ExportBuildError: The build cannot succeed until something is changed.
 
     """
-    copy = _CopyReader(contract, name, day or datetime.now(ZoneInfo(contract.time_zone)).date(), stop)
+    today = datetime.now(ZoneInfo(contract.time_zone)).date()
+    copy = _CopyReader(contract, name, day or today, stop)
     try:
-        is_cacheable = contract_id is not None and not conditions
-        fields = _get_contract_fields(tenant_id, contract, contract_id) if is_cacheable else get_fields(tenant_id)
-        statements = _compose_build(ContactQuery(tenant_id, contract, fields, conditions, numbers), job_id, attempt_id)
+        if contract.only_changes:
+            query = ContactQuery.load(tenant_id, contract, conditions, numbers)
+            statements = _compose_delta_build(query, job_id, attempt_id)
+        elif contract_id is None or conditions or numbers is not None:
+            query = ContactQuery.load(tenant_id, contract, conditions, numbers)
+            statements = _compose_full_build(_compose_full_queries(query), attempt_id)
+        else:
+            statements = _compose_full_build(_get_cached_queries(tenant_id, contract, contract_id, today), attempt_id)
         copy.check_stop()
         with create_file(job_id, attempt_id) as stream, _borrow_connection() as connection:
             written = _HashedFile(stream)
             with pack(cast("IO[bytes]", written), contract, name) as packed:
-                for block in copy.read(connection.pgconn, statements):
+                for block in copy.read(connection.pgconn, statements.as_string()):
                     packed.write(block)
                     progress(copy.rows, written.size)
                     copy.check_stop()
@@ -164,49 +176,47 @@ class _HashedFile:
 
 
 @lru_cache(maxsize=1_024)
-def _get_contract_fields(tenant_id: UUID, contract: Contract, _contract_id: UUID) -> Fields:
-    """Return the contact fields that a contract version uses. The result is cached, because such fields cannot change.
+def _get_cached_queries(tenant_id: UUID, contract: Contract, _contract_id: UUID, _today: date) -> sql.SQL:
+    """Return the result of `_compose_full_queries()` for all contacts that a contract version selects.
 
-    The cache key includes the version's ID. After a database restore, a version with identical terms can refer to
-    fields that are stored in different positions.
+    The result can be cached, because the fields that a contract uses cannot change. Two arguments serve only as cache
+    keys. `_today` is needed because filters such as "within 30 days" contain the date. `_contract_id` is needed because
+    a database restore can change where a field is stored, while the contract's terms stay the same.
     """
-    fields = get_fields(tenant_id)
-    return {key: get_field(key, fields) for key in contract.field_keys}
+    return sql.SQL(_compose_full_queries(ContactQuery.load(tenant_id, contract)).as_string())
 
 
-def _compose_build(query: ContactQuery, job_id: UUID, attempt_id: UUID) -> str:
-    """Return the SQL statements that build an export file. They are sent to PostgreSQL in one round trip."""
-    contract = query.contract
-    settings = SETTINGS | {"application_name": f"contact-exports build {attempt_id}"}
-    preparation = comparison = sql.Composed([])
-    if contract.only_changes:
-        settings |= deltas.SETTINGS
-        preparation = deltas.compose_preparation(job_id, attempt_id, _compose_settings(settings))
-        comparison = deltas.compose_comparison(query, attempt_id)
-        rows = deltas.compose_rows(query, attempt_id)
-    else:
-        rows = query.select_ordered(sql.SQL("int8send(contact.id), {}").format(query.cells()))
-    # The lock precedes the snapshot: a table that is rewritten while the build waits would appear empty.
-    statements = sql.SQL("""
-        {preparation}
-        BEGIN ISOLATION LEVEL REPEATABLE READ {access};
-        {settings};
-        LOCK TABLE contacts IN ACCESS SHARE MODE;
-        SELECT jsonb_strip_nulls(to_jsonb(statistics)) AS statistics FROM ({statistics}) statistics;
-        {comparison}
-        {copy};
-        COMMIT""")
-    return statements.format(
-        access=sql.SQL("READ WRITE" if contract.only_changes else "READ ONLY"),
-        preparation=preparation,
-        settings=_compose_settings(settings),
-        comparison=comparison,
-        statistics=query.statistics(count_selected=contract.has_count_in_header and not contract.only_changes),
-        copy=compose_copy(rows, contract),
-    ).as_string()
+def _compose_full_queries(query: ContactQuery) -> sql.Composed:
+    """Return the SQL statements that read the statistics and rows of a full file, as opposed to a delta."""
+    rows = query.select_ordered(sql.SQL("int8send(contact.id), {}").format(query.cells()))
+    statistics = _compose_statistics(query, count_selected=query.contract.has_count_in_header)
+    return sql.SQL("{}; {}").format(statistics, compose_copy(rows, query.contract))
 
 
-def _compose_settings(settings: dict[str, str]) -> sql.Composed:
+def _compose_statistics(query: ContactQuery, *, count_selected: bool) -> sql.Composed:
+    statement = sql.SQL("SELECT jsonb_strip_nulls(to_jsonb(statistics)) AS statistics FROM ({}) statistics")
+    return statement.format(query.statistics(count_selected=count_selected))
+
+
+def _compose_delta_build(query: ContactQuery, job_id: UUID, attempt_id: UUID) -> sql.Composed:
+    """Return the SQL statements that register a delta file, compare the contacts with its baseline, and read it."""
+    settings = _compose_settings(SETTINGS | deltas.SETTINGS, attempt_id)
+    queries = sql.SQL("{statistics}; {comparison} {copy}").format(
+        statistics=_compose_statistics(query, count_selected=False),
+        comparison=deltas.compose_comparison(query, attempt_id),
+        copy=compose_copy(deltas.compose_rows(query, attempt_id), query.contract),
+    )
+    transaction = _TRANSACTION.format(access=sql.SQL("READ WRITE"), settings=settings, queries=queries)
+    return deltas.compose_preparation(job_id, attempt_id, settings) + transaction
+
+
+def _compose_full_build(queries: sql.Composable, attempt_id: UUID) -> sql.Composed:
+    settings = _compose_settings(SETTINGS, attempt_id)
+    return _TRANSACTION.format(access=sql.SQL("READ ONLY"), settings=settings, queries=queries)
+
+
+def _compose_settings(settings: dict[str, str], attempt_id: UUID) -> sql.Composed:
+    settings = settings | {"application_name": f"contact-exports build {attempt_id}"}
     assignment = sql.SQL("SET LOCAL {} = {}")
     return sql.SQL("; ").join(assignment.format(sql.Identifier(name), value) for name, value in settings.items())
 
@@ -253,7 +263,12 @@ class _CopyReader:
             raise BuildStoppedError
 
     def read(self, server: PGconn, statements: str) -> Iterator[bytes]:
-        """Run the build's SQL statements and yield the file's content. Raise _QueryError or psycopg.Error on error."""
+        """Send the build's SQL statements in one round trip, and yield the file's content.
+
+        Raises:
+            _QueryError: PostgreSQL rejected a statement.
+            psycopg.Error: The connection failed.
+        """
         server.send_query(statements.encode())
         while server.flush():
             self._wait(server, select.POLLIN | select.POLLOUT)

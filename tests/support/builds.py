@@ -22,12 +22,12 @@ from tests.support.waiting import wait_until
 def build_file(tenant: Tenant, *, stop: StopSignal | None = None, **changes: Any) -> ExportFile:
     """Build an export file under the worker's database role.
 
-    `job_id`, `attempt_id`, `name`, `progress`, `conditions` and `numbers` are passed to `build()`. All other keyword
-    arguments set contract terms.
+    `job_id`, `attempt_id`, `contract_id`, `name`, `progress`, `conditions` and `numbers` are passed to `build()`. All
+    other keyword arguments set contract terms.
     """
     build_arguments = {
         name: changes.pop(name)
-        for name in ("job_id", "attempt_id", "name", "progress", "conditions", "numbers")
+        for name in ("job_id", "attempt_id", "contract_id", "name", "progress", "conditions", "numbers")
         if name in changes
     }
     ids: dict[str, Any] = {"job_id": uuid.uuid4(), "attempt_id": uuid.uuid4(), "tenant_id": tenant.id}

@@ -2,6 +2,8 @@
 
 from datetime import UTC, datetime, timedelta
 from typing import Any
+from unittest.mock import Mock, patch
+from uuid import uuid4
 
 import pytest
 
@@ -93,6 +95,28 @@ def test_within_days_filter_includes_both_bounds_and_excludes_future_dates(tenan
         ContactFactory.create(tenant=tenant, external_id=key, birthday=str(today - timedelta(days_ago)))
 
     assert select(tenant, where("birthday", "within_days", "30")) == "qr"
+
+
+def test_within_days_filter_moves_with_the_date_although_the_sql_is_cached(tenant: Tenant) -> None:
+    now = datetime.now(UTC)
+    for key, days_ago in {"q": 30, "r": 0, "s": -1}.items():
+        ContactFactory.create(tenant=tenant, external_id=key, birthday=str(now.date() - timedelta(days_ago)))
+    recent = where("birthday", "within_days", "30")
+    contract_id = uuid4()
+    assert select(tenant, recent, contract_id=contract_id) == "qr"
+
+    tomorrow = Mock(now=Mock(return_value=now + timedelta(days=1)))
+    with patch("exports.files.builder.datetime", tomorrow), patch("exports.files.conditions.datetime", tomorrow):
+        assert select(tenant, recent, contract_id=contract_id) == "rs"
+
+
+def test_narrowed_and_complete_builds_of_one_contract_do_not_share_cached_sql(tenant: Tenant) -> None:
+    contract_id = uuid4()
+
+    assert select(tenant, contract_id=contract_id, conditions=[where("country", "is", "AT")]) == "b"
+    assert select(tenant, contract_id=contract_id) == "abei"
+    assert select(tenant, contract_id=contract_id, conditions=[where("country", "is", "DE")]) == "a"
+    assert select(tenant, contract_id=contract_id, numbers=[]) == ""
 
 
 def test_filter_condition_that_does_not_fit_the_field_type_fails_the_build(tenant: Tenant) -> None:
