@@ -15,6 +15,7 @@ from config.dev.processes import wait_until
 from exports.conf import get_settings
 from exports.credentials import encrypt
 from exports.models import Destination, DestinationSecret, ExportJob, Tenant
+from exports.sql import execute
 from exports.states import Status
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, TenantFactory
 from tests.support.sftp.partner import TestPartner
@@ -77,9 +78,13 @@ def create_in_background(destination: Destination, per_second: float) -> Iterato
 
 def wait_for_status(ids: Sequence[UUID], status: Status) -> None:
     """Wait until all the given exports have `status`. Raise TimeoutError after `MAX_WAIT_SECONDS`."""
-    last = ExportJob.objects.filter(id=ids[-1], status=status)  # cheap to poll, which matters on a small machine
+
+    def is_last_finished() -> bool:
+        # Polling must be cheap, because it competes with the measured processes for CPU time.
+        return execute("SELECT status FROM export_jobs WHERE id = %(id)s", {"id": ids[-1]}) == [(status,)]
+
     others = ExportJob.objects.filter(id__in=ids).exclude(status=status)
-    if not wait_until(lambda: last.exists() and not others.exists(), MAX_WAIT_SECONDS):
+    if not wait_until(lambda: is_last_finished() and not others.exists(), MAX_WAIT_SECONDS):
         raise TimeoutError(f"{others.count()} of {len(ids)} exports are not {status} after {MAX_WAIT_SECONDS} s.")
 
 
