@@ -48,7 +48,7 @@ consumed AS (
 event AS (
     INSERT INTO export_attempt_events (job_id, attempt_id, kind, detail, recorded_at)
     SELECT id, attempt_id, 'DeliveryAuthorized', %(final_name)s::text, delivery_authorized_at FROM authorized),
-recipients AS (
+disclosed AS (
     INSERT INTO exported_contacts (attempt_id, part, members)
     SELECT attempt_id, part, substring(%(members)s::bytea FROM 8192 * (ordinal - 1)::int + 1 FOR 8192)
     FROM authorized, unnest(%(parts)s::int[]) WITH ORDINALITY AS held (part, ordinal)),

@@ -27,10 +27,10 @@ from exports.sftp.connection import ConnectError
 from exports.states import Authorization, FailureReason
 from exports.stop_signal import StopReason
 from exports.worker.attempt import Attempt
+from exports.worker.contact_bitmap import record_piece, split_bitmap
 from exports.worker.fencing import begin_fencing
 from exports.worker.file_checks import find_unreleased
 from exports.worker.progress import Phase
-from exports.worker.recipients import record_recipients, split
 from exports.worker.writes import FinalWrite
 
 logger = logging.getLogger(__name__)
@@ -207,10 +207,10 @@ def _authorize_once(attempt: Attempt, file: ExportFile) -> Authorization:
     The contacts are recorded as a bitmap, in one or more pieces. The SQL statement that authorizes the delivery also
     stores the last piece.
     """
-    *earlier, last = split(file.contacts)
+    *earlier, last = split_bitmap(file.contacts)
     for piece in earlier:
         if attempt.write_idempotent(
-            partial(record_recipients, attempt.job.tenant_id, attempt.writes.attempt_id, file.revision, piece)
+            partial(record_piece, attempt.job.tenant_id, attempt.writes.attempt_id, file.revision, piece)
         ):
             return Authorization.CONTACT_SUPPRESSED
     return attempt.writes.authorize(file, attempt.final_name, last, lease_until=attempt.lease.current_until)

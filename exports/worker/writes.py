@@ -19,7 +19,7 @@ from exports.failpoints import failpoint
 from exports.files.spool import ExportFile
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.states import Authorization, Claim, EventKind, FailureReason, PublishingResult, Status, WriteResult
-from exports.worker.recipients import Recipients
+from exports.worker.contact_bitmap import BitmapPiece
 
 logger = logging.getLogger(__name__)
 
@@ -97,14 +97,14 @@ class AttemptWrites:
         return result
 
     def authorize(
-        self, file: ExportFile, final_name: str, recipients: Recipients, *, lease_until: float
+        self, file: ExportFile, final_name: str, last_piece: BitmapPiece, *, lease_until: float
     ) -> Authorization:
         """Authorize the delivery, after which the export cannot be stopped.
 
         Args:
             file: The built file.
             final_name: The file's name at the partner.
-            recipients: The last piece of the bitmap that records which contacts the file contains.
+            last_piece: The last piece of the bitmap that records which contacts the file contains.
             lease_until: The monotonic time until which transient errors are retried.
         """
 
@@ -119,8 +119,8 @@ class AttemptWrites:
                 counts=file.counts.model_dump_json(),
                 file_bytes=file.bytes,
                 file_sha256=file.sha256,
-                parts=recipients.parts,
-                members=recipients.members,
+                parts=last_piece.parts,
+                members=last_piece.members,
             )
             failpoint("authorize.after")
             return result

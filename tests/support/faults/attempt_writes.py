@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from exports.files.spool import ExportFile
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.states import Authorization, Claim, FailureReason, Status
-from exports.worker.recipients import Recipients
+from exports.worker.contact_bitmap import BitmapPiece
 from exports.worker.writes import AttemptWrites, FinalWrite
 from tests.support.constants import WORKER_ID
 from tests.support.factories import ExportFactory, Recipient
@@ -105,7 +105,7 @@ def _claim(context: WriteContext) -> Claim:
 
 def _authorize(context: WriteContext) -> Authorization:
     name = context.recipient.file_path(context.job).name
-    return context.writes.authorize(FILE, name, Recipients([], b""), lease_until=time.monotonic() + RETRY_SECONDS)
+    return context.writes.authorize(FILE, name, BitmapPiece([], b""), lease_until=time.monotonic() + RETRY_SECONDS)
 
 
 ATTEMPT_WRITES = (

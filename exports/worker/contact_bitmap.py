@@ -24,7 +24,7 @@ SELECT exports_contains_suppressed(%(tenant_id)s::uuid, %(revision)s::bigint, %(
 
 
 @dataclass(frozen=True, slots=True)
-class Recipients:
+class BitmapPiece:
     """A piece of the bitmap that records which contacts a file contains.
 
     The bitmap is divided into numbered parts, and a piece is a group of parts that are saved together. `parts` lists
@@ -35,7 +35,7 @@ class Recipients:
     members: bytes
 
 
-def split(contacts: ContactSet) -> Iterator[Recipients]:
+def split_bitmap(contacts: ContactSet) -> Iterator[BitmapPiece]:
     """Split the bitmap of a file's contacts into pieces that are small enough for one SQL statement each.
 
     There is always at least one piece.
@@ -43,10 +43,10 @@ def split(contacts: ContactSet) -> Iterator[Recipients]:
     parts = list(contacts)
     for first in range(0, max(1, len(parts)), MAX_PARTS):
         piece = parts[first : first + MAX_PARTS]
-        yield Recipients([part for part, _ in piece], b"".join(members for _, members in piece))
+        yield BitmapPiece([part for part, _ in piece], b"".join(members for _, members in piece))
 
 
-def record_recipients(tenant_id: UUID, attempt_id: UUID, revision: int, piece: Recipients) -> bool:
+def record_piece(tenant_id: UUID, attempt_id: UUID, revision: int, piece: BitmapPiece) -> bool:
     """Store a piece of the bitmap that records which contacts a file contains. This function is idempotent.
 
     Return whether any contact in the piece was suppressed after the given revision of the contact store.
