@@ -29,7 +29,7 @@ logger = logging.getLogger(__name__)
 
 POLL_SECONDS = 2.0
 """The interval between checks for exited child processes. It also limits how fast a crashing child restarts."""
-EXIT_SECONDS = 20.0
+EXIT_TIMEOUT_SECONDS = 20.0
 """The extra time that a child process has to exit after the graceful shutdown timeout has passed."""
 PR_SET_DUMPABLE = 4
 PR_SET_NAME = 15
@@ -88,7 +88,7 @@ def run_processes(environments: Mapping[str, dict[str, str]], bind: str, drain_s
                     start(name)
                     child.close()
     finally:
-        _stop(list(children.values()), drain_seconds + EXIT_SECONDS)
+        _stop(list(children.values()), drain_seconds + EXIT_TIMEOUT_SECONDS)
 
 
 def _stop(children: list[BaseProcess], timeout_seconds: float) -> None:

@@ -24,7 +24,7 @@ from exports.errors import ExportError
 logger = logging.getLogger(__name__)
 
 MAX_MEMORY_BYTES: Final = 1024**3
-WAIT_SECONDS: Final = 1.0
+POLL_SECONDS: Final = 1.0
 
 _PROJECT: Final = Path(__file__).parent.parent
 _READ_BYTES: Final = 65_536
@@ -44,7 +44,7 @@ def run_isolated(
         function: The function's dotted path. It receives `source` as a file, and yields small JSON values.
         source: The input, which is read from its current position.
         failure: The default error message. If the function raises ExportError, that error's message is used instead.
-        on_wait: Called every WAIT_SECONDS while the child produces no output. It can raise to stop the child.
+        on_wait: Called every POLL_SECONDS while the child produces no output. It can raise to stop the child.
 
     Raises:
         IsolatedError: The function did not finish.
@@ -82,7 +82,7 @@ def _read_lines(descriptor: int, on_wait: Callable[[], None]) -> Iterator[bytes]
     with selectors.DefaultSelector() as selector:
         selector.register(descriptor, selectors.EVENT_READ)
         while True:
-            while not selector.select(WAIT_SECONDS):
+            while not selector.select(POLL_SECONDS):
                 on_wait()
             if not (data := os.read(descriptor, _READ_BYTES)):
                 return

@@ -8,7 +8,7 @@ from celery import shared_task, signals
 from exports.compat.celery_requests import ManualAckTask
 from exports.queue import broker
 from exports.worker.process import get_worker_process
-from exports.worker.retries import FINISH_SECONDS
+from exports.worker.retries import FINISH_TIMEOUT_SECONDS
 from exports.worker.runner import run_wake_up
 
 
@@ -32,4 +32,4 @@ def wait_for_retries(**_: object) -> None:
     """Delay the worker's exit until deliveries in background retry threads have recorded their outcomes."""
     worker = get_worker_process()
     worker.drain.begin()
-    worker.retries.join(give_up_at=worker.drain.ends_at + FINISH_SECONDS)
+    worker.retries.join(deadline=worker.drain.ends_at + FINISH_TIMEOUT_SECONDS)

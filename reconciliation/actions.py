@@ -30,7 +30,7 @@ logger = logging.getLogger(__name__)
 
 STATUS_BY_CONCLUSION: Final = {Conclusion.COMPLETED: Status.COMPLETED, Conclusion.NOT_DELIVERED: Status.FAILED}
 """Maps each definite conclusion about a delivery to the export status that is recorded for it."""
-RETRY_SECONDS: Final = 5.0
+RETRY_TIMEOUT_SECONDS: Final = 5.0
 """How long a write to a locked row is retried. It is short because a user is waiting."""
 
 
@@ -204,7 +204,7 @@ def _record(decision: Decision, kind: EventKind) -> DecisionResult:
             lambda: _write(decision, kind),
             lambda: _read_result(decision, kind),
             unknown=DecisionResult.NO_RESPONSE,
-            give_up_at=time.monotonic() + RETRY_SECONDS,
+            deadline=time.monotonic() + RETRY_TIMEOUT_SECONDS,
             using=ALIAS,
         )
     except IntegrityError as error:

@@ -37,7 +37,7 @@ from reconciliation.remote_file_checks import check_remote_files
 logger = logging.getLogger(__name__)
 
 MAX_ATTEMPTS_PER_RUN = 10_000
-RUN_SECONDS = 60.0
+MAX_RUN_SECONDS = 60.0
 """The time limit of one recovery run.
 
 It equals the default lease duration, because the list of expired attempts is outdated after that time.
@@ -123,7 +123,7 @@ class _Run:
         self.results: Counter[Result] = Counter()
         self._has_checked_servers = False
         self._name = f"recovery:{socket.gethostname()}:{os.getpid()}:{secrets.token_hex(4)}"
-        self._deadline = time.monotonic() + RUN_SECONDS
+        self._deadline = time.monotonic() + MAX_RUN_SECONDS
 
     def process_all(self) -> bool:
         """Process all expired attempts, and return whether the run finished in time.

@@ -25,7 +25,7 @@ from reconciliation.control_files import are_control_files_missing, deliver_miss
 
 logger = logging.getLogger(__name__)
 
-WAIT_SECONDS = 10.0
+MAX_WAIT_SECONDS = 10.0
 """How long the caller waits for the checks of partners' servers to finish.
 
 This is much shorter than a lease, and much longer than a server normally needs to respond.
@@ -42,7 +42,7 @@ _threads_lock = threading.Lock()
 
 
 def check_remote_files(jobs: list[ExportJob], observed_by: str) -> None:
-    """Check the servers for these exports' files. Checks that exceed WAIT_SECONDS continue in the background.
+    """Check the servers for these exports' files. Checks that exceed MAX_WAIT_SECONDS continue in the background.
 
     Args:
         jobs: Exports whose delivery was authorized.
@@ -61,7 +61,7 @@ def check_remote_files(jobs: list[ExportJob], observed_by: str) -> None:
                 thread.start()
                 _threads[destination_id] = thread
                 threads.append(thread)
-    deadline = time.monotonic() + WAIT_SECONDS
+    deadline = time.monotonic() + MAX_WAIT_SECONDS
     for thread in threads:
         thread.join(max(0.0, deadline - time.monotonic()))
 

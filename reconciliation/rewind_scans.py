@@ -30,7 +30,7 @@ from exports.queries.rewinds import find_open_rewind
 from exports.sftp.connection import ConnectError
 from exports.states import Status, derive_delivery_key
 
-SCAN_SECONDS = 60.0
+MAX_SCAN_SECONDS = 60.0
 LEASE = timedelta(minutes=3)
 """How long a worker may take to search a partner's server before another worker repeats the search."""
 
@@ -99,7 +99,7 @@ def _search_under(contract: Contract | None, scan: RewindScan) -> tuple[set[str]
     locations = _list_locations(contract)
     names: set[str] = set()
     with closing(session):
-        session.set_deadline(SCAN_SECONDS)
+        session.set_deadline(MAX_SCAN_SECONDS)
         listings = {folder: session.list_names(folder) for folder in dict(locations)}
         for folder, pattern in locations:
             # Some servers hide a folder's content, but still respond to a stat of a known name.

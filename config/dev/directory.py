@@ -27,7 +27,7 @@ Its presence marks a real installation, whose data must never be deleted or mixe
 """
 
 _STATE_FILE = "passwords-and-ports.json"
-_START_SECONDS = 120  # PostgreSQL may have to replay its WAL after a crash.
+_START_TIMEOUT_SECONDS = 120  # PostgreSQL may have to replay its WAL after a crash.
 _MAX_START_ATTEMPTS = 3
 
 
@@ -136,7 +136,7 @@ class StackDirectory:
                 port = find_free_port()
                 self._save(f"{name} port", port)
             process = self.processes.start(name, command(port), **options)
-            wait_until(lambda: ready in process.read_output() or not process.is_running(), _START_SECONDS)  # noqa: B023 - called at once
+            wait_until(lambda: ready in process.read_output() or not process.is_running(), _START_TIMEOUT_SECONDS)  # noqa: B023 - called at once
             if process.is_running() and ready in process.read_output():
                 return port
             self.processes.stop([name])

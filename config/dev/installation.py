@@ -16,13 +16,13 @@ from config.dev.postgres import DATABASE, Postgres
 from config.dev.processes import DevstackError, Process, sleep_or_stop, wait_until, write_private
 from config.env import URL_VARIABLE, VARIABLES, Environment, read_environment, read_variable
 from config.local_installation import format_env_file, load_defaults, read_env_file
-from config.process_group import EXIT_SECONDS
+from config.process_group import EXIT_TIMEOUT_SECONDS
 
 Report = Callable[[str], None]
 
 MANAGE = (sys.executable, "manage.py")
 POLL_SECONDS = 0.5
-READY_SECONDS = 180
+READY_TIMEOUT_SECONDS = 180
 SETTINGS_TEMPLATE = """\
 # The settings of this installation; see docs/settings.md. Restart `make run` after a change.
 
@@ -66,7 +66,7 @@ def run_installation(path: Path, report: Report) -> NoReturn:
                 sleep_or_stop(POLL_SECONDS)
                 processes.raise_if_exited()
         finally:
-            processes.stop(["serve"], export_settings.drain_seconds + EXIT_SECONDS)
+            processes.stop(["serve"], export_settings.drain_seconds + EXIT_TIMEOUT_SECONDS)
 
 
 def _load_settings(directory: StackDirectory) -> None:
@@ -111,7 +111,7 @@ def _start_servers(directory: StackDirectory, report: Report) -> None:
 
 
 def _wait_until_ready(service: Process, host: str, port: int) -> None:
-    deadline = time.monotonic() + READY_SECONDS
+    deadline = time.monotonic() + READY_TIMEOUT_SECONDS
     while not is_ready(host, port):
         if wait_until(lambda: not service.is_running(), POLL_SECONDS) or time.monotonic() > deadline:
             errors = [line for line in service.read_output().splitlines() if line.startswith("Cannot start")]

@@ -24,8 +24,8 @@ SERVERS = frozenset({"postgres", "broker", "partner"})
 _POLL_SECONDS = 0.02
 _GRACE_SECONDS = 20  # Allows a worker to drain and PostgreSQL to checkpoint.
 _KILL_TIMEOUT_SECONDS = 10  # SIGKILL takes effect at once, except during a slow write to disk
-_COMMAND_SECONDS = 300
-_LINES_SHOWN = 8
+_COMMAND_TIMEOUT_SECONDS = 300
+_MAX_SHOWN_LINES = 8
 
 # Delays the command until a line arrives on stdin. If the parent dies before recording the process, stdin closes and
 # the command never runs.
@@ -96,7 +96,7 @@ class Process:
 
     def read_last_lines(self) -> str:
         """Return the log's path and last lines, for use in an error message."""
-        return "\n".join([f"(from {self.log})", *self.read_output().splitlines()[-_LINES_SHOWN:]])
+        return "\n".join([f"(from {self.log})", *self.read_output().splitlines()[-_MAX_SHOWN_LINES:]])
 
 
 @dataclass
@@ -140,7 +140,7 @@ class Processes:
     def run(self, name: str, command: Sequence[str | Path], **options: Any) -> str:
         """Run a command and return its output. Raise DevstackError if it fails."""
         process = self.start(name, command, **options)
-        wait_until(lambda: not process.is_running(), _COMMAND_SECONDS)
+        wait_until(lambda: not process.is_running(), _COMMAND_TIMEOUT_SECONDS)
         self.stop([name])
         if process.popen.returncode != 0:
             raise DevstackError(f"{name} failed: {process.read_last_lines()}")

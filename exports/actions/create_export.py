@@ -123,7 +123,7 @@ def create_export(
         lambda: _write(request),
         lambda: _reread(request),
         unknown=unknown,
-        give_up_at=time.monotonic() + RETRY_TIMEOUT_SECONDS,
+        deadline=time.monotonic() + RETRY_TIMEOUT_SECONDS,
     )
     if isinstance(result, Created):
         ids = {"job_id": str(request.job_id), "tenant_id": str(request.tenant_id)}

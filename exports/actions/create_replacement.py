@@ -152,7 +152,7 @@ def create_replacement(request: ReplacementRequest) -> Replacement:
         planned.find_replay()
         or planned.validate()
         or write_or_reread(
-            planned.write, planned.reread, unknown=unknown, give_up_at=time.monotonic() + RETRY_TIMEOUT_SECONDS
+            planned.write, planned.reread, unknown=unknown, deadline=time.monotonic() + RETRY_TIMEOUT_SECONDS
         )
     )
 

@@ -22,7 +22,7 @@ from exports.states import Status
 
 MAX_ITEMS: Final = 6
 MAX_PARTNERS: Final = 25
-RECENT_EXPORTS: Final = 30
+MAX_RECENT_EXPORTS: Final = 30
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,7 +76,7 @@ def _load_partners(scope: TenantScope) -> list[Any]:
     latest = delivered.order_by("-delivery_authorized_at")
     schedules = Schedule.objects.filter(destination_id=OuterRef("id")).order_by("next_run_at")
     partners = scope.narrow(Destination.objects.filter(is_enabled=True)).annotate(
-        recent_statuses=ArraySubquery(exports.values("status")[:RECENT_EXPORTS]),
+        recent_statuses=ArraySubquery(exports.values("status")[:MAX_RECENT_EXPORTS]),
         last_delivered_at=Subquery(latest.values("delivery_authorized_at")[:1]),
         last_rows=Subquery(latest.values(rows=file_rows)[:1]),
         next_run_at=Subquery(schedules.values("next_run_at")[:1]),

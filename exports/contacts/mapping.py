@@ -18,7 +18,7 @@ from exports.contacts.tables import Table
 from exports.models import ContactField, ContactImport, ImportMode, ImportSource, ImportStatus
 from exports.states import FieldType
 
-REMEMBERED_IMPORTS: Final = 50
+MAX_EARLIER_IMPORTS: Final = 50
 MIN_TYPE_SHARE: Final = 0.8
 """The minimum fraction of a column's sample values that must be valid for a field type to be suggested."""
 FALLBACK_TYPES: Final = (FieldType.EMAIL, FieldType.PHONE)
@@ -171,7 +171,7 @@ def _get_earlier_imports(record: ContactImport) -> QuerySet[ContactImport]:
 
 def _recall_settings(record: ContactImport, header: Sequence[str]) -> ImportSettings:
     """Return the settings of the recent import whose columns best match `header`."""
-    stored = _get_earlier_imports(record).values_list("settings", flat=True)[:REMEMBERED_IMPORTS]
+    stored = _get_earlier_imports(record).values_list("settings", flat=True)[:MAX_EARLIER_IMPORTS]
     candidates = [each for each in map(ImportSettings.model_validate, stored) if each.id_column in header]
     return max(candidates, key=lambda each: len({*each.columns, each.id_column} & set(header)), default=AUTOMATIC)
 

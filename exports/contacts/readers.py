@@ -21,7 +21,7 @@ Row = tuple[int, list[str]]
 """A record of an imported file: the one-based number of its first line, and its cells."""
 
 MAX_COLUMNS: Final = 1_000
-SAMPLE_ROWS: Final = 100
+MAX_SAMPLE_ROWS: Final = 100
 
 ABSENT: Final = "\uffff"
 """A sentinel cell value for a key that is missing from a JSON object. Unicode reserves it for internal use."""
@@ -37,7 +37,7 @@ def read_csv(file: IO[bytes], settings: ImportSettings) -> Iterator[Row]:
     """Yield the records of a CSV file. Undecodable bytes become lone surrogates, which make a row unreadable."""
     csv.field_size_limit(MAX_LINE_LENGTH)
     lines = _read_lines(file, _detect_encoding(file, settings.encoding))
-    first_lines = list(islice(lines, SAMPLE_ROWS))
+    first_lines = list(islice(lines, MAX_SAMPLE_ROWS))
     delimiter = settings.delimiter
     if first_lines and (hint := _DELIMITER_HINT.fullmatch(first_lines[0])):  # written by Excel
         delimiter = delimiter or hint[1]

@@ -124,7 +124,7 @@ def open_table(file: IO[bytes], settings: ImportSettings) -> Table:
         rows = readers.read_csv(file, settings)
 
     rows = _limit_width(rows)
-    first_rows = list(islice(rows, readers.SAMPLE_ROWS))
+    first_rows = list(islice(rows, readers.MAX_SAMPLE_ROWS))
     header_index = 0 if settings.is_json_lines else _find_header(first_rows, settings)
     header = _name_columns(first_rows[header_index][1])
     body = first_rows[header_index + 1 :]

@@ -16,8 +16,8 @@ MAX_LOADED_BYTES: Final = 50 * 1024 * 1024
 MAX_ROWS: Final = 1_048_576
 """Excel's own limit."""
 MAX_CPU_SECONDS: Final = 60
-"""The CPU time for loading the workbook, and then for every ROWS_PER_LIMIT rows with values."""
-ROWS_PER_LIMIT: Final = 1_000
+"""The CPU time for loading the workbook, and then for every ROWS_PER_CPU_LIMIT rows with values."""
+ROWS_PER_CPU_LIMIT: Final = 1_000
 
 _TOO_LARGE: Final = "The workbook is too large. Save it as CSV."
 
@@ -40,7 +40,7 @@ def read_rows(file: IO[bytes]) -> Iterator[tuple[int, list[object], int]]:
         if values:
             yield line, values, file.tell()
             count += 1
-            if count % ROWS_PER_LIMIT == 0:
+            if count % ROWS_PER_CPU_LIMIT == 0:
                 limit_cpu(MAX_CPU_SECONDS)
 
 

@@ -21,7 +21,7 @@ logger = logging.getLogger(__name__)
 
 TRANSIENT_SQLSTATES = frozenset({"55P03", "57014", "40001", "40P01"})
 """The transient errors: lock_not_available, query_canceled, serialization_failure and deadlock_detected."""
-REREAD_SECONDS = 5.0
+REREAD_TIMEOUT_SECONDS = 5.0
 """How long to keep trying to read the result of an unconfirmed write while the database is unreachable."""
 PAUSE_SECONDS = 0.1
 """The delay before a failed database query is retried."""
@@ -57,7 +57,7 @@ def write_or_reread(
     reread: Callable[[], Result],
     *,
     unknown: Result,
-    give_up_at: float,
+    deadline: float,
     using: str = DEFAULT_DB_ALIAS,
 ) -> Result:
     """Run a conditional write, and re-read its result if the response is lost.
@@ -66,7 +66,7 @@ def write_or_reread(
         write: Performs the write and returns its result.
         reread: Derives the result from the stored state. It must read status and ownership in one query.
         unknown: The result to return if the re-read also fails.
-        give_up_at: The `time.monotonic()` deadline for retrying after transient errors.
+        deadline: The `time.monotonic()` deadline for retrying after transient errors.
         using: The database alias that `write` uses.
 
     Raises:
@@ -80,7 +80,7 @@ def write_or_reread(
             if failure is Failure.ERROR:
                 raise
             logger.warning("database_write_failed", extra={"failure": failure.name, "error": type(error).__name__})
-            if failure is Failure.NO_RESPONSE or time.monotonic() >= give_up_at:
+            if failure is Failure.NO_RESPONSE or time.monotonic() >= deadline:
                 return reread_after_loss(reread, unknown=unknown, using=using)
         time.sleep(PAUSE_SECONDS * random.uniform(0.5, 1.5))  # noqa: S311 - jitter, not a secret
 
@@ -88,11 +88,11 @@ def write_or_reread(
 def reread_after_loss(reread: Callable[[], Result], *, unknown: Result, using: str = DEFAULT_DB_ALIAS) -> Result:
     """Terminate the lost database session, then call `reread` and return its result.
 
-    Both steps are retried for up to REREAD_SECONDS. If they still fail, return `unknown`.
+    Both steps are retried for up to REREAD_TIMEOUT_SECONDS. If they still fail, return `unknown`.
     """
     old = get_session(using)
     connections[using].close()
-    deadline = time.monotonic() + REREAD_SECONDS
+    deadline = time.monotonic() + REREAD_TIMEOUT_SECONDS
     while time.monotonic() < deadline:
         try:
             if end_session(old, using):
@@ -104,16 +104,16 @@ def reread_after_loss(reread: Callable[[], Result], *, unknown: Result, using: s
     return unknown
 
 
-def retry_idempotent(statement: Callable[[], Result], *, give_up_at: float) -> Result:
+def retry_idempotent(statement: Callable[[], Result], *, deadline: float) -> Result:
     """Run a read or an idempotent write, reconnecting and retrying after a lost connection or a transient error.
 
-    The last error is raised once the `time.monotonic()` deadline `give_up_at` has passed.
+    The last error is raised once the `time.monotonic()` deadline `deadline` has passed.
     """
     while True:
         try:
             return statement()
         except (DatabaseError, InterfaceError) as error:
-            if classify_failure(error) is Failure.ERROR or time.monotonic() >= give_up_at:
+            if classify_failure(error) is Failure.ERROR or time.monotonic() >= deadline:
                 raise
             logger.warning("database_statement_retried", extra={"error": type(error).__name__})
             connection.close()

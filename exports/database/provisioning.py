@@ -24,10 +24,10 @@ from exports.states import Role
 
 logger = logging.getLogger(__name__)
 
-_CONNECT_SECONDS = 5
-_LOCK_SECONDS = 30
+_CONNECT_TIMEOUT_SECONDS = 5
+_LOCK_TIMEOUT_SECONDS = 30
 _MIN_SERVER_VERSION = 150_000
-_MEMBERSHIP_OPTIONS_SINCE = 160_000
+_MIN_MEMBERSHIP_OPTIONS_VERSION = 160_000
 _OWNER = sql.Identifier(Role.OWNER)
 
 _DATABASE_OWNER = "SELECT pg_get_userbyid(datdba) FROM pg_database WHERE datname = %s"
@@ -109,7 +109,7 @@ def _fetch_value(connection: Connection[Any], query: str, *parameters: str) -> A
 
 def _connect(url: str, **overrides: Any) -> Connection[Any]:
     parameters: dict[str, Any] = {
-        "connect_timeout": _CONNECT_SECONDS,
+        "connect_timeout": _CONNECT_TIMEOUT_SECONDS,
         "target_session_attrs": "primary",
         **conninfo_to_dict(url),
         "client_encoding": "utf8",  # A SQL_ASCII database would return text as bytes.
@@ -140,7 +140,7 @@ def _connect_to_any_database(url: str) -> Connection[Any]:
 def _connect_admin(url: str) -> Iterator[Connection[Any]]:
     """Connect as the database administrator, and take a lock so that only one process provisions at a time."""
     with _connect_to_any_database(url) as connection:
-        connection.execute(f"SET lock_timeout = '{_LOCK_SECONDS}s'")
+        connection.execute(f"SET lock_timeout = '{_LOCK_TIMEOUT_SECONDS}s'")
         connection.execute("SELECT pg_advisory_lock(hashtext('exports.database.provisioning'))")
         yield connection
 
@@ -244,7 +244,7 @@ def _as_member_of_owner(admin: Connection[Any]) -> Iterator[None]:
     if _fetch_value(admin, "SELECT rolsuper FROM pg_roles WHERE rolname = current_user"):
         yield
         return
-    options = " WITH SET TRUE, INHERIT TRUE" if admin.info.server_version >= _MEMBERSHIP_OPTIONS_SINCE else ""
+    options = " WITH SET TRUE, INHERIT TRUE" if admin.info.server_version >= _MIN_MEMBERSHIP_OPTIONS_VERSION else ""
     admin.execute(sql.SQL("GRANT {} TO CURRENT_USER" + options).format(_OWNER))
     try:
         yield

@@ -20,7 +20,7 @@ from exports.sql import execute
 
 RESPONSE_MARGIN_SECONDS = 5.0
 """How much longer than `statement_timeout` the client waits before it treats a database response as lost."""
-FIRST_QUERY_SECONDS = 5.0
+FIRST_QUERY_TIMEOUT_SECONDS = 5.0
 """The time allowed for a session's first query, which reads `statement_timeout`."""
 TERMINATE_TIMEOUT_MS = 2_000
 """How long to wait for a terminated session to exit. This is much shorter than a lease."""
@@ -65,7 +65,7 @@ def prepare_session(connection: BaseDatabaseWrapper, **_: object) -> None:
     """
     raw = open_driver_connection(connection)
     try:
-        apply_response_timeout(raw, FIRST_QUERY_SECONDS)
+        apply_response_timeout(raw, FIRST_QUERY_TIMEOUT_SECONDS)
         with connection.cursor() as cursor:  # not execute(): Django also opens connections that have no alias
             cursor.execute(_IDENTITY)
             *identity, statement_seconds = cursor.fetchone()

@@ -67,7 +67,7 @@ def _create_connection(host: str, port: int, timeout_seconds: float) -> SftpConn
 def _read_secret(contract: Contract) -> Secret:
     stored = DestinationSecret.objects.filter(id__in=[contract.credential_id])
     try:
-        row = retry_idempotent(stored.first, give_up_at=time.monotonic() + contract.timeout_seconds)
+        row = retry_idempotent(stored.first, deadline=time.monotonic() + contract.timeout_seconds)
     except (DatabaseError, InterfaceError) as error:
         raise ConnectError(
             ConnectFailure.CREDENTIAL, "The stored credential could not be read from the database."

@@ -25,7 +25,7 @@ GRACE_SECONDS: Final = 60.0
 
 The database does not allow publishing during this time.
 """
-SHUTDOWN_SECONDS: Final = 5.0
+SHUTDOWN_TIMEOUT_SECONDS: Final = 5.0
 """How long pending SFTP requests may take to finish when the worker shuts down.
 
 The process manager must wait longer than this before it kills the worker.
@@ -175,7 +175,7 @@ class DeliveryConnection:
         """End the delivery early because the process is shutting down. Thread-safe."""
         self._shutdown.set()
         if not self._is_publishing:
-            self.session.set_deadline(SHUTDOWN_SECONDS)
+            self.session.set_deadline(SHUTDOWN_TIMEOUT_SECONDS)
 
     def end_hold(self) -> None:
         """End the partner's `Refused` hold, if this delivery opened the hold."""
@@ -194,7 +194,7 @@ class DeliveryConnection:
             with suppress(ConnectError):
                 self._session = self._pool.open()
         if self._session is not None:
-            seconds = SHUTDOWN_SECONDS if self._shutdown.is_set() else self._contract.timeout_seconds
+            seconds = SHUTDOWN_TIMEOUT_SECONDS if self._shutdown.is_set() else self._contract.timeout_seconds
             self._session.set_deadline(seconds)
             clean_up(self._session)
             self._pool.release(self._session)

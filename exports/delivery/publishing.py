@@ -18,7 +18,7 @@ from exports.contracts.delivery import Publishing
 from exports.delivery.connections import SessionPool
 from exports.delivery.delivery_connection import (
     BACKOFF_SECONDS,
-    SHUTDOWN_SECONDS,
+    SHUTDOWN_TIMEOUT_SECONDS,
     DeliveryAbortedError,
     DeliveryConnection,
     DeliveryRecorder,
@@ -124,7 +124,7 @@ class PartnerDelivery:
             if stop.wait(pause):
                 raise BuildStoppedError
             session = self._connection.open(stop)
-            unregister = stop.on_set(partial(session.set_deadline, SHUTDOWN_SECONDS))
+            unregister = stop.on_set(partial(session.set_deadline, SHUTDOWN_TIMEOUT_SECONDS))
             try:
                 remove_earlier_files(session, self._contract, earlier, stop)
                 verdict = self._begin(session)

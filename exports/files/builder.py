@@ -43,7 +43,7 @@ BLOCK_BYTES: Final = 32 * 1024
 """The size of the blocks in which a file is hashed and written. Larger blocks overflow the CPU cache and are slower."""
 STOP_POLL_MS: Final = 50
 """How often a file build checks for a stop signal while waiting for PostgreSQL."""
-CANCEL_SECONDS: Final = 1.0
+CANCEL_TIMEOUT_SECONDS: Final = 1.0
 """The timeout for cancelling a PostgreSQL query. A server on the same network responds within milliseconds."""
 
 SETTINGS: Final = {
@@ -229,7 +229,7 @@ def _borrow_connection() -> Iterator[psycopg.Connection[Any]]:
         yield connection
     except BaseException:
         with suppress(psycopg.Error):
-            connection.cancel_safe(timeout=CANCEL_SECONDS)
+            connection.cancel_safe(timeout=CANCEL_TIMEOUT_SECONDS)
         db.connection.close()  # a late cancel request would abort the next statement
         raise
 

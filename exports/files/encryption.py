@@ -19,7 +19,7 @@ from exports.contracts.contract import Contract
 from exports.contracts.pgp import RecipientKey, find_usable_keys
 from exports.errors import BuildInterruptedError, ExportBuildError
 
-GNUPG_SETUP_SECONDS: Final = 30
+GNUPG_SETUP_TIMEOUT_SECONDS: Final = 30
 _SEQUOIA_PROGRAM: Final = """
 import os, sys
 from pysequoia import Cert, Tsk, encrypt_file
@@ -77,7 +77,7 @@ def _prepare_gnupg(keys: Sequence[RecipientKey], signing_key: str) -> Iterator[l
 
 def _run_gnupg(command: list[str], stdin: str) -> None:
     result = subprocess.run(
-        command, input=stdin.encode(), env={}, capture_output=True, timeout=GNUPG_SETUP_SECONDS, check=False
+        command, input=stdin.encode(), env={}, capture_output=True, timeout=GNUPG_SETUP_TIMEOUT_SECONDS, check=False
     )
     if result.returncode:
         reason = " ".join(result.stderr.decode(errors="replace").split())

@@ -99,14 +99,14 @@ class Attempt:
 
     def read(self, read: Callable[[], T]) -> T:
         """Run a read-only query, retrying after a lost connection while the lease is valid."""
-        return retry_idempotent(read, give_up_at=self.lease.current_until)
+        return retry_idempotent(read, deadline=self.lease.current_until)
 
     def write_idempotent(self, statement: Callable[[], T]) -> T:
         """Run an idempotent database write. If the connection is lost, retry for as long as the lease is valid.
 
         Status changes are not idempotent, so they must use the methods of `self.writes` instead.
         """
-        return retry_idempotent(statement, give_up_at=self.lease.current_until)
+        return retry_idempotent(statement, deadline=self.lease.current_until)
 
     def append(self, record: Evidence) -> None:
         """Store an evidence record about this attempt's delivery."""

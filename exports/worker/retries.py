@@ -12,7 +12,7 @@ logger = logging.getLogger(__name__)
 
 MAX_RETRY_THREADS = 64
 """The maximum number of retry threads per worker process. Each thread holds an SSH connection and a spool file."""
-FINISH_SECONDS = 60.0
+FINISH_TIMEOUT_SECONDS = 60.0
 """The extra time that a delivery gets to record its outcome after the grace period for shutdown has ended."""
 
 
@@ -32,13 +32,13 @@ class RetryThreads:
         if not self._start(retry):
             retry()
 
-    def join(self, *, give_up_at: float) -> None:
-        """Wait for all threads until the `time.monotonic()` deadline `give_up_at`.
+    def join(self, *, deadline: float) -> None:
+        """Wait for all threads until the `time.monotonic()` deadline `deadline`.
 
         A thread that outlasts the deadline ends when the process exits, and recovery resolves the thread's attempt.
         """
         for thread in list(self._threads):
-            thread.join(max(0.0, give_up_at - time.monotonic()))
+            thread.join(max(0.0, deadline - time.monotonic()))
             if thread.is_alive():
                 logger.warning("delivery_retry_abandoned")
 

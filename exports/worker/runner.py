@@ -21,7 +21,7 @@ from exports.states import Claim, Status, WriteResult
 from exports.worker.attempt import Attempt
 from exports.worker.delivering import run_attempt
 from exports.worker.process import WorkerProcess
-from exports.worker.writes import CLAIM_RETRY_SECONDS, AttemptWrites
+from exports.worker.writes import CLAIM_TIMEOUT_SECONDS, AttemptWrites
 
 logger = logging.getLogger(__name__)
 
@@ -38,7 +38,7 @@ def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerPro
     if worker.drain.has_begun:
         return
     find = partial(ExportJob.objects.find_for_policy, job_id)
-    job = retry_idempotent(find, give_up_at=time.monotonic() + CLAIM_RETRY_SECONDS)
+    job = retry_idempotent(find, deadline=time.monotonic() + CLAIM_TIMEOUT_SECONDS)
     if job is None or job.status != Status.QUEUED:
         _acknowledge(acknowledge)
         return

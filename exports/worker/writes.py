@@ -25,7 +25,7 @@ logger = logging.getLogger(__name__)
 
 Result = TypeVar("Result")
 
-CLAIM_RETRY_SECONDS = 10.0
+CLAIM_TIMEOUT_SECONDS = 10.0
 """How long a claim is retried after transient errors. After that, the broker redelivers the message."""
 
 
@@ -91,8 +91,8 @@ class AttemptWrites:
             own = row is not None and (row.status, row.attempt_id) == (Status.RUNNING, self.attempt_id)
             return Claim.CLAIMED if own else Claim.LOST
 
-        give_up_at = time.monotonic() + CLAIM_RETRY_SECONDS
-        result = write_or_reread(write, reread, unknown=Claim.UNKNOWN, give_up_at=give_up_at)
+        deadline = time.monotonic() + CLAIM_TIMEOUT_SECONDS
+        result = write_or_reread(write, reread, unknown=Claim.UNKNOWN, deadline=deadline)
         metrics.claims.labels(result).inc()
         return result
 
@@ -125,9 +125,7 @@ class AttemptWrites:
             failpoint("authorize.after")
             return result
 
-        result = write_or_reread(
-            write, self._reread_authorization, unknown=Authorization.UNKNOWN, give_up_at=lease_until
-        )
+        result = write_or_reread(write, self._reread_authorization, unknown=Authorization.UNKNOWN, deadline=lease_until)
         metrics.authorizations.labels(result).inc()
         return result
 
@@ -302,10 +300,10 @@ class AttemptWrites:
 
         A write may have been applied even if its response was lost, so `reread` checks the database before each retry.
         """
-        give_up_at = self._get_deadline()
-        run = partial(write_or_reread, unknown=unknown, give_up_at=give_up_at)
+        deadline = self._get_deadline()
+        run = partial(write_or_reread, unknown=unknown, deadline=deadline)
         result = run(write, reread)
-        while result in indefinite and time.monotonic() < give_up_at:
+        while result in indefinite and time.monotonic() < deadline:
             result = run(reread, reread)
             if result in indefinite:
                 result = run(write, reread)

@@ -56,10 +56,10 @@ PGP_KEY = Path(__file__).with_name("adline-key.asc")
 
 _FINAL_STATUSES = frozenset({"Canceled", "Rejected", "Stopped", "Failed", "Completed", "OutcomeUnknown"})
 _SENT_STATUSES = frozenset({"Completed", "OutcomeUnknown"})
-_EXPORT_SECONDS = 60
-_CONSOLE_SECONDS = 60
-_REQUEST_SECONDS = 30
-_NOTIFICATION_SECONDS = 30
+_EXPORT_TIMEOUT_SECONDS = 60
+_CONSOLE_TIMEOUT_SECONDS = 60
+_REQUEST_TIMEOUT_SECONDS = 30
+_NOTIFICATION_TIMEOUT_SECONDS = 30
 _POLL_SECONDS = 0.2
 
 # Ignore the user's proxy settings, because a proxy cannot reach the demo on loopback.
@@ -132,7 +132,7 @@ def wait_for_notifications(mail_server: MailServer, receiver: WebhookReceiver, r
     def have_arrived() -> bool:
         return bool(mail_server.mails) and wanted <= {event["type"] for event in receiver.events}
 
-    arrived = wait_until(have_arrived, _NOTIFICATION_SECONDS)
+    arrived = wait_until(have_arrived, _NOTIFICATION_TIMEOUT_SECONDS)
     report("")
     for mail in mail_server.mails:
         report(f"Mail      to {mail['To']}: {mail['Subject']}")
@@ -267,7 +267,7 @@ def start_processes(stack: Stack, environment: Mapping[str, str]) -> str:
                 build_environment(name, {**environment, "PUBLIC_URL": address}),
                 pass_fds=[listener.fileno()] if name == "web" else [],
             )
-    if not wait_until(lambda: is_ready(LOOPBACK, port), _CONSOLE_SECONDS):
+    if not wait_until(lambda: is_ready(LOOPBACK, port), _CONSOLE_TIMEOUT_SECONDS):
         raise DevstackError(f"The demo did not become ready. See the logs in {stack.directory.path / 'logs'}.")
     return address
 
@@ -282,13 +282,16 @@ def run_sample(stack: Stack, sample: Sample, address: str, seeded: Mapping[str, 
     call = partial(call_api, address, seeded["tokens"][f"crm-{sample.tenant}"])
     if sample.is_scheduled:
         scheduled = seeded["scheduled"][sample.destination]
-        wait_until(lambda: scheduled in [each["id"] for each in call("")["results"]], _EXPORT_SECONDS)
+        wait_until(lambda: scheduled in [each["id"] for each in call("")["results"]], _EXPORT_TIMEOUT_SECONDS)
         row = call(f"{scheduled}/")
     else:
         row = call("", {"destination_id": seeded["destinations"][sample.destination]})
     if sample.status == "Canceled":
         call(f"{row['id']}/cancellation-requests/", {"request_id": str(uuid.uuid4()), "reason": "wrong list"})
-    while row["status"] not in {*_FINAL_STATUSES, sample.status} and time.monotonic() < started_at + _EXPORT_SECONDS:
+    while (
+        row["status"] not in {*_FINAL_STATUSES, sample.status}
+        and time.monotonic() < started_at + _EXPORT_TIMEOUT_SECONDS
+    ):
         stack.processes.raise_if_exited()
         sleep_or_stop(_POLL_SECONDS)
         row = call(f"{row['id']}/")
@@ -304,7 +307,7 @@ def call_api(address: str, token: str, path: str, body: dict[str, str] | None = 
     url = f"{address}/api/v1/exports/{path}"
     data = json.dumps(body).encode() if body else None
     try:
-        with _opener.open(request.Request(url, data, headers), timeout=_REQUEST_SECONDS) as response:  # noqa: S310 - http on loopback
+        with _opener.open(request.Request(url, data, headers), timeout=_REQUEST_TIMEOUT_SECONDS) as response:  # noqa: S310 - http on loopback
             return dict(json.load(response))
     except error.HTTPError as failure:
         raise DevstackError(f"{url} returned {failure.code}: {failure.read(500)!r}") from failure

@@ -22,7 +22,7 @@ from exports.states import FieldType
 
 NEW_FIELD: Final = "new:"
 """The prefix of a choice value that maps a column to a new contact field. The field's type follows the prefix."""
-SHOWN_EXAMPLES: Final = 3
+MAX_SHOWN_EXAMPLES: Final = 3
 
 _DETECT: Final = ("", _("Detect automatically"))
 
@@ -127,7 +127,7 @@ class MappingForm(ParseForm):
         columns = []
         for index in range(len(self._header)):
             values = dict.fromkeys(row[index] for row in self._sample if row[index])
-            columns.append((self[f"column_{index}"], list(values)[:SHOWN_EXAMPLES]))
+            columns.append((self[f"column_{index}"], list(values)[:MAX_SHOWN_EXAMPLES]))
         return columns
 
     def clean(self) -> None:

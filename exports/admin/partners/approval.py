@@ -36,7 +36,7 @@ from exports.states import Approval, BaselineChoice
 
 REFRESH_SECONDS: Final = 2
 """How often the browser reloads the page during a connection test."""
-EXPECTED_START: Final = timedelta(seconds=30)
+MAX_TEST_START_DELAY: Final = timedelta(seconds=30)
 """The time within which a connection test should start.
 
 If the test has not started by then, the page suggests a cause for the delay.
@@ -247,7 +247,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
         if not self.is_proposed:
             return Notice("grey", "A later version replaced this one before a decision was made.")
         if self.test and self.is_testing:
-            is_late = self.test.started_at is None and timezone.now() - self.test.requested_at > EXPECTED_START
+            is_late = self.test.started_at is None and timezone.now() - self.test.requested_at > MAX_TEST_START_DELAY
             notes = ("The test has not started. Check the Health page for a stopped process.",) if is_late else ()
             return Notice("blue", "The connection is being tested.", notes)
         if not self.is_ready:

@@ -38,7 +38,7 @@ from exports.files.source import ContactQuery
 from exports.models import ConnectionTest, Contact
 from exports.sftp.connection import ConnectError
 
-FETCH_SECONDS: Final = 10.0
+FETCH_TIMEOUT_SECONDS: Final = 10.0
 """The timeout for fetching a host key, while the user waits."""
 
 STEPS: Final = {
@@ -60,7 +60,7 @@ def offer_host_key(request: HttpRequest, draft: Draft) -> None:
     if {"host", "port"} & {name for name, _ in find_problems(draft.terms)}:
         return
     try:
-        key = fetch_host_key(draft.terms["host"], draft.terms["port"], FETCH_SECONDS)
+        key = fetch_host_key(draft.terms["host"], draft.terms["port"], FETCH_TIMEOUT_SECONDS)
     except ConnectError as error:
         key = ""
         messages.warning(request, f"The host key could not be fetched. {error}")

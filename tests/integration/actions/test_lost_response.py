@@ -93,6 +93,6 @@ def test_cancellation_returns_busy_if_the_database_is_unreachable(monkeypatch: p
     cancellation = build_cancellation(job)
     connections["api"].close()
     monkeypatch.setitem(connections["api"].settings_dict, "PORT", "9")
-    monkeypatch.setattr(lost_response, "REREAD_SECONDS", 0.3)
+    monkeypatch.setattr(lost_response, "REREAD_TIMEOUT_SECONDS", 0.3)
 
     assert submit(cancellation) == Busy(cancellation.request_id, BusyCause.UNKNOWN)

@@ -162,7 +162,7 @@ def test_cancelling_during_database_outage_offers_retry(
 ) -> None:
     job = ExportFactory.create(destination=destination)
     form = fields_of(operator.get(get_url(job)))
-    monkeypatch.setattr("exports.database.lost_response.REREAD_SECONDS", 0.3)
+    monkeypatch.setattr("exports.database.lost_response.REREAD_TIMEOUT_SECONDS", 0.3)
     with psycopg.connect(admin_url, autocommit=True) as admin:
 
         def disconnect(_point: str) -> None:

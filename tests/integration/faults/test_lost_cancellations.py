@@ -130,7 +130,7 @@ def test_cancellation_with_a_lost_commit_response_returns_the_recorded_outcome(
 def test_cancellation_result_is_unknown_until_the_database_is_reachable_again(
     proxy: WireProxy, lossy_api: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("exports.database.lost_response.REREAD_SECONDS", 0.3)
+    monkeypatch.setattr("exports.database.lost_response.REREAD_TIMEOUT_SECONDS", 0.3)
     job = ExportFactory.create(destination=recipient.destination)
     request = build_request(job)
     injected = proxy.inject(

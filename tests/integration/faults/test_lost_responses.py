@@ -36,7 +36,7 @@ DELIVERED = ["Claimed", "DeliveryAuthorized", "Finished"]
 @pytest.fixture(autouse=True)
 def _short_rereads(monkeypatch: pytest.MonkeyPatch) -> None:
     """Shorten the time for which the worker tries to reread an export's row after a lost database response."""
-    monkeypatch.setattr(lost_response, "REREAD_SECONDS", 0.3)
+    monkeypatch.setattr(lost_response, "REREAD_TIMEOUT_SECONDS", 0.3)
 
 
 def test_worker_continues_after_a_lost_claim_response(

@@ -64,7 +64,7 @@ def test_write_that_never_reaches_the_database_is_retried_or_reported_as_not_app
 def test_write_result_is_unknown_if_the_row_cannot_be_reread(
     write: AttemptWrite, proxy: WireProxy, lossy: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(lost_response, "REREAD_SECONDS", 0.3)
+    monkeypatch.setattr(lost_response, "REREAD_TIMEOUT_SECONDS", 0.3)
     monkeypatch.setattr(attempt_writes, "RETRY_SECONDS", 0.3)
     context = write.prepare(recipient, lossy)
     injected = proxy.inject(write.statement, Fault.CUT_REPLY, then=lambda: proxy.set_accept_mode(AcceptMode.CLOSED))
@@ -79,7 +79,7 @@ def test_write_result_is_unknown_if_the_row_cannot_be_reread(
 def test_committed_write_that_ends_an_attempt_is_not_repeated_after_a_long_database_outage(
     write: AttemptWrite, proxy: WireProxy, lossy: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(lost_response, "REREAD_SECONDS", 0.1)
+    monkeypatch.setattr(lost_response, "REREAD_TIMEOUT_SECONDS", 0.1)
     context = write.prepare(recipient, lossy)
     refused = threading.Event()
 

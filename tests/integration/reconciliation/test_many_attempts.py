@@ -25,7 +25,9 @@ def test_recovery_takes_over_all_kinds_of_expired_attempts_in_one_run(
     monkeypatch: pytest.MonkeyPatch,
     size: int,
 ) -> None:
-    monkeypatch.setattr(recovery, "RUN_SECONDS", 2 * recovery.RUN_SECONDS)  # the machine that runs tests is shared
+    monkeypatch.setattr(
+        recovery, "MAX_RUN_SECONDS", 2 * recovery.MAX_RUN_SECONDS
+    )  # the machine that runs tests is shared
     unreachable = DestinationFactory.create(approved=True)
     tenth = size // 10
     ExportBatchFactory.create(destination=unreachable, state=BatchState.RUNNING, count=3 * tenth)

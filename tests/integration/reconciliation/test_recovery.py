@@ -205,7 +205,7 @@ def silent() -> Iterator[SilentPartner]:
 @pytest.fixture
 def hanging(silent: SilentPartner, monkeypatch: pytest.MonkeyPatch) -> Destination:
     """Return a destination whose server never responds, and shorten the time that recovery waits for it."""
-    monkeypatch.setattr(remote_file_checks, "WAIT_SECONDS", 1.0)
+    monkeypatch.setattr(remote_file_checks, "MAX_WAIT_SECONDS", 1.0)
     return DestinationFactory.create(
         approved=True, contract__password="unused", terms={"port": silent.port, "timeout_seconds": 300}
     )
@@ -363,7 +363,7 @@ def test_recovery_run_that_times_out_is_reported_as_unfinished(
     destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     expire_lease(ExportFactory.create(destination=destination, running=True))
-    monkeypatch.setattr(recovery, "RUN_SECONDS", 0.0)
+    monkeypatch.setattr(recovery, "MAX_RUN_SECONDS", 0.0)
 
     assert (recover().requeued, recover().unfinished) == (0, 1)
 

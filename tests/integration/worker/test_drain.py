@@ -156,7 +156,7 @@ def test_drain_timeout_ends_an_upload_without_publishing(
     short_drain: Path, recipient: Recipient, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     del short_drain
-    monkeypatch.setattr(delivery_connection, "SHUTDOWN_SECONDS", 0.1)
+    monkeypatch.setattr(delivery_connection, "SHUTDOWN_TIMEOUT_SECONDS", 0.1)
     job = ExportFactory.create(destination=recipient.destination)
     with paused_at("delivery.before_write") as uploading:
         running = local_worker.start(job)

@@ -36,8 +36,8 @@ TIMEOUT_SECONDS = 20
 def relay(partner: PartnerAccount, settings: Any, monkeypatch: pytest.MonkeyPatch) -> Iterator[Relay]:
     """Run a TCP relay in front of the partner, and shorten the shutdown timeouts."""
     settings.EXPORTS = replace(settings.EXPORTS, drain_seconds=0.2, stop_poll_seconds=0.1)
-    monkeypatch.setattr(publishing, "SHUTDOWN_SECONDS", 0.2)
-    monkeypatch.setattr(delivery_connection, "SHUTDOWN_SECONDS", 0.2)
+    monkeypatch.setattr(publishing, "SHUTDOWN_TIMEOUT_SECONDS", 0.2)
+    monkeypatch.setattr(delivery_connection, "SHUTDOWN_TIMEOUT_SECONDS", 0.2)
     with Relay(partner.host, partner.port) as running_relay:
         yield running_relay
 

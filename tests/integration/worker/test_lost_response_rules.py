@@ -60,7 +60,7 @@ class Write:
 
 
 def resolve_write(write: Any, *, seconds: float = 5.0, using: str = "worker") -> str:
-    return write_or_reread(write, lambda: REREAD, unknown=UNKNOWN, give_up_at=time.monotonic() + seconds, using=using)
+    return write_or_reread(write, lambda: REREAD, unknown=UNKNOWN, deadline=time.monotonic() + seconds, using=using)
 
 
 @pytest.mark.parametrize("code", sorted(lost_response.TRANSIENT_SQLSTATES))
@@ -139,7 +139,7 @@ def test_row_is_reread_after_the_database_session_is_terminated(
 def test_write_result_is_unknown_if_the_response_is_lost_and_the_database_stays_unreachable(
     proxy: WireProxy, lossy: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(lost_response, "REREAD_SECONDS", 0.3)
+    monkeypatch.setattr(lost_response, "REREAD_TIMEOUT_SECONDS", 0.3)
     proxy.inject(containing("SELECT 42"), Fault.CUT_REPLY, then=lambda: proxy.set_accept_mode(AcceptMode.CLOSED))
     assert resolve_write(lambda: run("SELECT 42", lossy), using=lossy) == UNKNOWN
 
@@ -155,13 +155,13 @@ def test_read_is_retried_after_an_idle_connection_is_lost(superuser_connection: 
     assert old is not None
     superuser_connection.execute("SELECT pg_terminate_backend(%s, 5000)", [old.pid])
 
-    assert run_as("worker", retry_idempotent, read_name, give_up_at=time.monotonic() + 5) == name
+    assert run_as("worker", retry_idempotent, read_name, deadline=time.monotonic() + 5) == name
 
 
 def test_database_read_raises_an_error_at_its_deadline(proxy: WireProxy, lossy: str) -> None:
     proxy.set_accept_mode(AcceptMode.CLOSED)
     with pytest.raises(DatabaseError):
-        run_as(lossy, retry_idempotent, lambda: run("SELECT 1", lossy), give_up_at=time.monotonic() + 0.2)
+        run_as(lossy, retry_idempotent, lambda: run("SELECT 1", lossy), deadline=time.monotonic() + 0.2)
 
 
 def test_read_is_not_retried_after_a_permanent_error() -> None:
@@ -172,7 +172,7 @@ def test_read_is_not_retried_after_a_permanent_error() -> None:
         run("SELECT * FROM no_such_table")
 
     with pytest.raises(DatabaseError):
-        run_as("worker", retry_idempotent, read, give_up_at=time.monotonic() + 5)
+        run_as("worker", retry_idempotent, read, deadline=time.monotonic() + 5)
     assert len(tries) == 1
 
 

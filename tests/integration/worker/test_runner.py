@@ -189,7 +189,7 @@ def test_export_runs_once_if_two_workers_receive_its_message_concurrently(
 def test_database_outage_before_the_claim_leaves_the_message_unacknowledged(
     proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("exports.worker.runner.CLAIM_RETRY_SECONDS", 0.3)
+    monkeypatch.setattr("exports.worker.runner.CLAIM_TIMEOUT_SECONDS", 0.3)
     job = ExportFactory.create(destination=recipient.destination)
     proxy.set_accept_mode(AcceptMode.CLOSED)
     with pytest.raises(DatabaseError):  # The task then returns the message to the broker.

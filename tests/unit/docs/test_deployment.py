@@ -12,7 +12,7 @@ from django.core.management import get_commands
 from config.dev.processes import PROJECT
 from config.env import VARIABLES
 from config.local_installation import read_env_file
-from config.process_group import EXIT_SECONDS
+from config.process_group import EXIT_TIMEOUT_SECONDS
 from exports import metrics
 from exports.conf import ExportSettings
 from exports.operations.prometheus import GAUGES
@@ -64,7 +64,7 @@ def test_systemd_unit_file_is_valid(tmp_path: Path) -> None:
 
 def test_deployment_stop_timeouts_exceed_the_drain_timeout() -> None:
     timeouts = [APP["stop_grace_period"].removesuffix("s"), re.findall(r"TimeoutStopSec=(\d+)", UNIT.read_text())[0]]
-    assert min(map(int, timeouts)) > ExportSettings().drain_seconds + EXIT_SECONDS
+    assert min(map(int, timeouts)) > ExportSettings().drain_seconds + EXIT_TIMEOUT_SECONDS
 
 
 def test_alerts_use_only_existing_metrics() -> None:

@@ -1,18 +1,18 @@
 """The broker does not redeliver a message while a worker may still be claiming its export."""
 
 from config.celery import configure
-from exports.database.lost_response import REREAD_SECONDS
+from exports.database.lost_response import REREAD_TIMEOUT_SECONDS
 from exports.database.roles import DEFAULTS
 from exports.database.sessions import RESPONSE_MARGIN_SECONDS
 from exports.queue import broker
 from exports.states import Role
-from exports.worker.writes import CLAIM_RETRY_SECONDS
+from exports.worker.writes import CLAIM_TIMEOUT_SECONDS
 
 
 def test_broker_visibility_timeout_exceeds_the_longest_time_to_claim_an_export() -> None:
     statement = float(DEFAULTS[Role.WORKER]["statement_timeout"].removesuffix("s"))
     slowest_response = statement + RESPONSE_MARGIN_SECONDS
-    slowest_claim = CLAIM_RETRY_SECONDS + slowest_response + REREAD_SECONDS + slowest_response
+    slowest_claim = CLAIM_TIMEOUT_SECONDS + slowest_response + REREAD_TIMEOUT_SECONDS + slowest_response
     pause = broker.REDELIVERY_PAUSE_SECONDS[1]
     options = configure()["broker_transport_options"]
     assert options["visibility_timeout"] > slowest_claim + pause

@@ -17,7 +17,7 @@ def test_shutdown_stops_waiting_for_a_blocked_retry_thread_at_the_deadline(caplo
     retries = RetryThreads(max_threads=1)
     retries.run(block)
 
-    retries.join(give_up_at=time.monotonic())
+    retries.join(deadline=time.monotonic())
     released.set()
 
     assert "delivery_retry_abandoned" in caplog.messages
