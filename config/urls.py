@@ -39,22 +39,22 @@ urlpatterns = [
     path("unsubscribe/<uuid:key>/", unsubscribe_view),
     path("healthz/live", health.live),
     path("healthz/ready", health.ready),
-    path("metrics", prometheus.show_gauges),
+    path("metrics", prometheus.gauges_view),
 ]
 
 
-def _wants_json(request: HttpRequest) -> bool:
+def _is_json_endpoint(request: HttpRequest) -> bool:
     return request.path.startswith(("/api/", "/healthz/"))
 
 
 def handler404(request: HttpRequest, exception: Exception) -> HttpResponse:
     """Return a 404 response: JSON for the API and health checks, otherwise HTML."""
-    return errors.not_found(request) if _wants_json(request) else defaults.page_not_found(request, exception)
+    return errors.not_found(request) if _is_json_endpoint(request) else defaults.page_not_found(request, exception)
 
 
 def handler500(request: HttpRequest, **_: Any) -> HttpResponse:
     """Return a server error; HTML pages use 503 if the database is down. Details appear only in the log."""
-    if _wants_json(request):
+    if _is_json_endpoint(request):
         return errors.server_error(request)
     if isinstance(sys.exception(), (OperationalError, InterfaceError)):
         # Rendered without the request, because loading its user would query the database.

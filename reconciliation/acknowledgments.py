@@ -32,7 +32,7 @@ from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, evaluat
 from exports.failpoints import failpoint
 from exports.models import DestinationContract, ExportAttemptEvent, ExportJob
 from exports.models.base import EvidenceJSON
-from exports.queries.delivery_case import find_namesakes, load_case, load_cases, read_expected_file
+from exports.queries.delivery_case import find_same_name_exports, load_case, load_cases, read_expected_file
 from exports.states import EventKind, Status
 from reconciliation.managers import outcomes
 
@@ -151,7 +151,7 @@ def _append(session: SftpSession, awaited: AwaitedResponse, stat: StatResult) ->
     if is_stale and binding is not Binding.ORIGINAL:
         return
     is_name_reused = case.contract.has_reusable_name and case.namesakes
-    if is_name_reused and binding is Binding.KEY and _is_for_namesake(awaited, hashes):
+    if is_name_reused and binding is Binding.KEY and _is_for_other_export(awaited, hashes):
         return
     failpoint("acknowledgment.append.before")
     ExportAttemptEvent.objects.append_evidence(
@@ -193,7 +193,7 @@ def _is_stale(session: SftpSession, awaited: AwaitedResponse, hashes: set[str]) 
     return session.inspect(file.name, file.folder).sha256 in (None, before.sha256)
 
 
-def _is_for_namesake(awaited: AwaitedResponse, hashes: set[str]) -> bool:
+def _is_for_other_export(awaited: AwaitedResponse, hashes: set[str]) -> bool:
     """Return whether an ambiguous acknowledgment or rejection refers to another delivery with the same file name.
 
     If the response contains SHA-256 hashes, the hashes determine which delivery it refers to. A response without hashes
@@ -235,7 +235,7 @@ def _find_other_candidates(awaited: AwaitedResponse) -> QuerySet[ExportJob]:
     candidates = Q(delivery_authorized_at__gt=job.delivery_authorized_at)
     if not awaited.file.disappears:
         candidates |= ~Q(_has_response(binding=Binding.ATTEMPT))
-    return find_namesakes(job, contract).exclude(status=Status.FAILED).filter(candidates)
+    return find_same_name_exports(job, contract).exclude(status=Status.FAILED).filter(candidates)
 
 
 def complete_if_proved(job: ExportJob) -> None:

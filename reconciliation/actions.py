@@ -250,7 +250,7 @@ def _correct(decision: Decision) -> WriteResult:
         corrected_by=decision.decided_by,
         evidence_ref=decision.evidence_ref,
         reason=decision.reason,
-        allow_same_person=Tenant.objects.using(ALIAS).get(id=decision.tenant_id).allows_self_approval,
+        allow_same_user=Tenant.objects.using(ALIAS).get(id=decision.tenant_id).allows_self_approval,
     )
 
 

@@ -36,7 +36,7 @@ def are_control_files_missing(case: Case | None) -> bool:
 
 
 def deliver_missing_files(
-    session: SftpSession, case: Case, attempt_id: UUID, announce: Callable[[AboutToPublish], bool]
+    session: SftpSession, case: Case, attempt_id: UUID, record_intent: Callable[[AboutToPublish], bool]
 ) -> Iterator[PublishedFile]:
     """Publish each missing control file, and yield the results. The data file is never sent again (invariant I8).
 
@@ -44,7 +44,7 @@ def deliver_missing_files(
         session: An SFTP session that uses the attempt's contract version.
         case: The attempt's files and evidence.
         attempt_id: Used in temporary file names.
-        announce: Records a file just before it is published. Returns False if a later export has fenced the attempt.
+        record_intent: Records the intent to publish a file. Returns False if a later export has fenced the attempt.
     """
     missing = find_missing_files(case)
     contract = case.contract
@@ -58,12 +58,12 @@ def deliver_missing_files(
             file.temporary = make_temporary_name(contract, final, attempt_id, 1_000 + len(case.evidence))
             planned = FileToPublish(temporary="" if directly else file.temporary, final=final, before=before)
             record = AboutToPublish(files=(planned,), directly=directly, host_key=session.host_key)
-            response = _publish(session, contract, file, partial(announce, record))
+            response = _publish(session, contract, file, partial(record_intent, record))
             temporary = session.inspect(file.temporary, contract.temporary_folder)
             yield PublishedFile(final=final, response=response, after=session.inspect(final), temporary=temporary)
 
 
-def _publish(session: SftpSession, contract: Contract, file: File, announce: Callable[[], bool]) -> ServerResponse:
+def _publish(session: SftpSession, contract: Contract, file: File, record_intent: Callable[[], bool]) -> ServerResponse:
     """Publish a control file on the partner's server.
 
     Depending on the contract, the file is either uploaded and then renamed, or written directly under its final name.
@@ -73,8 +73,8 @@ def _publish(session: SftpSession, contract: Contract, file: File, announce: Cal
     not_sent = ServerResponse(reply=Reply.NOT_SENT)
     with file.open() as source:
         if contract.publishing is Publishing.DIRECT:
-            return session.put(final, contract.folder, source, size) if announce() else not_sent
+            return session.put(final, contract.folder, source, size) if record_intent() else not_sent
         response = session.put(file.temporary, contract.temporary_folder, source, size)
     if response.reply is not Reply.ACCEPTED:
         return response
-    return session.rename(file.temporary, final, replace=contract.immediate_pickup) if announce() else not_sent
+    return session.rename(file.temporary, final, replace=contract.immediate_pickup) if record_intent() else not_sent

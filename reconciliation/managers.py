@@ -111,7 +111,7 @@ class OutcomeManager(StatementManager[ExportJob]):
         corrected_by: str,
         evidence_ref: str,
         reason: str,
-        allow_same_person: bool,
+        allow_same_user: bool,
     ) -> WriteResult:
         """Correct an export's status from `Completed` to `Failed`, or the reverse.
 
@@ -132,7 +132,7 @@ class OutcomeManager(StatementManager[ExportJob]):
             corrected_by=corrected_by,
             evidence_ref=evidence_ref,
             reason=reason,
-            allow_same_person=allow_same_person,
+            allow_same_user=allow_same_user,
         )
 
     def complete_acknowledged(

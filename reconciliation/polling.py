@@ -133,7 +133,7 @@ def _poll(destination: Destination, contract: Contract, outage: Hold | None, now
     if is_first_of_hour:  # A former account may be closed, and frequent failed logins could get our address blocked.
         for responses in awaited.values():
             _poll_former_account(destination, responses)
-    _follow_up([job for job in jobs if job.status == Status.OUTCOME_UNKNOWN])
+    _act_on_evidence([job for job in jobs if job.status == Status.OUTCOME_UNKNOWN])
 
 
 def _connect(destination: Destination, contract: Contract, outage: Hold | None, now: datetime) -> SftpSession | None:
@@ -166,7 +166,7 @@ def _poll_former_account(destination: Destination, responses: list[AwaitedRespon
         collect_responses(session, responses)
 
 
-def _follow_up(unknown: list[ExportJob]) -> None:
+def _act_on_evidence(unknown: list[ExportJob]) -> None:
     """Act on new evidence about exports whose outcome is unknown.
 
     Mark an export as `Completed` if the evidence now proves its delivery. Deliver any control files that the partner

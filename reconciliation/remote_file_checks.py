@@ -84,9 +84,9 @@ def _check_destination(jobs: list[ExportJob], observed_by: str) -> None:
                 session = open_session(contract)
                 session.set_deadline(contract.deadline_seconds)  # Reading back a large file takes time.
             needs_control_files = job.status == Status.OUTCOME_UNKNOWN and are_control_files_missing(case)
-            announce = partial(_announce, job, observed_by=observed_by)
+            record_intent = partial(_record_intent, job, observed_by=observed_by)
             if needs_control_files and (
-                published := tuple(deliver_missing_files(session, case, job.get_attempt_id(), announce))
+                published := tuple(deliver_missing_files(session, case, job.get_attempt_id(), record_intent))
             ):
                 _append(job, Published(files=published), observed_by)
             failpoint("recover.stat.before")
@@ -106,7 +106,7 @@ def _check_destination(jobs: list[ExportJob], observed_by: str) -> None:
         connection.close()
 
 
-def _announce(job: ExportJob, record: AboutToPublish, observed_by: str) -> bool:
+def _record_intent(job: ExportJob, record: AboutToPublish, observed_by: str) -> bool:
     """Record that a temporary file is about to be published, and return whether publishing is still allowed.
 
     Publishing is forbidden once a later export has fenced the attempt. This function writes the record before it checks

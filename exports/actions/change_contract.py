@@ -84,10 +84,10 @@ class ApprovalResult(Enum):
     """The result of approving or declining a contract version. Only RECORDED means that the decision is saved."""
 
     RECORDED = auto()
-    DECIDED_BEFORE = auto()
+    ALREADY_DECIDED = auto()
     SUPERSEDED = auto()
     """A later version exists. Only the latest version can be approved or declined."""
-    SAME_PERSON = auto()
+    SAME_USER = auto()
     """The approver is an author of this contract version, or of an unapproved version that it is based on."""
     BASELINE_NOT_CHOSEN = auto()
     """The contract change affects delta files, but the approver did not choose a valid option for the baseline."""
@@ -101,7 +101,7 @@ def decide_contract(
     *,
     decided_by: str,
     reason: str,
-    allow_same_person: bool = False,
+    allow_same_user: bool = False,
     baseline: BaselineChoice | None = None,
     allow_untested: bool = False,
 ) -> ApprovalResult:
@@ -112,7 +112,7 @@ def decide_contract(
         decision: Whether the version is approved or declined.
         decided_by: The actor recorded in the history.
         reason: The explanation saved with the decision.
-        allow_same_person: Whether an author of the version may approve it.
+        allow_same_user: Whether an author of the version may approve it.
         baseline: One of `list_baseline_choices()`, if the change affects deltas.
         allow_untested: Whether approval is possible without a successful connection test.
     """
@@ -122,11 +122,11 @@ def decide_contract(
             return ApprovalResult.SUPERSEDED
         if (earlier := get_decision(versions.all[0])) is not None:
             is_repeated = (earlier.decision, earlier.decided_by) == (decision, decided_by)
-            return ApprovalResult.RECORDED if is_repeated else ApprovalResult.DECIDED_BEFORE
+            return ApprovalResult.RECORDED if is_repeated else ApprovalResult.ALREADY_DECIDED
         is_approval = decision is Approval.CONFIRMED
         is_self_approved = decided_by in versions.authors
-        if is_approval and is_self_approved and not allow_same_person:
-            return ApprovalResult.SAME_PERSON
+        if is_approval and is_self_approved and not allow_same_user:
+            return ApprovalResult.SAME_USER
         is_test_deferred = versions.redirects_credential(version.terms)
         if is_approval and not (allow_untested or is_test_deferred or is_tested(version)):
             return ApprovalResult.NOT_TESTED

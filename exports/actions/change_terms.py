@@ -56,7 +56,7 @@ class NotChanged:
 
 
 @dataclass(frozen=True, slots=True)
-class NoSuchExport:
+class ExportNotFound:
     """Returned when the export does not exist or belongs to another tenant."""
 
 
@@ -70,7 +70,7 @@ class TermsBusy:
     retry_after_seconds: int = RETRY_AFTER_SECONDS
 
 
-TermsResult = Changed | NotChanged | NoSuchExport | TermsBusy
+TermsResult = Changed | NotChanged | ExportNotFound | TermsBusy
 
 
 def change_terms(edit: TermsEdit) -> TermsResult:
@@ -138,6 +138,6 @@ def _reread(edit: TermsEdit) -> TermsResult:
     return TermsBusy() if is_unchanged else current
 
 
-def _get_current_state(edit: TermsEdit) -> NotChanged | NoSuchExport:
+def _get_current_state(edit: TermsEdit) -> NotChanged | ExportNotFound:
     job = ExportJob.objects.filter(id=edit.job_id, tenant_id=edit.tenant_id).first()
-    return NoSuchExport() if job is None else NotChanged(job)
+    return ExportNotFound() if job is None else NotChanged(job)

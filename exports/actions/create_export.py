@@ -67,7 +67,7 @@ class ResultUnknown:
     job_id: UUID
 
 
-Creation = Created | Repeated | IdReused | ResultUnknown
+CreationResult = Created | Repeated | IdReused | ResultUnknown
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,7 +91,7 @@ def create_export(
     selection: Selection | None = None,
     not_before: datetime | None = None,
     from_console: bool = False,
-) -> Creation:
+) -> CreationResult:
     """Create an export. The caller has checked that `created_by` may export this tenant's contacts.
 
     Args:
@@ -118,7 +118,7 @@ def create_export(
     if selection is not None and not CreationRequest.objects.filter(job_id=request.job_id).exists():
         check_selection(selection, find_contract(destination.active_contract_id))
         save_selection(selection)
-    unknown: Creation = ResultUnknown(request.job_id)
+    unknown: CreationResult = ResultUnknown(request.job_id)
     result = write_or_reread(
         lambda: _write(request),
         lambda: _reread(request),
@@ -147,7 +147,7 @@ def validate_start_time(not_before: datetime) -> None:
         raise ValidationError(f"Choose a time within the next {MAX_DELAY.days} days, or use a schedule.")
 
 
-def _write(request: _Request) -> Creation:
+def _write(request: _Request) -> CreationResult:
     failpoint("create.before")
     try:
         ExportJob.objects.create_export(
@@ -169,7 +169,7 @@ def _write(request: _Request) -> Creation:
     return Created(ExportJob.objects.get(id=request.job_id))
 
 
-def _reread(request: _Request) -> Creation:
+def _reread(request: _Request) -> CreationResult:
     """Determine whether the export was created, after the database's response to the insert was lost."""
     found = _check_replay(request)
     if isinstance(found, Repeated):
@@ -179,7 +179,7 @@ def _reread(request: _Request) -> Creation:
     return ResultUnknown(request.job_id) if is_absent else found
 
 
-def _check_replay(request: _Request) -> Creation:
+def _check_replay(request: _Request) -> CreationResult:
     """Return `Repeated` if an identical request created the export with the requested ID, otherwise `IdReused`.
 
     The comparison uses the stored `CreationRequest`, because the export's destination may have changed after creation.

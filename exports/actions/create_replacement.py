@@ -114,7 +114,7 @@ class JustificationRequired:
 
 
 @dataclass(frozen=True, slots=True)
-class NoSuchAgreement:
+class AgreementNotFound:
     """Returned when a replacement request cites an overwrite agreement that the destination does not have."""
 
 
@@ -123,7 +123,7 @@ class OriginalNotFound:
     """Returned when the export to be replaced does not exist in this tenant."""
 
 
-Replacement = (
+ReplacementResult = (
     Created
     | Repeated
     | IdReused
@@ -131,13 +131,13 @@ Replacement = (
     | ReplacementRefused
     | ReplacementExists
     | JustificationRequired
-    | NoSuchAgreement
+    | AgreementNotFound
     | OriginalNotFound
     | ResultUnknown
 )
 
 
-def create_replacement(request: ReplacementRequest) -> Replacement:
+def create_replacement(request: ReplacementRequest) -> ReplacementResult:
     """Create a replacement for an export that failed or whose outcome is unknown.
 
     If the requested export is itself a replacement, the original export is replaced instead. The caller must check that
@@ -147,7 +147,7 @@ def create_replacement(request: ReplacementRequest) -> Replacement:
     if original is None:
         return OriginalNotFound()
     planned = _PlannedReplacement(request, original, request.job_id or uuid.uuid4())
-    unknown: Replacement = ResultUnknown(planned.job_id)
+    unknown: ReplacementResult = ResultUnknown(planned.job_id)
     return (
         planned.find_replay()
         or planned.validate()
@@ -199,7 +199,7 @@ class _PlannedReplacement:
     original: ExportJob
     job_id: UUID
 
-    def find_replay(self) -> Replacement | None:
+    def find_replay(self) -> ReplacementResult | None:
         """Return `Repeated` or `IdReused` if an export with the requested ID exists, otherwise None.
 
         A repeated request is not validated again.
@@ -208,7 +208,7 @@ class _PlannedReplacement:
             return None
         return self._check_replay()
 
-    def validate(self) -> Replacement | None:
+    def validate(self) -> ReplacementResult | None:
         """Return the reason for rejecting the replacement request, or None if the request is valid."""
         if reason := find_refusal(self.original):
             return ReplacementRefused(reason)
@@ -222,9 +222,9 @@ class _PlannedReplacement:
         agreements = OverwriteAgreement.objects.filter(
             ref=ref, tenant_id=self.original.tenant_id, destination_id=self.original.destination_id
         )
-        return None if ref is None or agreements.exists() else NoSuchAgreement()
+        return None if ref is None or agreements.exists() else AgreementNotFound()
 
-    def write(self) -> Replacement:
+    def write(self) -> ReplacementResult:
         """Insert the replacement and return the result."""
         try:
             failpoint("replace.before")
@@ -249,11 +249,11 @@ class _PlannedReplacement:
         logger.info("replacement_created", extra=ids | {"replaces": str(self.original.id)})
         return Created(ExportJob.objects.get(id=self.job_id))
 
-    def reread(self) -> Replacement:
+    def reread(self) -> ReplacementResult:
         """Determine whether the replacement was created, after the database's response to the insert was lost."""
         return self._check_replay() if ExportJob.objects.filter(id=self.job_id).exists() else ResultUnknown(self.job_id)
 
-    def _handle_conflict(self, error: IntegrityError) -> Replacement:
+    def _handle_conflict(self, error: IntegrityError) -> ReplacementResult:
         if not isinstance(error.__cause__, UniqueViolation):
             raise error
         if error.__cause__.diag.constraint_name != ONE_REPLACEMENT_CONSTRAINT:
@@ -271,14 +271,14 @@ class _PlannedReplacement:
         replacement_id: UUID | None = blocking.values_list("id", flat=True).first()
         return replacement_id
 
-    def _not_replaceable(self) -> Replacement:
+    def _not_replaceable(self) -> ReplacementResult:
         current = ExportJob.objects.get(id=self.original.id)
         return NotReplaceable(
             Status(current.status),
             FailureReason(current.failure_reason) if current.failure_reason is not None else None,
         )
 
-    def _check_replay(self) -> Replacement:
+    def _check_replay(self) -> ReplacementResult:
         """Return `Repeated` if the same replacement request created the export `job_id`, otherwise `IdReused`."""
         recorded = CreationRequest.objects.filter(
             job_id=self.job_id,

@@ -40,11 +40,11 @@ class AgreementRecorded:
 
 
 @dataclass(frozen=True, slots=True)
-class RefTaken:
+class ReferenceReused:
     """Returned when the reference already belongs to a different overwrite agreement. Nothing was written."""
 
 
-def record_agreement(agreement: Agreement) -> AgreementRecorded | RefTaken:
+def record_agreement(agreement: Agreement) -> AgreementRecorded | ReferenceReused:
     """Save a partner's consent to overwriting a file. Idempotent.
 
     The caller must check the user's permission and access to the destination's tenant.
@@ -57,5 +57,5 @@ def record_agreement(agreement: Agreement) -> AgreementRecorded | RefTaken:
         if not isinstance(error.__cause__, UniqueViolation):
             raise
         same = OverwriteAgreement.objects.filter(**asdict(agreement))
-        return AgreementRecorded(agreement.ref) if same.exists() else RefTaken()
+        return AgreementRecorded(agreement.ref) if same.exists() else ReferenceReused()
     return AgreementRecorded(agreement.ref)

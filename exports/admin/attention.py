@@ -29,9 +29,9 @@ from exports.models import Destination, ExportJob, Hold
 from exports.queries.attention import (
     MAX_WAITING,
     Waiting,
-    find_attention,
     find_proposals,
     find_stuck_uploads,
+    find_undecided_exports,
     find_waiting,
 )
 from exports.queries.exports import any_of, visible_exports
@@ -204,7 +204,7 @@ def find_undecided(request: HttpRequest) -> list[UUID]:
     """Return the IDs of up to `MAX_UNDECIDED` exports that need a decision, within the selected tenants."""
     if not request.user.has_perm("exports.view_exportjob"):
         return []
-    return find_attention(selected_scope(request), MAX_UNDECIDED)
+    return find_undecided_exports(selected_scope(request), MAX_UNDECIDED)
 
 
 def list_items(request: HttpRequest, max_exports: int) -> list[AttentionItem]:

@@ -76,7 +76,7 @@ def format_count(count: int, limit: int) -> str:
     return f"{count:,}" if count < limit else f"{limit:,}+"
 
 
-def count_text(rows: QuerySet[Any], limit: int) -> str:
+def format_row_count(rows: QuerySet[Any], limit: int) -> str:
     """Count up to `limit` rows and format the result."""
     return format_count(rows.order_by().values("pk")[:limit].count(), limit)
 

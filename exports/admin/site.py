@@ -52,7 +52,7 @@ from exports.admin.team.tenants import TenantAdmin
 from exports.admin.team.urls import team_urls
 from exports.admin.views import reject_null_characters, render_page
 from exports.models import Hold
-from exports.queries.evidence_text import name_actor
+from exports.queries.evidence_text import format_actor
 from exports.states import HoldCause
 
 MODEL_ADMINS: Final[dict[type[Model], type[ConsoleAdmin]]] = {
@@ -111,7 +111,7 @@ class ConsoleSite(AdminSite):
         frozen = freezes.order_by("-created_at").first()
         if frozen is None:
             return context
-        banner = {"frozen_by": name_actor(frozen.created_by), "may_end_freeze": may_end(request, frozen)}
+        banner = {"frozen_by": format_actor(frozen.created_by), "may_end_freeze": may_end(request, frozen)}
         banner["may_review_rewind"] = frozen.cause == HoldCause.REWOUND and may_review(request)
         return {**context, "frozen": frozen, **banner}
 

@@ -21,7 +21,7 @@ from exports.queries.evidence_text import (
     describe_contradiction,
     describe_proof,
     failure_detail,
-    name_actor,
+    format_actor,
     summarize_failure,
 )
 from exports.queries.history import History
@@ -164,7 +164,7 @@ def _describe_running(history: History) -> StatusText:
         progress = _describe_progress(history.progress)
         return StatusText(BADGES[Status.RUNNING], _("Preparing the file."), _("Nothing has been sent."), progress)
     # A recorded stop request always fails delivery authorization (I4).
-    headline = _name_requester(_("Stopping, requested by {} at {}."), history.stop_request, _("Stopping."))
+    headline = _format_requester(_("Stopping, requested by {} at {}."), history.stop_request, _("Stopping."))
     return StatusText(STOPPING, headline, _("Nothing will be sent."), _summarize_request(history.stop_request))
 
 
@@ -178,7 +178,7 @@ def _describe_progress(progress: AttemptProgress | None) -> str:
 def _summarize_request(request: CancellationRequest | None) -> str:
     if request is None:
         return ""
-    requester = _("By {}").format(name_actor(request.requested_by))
+    requester = _("By {}").format(format_actor(request.requested_by))
     return f"{requester}: {request.reason}" if request.reason else requester
 
 
@@ -291,10 +291,12 @@ def describe_cancellation(request: CancellationRequest, history: History) -> Not
         case CancellationOutcome.STOP_ALREADY_REQUESTED:
             cancellation = history.stop_request
             template = _("{} already asked it to stop at {}. Your request is recorded too.")
-            return Notice("amber", _name_requester(template, cancellation, _("It had already been asked to stop.")))
+            return Notice("amber", _format_requester(template, cancellation, _("It had already been asked to stop.")))
         case CancellationOutcome.ALREADY_CANCELED:
             template = _("{} had already cancelled it at {}.")
-            return Notice("grey", _name_requester(template, history.cancellation, _("It had already been cancelled.")))
+            return Notice(
+                "grey", _format_requester(template, history.cancellation, _("It had already been cancelled."))
+            )
         case CancellationOutcome.ALREADY_ENDED:
             return Notice("grey", _("It had already ended."))
         case CancellationOutcome.TOO_LATE:
@@ -305,9 +307,9 @@ def describe_cancellation(request: CancellationRequest, history: History) -> Not
             assert_never(outcome)
 
 
-def _name_requester(template: str, cancellation: CancellationRequest | None, fallback: str) -> str | SafeString:
+def _format_requester(template: str, cancellation: CancellationRequest | None, fallback: str) -> str | SafeString:
     return (
-        format_html(template, name_actor(cancellation.requested_by), moment_tag(cancellation.recorded_at))
+        format_html(template, format_actor(cancellation.requested_by), moment_tag(cancellation.recorded_at))
         if cancellation
         else fallback
     )
@@ -340,7 +342,7 @@ def label_hold(hold: Hold | ActiveHold) -> str:
     return str(HOLD_CAUSES[HoldCause(hold.cause)]) if hold.cause else _("On hold")
 
 
-def name_hold(hold: Hold) -> str:
+def format_hold_target(hold: Hold) -> str:
     """Return the name of the export, partner or tenant that a hold applies to."""
     match scope_of(hold):
         case Scope.EXPORT:

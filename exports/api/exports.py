@@ -13,7 +13,7 @@ from exports.access import actor_name, can_approve
 from exports.actions import create_export as creation
 from exports.actions import create_replacement as replacement
 from exports.actions import holds
-from exports.actions.change_terms import Changed, NoSuchExport, NotChanged, TermsBusy, TermsEdit, change_terms
+from exports.actions.change_terms import Changed, ExportNotFound, NotChanged, TermsBusy, TermsEdit, change_terms
 from exports.actions.request_cancellation import (
     Busy,
     CancellationInput,
@@ -154,7 +154,7 @@ class ExportViewSet(ClientViewSet):
         return self._respond_to_creation(result, destination, report)
 
     def _respond_to_creation(
-        self, result: creation.Creation, destination: Destination, report: dict[str, Any]
+        self, result: creation.CreationResult, destination: Destination, report: dict[str, Any]
     ) -> Response:
         match result:
             case creation.Created(job):
@@ -229,7 +229,7 @@ class ExportViewSet(ClientViewSet):
             case NotChanged(_):
                 detail = "The export is not Queued in that version, is a replacement, or cannot use that destination."
                 return error_response(409, "NotChanged", detail, export=represent([self.find(job_id)])[0])
-            case NoSuchExport():
+            case ExportNotFound():
                 raise exceptions.NotFound
             case TermsBusy(retry_after_seconds):
                 return respond_busy(retry_after_seconds)
@@ -294,7 +294,7 @@ ReplacementFailure = (
     | replacement.ReplacementRefused
     | replacement.ReplacementExists
     | replacement.JustificationRequired
-    | replacement.NoSuchAgreement
+    | replacement.AgreementNotFound
     | creation.ResultUnknown
 )
 
@@ -318,7 +318,7 @@ def respond_not_replaced(result: ReplacementFailure) -> Response:
         case replacement.JustificationRequired(objections):
             messages = [*objections, "Explain why the export should be replaced anyway."]
             raise exceptions.ValidationError({"answers": {"why_nevertheless": messages}})
-        case replacement.NoSuchAgreement():
+        case replacement.AgreementNotFound():
             messages = ["This destination has no overwrite agreement with that reference."]
             raise exceptions.ValidationError({"overwrite_agreement_ref": messages})
         case creation.ResultUnknown(job_id):

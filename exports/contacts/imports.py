@@ -140,7 +140,7 @@ def _run(record: ContactImport, file: IO[bytes] | None, lease: ImportLease) -> N
 
     with _import_transaction(record.tenant_id, lease.checkpoint):
         result = _apply(record, table, settings, lease.checkpoint)
-        reason = _find_reason_to_wait(record, result)
+        reason = _find_confirmation_warning(record, result)
         if reason is None:
             _complete(record, lease, result)
             return
@@ -212,7 +212,7 @@ def _add_fields(tenant_id: UUID, table: Table, settings: ImportSettings) -> None
             fields[key] = add_field(tenant_id, key, label, field_type)
 
 
-def _find_reason_to_wait(record: ContactImport, result: dict[str, Any]) -> str | None:
+def _find_confirmation_warning(record: ContactImport, result: dict[str, Any]) -> str | None:
     """Return the warning to show if the import needs a user's confirmation, or None if it may commit.
 
     An empty string means that confirmation is needed but there is nothing to warn about.

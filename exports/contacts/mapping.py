@@ -39,7 +39,7 @@ def suggest_settings(record: ContactImport, header: Sequence[str]) -> ImportSett
     """
     given = ImportSettings.model_validate(record.settings)
     fields = get_fields(record.tenant_id)
-    remembered = _recall_settings(record, header)
+    remembered = _find_earlier_settings(record, header)
 
     present = set(map(simplify, header))
     wanted = {name: key for name, key in given.columns.items() if key or simplify(name) in present}
@@ -169,7 +169,7 @@ def _get_earlier_imports(record: ContactImport) -> QuerySet[ContactImport]:
     return completed.exclude(source__in=(ImportSource.FIELD, ImportSource.SYNC)).order_by("-created_at")
 
 
-def _recall_settings(record: ContactImport, header: Sequence[str]) -> ImportSettings:
+def _find_earlier_settings(record: ContactImport, header: Sequence[str]) -> ImportSettings:
     """Return the settings of the recent import whose columns best match `header`."""
     stored = _get_earlier_imports(record).values_list("settings", flat=True)[:MAX_EARLIER_IMPORTS]
     candidates = [each for each in map(ImportSettings.model_validate, stored) if each.id_column in header]
@@ -190,7 +190,7 @@ def describe_missing_columns(record: ContactImport, settings: ImportSettings, he
     if previous is not None:
         before = ImportSettings.model_validate(previous.settings)
     elif record.needs_review:
-        before = _recall_settings(record, header)
+        before = _find_earlier_settings(record, header)
     else:
         return ""  # An unattended merge may update only some of the fields.
     ignored = ImportSettings.model_validate(record.settings).columns

@@ -50,7 +50,7 @@ SELECT addition.key FROM json_each(%(additions)s::json) addition, json_array_ele
 JOIN suppressions s ON s.hash = given.hash::bytea
 JOIN privacy_requests r ON r.id = s.request_id AND r.kind = 'Erasure' AND r.lifted_at IS NULL
 """
-_GIVEN: Final = """
+_INPUT_ROWS: Final = """
 json_to_recordset(%(rows)s::json) AS given (
     id bigint, external_id text, id_hash bytea, originals text[], normalized text[], has_invalid boolean,
     email_hashes bytea[], search_terms text[], row_hash bytea, is_changed boolean)
@@ -60,7 +60,7 @@ INSERT INTO contacts (tenant_id, external_id, id_hash, originals, normalized, ha
                       known_email_hashes, search_terms, row_hash)
 SELECT %(tenant_id)s, external_id, id_hash, originals, normalized, has_invalid, email_hashes,
        email_hashes, array_to_tsvector(search_terms), row_hash
-FROM {_GIVEN}
+FROM {_INPUT_ROWS}
 RETURNING external_id, id
 """
 _UPDATE: Final = f"""
@@ -70,7 +70,7 @@ SET external_id = given.external_id, originals = given.originals, normalized = g
     known_email_hashes = ARRAY(SELECT DISTINCT unnest(contact.known_email_hashes || given.email_hashes) ORDER BY 1),
     search_terms = array_to_tsvector(given.search_terms), row_hash = given.row_hash, deleted_at = NULL,
     updated_at = CASE WHEN given.is_changed THEN clock_timestamp() ELSE contact.updated_at END
-FROM {_GIVEN}
+FROM {_INPUT_ROWS}
 WHERE contact.id = given.id
 RETURNING contact.id
 """

@@ -53,7 +53,7 @@ def run_connection_test(
     )
     if contract.test_folder:
         test_contract = test_contract.model_copy(update={"folder": contract.test_folder, "temporary_folder": ""})
-    test = _Test(test_contract, save)
+    test = _TestRun(test_contract, save)
     try:
         session = open_session(test_contract)
     except ConnectError as error:
@@ -72,7 +72,7 @@ def run_connection_test(
     return test.finish(findings=Findings.model_validate(test.findings))
 
 
-class _Test:
+class _TestRun:
     """The state of one connection test: its remote files, steps and findings."""
 
     def __init__(self, contract: Contract, save: SaveReport) -> None:

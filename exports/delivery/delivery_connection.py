@@ -65,7 +65,7 @@ class DeliveryRecorder(Protocol):
     def append(self, record: Evidence) -> None:
         """Store an evidence record about this attempt's delivery."""
 
-    def announce(self, record: AboutToPublish) -> bool:
+    def record_intent(self, record: AboutToPublish) -> bool:
         """Record that the files are about to be published, and return whether publishing is allowed."""
 
     def confirm_ownership(self) -> bool:

@@ -231,7 +231,7 @@ class PartnerDelivery:
             if renamed:  # An earlier rename without a response has taken effect.
                 responses = dict.fromkeys(renamed, ServerResponse(reply=Reply.NO_RESPONSE))
             else:
-                self._announce(files, before)
+                self._record_intent(files, before)
                 responses = self._finals.publish(files, self._progress)
             results = self._finals.observe(files, responses)
         for file, result in zip(files, results, strict=True):
@@ -244,7 +244,7 @@ class PartnerDelivery:
             self.last_evidence = record
             return False
         self._recorder.append(record)
-        return self._may_try_again(remaining, results)
+        return self._may_retry(remaining, results)
 
     def _complete(self, session: SftpSession) -> dict[str, StatResult]:
         """Finish all uploads, then check whether each file's final name is in use and return the stat results."""
@@ -272,7 +272,7 @@ class PartnerDelivery:
             remove_control_file(session, self._contract, name, self._attempt_id, self._recorder)
         return dict.fromkeys(names, StatResult(found=Found.ABSENT))
 
-    def _announce(self, files: Sequence[File], before: dict[str, StatResult]) -> None:
+    def _record_intent(self, files: Sequence[File], before: dict[str, StatResult]) -> None:
         """Store an `AboutToPublish` evidence record. Raise DeliveryAbortedError if publishing is no longer allowed.
 
         The record must be stored before any file is published.
@@ -287,11 +287,11 @@ class PartnerDelivery:
             host_key=self._connection.session.host_key,
             existing_responses=self._existing_responses,
         )
-        if not self._recorder.announce(record):
+        if not self._recorder.record_intent(record):
             raise DeliveryAbortedError(NotPublishedReason.NOT_OWNER, "The deadline passed, or recovery took over.")
         self._add_to_case(record)
         self._published_at = self._published_at or time.monotonic()
-        failpoint("delivery.after_announce")
+        failpoint("delivery.after_intent")
 
     def _list_remaining(self) -> list[Facts]:
         """Return the `Facts` of each file that still has to be published, and stop tracking the delivered files."""
@@ -302,7 +302,7 @@ class PartnerDelivery:
         self._unpublished = [file for file, _ in remaining]
         return [facts for _, facts in remaining]
 
-    def _may_try_again(self, remaining: Sequence[Facts], results: Sequence[PublishedFile]) -> bool:
+    def _may_retry(self, remaining: Sequence[Facts], results: Sequence[PublishedFile]) -> bool:
         """Return whether it is safe to retry publishing the remaining files.
 
         A request that the server has accepted is never repeated.
@@ -352,7 +352,7 @@ class PartnerDelivery:
         )
         before = {file.expected.name: NOT_OBSERVED for file in self._unpublished}
         try:
-            self._announce(self._unpublished, before)
+            self._record_intent(self._unpublished, before)
         except DeliveryAbortedError as error:
             self._record_end(error.reason, error.text)
             return

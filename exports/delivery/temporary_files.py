@@ -154,7 +154,7 @@ class TemporaryFiles:
 
     def remove(self, session: SftpSession) -> None:
         """Remove the remaining temporary files, if the contract allows removal."""
-        if (empty := self._take_empty(session)) is not None:
+        if (empty := self._take_empty_file(session)) is not None:
             session.close_file(empty)  # Close first, because some servers recreate a file on close.
         for name in sorted(self._leftovers):
             self._remove(session, name)
@@ -173,7 +173,7 @@ class TemporaryFiles:
     def _begin_write(self, session: SftpSession, file: File, progress: Progress) -> Callable[[], None]:
         """Start an upload, and return a function that waits until the file is closed."""
         started_at = time.monotonic()
-        opened = self._take_empty(session)
+        opened = self._take_empty_file(session)
         if opened is None or opened.name != file.temporary:
             self._remove(session, file.temporary)
             file.temporary = self._allocate_name(file)
@@ -193,7 +193,7 @@ class TemporaryFiles:
 
         return finish
 
-    def _take_empty(self, session: SftpSession) -> OpenFile | None:
+    def _take_empty_file(self, session: SftpSession) -> OpenFile | None:
         """Return the handle of the empty file that `create_first` opened.
 
         Return None if the handle was already returned by an earlier call or belongs to another SFTP session.

@@ -41,14 +41,14 @@ _TEMPLATES: Final = {
 NULL for a NULL value.
 """
 
-_GENERAL: Final = (ColumnFormat.AS_STORED, ColumnFormat.NORMALIZED, ColumnFormat.SHA256)
+_COMMON_FORMATS: Final = (ColumnFormat.AS_STORED, ColumnFormat.NORMALIZED, ColumnFormat.SHA256)
 FORMATS: Final[dict[str, tuple[ColumnFormat, ...]]] = {
-    FieldType.TEXT: _GENERAL,
-    FieldType.EMAIL: _GENERAL,
-    FieldType.PHONE: (*_GENERAL, ColumnFormat.SHA256_DIGITS, ColumnFormat.E164, ColumnFormat.E164_DIGITS),
-    FieldType.COUNTRY: _GENERAL,
-    FieldType.DATE: (*_GENERAL, *_DATES),
-    FieldType.NUMBER: _GENERAL,
+    FieldType.TEXT: _COMMON_FORMATS,
+    FieldType.EMAIL: _COMMON_FORMATS,
+    FieldType.PHONE: (*_COMMON_FORMATS, ColumnFormat.SHA256_DIGITS, ColumnFormat.E164, ColumnFormat.E164_DIGITS),
+    FieldType.COUNTRY: _COMMON_FORMATS,
+    FieldType.DATE: (*_COMMON_FORMATS, *_DATES),
+    FieldType.NUMBER: _COMMON_FORMATS,
     FieldType.BOOLEAN: (ColumnFormat.AS_STORED, ColumnFormat.NORMALIZED, ColumnFormat.BOOLEAN),
 }
 """The formats that apply to each field type."""

@@ -124,7 +124,7 @@ REGISTRY.register(Gauges())
 
 @never_cache
 @require_safe
-def show_gauges(request: HttpRequest) -> HttpResponse:
+def gauges_view(request: HttpRequest) -> HttpResponse:
     """Serve the Prometheus gauges to a client that presents EXPORT_METRICS_TOKEN.
 
     Access cannot be based on the client's IP address, because behind a reverse proxy every request comes from loopback.

@@ -14,7 +14,7 @@ from exports.models import Contact, ContractDraft, DestinationContract, FormerId
 from exports.privacy.suppressions import is_placeholder
 from exports.states import FieldType, Operator
 
-_NAMING_OPERATORS: Final = (Operator.IS, Operator.IS_NOT, Operator.ONE_OF, Operator.CONTAINS)
+_IDENTIFYING_OPERATORS: Final = (Operator.IS, Operator.IS_NOT, Operator.ONE_OF, Operator.CONTAINS)
 _CATEGORY_TYPES: Final = (FieldType.BOOLEAN, FieldType.COUNTRY)
 
 
@@ -51,7 +51,7 @@ class PersonalValues:
         """
         removed = 0
         for condition in conditions:
-            if condition.get("operator") in _NAMING_OPERATORS and (values := condition.get("values")):
+            if condition.get("operator") in _IDENTIFYING_OPERATORS and (values := condition.get("values")):
                 condition["values"] = [text for text in values if not self._matches(condition.get("field", ""), text)]
                 removed += len(values) - len(condition["values"])
         return removed

@@ -38,7 +38,7 @@ MIN_WAIT = timedelta(seconds=30)
 STUCK_AFTER = timedelta(minutes=2)
 
 
-def find_attention(scope: TenantScope, limit: int = MAX_EXPORTS) -> list[UUID]:
+def find_undecided_exports(scope: TenantScope, limit: int = MAX_EXPORTS) -> list[UUID]:
     """Return the IDs of up to `limit` exports that need a user's decision.
 
     First come the `Failed` and `OutcomeUnknown` exports that were neither replaced nor dismissed, oldest first. Next

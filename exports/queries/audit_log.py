@@ -116,7 +116,7 @@ def _list_sources() -> Iterator[tuple[Category, QuerySet[Any]]]:
     yield from ((Category.HOLDS, rows) for rows in _list_hold_sources())
 
 
-_OF_EXPORT = {"subject": "job__destination__name", "export_id": "job_id", "owner": "job__tenant_id"}
+_EXPORT_COLUMNS = {"subject": "job__destination__name", "export_id": "job_id", "owner": "job__tenant_id"}
 
 
 def _select_started_exports() -> QuerySet[Any]:
@@ -149,10 +149,10 @@ def _list_export_sources() -> Iterator[QuerySet[Any]]:
         models.TermsChange.objects.all(),
         who="changed_by",
         what=Value("Changed the export's partner"),
-        **_OF_EXPORT | {"subject": "to_destination__name"},
+        **_EXPORT_COLUMNS | {"subject": "to_destination__name"},
     )
     dismissed = _label("is_undone", {True: "Undid dismissal"}, "Dismissed export")
-    yield _select(models.Dismissal.objects.all(), who="recorded_by", what=dismissed, **_OF_EXPORT)
+    yield _select(models.Dismissal.objects.all(), who="recorded_by", what=dismissed, **_EXPORT_COLUMNS)
 
 
 def _list_reconciliation_sources() -> Iterator[QuerySet[Any]]:
@@ -161,7 +161,7 @@ def _list_reconciliation_sources() -> Iterator[QuerySet[Any]]:
         who="observed_by",
         what=_label("kind", _DECISIONS, "Added evidence"),
         note=Case(When(kind__in=list(_DECISIONS), then="detail")),
-        **_OF_EXPORT,
+        **_EXPORT_COLUMNS,
     )
     yield _select(
         models.OverwriteAgreement.objects.all(),

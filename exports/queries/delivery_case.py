@@ -45,7 +45,7 @@ def load_cases(jobs: Sequence[ExportJob]) -> dict[UUID, Case | None]:
         if file is not None and contract is not None:
             case = build_case(job, contract, file, tuple(map(decode, evidence)))
             if contract.has_reusable_name:
-                others = find_namesakes(job, contract).distinct("expected_file_sha256")
+                others = find_same_name_exports(job, contract).distinct("expected_file_sha256")
                 case = replace(case, namesakes=tuple(filter(None, map(read_expected_file, others))))
             elif job.id in replacements:
                 case = replace(case, namesakes=(replacements[job.id],))
@@ -60,7 +60,7 @@ def _load_replacement_files(jobs: Sequence[ExportJob]) -> dict[UUID | None, Expe
     return {each.replaces_job_id: file for each in replacements if (file := read_expected_file(each))}
 
 
-def find_namesakes(job: ExportJob, contract: Contract) -> QuerySet[ExportJob]:
+def find_same_name_exports(job: ExportJob, contract: Contract) -> QuerySet[ExportJob]:
     """Return the other exports that were authorized with the same file name as `job`.
 
     The search covers every destination that has used the same host, account and folder.

@@ -17,7 +17,7 @@ from exports.queries.history import History, load_history
 from exports.states import RETURNED, EventKind, FailureReason, Status
 
 
-def name_actor(actor: str | None) -> str:
+def format_actor(actor: str | None) -> str:
     """Return the display name of a stored actor such as `user:ann` or `client:crm`."""
     kind, _separator, name = (actor or "").partition(":")
     match kind:
@@ -110,7 +110,7 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
     transition = history.last_transition
     if transition is not None and is_user_decision(transition):
         return _("{} recorded that it did not arrive: {}.").format(
-            name_actor(transition.observed_by), get_decision_reference(transition)
+            format_actor(transition.observed_by), get_decision_reference(transition)
         )
     match FailureReason(str(job.failure_reason)):
         case FailureReason.BUILD_FAILED:
@@ -203,7 +203,9 @@ def describe_proof(history: History) -> str:
     if transition is None:
         return ""
     if is_user_decision(transition):
-        return _("{} confirmed it: {}.").format(name_actor(transition.observed_by), get_decision_reference(transition))
+        return _("{} confirmed it: {}.").format(
+            format_actor(transition.observed_by), get_decision_reference(transition)
+        )
     if transition.kind == EventKind.RECONCILED:
         return _("The partner acknowledged it.")
     reason = OutcomeDetail.parse(transition.detail).explanation
@@ -220,7 +222,7 @@ def get_decision_reference(event: ExportAttemptEvent) -> str:
     return make_printable(OutcomeDetail.parse(event.detail).reference)
 
 
-class Side(StrEnum):
+class EvidenceSide(StrEnum):
     """Whether one evidence record supports delivery, contradicts it, or is inconclusive."""
 
     FOR = "for"
@@ -228,14 +230,16 @@ class Side(StrEnum):
     INCONCLUSIVE = "inconclusive"
 
 
-def classify_evidence(record: evidence.Evidence, expected: ExpectedFile | None) -> Side:
+def classify_evidence(record: evidence.Evidence, expected: ExpectedFile | None) -> EvidenceSide:
     """Classify an evidence record by whether it supports or contradicts delivery of the `expected` file."""
     match record:
         case evidence.Published(files=(data, *_others)):
             if data.response.reply is evidence.Reply.ACCEPTED:
-                return Side.FOR
+                return EvidenceSide.FOR
             return (
-                Side.AGAINST if data.response.reply is evidence.Reply.REFUSED else _classify_stat(data.after, expected)
+                EvidenceSide.AGAINST
+                if data.response.reply is evidence.Reply.REFUSED
+                else _classify_stat(data.after, expected)
             )
         case evidence.LaterCheck(files=stats) if expected is not None and expected.name in stats:
             return _classify_stat(stats[expected.name], expected)
@@ -243,19 +247,19 @@ def classify_evidence(record: evidence.Evidence, expected: ExpectedFile | None) 
             evidence.Acknowledged(binding=evidence.Binding.ATTEMPT, accepted=arrived)
             | evidence.PartnerStatement(received=arrived)
         ):
-            return Side.FOR if arrived else Side.AGAINST
+            return EvidenceSide.FOR if arrived else EvidenceSide.AGAINST
         case evidence.NotPublished():
-            return Side.AGAINST
+            return EvidenceSide.AGAINST
         case _:
-            return Side.INCONCLUSIVE
+            return EvidenceSide.INCONCLUSIVE
 
 
-def _classify_stat(stat: evidence.StatResult, expected: ExpectedFile | None) -> Side:
+def _classify_stat(stat: evidence.StatResult, expected: ExpectedFile | None) -> EvidenceSide:
     if stat.found is evidence.Found.ABSENT:
-        return Side.AGAINST
+        return EvidenceSide.AGAINST
     if stat.found is not evidence.Found.PRESENT or (stat.size, stat.sha256) == (None, None):
-        return Side.INCONCLUSIVE
-    return Side.FOR if expected and is_same_file(stat, expected, size_identifies=True) else Side.AGAINST
+        return EvidenceSide.INCONCLUSIVE
+    return EvidenceSide.FOR if expected and is_same_file(stat, expected, size_identifies=True) else EvidenceSide.AGAINST
 
 
 def contradicts(job: ExportJob, event: ExportAttemptEvent, record: evidence.Evidence) -> bool:
@@ -267,7 +271,7 @@ def contradicts(job: ExportJob, event: ExportAttemptEvent, record: evidence.Evid
     """
     side = classify_evidence(record, read_expected_file(job))
     if event.attempt_id != job.attempt_id:
-        return side is Side.FOR
+        return side is EvidenceSide.FOR
     if job.status == Status.COMPLETED:
-        return side is Side.AGAINST and not isinstance(record, evidence.LaterCheck)
-    return side is Side.FOR and job.status == Status.FAILED
+        return side is EvidenceSide.AGAINST and not isinstance(record, evidence.LaterCheck)
+    return side is EvidenceSide.FOR and job.status == Status.FAILED

@@ -26,8 +26,8 @@ class Page:
     """One page of rows, with the cursors of the next and previous pages if they exist."""
 
     rows: list[Any]
-    following: str | None
-    preceding: str | None
+    next_cursor: str | None
+    previous_cursor: str | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,8 +77,8 @@ class Keyset:
     def _page(self, rows: list[Any], *, after: bool, before: bool) -> Page:
         return Page(
             rows=rows,
-            following=self._cursor(rows[-1], backwards=False) if rows and after else None,
-            preceding=self._cursor(rows[0], backwards=True) if rows and before else None,
+            next_cursor=self._cursor(rows[-1], backwards=False) if rows and after else None,
+            previous_cursor=self._cursor(rows[0], backwards=True) if rows and before else None,
         )
 
     def _build_condition(self, position: _Position) -> Q:

@@ -12,11 +12,11 @@ from django.template.loader import render_to_string
 from exports.admin.access import TENANT_FIELD, selected_tenant
 from exports.admin.formats import clock_tag, format_utc, moment_tag, render_component, time_tag
 from exports.admin.status_text import BADGES, OUTCOMES, Badge, label_outcome
-from exports.queries.evidence_text import name_actor
+from exports.queries.evidence_text import format_actor
 from exports.queries.keyset import Page
 
 register = template.Library()
-register.filter("actor", name_actor)
+register.filter("actor", format_actor)
 register.filter("clock", clock_tag)
 register.filter("outcome", label_outcome)
 

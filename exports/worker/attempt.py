@@ -114,9 +114,9 @@ class Attempt:
             metrics.sftp_errors.labels(record.step, "interrupted").inc()
         self.writes.append(encode(record))
 
-    def announce(self, record: AboutToPublish) -> bool:
+    def record_intent(self, record: AboutToPublish) -> bool:
         """Record that the attempt is about to publish its files, and return whether publishing is allowed."""
-        return self.writes.announce(encode(record), self.contract.deadline_seconds)
+        return self.writes.record_intent(encode(record), self.contract.deadline_seconds)
 
     def confirm_ownership(self) -> bool:
         """Renew the lease now, and return whether this attempt still owns the export."""

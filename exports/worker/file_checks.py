@@ -22,7 +22,7 @@ WHERE attempt_id = (SELECT attempt_id FROM export_jobs
 """
 
 
-def find_unreleased(job: ExportJob, contract: Contract, file: ExportFile) -> list[Finding]:
+def find_unaccepted_findings(job: ExportJob, contract: Contract, file: ExportFile) -> list[Finding]:
     """Run the safety checks, and return the findings that no user has accepted yet.
 
     The export must be held if there are any findings.
@@ -30,11 +30,11 @@ def find_unreleased(job: ExportJob, contract: Contract, file: ExportFile) -> lis
     last = execute(PREVIOUS_COUNTS, {"destination_id": job.destination_id})
     previous_size = BuildCounts.model_validate_json(last[0][0]).contract_size if last else None
     findings = list(run_checks(contract, file.counts, rows=file.rows, previous_size=previous_size, now=timezone.now()))
-    released = _load_released(job) if findings else []
+    released = _load_accepted_findings(job) if findings else []
     return [finding for finding in findings if not any(earlier.covers(finding) for earlier in released)]
 
 
-def _load_released(job: ExportJob) -> list[Finding]:
+def _load_accepted_findings(job: ExportJob) -> list[Finding]:
     """Return the safety findings that users have already accepted for this version of the export.
 
     `INVALID_VALUES` findings that were accepted for earlier exports to the same partner are included.

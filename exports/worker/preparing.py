@@ -29,9 +29,9 @@ from exports.stop_signal import StopReason
 from exports.worker.attempt import Attempt
 from exports.worker.contact_bitmap import record_piece, split_bitmap
 from exports.worker.fencing import begin_fencing
-from exports.worker.file_checks import find_unreleased
+from exports.worker.file_checks import find_unaccepted_findings
 from exports.worker.progress import Phase
-from exports.worker.writes import FinalWrite
+from exports.worker.writes import FinalWriteResult
 
 logger = logging.getLogger(__name__)
 
@@ -134,7 +134,7 @@ def _build(attempt: Attempt) -> ExportFile:
 
 def _hold_if_unsafe(attempt: Attempt, file: ExportFile) -> bool:
     """Hold the export if a safety check fails, and return whether it was held."""
-    findings = attempt.read(lambda: find_unreleased(attempt.job, attempt.contract, file))
+    findings = attempt.read(lambda: find_unaccepted_findings(attempt.job, attempt.contract, file))
     if not findings:
         return False
     attempt.write_idempotent(lambda: hold_for_review(attempt.job, findings, attempt.worker.worker_id))
@@ -235,5 +235,5 @@ def _release(attempt: Attempt) -> None:
     A released attempt does not count toward the attempt limit.
     """
     attempt.lease.finish()
-    if attempt.writes.finish_stopped("before delivery") is not FinalWrite.APPLIED:
+    if attempt.writes.finish_stopped("before delivery") is not FinalWriteResult.APPLIED:
         attempt.writes.return_lease()

@@ -25,14 +25,14 @@ REPORT_SECONDS: Final = 1.0
 
 
 @dataclass(slots=True)
-class _Watched:
+class _WatchedAttempt:
     job_id: UUID
     stop: Callable[[], None]
     progress_tracker: progress.ProgressTracker
     reported: progress.ProgressSnapshot | None = None
 
 
-_Attempts = dict[UUID, _Watched]
+_Attempts = dict[UUID, _WatchedAttempt]
 
 
 class StopWatcher:
@@ -57,7 +57,7 @@ class StopWatcher:
     ) -> None:
         """Call `stop` once if a stop is requested for the attempt, and save the attempt's progress periodically."""
         with self._changed:
-            self._watched[attempt_id] = _Watched(job_id, stop, progress_tracker or progress.ProgressTracker())
+            self._watched[attempt_id] = _WatchedAttempt(job_id, stop, progress_tracker or progress.ProgressTracker())
             self._ensure_thread()
             self._changed.notify()
 

@@ -29,7 +29,7 @@ CLAIM_TIMEOUT_SECONDS = 10.0
 """How long a claim is retried after transient errors. After that, the broker redelivers the message."""
 
 
-class FinalWrite(StrEnum):
+class FinalWriteResult(StrEnum):
     """The result of the database write that ends an export attempt.
 
     `NOT_YET` means that the write was not applied and the attempt still owns the export.
@@ -42,7 +42,7 @@ class FinalWrite(StrEnum):
 
 
 # Start at zero, or rate() would miss the first failed build.
-metrics.terminal_writes.labels(Status.FAILED, FailureReason.BUILD_FAILED, FinalWrite.APPLIED)
+metrics.terminal_writes.labels(Status.FAILED, FailureReason.BUILD_FAILED, FinalWriteResult.APPLIED)
 
 
 class AttemptWrites:
@@ -148,7 +148,7 @@ class AttemptWrites:
             return Authorization.ORIGINAL_COMPLETED
         return Authorization.LEASE_LAPSED
 
-    def finish_stopped(self, stop_point: str) -> FinalWrite:
+    def finish_stopped(self, stop_point: str) -> FinalWriteResult:
         """Move the export from `Running` to `Stopped`, if a stop was requested."""
         return self._write_final(
             "stopped",
@@ -159,7 +159,7 @@ class AttemptWrites:
             ),
         )
 
-    def finish_failed(self, reason: FailureReason, detail: str | None) -> FinalWrite:
+    def finish_failed(self, reason: FailureReason, detail: str | None) -> FinalWriteResult:
         """Move the export from `Running` to `Failed`."""
         return self._write_final(
             "failed",
@@ -173,7 +173,7 @@ class AttemptWrites:
 
     def finish_delivery(
         self, outcome: Status, reason: FailureReason | None, detail: str, evidence: str | None = None
-    ) -> FinalWrite:
+    ) -> FinalWriteResult:
         """Move the export from `Delivering` to `outcome`. The evidence is stored even if the transition is refused."""
         results: list[WriteResult] = []
 
@@ -196,7 +196,7 @@ class AttemptWrites:
             if evidence is not None and WriteResult.APPLIED not in results:
                 self.append(evidence, may_exist=True)
 
-    def return_lease(self) -> FinalWrite:
+    def return_lease(self) -> FinalWriteResult:
         """Release the lease on the export. The attempt does not count toward the attempt limit."""
         return self._write_final(
             "returned",
@@ -222,7 +222,7 @@ class AttemptWrites:
             may_exist=may_exist,
         )
 
-    def announce(self, detail: str, deadline_seconds: int) -> bool:
+    def record_intent(self, detail: str, deadline_seconds: int) -> bool:
         """Record that the attempt is about to publish its file, and return whether the database confirmed the write."""
         return self._append(
             detail,
@@ -259,7 +259,7 @@ class AttemptWrites:
             return recorded.exists() or None
 
         unknown: bool | None = None
-        return bool(self._persist(write, reread, unknown=unknown, indefinite={unknown}))
+        return bool(self._retry_until_definite(write, reread, unknown=unknown, indefinite={unknown}))
 
     def _write_final(
         self,
@@ -268,32 +268,32 @@ class AttemptWrites:
         after: Status,
         statement: Callable[[], WriteResult],
         reason: FailureReason | None = None,
-    ) -> FinalWrite:
+    ) -> FinalWriteResult:
         """Run the database write that ends the attempt.
 
         Retry if the write was not applied and the attempt still owns the export.
         """
 
-        def write() -> FinalWrite:
+        def write() -> FinalWriteResult:
             failpoint(f"{point}.before")
             written = statement()
             failpoint(f"{point}.after")
-            return FinalWrite.APPLIED if written is WriteResult.APPLIED else FinalWrite.REFUSED
+            return FinalWriteResult.APPLIED if written is WriteResult.APPLIED else FinalWriteResult.REFUSED
 
-        def reread() -> FinalWrite:
+        def reread() -> FinalWriteResult:
             if before != after and self._is_owned_in(after):
-                return FinalWrite.APPLIED
-            return FinalWrite.NOT_YET if self._is_owned_in(before) else FinalWrite.REFUSED
+                return FinalWriteResult.APPLIED
+            return FinalWriteResult.NOT_YET if self._is_owned_in(before) else FinalWriteResult.REFUSED
 
         self.before_last_write()
-        indefinite = {FinalWrite.NOT_YET, FinalWrite.UNKNOWN}
-        result = self._persist(write, reread, unknown=FinalWrite.UNKNOWN, indefinite=indefinite)
+        indefinite = {FinalWriteResult.NOT_YET, FinalWriteResult.UNKNOWN}
+        result = self._retry_until_definite(write, reread, unknown=FinalWriteResult.UNKNOWN, indefinite=indefinite)
         metrics.terminal_writes.labels(after, reason or "", result).inc()
         if before is Status.RUNNING and after is not before:  # Deliveries log their own, more detailed entry.
             logger.info("attempt_ended", extra={"status": after, "reason": reason, "result": result})
         return result
 
-    def _persist(
+    def _retry_until_definite(
         self, write: Callable[[], Result], reread: Callable[[], Result], *, unknown: Result, indefinite: set[Result]
     ) -> Result:
         """Retry a database write until it is known to be applied or refused, or until the deadline passes.

@@ -22,7 +22,7 @@ from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, Verdict
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries import delivery_case
 from exports.queries.delivery_case import read_expected_file
-from exports.queries.evidence_text import Side, classify_evidence, describe_evidence, name_actor
+from exports.queries.evidence_text import EvidenceSide, classify_evidence, describe_evidence, format_actor
 from exports.states import EventKind, FailureReason, Status
 from reconciliation.actions import STATUS_BY_CONCLUSION, count_evidence, evaluate_for_user, find_event, find_export
 
@@ -36,7 +36,7 @@ class AttemptCase:
 
     job: ExportJob
     evidence_count: int
-    evidence: tuple[tuple[Side, str, datetime], ...]
+    evidence: tuple[tuple[EvidenceSide, str, datetime], ...]
     verdict: Verdict | None
     reconciled: ExportAttemptEvent | None
     corrected: ExportAttemptEvent | None
@@ -48,9 +48,9 @@ class AttemptCase:
         Each group has a title and a list of (description, time) pairs.
         """
         titles = {
-            Side.FOR: _("For delivery"),
-            Side.AGAINST: _("Against delivery"),
-            Side.INCONCLUSIVE: _("Inconclusive"),
+            EvidenceSide.FOR: _("For delivery"),
+            EvidenceSide.AGAINST: _("Against delivery"),
+            EvidenceSide.INCONCLUSIVE: _("Inconclusive"),
         }
         return [
             (title, [(text, at) for side, text, at in self.evidence if side is wanted])
@@ -111,7 +111,7 @@ def load_attempt_case(shown: ExportJob) -> AttemptCase:
     )
 
 
-def _read_evidence(job: ExportJob) -> tuple[tuple[Side, str, datetime], ...]:
+def _read_evidence(job: ExportJob) -> tuple[tuple[EvidenceSide, str, datetime], ...]:
     attempt_events = {"job_id": job.id, "attempt_id": job.attempt_id, "kind": EventKind.DELIVERY_EVIDENCE}
     latest = ExportAttemptEvent.objects.filter(**attempt_events).order_by("-id")[:MAX_EVIDENCE_SHOWN]
     records = [(decode(event.detail), event.recorded_at) for event in reversed(latest)]
@@ -123,7 +123,7 @@ def _read_evidence(job: ExportJob) -> tuple[tuple[Side, str, datetime], ...]:
 def describe_decision(event: ExportAttemptEvent) -> SafeString:
     """Describe an earlier reconciliation or correction."""
     detail = label_outcome(event.detail or "")
-    return format_html("{} {}: {}", name_actor(event.observed_by), time_tag(event.recorded_at), detail)
+    return format_html("{} {}: {}", format_actor(event.observed_by), time_tag(event.recorded_at), detail)
 
 
 def describe_consequences(

@@ -1,6 +1,6 @@
 -- Transition: Completed ↔ Failed, with the attempt's one Corrected event.
 -- Guard: the tenant's job has recorded_status in this attempt; the status changes; no evidence has arrived since it was
--- evaluated; the user did not reconcile this attempt, unless allow_same_person is set.
+-- evaluated; the user did not reconcile this attempt, unless allow_same_user is set.
 -- Locks: the job's row. The guard includes events committed during the wait for the lock.
 -- Role: exports_reconciler
 -- Returns: one row: the attempt's ID; no row if the guard fails.
@@ -18,7 +18,7 @@ evaluated AS MATERIALIZED (
       AND %(corrected_status)s::text <> %(recorded_status)s::text
       AND %(evidence_count)s::int = (
               SELECT count(*) FROM exports_history(id, attempt_id) WHERE kind = 'DeliveryEvidence')
-      AND (%(allow_same_person)s::boolean OR NOT EXISTS (
+      AND (%(allow_same_user)s::boolean OR NOT EXISTS (
               SELECT FROM exports_history(id, attempt_id)
               WHERE kind = 'Reconciled' AND observed_by = %(corrected_by)s::text))),
 corrected AS (

@@ -4,7 +4,13 @@ import uuid
 from dataclasses import replace
 from typing import Any
 
-from exports.actions.create_replacement import Answer, Answers, Replacement, ReplacementRequest, create_replacement
+from exports.actions.create_replacement import (
+    Answer,
+    Answers,
+    ReplacementRequest,
+    ReplacementResult,
+    create_replacement,
+)
 from exports.delivery.verdicts.evidence import PartnerStatement
 from exports.models import ExportJob
 from exports.states import FailureReason, Status
@@ -95,7 +101,7 @@ def build_replacement_request(job: ExportJob, **changes: Any) -> ReplacementRequ
     return replace(defaults, **changes)
 
 
-def replacement(job: ExportJob, **changes: Any) -> Replacement:
+def replacement(job: ExportJob, **changes: Any) -> ReplacementResult:
     """Request a replacement export as the user `APPROVER`, and return the result."""
     return run_as("api", create_replacement, build_replacement_request(job, **changes))
 

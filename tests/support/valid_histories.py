@@ -160,7 +160,7 @@ def correct(job: ExportJob, to: Status) -> ExportJob:
         corrected_by="user:carl",
         evidence_ref="ticket 2",
         reason="late acknowledgment to Completed: as the partner wrote",
-        allow_same_person=False,
+        allow_same_user=False,
     )
     assert written is WriteResult.APPLIED
     return reload(job)

@@ -195,7 +195,7 @@ def _propose(destination: Destination, contract: Contract, latest_number: int, *
     if not approve:
         return
     result = decide_contract(
-        version, Approval.CONFIRMED, decided_by=_ACTOR, reason=_REASON, allow_same_person=True, allow_untested=True
+        version, Approval.CONFIRMED, decided_by=_ACTOR, reason=_REASON, allow_same_user=True, allow_untested=True
     )
     assert result is ApprovalResult.RECORDED, result  # noqa: S101
 

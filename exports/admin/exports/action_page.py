@@ -136,7 +136,7 @@ def repeat_url(job: ExportJob) -> str:
     return f"{url}&selection={selection_id}" if selection_id else url
 
 
-def name_export(job: ExportJob) -> str:
+def format_export_title(job: ExportJob) -> str:
     """Return an export's title, such as "Adline, 31 Jan 06:00"."""
     created = timezone.localtime(job.created_at)
     pattern = "j M H:i" if created.year == timezone.localdate().year else "j M Y H:i"
@@ -145,7 +145,10 @@ def name_export(job: ExportJob) -> str:
 
 def export_breadcrumbs(job: ExportJob) -> Breadcrumbs:
     """Return the breadcrumbs of an export's subpage."""
-    return [(_("Exports"), reverse("admin:exports_exportjob_changelist")), (name_export(job), export_url(job.id))]
+    return [
+        (_("Exports"), reverse("admin:exports_exportjob_changelist")),
+        (format_export_title(job), export_url(job.id)),
+    ]
 
 
 def render_export_page(

@@ -16,7 +16,7 @@ from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_http_methods
 
 from exports.access import actor_name
-from exports.actions.change_terms import Changed, NoSuchExport, NotChanged, TermsBusy, TermsEdit, change_terms
+from exports.actions.change_terms import Changed, ExportNotFound, NotChanged, TermsBusy, TermsEdit, change_terms
 from exports.admin.exports.action_page import (
     ExportAction,
     export_url,
@@ -38,7 +38,7 @@ from exports.admin.forms import (
 from exports.admin.status_text import BUSY_UNKNOWN, NOT_FOUND, describe_status
 from exports.admin.views import Notice
 from exports.models import Destination, ExportJob, TermsChange
-from exports.queries.evidence_text import name_actor
+from exports.queries.evidence_text import format_actor
 from exports.queries.history import load_history
 from exports.states import Status
 
@@ -126,7 +126,7 @@ def _change(request: HttpRequest, job: ExportJob, form: TermsForm) -> HttpRespon
             return HttpResponseRedirect(export_url(job.id))
         case NotChanged(current):
             return _render_conflict(request, job, form, current)
-        case NoSuchExport():
+        case ExportNotFound():
             return render_export_notice(request, job, str(TITLE), Notice("red", str(NOT_FOUND)), status=404)
         case TermsBusy(retry_after_seconds):
             return render_busy(request, BUSY_UNKNOWN, export_url(job.id), retry_after_seconds)
@@ -141,7 +141,7 @@ def _render_conflict(request: HttpRequest, job: ExportJob, form: TermsForm, curr
     if current.version != form.cleaned_data["expected_version"] and (change := changes.first()):
         template = _("{} moved it to {} {}. Reason: {}")
         change_text = (
-            name_actor(change.changed_by),
+            format_actor(change.changed_by),
             change.to_destination.name,
             time_tag(change.recorded_at),
             change.reason or "—",

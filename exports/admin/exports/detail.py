@@ -20,8 +20,8 @@ from exports.admin.exports.action_page import (
     export_breadcrumbs,
     export_url,
     find_actions,
+    format_export_title,
     get_export_or_404,
-    name_export,
     render_export_notice,
     render_export_page,
 )
@@ -71,7 +71,9 @@ def export_view(request: HttpRequest, job_id: str) -> TemplateResponse:
     }
     if job.status == Status.OUTCOME_UNKNOWN:
         context["partner_message"] = render_to_string("admin/exports/partner_message.txt", context)
-    return render_page(request, "admin/exports/export.html", name_export(job), export_breadcrumbs(job)[:1], **context)
+    return render_page(
+        request, "admin/exports/export.html", format_export_title(job), export_breadcrumbs(job)[:1], **context
+    )
 
 
 def _list_buttons(
@@ -188,13 +190,13 @@ def contacts_view(request: HttpRequest, job_id: str) -> TemplateResponse:
     if not cursor.isdecimal() or len(cursor) > MAX_CURSOR_DIGITS:
         raise BadRequest("Invalid cursor.")
     numbers = list_contact_numbers(job, start=int(cursor), limit=PAGE_SIZE + 1)
-    following = str(numbers.pop()) if len(numbers) > PAGE_SIZE else None
+    next_cursor = str(numbers.pop()) if len(numbers) > PAGE_SIZE else None
     contacts = Contact.objects.filter(tenant_id=job.tenant_id).in_bulk(numbers)
     fields = get_fields(job.tenant_id)
     shown = [fields[key] for key in ("given_name", "family_name", "email") if key in fields]
     rows = [(contact, _get_values(contact, shown) if contact else []) for contact in map(contacts.get, numbers)]
     audit(request, "Viewed the contacts of an export", job)
-    context: dict[str, Any] = {"fields": shown, "page": Page(rows, following, None)}
+    context: dict[str, Any] = {"fields": shown, "page": Page(rows, next_cursor, None)}
     return render_page(request, "admin/exports/export_contacts.html", _("Contacts"), export_breadcrumbs(job), **context)
 
 

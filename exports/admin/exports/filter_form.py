@@ -18,7 +18,7 @@ from exports.admin.forms import MAX_CHOICES, DateRangeForm
 from exports.admin.lists import CURSOR_VAR
 from exports.admin.status_text import BADGES
 from exports.models import Destination, ExportJob, Tenant
-from exports.queries.attention import find_attention
+from exports.queries.attention import find_undecided_exports
 from exports.queries.exports import any_of, match_creators, search_exports, visible_exports
 from exports.states import Status
 
@@ -110,7 +110,7 @@ class ExportFilterForm(DateRangeForm):
         if values["age"]:
             rows = rows.filter(created_at__gte=timezone.now() - timedelta(days=1))
         if values["attention"]:
-            rows = rows.filter(any_of("id", find_attention(self.scope)))
+            rows = rows.filter(any_of("id", find_undecided_exports(self.scope)))
         return search_exports(rows, values["q"], self.scope) if values["q"] else rows
 
     def describe(self) -> dict[str, list[str]]:

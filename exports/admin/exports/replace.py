@@ -15,7 +15,7 @@ from django.views.decorators.http import require_http_methods
 from exports.access import actor_name
 from exports.actions import create_replacement as action
 from exports.actions.create_export import Created, IdReused, Repeated, ResultUnknown
-from exports.actions.record_agreement import Agreement, AgreementRecorded, RefTaken, record_agreement
+from exports.actions.record_agreement import Agreement, AgreementRecorded, ReferenceReused, record_agreement
 from exports.admin.exports.action_page import (
     ExportAction,
     export_url,
@@ -78,7 +78,7 @@ def _replace(request: HttpRequest, job: ExportJob, form: ReplaceForm) -> HttpRes
         case Created(created) | Repeated(created):
             messages.success(request, _("The replacement was created."))
             return HttpResponseRedirect(export_url(created.id))
-        case action.JustificationRequired() | action.NoSuchAgreement():  # the form checked both a moment ago
+        case action.JustificationRequired() | action.AgreementNotFound():  # the form checked both a moment ago
             links = ((_("Start again"), request.path),)
             notice = Notice("amber", _("The records have changed. No replacement was created."), links=links)
         case action.NotReplaceable():
@@ -171,7 +171,7 @@ def agreement_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
             case AgreementRecorded(ref):
                 messages.success(request, _("The agreement was recorded and is selected below."))
                 return HttpResponseRedirect(f"{export_url(job.id, 'replace')}?{urlencode({'agreement': ref})}")
-            case RefTaken():
+            case ReferenceReused():
                 form.add_error("ref", _("Another agreement has this reference. Use another one."))
     return render_export_page(
         request,

@@ -17,7 +17,7 @@ from exports.actions.create_replacement import Answer, Answers, list_objections
 from exports.admin.forms import ActionForm, conditional, hidden_uuid, long_text, radio_choice, short_text
 from exports.delivery.verdicts.evidence import AccessRevoked, PartnerStatement
 from exports.models import BulkAction, ExportJob, OverwriteAgreement
-from exports.queries.evidence_text import describe_evidence, get_decision_reference, is_user_decision, name_actor
+from exports.queries.evidence_text import describe_evidence, format_actor, get_decision_reference, is_user_decision
 from exports.queries.history import History
 from exports.queries.replacements import is_proven_unsent
 from exports.states import EventKind, Status
@@ -154,7 +154,7 @@ def _find_known_answers(original: History) -> dict[str, Answer]:
         elif isinstance(record, PartnerStatement):
             known["was_tried"] = Answer(yes=True, source=describe_evidence(record))
         elif is_user_decision(event):
-            source = f"{event.kind} by {name_actor(event.observed_by)}: {get_decision_reference(event)}"
+            source = f"{event.kind} by {format_actor(event.observed_by)}: {get_decision_reference(event)}"
             known["was_tried"] = Answer(yes=True, source=source)
     return known
 

@@ -12,7 +12,7 @@ from exports.admin.formats import clock_tag, format_duration
 from exports.admin.status_text import OUTCOMES, StatusText, label_hold, label_outcome
 from exports.models import ExportAttemptEvent
 from exports.printable import make_printable
-from exports.queries.evidence_text import describe_evidence, name_actor
+from exports.queries.evidence_text import describe_evidence, format_actor
 from exports.queries.history import History
 from exports.states import RETURNED, TERMINAL, EventKind, Status
 
@@ -29,7 +29,7 @@ class Entry:
     @property
     def by(self) -> str:
         """The name of the user, API client or schedule that caused this entry; empty for a background process."""
-        return name_actor(self.actor) if self.actor.startswith(("user:", "client:", "schedule:")) else ""
+        return format_actor(self.actor) if self.actor.startswith(("user:", "client:", "schedule:")) else ""
 
 
 TITLES: Mapping[EventKind, Promise] = {

@@ -31,7 +31,7 @@ from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.contract import Contract, list_problems
 from exports.contracts.versions import find_contract, get_decision, load_versions
 from exports.models import ConnectionTest, Destination, DestinationContract
-from exports.queries.evidence_text import name_actor
+from exports.queries.evidence_text import format_actor
 from exports.states import Approval, BaselineChoice
 
 REFRESH_SECONDS: Final = 2
@@ -43,9 +43,9 @@ If the test has not started by then, the page suggests a cause for the delay.
 """
 
 _REFUSALS: Final = {
-    ApprovalResult.DECIDED_BEFORE: "Another user has already decided on this version. Nothing was changed.",
+    ApprovalResult.ALREADY_DECIDED: "Another user has already decided on this version. Nothing was changed.",
     ApprovalResult.SUPERSEDED: "A later version has replaced this one. Nothing was changed.",
-    ApprovalResult.SAME_PERSON: "You wrote all or part of this version. Another user must approve it.",
+    ApprovalResult.SAME_USER: "You wrote all or part of this version. Another user must approve it.",
     ApprovalResult.NOT_TESTED: "The connection test has not passed. Nothing was changed.",
     ApprovalResult.BASELINE_NOT_CHOSEN: "Confirm what happens to the partner's list. Nothing was changed.",
 }
@@ -202,7 +202,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
             decided_by=actor_name(self.request.user),
             reason=form.cleaned_data["reason"],
             baseline=BaselineChoice(baseline) if baseline else None,
-            allow_same_person=self.destination.tenant.allows_self_approval,
+            allow_same_user=self.destination.tenant.allows_self_approval,
         )
         if result is not ApprovalResult.RECORDED:
             return self._refuse(Notice("amber", _REFUSALS[result]))
@@ -241,7 +241,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
             self_approval = ("They also wrote it.",) if decision.is_self_approved else ()
             return Notice(
                 tone,
-                f"{name_actor(decision.decided_by)} {verb} this version.",
+                f"{format_actor(decision.decided_by)} {verb} this version.",
                 (decision.reason, *baseline, *self_approval),
             )
         if not self.is_proposed:

@@ -24,7 +24,7 @@ from exports.contracts.drafts import GROUPS
 from exports.contracts.pgp import find_expiry
 from exports.contracts.versions import find_contract, get_decision
 from exports.models import AuditEntry, AuthorizedFile, ConnectionTest, Destination, DestinationContract, ExportJob, Hold
-from exports.queries.evidence_text import name_actor
+from exports.queries.evidence_text import format_actor
 from exports.queries.keyset import Keyset
 from exports.states import Approval, HoldCause, Status
 
@@ -184,9 +184,9 @@ class DestinationContractAdmin(ConsoleAdmin):
         if (decision := get_decision(version)) is None:
             return None
         verb = "Approved" if decision.decision == Approval.CONFIRMED else "Declined"
-        return f"{verb} by {name_actor(decision.decided_by)}: {decision.reason}"
+        return f"{verb} by {format_actor(decision.decided_by)}: {decision.reason}"
 
     @admin.display(description="author")
     def author(self, version: DestinationContract) -> str:
         """Show who proposed the version."""
-        return name_actor(version.created_by)
+        return format_actor(version.created_by)

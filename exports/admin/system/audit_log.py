@@ -59,8 +59,8 @@ class AuditLogView(ConsoleView):
                 category=form.cleaned_data["category"],
                 limit=PAGE_SIZE + 1,
             )
-        following = lines.pop().at.isoformat() if len(lines) > PAGE_SIZE else None
-        return super().get_context_data(form=form, page=Page(lines, following, None), **kwargs)
+        next_cursor = lines.pop().at.isoformat() if len(lines) > PAGE_SIZE else None
+        return super().get_context_data(form=form, page=Page(lines, next_cursor, None), **kwargs)
 
     def _get_scope(self) -> TenantScope:
         """Return the tenant scope of the audit log.

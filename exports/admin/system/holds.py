@@ -34,14 +34,14 @@ from exports.actions.holds import (
 )
 from exports.admin.access import covers_all_tenants, require_permission, tenant_scope
 from exports.admin.filters import OpenHoldFilter
-from exports.admin.formats import count_text, moment_tag, render_component, time_tag
+from exports.admin.formats import format_row_count, moment_tag, render_component, time_tag
 from exports.admin.forms import ActionForm, hidden_uuid, long_text, posted_data
 from exports.admin.lists import ConsoleAdmin
 from exports.admin.request_ids import request_id_for
-from exports.admin.status_text import END_HOLD, REQUEST_ID_REUSED, label_hold, name_hold
+from exports.admin.status_text import END_HOLD, REQUEST_ID_REUSED, format_hold_target, label_hold
 from exports.admin.views import Notice, render_notice, render_page
 from exports.models import Destination, ExportJob, Hold, Tenant
-from exports.queries.evidence_text import name_actor
+from exports.queries.evidence_text import format_actor
 from exports.queries.exports import as_uuid
 from exports.queries.holds import Scope, filter_holds, scope_of
 from exports.queries.keyset import Keyset
@@ -93,7 +93,7 @@ class HoldAdmin(ConsoleAdmin):
     @admin.display(description=gettext_lazy("applies to"))
     def applies_to(self, hold: Hold) -> str:
         """Return the hold's scope."""
-        return name_hold(hold)
+        return format_hold_target(hold)
 
     @admin.display(description=gettext_lazy("cause"))
     def cause_text(self, hold: Hold) -> str:
@@ -128,11 +128,11 @@ def may_end(request: HttpRequest, hold: Hold) -> bool:
     if hold.ended_at is not None or cause not in MANUALLY_ENDED_CAUSES:
         return False
     permission = "exports.release_guard" if cause is HoldCause.GUARD else "exports.change_hold"
-    is_in_scope = covers_all_tenants(request) if scope_of(hold) is Scope.EVERYTHING else _may_see(request, hold)
+    is_in_scope = covers_all_tenants(request) if scope_of(hold) is Scope.EVERYTHING else _may_view(request, hold)
     return request.user.has_perm(permission) and is_in_scope
 
 
-def _may_see(request: HttpRequest, hold: Hold) -> bool:
+def _may_view(request: HttpRequest, hold: Hold) -> bool:
     tenant_id = hold.tenant_id or (hold.destination.tenant_id if hold.destination else None)
     return tenant_id is None or tenant_scope(request).covers(tenant_id)
 
@@ -275,7 +275,7 @@ def _describe_effects(request: HttpRequest, target: _HoldTarget) -> list[str]:
 
 def _count_exports(request: HttpRequest, target: _HoldTarget, status: Status) -> str:
     scope = {name: value for name, value in target.scope.items() if value is not None}
-    return count_text(tenant_scope(request).narrow(ExportJob.objects.filter(status=status, **scope)), MAX_COUNTED)
+    return format_row_count(tenant_scope(request).narrow(ExportJob.objects.filter(status=status, **scope)), MAX_COUNTED)
 
 
 class EndForm(ActionForm):
@@ -289,9 +289,9 @@ def end_view(request: HttpRequest, hold_id: UUID) -> HttpResponseBase:
     """Show the form for ending a hold, or end the hold."""
     require_permission(request, "exports.view_hold")
     hold = Hold.objects.select_related("tenant", "destination").filter(id=hold_id).first()
-    if hold is None or not _may_see(request, hold):
+    if hold is None or not _may_view(request, hold):
         raise Http404
-    title = f"{END_HOLD.get(HoldCause(hold.cause), _('End the hold'))}: {name_hold(hold)}"
+    title = f"{END_HOLD.get(HoldCause(hold.cause), _('End the hold'))}: {format_hold_target(hold)}"
     if hold.ended_at is not None:
         status = 409 if request.method == "POST" else 200
         return render_notice(request, title, _breadcrumbs(), _describe_ended(hold), status=status)
@@ -339,5 +339,5 @@ def _get_target_url(hold: Hold) -> str:
 
 def _describe_ended(hold: Hold) -> Notice:
     assert hold.ended_at is not None  # noqa: S101 - narrows the type
-    by = format_html(_("{} ended it {}: {}"), name_actor(hold.ended_by), time_tag(hold.ended_at), hold.ended_reason)
+    by = format_html(_("{} ended it {}: {}"), format_actor(hold.ended_by), time_tag(hold.ended_at), hold.ended_reason)
     return Notice("grey", _("This hold has already ended."), (by,))

@@ -106,7 +106,7 @@ def _is_invisible(facts: Facts) -> bool:
     return facts.after is After.HIDDEN or (facts.directly and facts.after is After.GONE)
 
 
-def _both_gone(facts: Facts) -> bool:
+def _is_missing_under_both_names(facts: Facts) -> bool:
     """Return whether a file is missing under both its temporary and final names.
 
     The result is true only if no other file had the final name before publishing.
@@ -114,7 +114,7 @@ def _both_gone(facts: Facts) -> bool:
     return facts.before is Before.FREE and facts.after is After.GONE and facts.temporary is Temporary.GONE
 
 
-def _as_before(facts: Facts) -> bool:
+def _is_final_name_unchanged(facts: Facts) -> bool:
     """Return whether a file's final name is still unused, or still belongs to the same file as before publishing."""
     free = facts.before is Before.FREE and facts.after is After.GONE
     return free or facts.after is After.AS_BEFORE
@@ -149,14 +149,17 @@ RULES: Final = (
         "accepted and collected",
         Proof.TAKEN,
         gettext_noop("The server accepted the file, and the partner has collected it."),
-        lambda facts: facts.reply is Reply.ACCEPTED and _both_gone(facts),
+        lambda facts: facts.reply is Reply.ACCEPTED and _is_missing_under_both_names(facts),
     ),
     _completed(
         "immediate pickup",
         Proof.TAKEN,
         gettext_noop("The file was renamed and is gone: this partner collects files immediately."),
         lambda facts: (
-            _both_gone(facts) and facts.immediate_pickup and facts.checked_in_time and facts.reply is Reply.NO_RESPONSE
+            _is_missing_under_both_names(facts)
+            and facts.immediate_pickup
+            and facts.checked_in_time
+            and facts.reply is Reply.NO_RESPONSE
         ),
     ),
     _not_delivered(
@@ -178,7 +181,9 @@ def is_unpublished(facts: Facts) -> bool:
     Three conditions must be met. The server accepted no request to publish the file. The temporary file still exists.
     The final name is still unused, or still belongs to the file that had it before publishing.
     """
-    return facts.reply is not Reply.ACCEPTED and facts.temporary is Temporary.PRESENT and _as_before(facts)
+    return (
+        facts.reply is not Reply.ACCEPTED and facts.temporary is Temporary.PRESENT and _is_final_name_unchanged(facts)
+    )
 
 
 UNPROVEN: Final = Verdict(

@@ -80,7 +80,7 @@ print(propose(tenant, "agency", secret, "{ANN}", **{terms!r}).id)""",
     job = ExportFactory.create(destination=proposed.destination)
 
     run_as("acknowledger", poll_destination, proposed.destination_id)
-    assert confirm(proposed, ANN) is ApprovalResult.SAME_PERSON
+    assert confirm(proposed, ANN) is ApprovalResult.SAME_USER
     assert confirm(proposed, BOB) is ApprovalResult.RECORDED
     local_worker.run(job)
 

@@ -14,7 +14,7 @@ from django.db import connections
 from exports import failpoints
 from exports.actions.change_terms import (
     Changed,
-    NoSuchExport,
+    ExportNotFound,
     NotChanged,
     TermsBusy,
     TermsEdit,
@@ -179,7 +179,7 @@ def test_editing_an_inaccessible_export_returns_not_found(
     inaccessible = ExportFactory.create()
     requested_id = uuid.uuid4() if case == "missing" else inaccessible.id
 
-    assert submit_edit(build_edit(job, other_destination, job_id=requested_id)) == NoSuchExport()
+    assert submit_edit(build_edit(job, other_destination, job_id=requested_id)) == ExportNotFound()
     assert reload(inaccessible).version == 1
 
 

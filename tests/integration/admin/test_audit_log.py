@@ -79,7 +79,7 @@ def test_pagination_lists_each_audit_entry_once(tenant: Tenant, monkeypatch: pyt
         AuditEntry.objects.record("user:ada", action, tenant)
 
     assert list_actions(admin) == ["c", "b"]
-    assert list_actions(admin, at=admin.get(LOG).context["page"].following) == ["a"]
+    assert list_actions(admin, at=admin.get(LOG).context["page"].next_cursor) == ["a"]
 
 
 def test_audit_log_shows_that_a_schedule_or_api_client_started_an_export(destination: Destination) -> None:

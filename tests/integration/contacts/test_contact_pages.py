@@ -202,7 +202,7 @@ def test_contact_search_finds_matches_only_within_the_tenant(manager: RoleClient
 def test_contact_list_is_paginated(manager: RoleClient, tenant: Tenant) -> None:
     import_text(tenant, "id\n" + "".join(f"ü_/~ {number:02}\n" for number in range(51)))
 
-    cursor = manager.get("/admin/contacts/").context["page"].following
+    cursor = manager.get("/admin/contacts/").context["page"].next_cursor
 
     assert [str(row[0]) for row in manager.get("/admin/contacts/", {"at": cursor}).context["rows"]] == ["ü_/~ 50"]
 

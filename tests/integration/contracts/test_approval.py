@@ -90,12 +90,12 @@ def test_user_who_proposed_any_pending_contract_version_cannot_approve_the_lates
     destination: Destination,
 ) -> None:
     first = propose(destination, ANN)
-    assert confirm(first, ANN) is ApprovalResult.SAME_PERSON
+    assert confirm(first, ANN) is ApprovalResult.SAME_USER
     second = propose(destination, BOB)
 
     assert load_versions(destination).authors == (BOB, ANN)
-    assert confirm(second, ANN) is ApprovalResult.SAME_PERSON
-    assert confirm(second, BOB) is ApprovalResult.SAME_PERSON
+    assert confirm(second, ANN) is ApprovalResult.SAME_USER
+    assert confirm(second, BOB) is ApprovalResult.SAME_USER
     assert not ContractDecision.objects.exists()
     assert confirm(second, CID) is ApprovalResult.RECORDED
 
@@ -113,10 +113,10 @@ def test_contract_decision_records_whether_it_was_self_approved(destination: Des
     propose(destination, ANN)
     second = propose(destination, BOB)
 
-    assert confirm(second, ANN, allow_same_person=True) is ApprovalResult.RECORDED
+    assert confirm(second, ANN, allow_same_user=True) is ApprovalResult.RECORDED
     assert ContractDecision.objects.get().is_self_approved
     third = propose(destination, ANN)
-    assert confirm(third, BOB, allow_same_person=True) is ApprovalResult.RECORDED
+    assert confirm(third, BOB, allow_same_user=True) is ApprovalResult.RECORDED
     assert not ContractDecision.objects.get(contract=third).is_self_approved
 
 
@@ -153,8 +153,8 @@ def test_approval_decision_is_final_and_idempotent(destination: Destination, dec
     version = propose(destination)
 
     assert decide(version, BOB) is ApprovalResult.RECORDED
-    assert again(version, BOB) is (ApprovalResult.RECORDED if again is decide else ApprovalResult.DECIDED_BEFORE)
-    assert again(version, CID) is ApprovalResult.DECIDED_BEFORE
+    assert again(version, BOB) is (ApprovalResult.RECORDED if again is decide else ApprovalResult.ALREADY_DECIDED)
+    assert again(version, CID) is ApprovalResult.ALREADY_DECIDED
     assert ContractDecision.objects.get().decided_by == BOB
 
 
@@ -235,7 +235,7 @@ def test_second_of_two_concurrent_contract_decisions_is_refused(
         )
         connection.commit()
 
-        assert waiting.result() is ApprovalResult.DECIDED_BEFORE
+        assert waiting.result() is ApprovalResult.ALREADY_DECIDED
     assert ContractDecision.objects.get().decided_by == BOB
 
 

@@ -13,7 +13,7 @@ import pytest
 
 from exports.models import ExportJob
 from exports.states import Authorization, Claim, Status
-from exports.worker.writes import FinalWrite
+from exports.worker.writes import FinalWriteResult
 from tests.support.constants import ALIASES
 from tests.support.decisions import complete_original_of
 from tests.support.factories import ExportFactory, Recipient
@@ -101,9 +101,9 @@ CASES = (
         running_replacement,
         still_owned=True,
     ),
-    Case("failed", take_over, FinalWrite.REFUSED, Status.QUEUED),
-    Case("failed", take_over_and_claim, FinalWrite.REFUSED, Status.RUNNING),
-    Case("returned", take_over_and_claim, FinalWrite.REFUSED, Status.RUNNING),
+    Case("failed", take_over, FinalWriteResult.REFUSED, Status.QUEUED),
+    Case("failed", take_over_and_claim, FinalWriteResult.REFUSED, Status.RUNNING),
+    Case("returned", take_over_and_claim, FinalWriteResult.REFUSED, Status.RUNNING),
 )
 
 

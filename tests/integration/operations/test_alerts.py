@@ -19,7 +19,7 @@ from exports.models.base import ClockTimestamp
 from exports.queue.holds import hold_destination
 from exports.states import FailureReason, HoldCause, Status
 from exports.worker.lease_renewer import RenewalFailure
-from exports.worker.writes import FinalWrite
+from exports.worker.writes import FinalWriteResult
 from reconciliation.recovery import Result
 from reconciliation.tasks import poll_due_destinations
 from tests.support.database.outage import database_unavailable
@@ -153,7 +153,7 @@ def test_flapping_partner_fires_unreachable_alert_after_30_minutes(scrape: Scrap
         (metrics.swept_repeatedly, 1, {"ExportsWakeUpsLost"}),
         (metrics.spool_unavailable, 1, {"ExportsSpoolUnavailable"}),
         (
-            metrics.terminal_writes.labels(Status.FAILED, FailureReason.BUILD_FAILED, FinalWrite.APPLIED),
+            metrics.terminal_writes.labels(Status.FAILED, FailureReason.BUILD_FAILED, FinalWriteResult.APPLIED),
             1,
             {"ExportsBuildsFailing"},
         ),

@@ -9,8 +9,8 @@ from django.db import IntegrityError, connections
 
 from exports.actions.create_export import Created, IdReused, Repeated
 from exports.actions.create_replacement import (
+    AgreementNotFound,
     JustificationRequired,
-    NoSuchAgreement,
     NotReplaceable,
     OriginalNotFound,
     ReplacementExists,
@@ -169,7 +169,7 @@ def _correction(job: ExportJob) -> dict[str, Any]:
         "corrected_by": decisions.CORRECTOR,
         "evidence_ref": "ticket 8",
         "reason": "late evidence",
-        "allow_same_person": False,
+        "allow_same_user": False,
     }
 
 
@@ -214,7 +214,7 @@ def test_replacement_export_requires_a_justification_if_it_could_duplicate_a_del
 def test_replacement_that_overwrites_a_file_requires_an_overwrite_agreement_with_the_partner() -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
-    assert decisions.replacement(original, overwrite_agreement_ref="A-1") == NoSuchAgreement()
+    assert decisions.replacement(original, overwrite_agreement_ref="A-1") == AgreementNotFound()
     OverwriteAgreementFactory.create(destination=destination, ref="A-1")
     assert replace_export(original, overwrite_agreement_ref="A-1").overwrite_agreement_ref == "A-1"
 

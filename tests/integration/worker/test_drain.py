@@ -174,7 +174,7 @@ def test_drain_timeout_ends_an_upload_without_publishing(
     assert reload(job).failure_reason == FailureReason.NOT_DELIVERED
 
 
-@pytest.mark.parametrize("point", ["delivery.after_announce", "delivery.before_publish", "delivery.after_publish"])
+@pytest.mark.parametrize("point", ["delivery.after_intent", "delivery.before_publish", "delivery.after_publish"])
 def test_drain_timeout_does_not_interrupt_an_attempt_that_is_publishing_its_file(
     point: str, short_drain: Path, recipient: Recipient, local_worker: LocalWorker
 ) -> None:

@@ -145,7 +145,7 @@ def test_progress_is_throttled_and_saved_only_when_changed(recipient: Recipient)
     assert job.attempt_id is not None
     tracker = ProgressTracker()
     watcher = StopWatcher()
-    watched = {job.attempt_id: stop_watcher._Watched(job.id, lambda: None, tracker)}
+    watched = {job.attempt_id: stop_watcher._WatchedAttempt(job.id, lambda: None, tracker)}
     watcher._watched = watched
 
     def report_at(seconds: float) -> AttemptProgress:

@@ -74,7 +74,7 @@ def test_receipt_still_describes_the_delivered_file_after_a_contract_change(
     root = signed_in(UserFactory.create(is_superuser=True))
     contacts_url = f"{EXPORTS}{job.id}/contacts/"
     first = root.get(contacts_url).context["page"]
-    second = root.get(contacts_url, {"at": first.following}).context["page"]
+    second = root.get(contacts_url, {"at": first.next_cursor}).context["page"]
     assert sorted(contact.external_id for contact, _values in first.rows + second.rows) == sorted(sent_ids)
     assert AuditEntry.objects.about(job).count() == 2
     assert viewer.get(contacts_url).status_code == 403

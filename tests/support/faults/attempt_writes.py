@@ -12,7 +12,7 @@ from exports.files.spool import ExportFile
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.states import Authorization, Claim, FailureReason, Status
 from exports.worker.contact_bitmap import BitmapPiece
-from exports.worker.writes import AttemptWrites, FinalWrite
+from exports.worker.writes import AttemptWrites, FinalWriteResult
 from tests.support.constants import WORKER_ID
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.queries import reload
@@ -138,9 +138,9 @@ ATTEMPT_WRITES = (
         statement="finish_stopped",
         arrange=_stop_requested,
         write=lambda context: context.writes.finish_stopped("while building"),
-        applied=FinalWrite.APPLIED,
-        after_lost_request=FinalWrite.APPLIED,
-        unknown=FinalWrite.UNKNOWN,
+        applied=FinalWriteResult.APPLIED,
+        after_lost_request=FinalWriteResult.APPLIED,
+        unknown=FinalWriteResult.UNKNOWN,
         before=Status.RUNNING,
         after=Status.STOPPED,
         event="Stopped",
@@ -150,9 +150,9 @@ ATTEMPT_WRITES = (
         statement="finish_failed",
         arrange=_running,
         write=lambda context: context.writes.finish_failed(FailureReason.BUILD_FAILED, "no disk"),
-        applied=FinalWrite.APPLIED,
-        after_lost_request=FinalWrite.APPLIED,
-        unknown=FinalWrite.UNKNOWN,
+        applied=FinalWriteResult.APPLIED,
+        after_lost_request=FinalWriteResult.APPLIED,
+        unknown=FinalWriteResult.UNKNOWN,
         before=Status.RUNNING,
         after=Status.FAILED,
         event="Failed",
@@ -162,9 +162,9 @@ ATTEMPT_WRITES = (
         statement="finish_delivery",
         arrange=_delivering,
         write=lambda context: context.writes.finish_delivery(Status.COMPLETED, None, "Completed: seen"),
-        applied=FinalWrite.APPLIED,
-        after_lost_request=FinalWrite.APPLIED,
-        unknown=FinalWrite.UNKNOWN,
+        applied=FinalWriteResult.APPLIED,
+        after_lost_request=FinalWriteResult.APPLIED,
+        unknown=FinalWriteResult.UNKNOWN,
         before=Status.DELIVERING,
         after=Status.COMPLETED,
         event="Finished",
@@ -174,9 +174,9 @@ ATTEMPT_WRITES = (
         statement="return_lease",
         arrange=_running,
         write=lambda context: context.writes.return_lease(),
-        applied=FinalWrite.APPLIED,
-        after_lost_request=FinalWrite.APPLIED,
-        unknown=FinalWrite.UNKNOWN,
+        applied=FinalWriteResult.APPLIED,
+        after_lost_request=FinalWriteResult.APPLIED,
+        unknown=FinalWriteResult.UNKNOWN,
         before=Status.RUNNING,
         after=Status.RUNNING,
         event=None,

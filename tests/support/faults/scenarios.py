@@ -218,7 +218,7 @@ def _before_and_after(*names: str) -> tuple[str, ...]:
     return tuple(f"{name}.{side}" for name in names for side in ("before", "after"))
 
 
-DELIVERY_STEPS = ("before_write", "after_close", "after_announce", "before_publish", "after_publish")
+DELIVERY_STEPS = ("before_write", "after_close", "after_intent", "before_publish", "after_publish")
 BEFORE_AUTHORIZATION = _before_and_after("claim", "acknowledge", "build", "connect", "authorize")
 AFTER_AUTHORIZATION = (*(f"delivery.{name}" for name in DELIVERY_STEPS), *_before_and_after("evidence", "finished"))
 STOPPED = frozenset({Status.STOPPED})

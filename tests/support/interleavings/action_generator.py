@@ -150,7 +150,7 @@ def _wrong_corrections(job: Job, call: Call) -> Iterator[Action]:
     }
     for name, wrong in calls.items():
         yield Action(name, "correct", wrong, is_edge=True)
-    allowed = replace(right, person=ANNA, allow_same_person=True)
+    allowed = replace(right, person=ANNA, allow_same_user=True)
     yield Action("correction by the reconciling user, allowed", "correct", allowed, is_edge=True)
 
 

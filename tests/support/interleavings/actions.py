@@ -82,7 +82,7 @@ def _values(call: Call) -> dict[str, Any]:
         "corrected_status": call.to.value,
         "recorded_status": call.recorded.value,
         "failure_reason": call.reason and call.reason.value,
-        "allow_same_person": call.allow_same_person,
+        "allow_same_user": call.allow_same_user,
         "for_seconds": None,
         "has_new_host_key": False,
         "deadline_seconds": call.deadline_seconds,

@@ -75,7 +75,7 @@ def _delivery_was_authorized(job: Job, _: Call, __: View) -> bool:
 
 
 def _different_user(job: Job, call: Call, _: View) -> bool:
-    return call.allow_same_person or job.reconciled_by != call.person
+    return call.allow_same_user or job.reconciled_by != call.person
 
 
 def _valid_failure_reason(_: Job, call: Call, __: View) -> bool:

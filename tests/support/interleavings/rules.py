@@ -75,7 +75,7 @@ class Call:
     """
     evidence_count: int = 0
     """The number of evidence records on which the statement's caller based its decision."""
-    allow_same_person: bool = False
+    allow_same_user: bool = False
     outcome: str = ""
     found: tuple[Any, ...] = ()
 

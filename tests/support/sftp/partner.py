@@ -99,7 +99,7 @@ class MemoryRecorder:
     def append(self, record: Evidence) -> None:
         self.evidence.append(record)
 
-    def announce(self, record: AboutToPublish) -> bool:
+    def record_intent(self, record: AboutToPublish) -> bool:
         allowed = self.may_publish(record)
         if allowed:
             self.evidence.append(record)

@@ -6,7 +6,7 @@ import pytest
 
 from exports.delivery.verdicts import evidence as seen
 from exports.delivery.verdicts.facts import ExpectedFile
-from exports.queries.evidence_text import Side, classify_evidence
+from exports.queries.evidence_text import EvidenceSide, classify_evidence
 
 SHA256 = "a" * 64
 OTHER_SHA256 = "b" * 64
@@ -31,22 +31,22 @@ def make_published(reply: seen.Reply, after: seen.StatResult | None = None) -> s
 @pytest.mark.parametrize(
     ("record", "side"),
     [
-        (make_published(seen.Reply.ACCEPTED), Side.FOR),
-        (make_published(seen.Reply.REFUSED), Side.AGAINST),
-        (make_published(seen.Reply.NO_RESPONSE), Side.INCONCLUSIVE),
-        (make_published(seen.Reply.NO_RESPONSE, make_stat(size=25, sha256=SHA256)), Side.FOR),
-        (make_check(make_stat(size=25)), Side.FOR),
-        (make_check(make_stat(size=25, sha256=OTHER_SHA256)), Side.AGAINST),
-        (make_check(make_stat(size=25, is_file=False)), Side.AGAINST),
-        (make_check(make_stat()), Side.INCONCLUSIVE),
-        (make_check(make_stat(seen.Found.ABSENT)), Side.AGAINST),
-        (make_check(make_stat(seen.Found.HIDDEN)), Side.INCONCLUSIVE),
-        (seen.Acknowledged(binding=seen.Binding.ATTEMPT), Side.FOR),
-        (seen.Acknowledged(binding=seen.Binding.ATTEMPT, accepted=False), Side.AGAINST),
-        (seen.Acknowledged(binding=seen.Binding.KEY), Side.INCONCLUSIVE),
-        (seen.NotPublished(reason=seen.NotPublishedReason.SHUTDOWN), Side.AGAINST),
-        (seen.Unreadable(), Side.INCONCLUSIVE),
+        (make_published(seen.Reply.ACCEPTED), EvidenceSide.FOR),
+        (make_published(seen.Reply.REFUSED), EvidenceSide.AGAINST),
+        (make_published(seen.Reply.NO_RESPONSE), EvidenceSide.INCONCLUSIVE),
+        (make_published(seen.Reply.NO_RESPONSE, make_stat(size=25, sha256=SHA256)), EvidenceSide.FOR),
+        (make_check(make_stat(size=25)), EvidenceSide.FOR),
+        (make_check(make_stat(size=25, sha256=OTHER_SHA256)), EvidenceSide.AGAINST),
+        (make_check(make_stat(size=25, is_file=False)), EvidenceSide.AGAINST),
+        (make_check(make_stat()), EvidenceSide.INCONCLUSIVE),
+        (make_check(make_stat(seen.Found.ABSENT)), EvidenceSide.AGAINST),
+        (make_check(make_stat(seen.Found.HIDDEN)), EvidenceSide.INCONCLUSIVE),
+        (seen.Acknowledged(binding=seen.Binding.ATTEMPT), EvidenceSide.FOR),
+        (seen.Acknowledged(binding=seen.Binding.ATTEMPT, accepted=False), EvidenceSide.AGAINST),
+        (seen.Acknowledged(binding=seen.Binding.KEY), EvidenceSide.INCONCLUSIVE),
+        (seen.NotPublished(reason=seen.NotPublishedReason.SHUTDOWN), EvidenceSide.AGAINST),
+        (seen.Unreadable(), EvidenceSide.INCONCLUSIVE),
     ],
 )
-def test_evidence_is_classified_for_or_against_delivery(record: seen.Evidence, side: Side) -> None:
+def test_evidence_is_classified_for_or_against_delivery(record: seen.Evidence, side: EvidenceSide) -> None:
     assert classify_evidence(record, EXPECTED) is side
