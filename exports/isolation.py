@@ -73,7 +73,9 @@ def run_isolated(
                         error_type = name
         finally:
             child.kill()
-    logger.warning("isolated_failed", extra={"function": function, "error": error_type, "status": child.returncode})
+    logger.warning(
+        "isolated_process_failed", extra={"function": function, "error": error_type, "status": child.returncode}
+    )
     raise IsolatedError(failure)
 
 

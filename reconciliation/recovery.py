@@ -97,7 +97,7 @@ def recover() -> dict[str, int]:
     metrics.recovery_unfinished.inc(unfinished)
     counts = {result.value: run.results[result] for result in Result} | {"unfinished": unfinished}
     if any(counts.values()):
-        logger.info("recovered", extra=counts)
+        logger.info("recovery_finished", extra=counts)
     return counts
 
 

@@ -99,4 +99,4 @@ def record_run(schedule: Schedule, due_at: datetime, outcome: RunOutcome) -> Non
         )
     ScheduleRun.objects.create(schedule=schedule, due_at=due_at, outcome=outcome, job_id=job_id)
     fields = {"schedule_id": str(schedule.id), "job_id": str(job_id), "outcome": outcome.value}
-    logger.info("schedule_run", extra=fields)
+    logger.info("schedule_run_recorded", extra=fields)

@@ -100,7 +100,7 @@ class ContactViewSet(ClientViewSet):
     def retrieve(self, _request: Request, external_id: str) -> Response:
         """Read a contact."""
         contact = self._find(external_id)
-        logger.info("contact_seen", extra={"actor": self.actor, "contact_id": contact.id})
+        logger.info("contact_viewed", extra={"actor": self.actor, "contact_id": contact.id})
         return Response(_represent(contact))
 
     @schema.operation("put_contact", PUT_RESPONSES, PATH_ID, ParseQuery, request=ContactBody)

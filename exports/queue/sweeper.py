@@ -54,7 +54,7 @@ def run() -> SweepResult:
     """
     swept = run_once(get_settings().sweep_batch, time_budget_seconds=get_settings().sweep_every_seconds)
     if swept.woken or not swept.finished:
-        logger.info("swept", extra=asdict(swept))
+        logger.info("sweep_finished", extra=asdict(swept))
     return swept
 
 

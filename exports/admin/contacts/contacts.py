@@ -86,7 +86,7 @@ class ContactView(ConsoleView):
         contact = self.contact
         fields = get_fields(contact.tenant_id).values()
         values = [(field, contact.get_original(field), contact.get_normalized(field)) for field in fields]
-        logger.info("contact_seen", extra={"actor": actor_name(self.request.user), "contact_id": contact.id})
+        logger.info("contact_viewed", extra={"actor": actor_name(self.request.user), "contact_id": contact.id})
         return super().get_context_data(
             contact=contact,
             values=values,

@@ -219,7 +219,7 @@ def test_viewing_contacts_is_logged_without_their_field_values(
     assert "Germany → DE" in page
     assert "soon Invalid" in page
     logged = [(each.message, each.actor) for each in caplog.records if hasattr(each, "actor")]
-    assert logged == [("contacts_listed", "user:ann"), ("contact_seen", "user:ann")]
+    assert logged == [("contacts_listed", "user:ann"), ("contact_viewed", "user:ann")]
     assert "zoe" not in str([vars(each) for each in caplog.records])
 
 
