@@ -41,7 +41,7 @@ def get_periodic_jobs(settings: ExportSettings) -> list[PeriodicJob]:
         # As tasks, these would let a slow receiver occupy the threads that recovery needs.
         PeriodicJob("notifications", "exports.notifications.sending.run", 1, threads_in=("worker",)),
         PeriodicJob("privacy", "exports.privacy.processing.run", 5, threads_in=("worker",)),
-        # Sent by the queue's own consumer, so that nothing accumulates while it is not running.
+        # The acknowledger queues its own polls, so that no tasks accumulate while it is down.
         PeriodicJob("poll_partners", "reconciliation.tasks.request_polls", 2, threads_in=("acknowledger",)),
         # Runs as `manage.py remove_expired`, under a database role that no Celery worker has.
         PeriodicJob("retention", "exports.operations.pruning.apply_retention", 86_400),

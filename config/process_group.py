@@ -63,7 +63,7 @@ def run_processes(environments: Mapping[str, dict[str, str]], bind: str, drain_s
 
     """
     hide_process_memory()
-    _replace_environment(select_system_variables(os.environ))  # The fork server inherits it.
+    _replace_environment(select_system_variables(os.environ))  # The fork server inherits this environment.
     # Forking is unsafe on macOS.
     multiprocessing.set_start_method("spawn" if sys.platform == "darwin" else "forkserver")
     multiprocessing.set_forkserver_preload(["config.preload"])

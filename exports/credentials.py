@@ -12,7 +12,7 @@ from cryptography.fernet import Fernet, InvalidToken, MultiFernet
 
 from exports.errors import ExportError
 
-_MAX_SECRET_LENGTH: Final = 65_536  # Characters of JSON. The largest real keys have fewer than 20,000.
+_MAX_SECRET_LENGTH: Final = 65_536  # In characters of JSON. The largest real keys have fewer than 20,000.
 
 
 class SecretError(ExportError):

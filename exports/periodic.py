@@ -103,7 +103,7 @@ class PeriodicCommand(BaseCommand):
     """Base class for commands that run the periodic job `job_name` in the foreground."""
 
     job_name: str
-    requires_system_checks = ()  # They would import the whole console; manage.py runs the startup checks instead.
+    requires_system_checks = ()  # The checks would import the console; manage.py runs the startup checks instead.
 
     def add_arguments(self, parser: CommandParser) -> None:
         """Add the `--once` option to the command."""

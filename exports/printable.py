@@ -6,7 +6,7 @@ MAX_TEXT_LENGTH: Final = 500
 
 _CONTROL_PICTURES: Final = 0x2400
 _FIRST_PRINTABLE: Final = 0x20
-_MAX_CHARACTER_BYTES: Final = 4  # In UTF-8.
+_MAX_CHARACTER_BYTES: Final = 4  # The longest UTF-8 sequence.
 
 
 def make_printable(raw: bytes | str, max_length: int = MAX_TEXT_LENGTH) -> str:

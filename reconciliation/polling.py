@@ -130,7 +130,9 @@ def _poll(destination: Destination, contract: Contract, outage: Hold | None, now
         release_waiting_exports(session, destination.id, contract)
         if is_first_of_hour and contract.may_remove:
             remove_orphaned_files(session, contract, destination)
-    if is_first_of_hour:  # A former account may be closed, and frequent failed logins could get our address blocked.
+    if (
+        is_first_of_hour
+    ):  # A former account may be closed, and frequent authentication failures could get our address blocked.
         for responses in awaited.values():
             _poll_former_account(destination, responses)
     _act_on_evidence([job for job in jobs if job.status == Status.OUTCOME_UNKNOWN])

@@ -161,7 +161,7 @@ def list_baseline_choices(versions: Versions) -> tuple[BaselineChoice, ...]:
     old, new = _load_change(versions)
     if new is None or versions.active is None:
         return ()
-    # If the active version is no longer valid, its key is unknown, as if deltas were switched on.
+    # If the active version no longer validates, its key column is unknown, so treat the change as enabling deltas.
     return list_choices(old or new.model_copy(update={"only_changes": False}), new)
 
 

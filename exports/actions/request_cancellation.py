@@ -219,7 +219,7 @@ def _record(request: CancellationInput, found: ExportJob, outcome: CancellationO
 
 
 def _raise_changed_under_lock(request: CancellationInput, outcome: CancellationOutcome) -> NoReturn:
-    # The update cannot fail while the row is locked. The outcome would be false, so roll back.
+    # This should be impossible while the row is locked. Roll back rather than record an incorrect outcome.
     logger.critical("cancellation_not_recorded", extra=_get_log_fields(request) | {"outcome": outcome.value})
     raise ChangedUnderLockError(f"export {request.job_id} changed under its row lock; nothing was recorded")
 

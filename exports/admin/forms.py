@@ -155,7 +155,7 @@ def hidden_uuid() -> forms.UUIDField:
 
 def _format_value(field: BoundField, value: Any) -> str:
     if isinstance(field.field, forms.ChoiceField):
-        return str(dict(field.field.choices).get(value, value))  # type: ignore[arg-type] # no groups here
+        return str(dict(field.field.choices).get(value, value))  # type: ignore[arg-type] # the choices have no option groups
     if value in (None, ""):
         return "—"
     return f"{timezone.localtime(value):%Y-%m-%d %H:%M}" if isinstance(value, datetime) else str(value)

@@ -88,7 +88,7 @@ def describe_status(history: History, held: ActiveHold | None = None) -> StatusT
         case Status.DELIVERING:
             detail = _("It can no longer be stopped.")
             if held is not None:
-                # Another export may have met the problem, so this upload is not necessarily affected.
+                # Another export may have encountered the problem, so this upload is not necessarily affected.
                 headline = _("Sending, but the partner's server has a problem.")
                 return StatusText(SERVER_PROBLEM, headline, f"{held.reason} {detail}", held.reason)
             return StatusText(badge, _("Sending."), detail, _describe_progress(history.progress))

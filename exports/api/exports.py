@@ -158,7 +158,7 @@ class ExportViewSet(ClientViewSet):
     ) -> Response:
         match result:
             case creation.Created(job):
-                if job.destination_id == destination.id:  # an edit may have moved it meanwhile
+                if job.destination_id == destination.id:  # a concurrent edit may have changed the destination
                     job.tenant = destination.tenant
                     job.destination = destination
                 return self.respond_with(job, is_new=True, **report)

@@ -220,7 +220,7 @@ def _find_confirmation_warning(record: ContactImport, result: dict[str, Any]) ->
     risk = _describe_risk(result)
     if not record.confirmed_by:
         return risk if risk or record.needs_review else None
-    if record.preview_digest in {"", result["preview_digest"]}:  # empty if it was confirmed in advance
+    if record.preview_digest in {"", result["preview_digest"]}:  # empty if the import was confirmed in advance
         return None
     return f"The contacts changed after the preview, so it was computed again. {risk}".strip()
 

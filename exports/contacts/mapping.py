@@ -64,7 +64,7 @@ def resolve_settings(record: ContactImport, table: Table) -> ImportSettings:
     """
     settings = suggest_settings(record, table.header)
     if settings.id_column is None:
-        # The message does not list the headers: in a file without any, they are a contact's values.
+        # Do not quote the header row: if the file has none, that row contains a contact's values.
         raise ContactDataError(
             "No ID column was found. Name a column external_id, or specify the ID column. "
             "A list without IDs can use its email column."

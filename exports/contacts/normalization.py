@@ -130,7 +130,7 @@ def normalize_phone(text: str, country: str = "") -> str | None:
         number = phonenumbers.parse(_normalize_unicode("NFKC", text), country or None)
     except phonenumbers.NumberParseException:
         return None
-    # Check that it is possible, not that it is valid: new ranges are assigned before the library lists them.
+    # is_valid_number() would reject number ranges that were assigned after the library's release.
     if phonenumbers.is_possible_number_with_reason(number) != phonenumbers.ValidationResult.IS_POSSIBLE:
         return None
     return phonenumbers.format_number(number, phonenumbers.PhoneNumberFormat.E164)

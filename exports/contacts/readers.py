@@ -61,7 +61,7 @@ def read_csv(file: IO[bytes], settings: ImportSettings) -> Iterator[Row]:
             line = reader.line_num + 1
             record_length = 0
     except csv.Error:
-        # The following records cannot be located reliably, so this is more than one unreadable row.
+        # Fail the import instead of skipping the row, because later records cannot be located reliably.
         raise ContactDataError(f"The record on line {line} has unbalanced quotation marks.") from None
 
 
@@ -91,7 +91,7 @@ def _detect_encoding(file: IO[bytes], declared: str | None) -> str:
     while block := file.read(MAX_LINE_LENGTH) + file.readline(MAX_LINE_LENGTH):
         if not block.isascii():
             invalid_bytes = len(block) - len(block.decode(errors="ignore").encode())
-            # Windows-1252 can contain valid UTF-8 by accident, as in „Gruß“, but only that of rare scripts.
+            # Windows-1252 text such as „Gruß“ can contain valid UTF-8 sequences, but they encode only rare scripts.
             return "utf-8" if invalid_bytes <= 10 * len(_COMMON_UTF_8.findall(block)) else "windows-1252"
     return "utf-8"
 

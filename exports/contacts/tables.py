@@ -189,7 +189,7 @@ def _is_contact(header: Sequence[str], sample: Sequence[list[str]], settings: Im
         return True
     if known_count or settings.header_line is not None:
         return False
-    # An ID, date or phone number differs from some value below it only in its digits.
+    # A cell is data (an ID, date or phone number) if it differs from a value below it only in its digits.
     return any(
         _DIGITS.search(name) and any(_DIGITS.split(row[index]) == _DIGITS.split(name) for row in sample)
         for index, name in enumerate(header)

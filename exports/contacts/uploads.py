@@ -54,7 +54,7 @@ class _ChunkReader(io.RawIOBase):
         index, start = divmod(self._position, CHUNK_BYTES)
         if index != self._index:
             chunk = self._chunks.filter(index=index).first()
-            if chunk is None:  # not the end of the file: a full import would delete the remaining contacts
+            if chunk is None:  # if this were treated as EOF, a full import would delete the remaining contacts
                 raise ContactDataError("The uploaded file no longer exists.")
             self._index = index
             self._chunk = bytes(chunk)

@@ -69,7 +69,7 @@ class Draft:
         values = {name: _normalize(name, terms.get(name, default)) for name, default in DEFAULTS.items()}
         changes = {name: value for name, value in values.items() if value != self._base[name]}
         if "credential_id" in changes:
-            # A new credential stays with the server for which it was entered, whatever others propose meanwhile.
+            # Pin the server's terms, so that another user's proposal cannot send the new credential elsewhere.
             changes |= {name: values[name] for name in _SERVER_TERMS}
         self.record, _ = ContractDraft.objects.update_or_create(
             **self._key, defaults={"changes": changes, "base_version": self.record.base_version}

@@ -77,7 +77,7 @@ def check_on_connect(connection: BaseDatabaseWrapper, **_: object) -> None:
         connection.close()
         raise
     if not is_complete and role == Role.WORKER:
-        # Reconnect for the next task. Its arrival implies that Redis is back, so that check can read the mark.
+        # Reconnect, and so repeat the check, for the next task. A task can arrive only once Redis is available again.
         expire_connection(connection)
 
 

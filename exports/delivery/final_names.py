@@ -148,7 +148,7 @@ class FinalNames:
         finals = self._stat_finals(session, files)
         deadline = time.monotonic() + MAX_VISIBILITY_DELAY_SECONDS
         while accepted and Found.ABSENT in {result.found for result in finals.values()}:
-            # While the temporary name exists, the rename may just be slow to show. Otherwise the file was collected.
+            # While the temporary name exists, the rename may not be visible yet. Otherwise the file was collected.
             temporaries = self._temporaries.stat(session, files)
             if Found.PRESENT not in {result.found for result in temporaries.values()} or time.monotonic() >= deadline:
                 break

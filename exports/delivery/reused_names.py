@@ -59,7 +59,7 @@ def remove_control_file(
     """
     trash = make_trash_name(contract, attempt_id)
     folder = contract.temporary_folder
-    session.remove_trash(trash, folder)  # A broken connection may have left it behind.
+    session.remove_trash(trash, folder)  # A broken connection may have left this folder behind.
     response = session.create_trash(trash, folder)
     if response.reply is not Reply.ACCEPTED:
         message = (

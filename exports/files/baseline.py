@@ -16,7 +16,7 @@ from exports.models import DeltaFile, Destination
 from exports.sql import execute
 from exports.states import BaselineChoice
 
-# With a hash that matches no row, the key counts as changed if it is selected, and is removed as usual otherwise.
+# A hash of 0 matches no row, so the next delta sends the key as changed if it is selected, or else as removed.
 _RESEND_KEYS: Final = """
 UPDATE delta_rows r SET row_hash = 0 FROM delta_files f
 WHERE f.id = r.file_id AND f.destination_id = %(destination_id)s AND r.row_hash IS NOT NULL

@@ -36,7 +36,7 @@ def pack(target: IO[bytes], contract: Contract, name: str) -> Iterator[IO[bytes]
         match contract.compression:
             case Compression.GZIP:
                 stream = layers.enter_context(
-                    gzip.GzipFile("", "wb", COMPRESSION_LEVEL, stream, mtime=0)  # type: ignore[arg-type] # writable
+                    gzip.GzipFile("", "wb", COMPRESSION_LEVEL, stream, mtime=0)  # type: ignore[arg-type] # GzipFile only writes to the stream
                 )
             case Compression.ZIP:
                 stream = layers.enter_context(_zip(stream, _get_entry_name(name)))

@@ -382,7 +382,7 @@ BEGIN
     RETURN EXISTS (SELECT FROM public.holds h
                    WHERE h.cause IN ('Frozen', 'Rewound') AND h.ended_at IS NULL
                      AND (h.until IS NULL OR h.until > clock_timestamp()))
-        -- `pg_restore --clean` replaces the tables without ending any session, so no check on connect precedes this.
+        -- `pg_restore --clean` replaces the tables without ending any session, so the check on connect cannot detect it.
         OR NOT EXISTS (SELECT FROM public.database_identity WHERE table_oid = 'public.export_jobs'::regclass::bigint);
 END $frozen$;
 

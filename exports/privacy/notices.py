@@ -73,7 +73,7 @@ def close_notice(notice: PrivacyNotice, content: Content, **values: str) -> bool
     `values` are additional field values to save on the notice. The closed notice covers only the exports in `content`,
     which omits failed exports. If a failed export is later corrected to `Completed`, a new notice is therefore created.
     """
-    # The partner deletes these rows. They are selected again after a lift, or if another contact has the key (I12).
+    # The partner deletes these rows, so deltas must resend them if the request is lifted or a key is reused (I12).
     resend_keys(notice.destination_id, (value for each in content.identifiers for value in each.values()))
     unsent = PrivacyNotice.objects.filter(id=notice.id, closed_at=None)
     return bool(unsent.update(closed_at=ClockTimestamp(), export_ids=content.export_ids, **values))

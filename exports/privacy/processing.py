@@ -49,7 +49,7 @@ def _process_next_request() -> bool:
         age = timezone.now() - request.created_at
         try:
             with transaction.atomic():
-                is_under_review = find_open_rewind() is not None  # More files may yet be found at partners.
+                is_under_review = find_open_rewind() is not None  # The review may find more delivered files.
                 is_finished = _process(request) and age > COMMIT_MARGIN and not is_under_review
         except Exception:  # one request must not block the others
             logger.exception("privacy_request_failed", extra={"privacy_request_id": str(request.id)})

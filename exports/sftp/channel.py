@@ -101,7 +101,7 @@ class SftpChannel:
             A function that waits for the response and returns it, or raises StatusError or ConnectionLostError.
         """
         responses: list[tuple[PacketType, PacketReader]] = []
-        with suppress(ConnectionLostError):  # wait() raises it again.
+        with suppress(ConnectionLostError):  # wait() raises the error again.
             self.request(lambda *response: responses.append(response), kind, *fields)
 
         def wait() -> PacketReader:
@@ -120,7 +120,7 @@ class SftpChannel:
 
         This waits for all responses, unless the server is known to process requests in order.
         """
-        with suppress(ConnectionLostError):  # The next wait for a response raises it again.
+        with suppress(ConnectionLostError):  # The next wait for a response raises the error again.
             while self._handlers and not self.is_sequential:
                 self.receive_response()
 

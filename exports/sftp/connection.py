@@ -119,7 +119,7 @@ class SftpConnection:
     def _disconnect(self) -> None:
         self._tcp.abort()  # Wakes any thread that is blocked on the socket.
         if hasattr(self, "_transport"):
-            self._transport.close()  # Its thread would log an error if the socket were closed first.
+            self._transport.close()  # The transport's thread would log an error if the socket were closed first.
         self._tcp.close()
 
     @contextmanager

@@ -64,7 +64,7 @@ def begin_write(
     window = _Window(
         channel, handle, min(MAX_PENDING_WRITES, MAX_PENDING_BYTES // (length + WRITE_OVERHEAD_BYTES)), progress
     )
-    with suppress(StatusError, ConnectionLostError):  # finish() raises it again.
+    with suppress(StatusError, ConnectionLostError):  # finish() raises the error again.
         while block := source.read(length):
             window.write(block)
         if window.offset != size:

@@ -1,5 +1,5 @@
 -- Transition: none; marks wake-ups that the broker accepted.
--- Guard: not yet published.
+-- Guard: the wake-up is unpublished.
 -- Locks: the outbox rows, already locked by the caller.
 -- Role: exports_dispatcher
 -- Returns: one row per wake-up marked: message_id.

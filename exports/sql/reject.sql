@@ -1,5 +1,5 @@
 -- Transition: Queued → Rejected, with the policy's reasons.
--- Guard: still Queued, in the version that was evaluated.
+-- Guard: the job is still Queued at the version that the policy evaluated.
 -- Locks: the job's row.
 -- Role: exports_worker
 -- Returns: one row: the job's ID; no row if the guard fails.

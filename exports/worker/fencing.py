@@ -28,7 +28,7 @@ from exports.worker.attempt import Attempt
 MAX_CLOCK_SKEW: Final = timedelta(minutes=1)
 
 # A sequential export searches back to the latest sequential delivery, which fenced everything before it. Any other
-# export has work only if the latest delivery was sequential. Either way, the cost does not grow with the history.
+# export fences only if the latest delivery was sequential. Either way, the cost does not grow with the history.
 _UNFENCED: Final = """
 SELECT j.id, j.attempt_id, history.has_ended_itself
 FROM export_jobs j, exports_claimed_contract(j.id, j.attempt_id) contract,

@@ -41,7 +41,7 @@ def _load_accepted_findings(job: ExportJob) -> list[Finding]:
     """
     holds = Hold.objects.filter(cause=HoldCause.GUARD, job_id__isnull=False, ended_at__isnull=False)
     own = _parse_findings(holds.filter(job_id=job.id, version=job.version))
-    # The share of invalid values in a narrowed export is no measure of the whole selection.
+    # Ignore exports with a one-off selection, whose share of invalid values is not representative.
     files = AuthorizedFile.objects.filter(job__destination_id=job.destination_id, counts__before_narrowing=None)
     sent = _parse_findings(
         holds.filter(Exists(files.filter(job_id=OuterRef("job_id"), job__version=OuterRef("version"))))

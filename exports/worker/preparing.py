@@ -56,7 +56,7 @@ def prepare(attempt: Attempt) -> Prepared | None:
         if _hold_if_name_taken(attempt):
             return None
         file = _build(attempt)
-        failpoint("build.after")  # After the assignment, so that `finally` deletes the file.
+        failpoint("build.after")  # Placed after the assignment, so that `finally` deletes the file.
         if not _hold_if_unsafe(attempt, file):
             delivery = _plan_delivery(attempt, file)
             is_authorized = _run_preflight(attempt, delivery) and _authorize(attempt, file)

@@ -52,7 +52,7 @@ class RetryThreads:
             )
             try:
                 thread.start()
-            except RuntimeError:  # The operating system's thread limit.
+            except RuntimeError:  # The operating system's thread limit was reached.
                 return False
             self._threads.append(thread)
             return True

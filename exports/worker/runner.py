@@ -75,7 +75,7 @@ def _claim_and_run(
     claim = writes.claim(job, allowed.contract_id, allowed.contract.concurrency_limit)
     if claim is Claim.FULL:
         hold_full(job.destination_id, worker.worker_id)
-        # Retry, because an attempt that ended before the hold existed has woken no export.
+        # Retry: if an attempt freed its slot just before the hold was opened, it did not wake this export.
         claim = writes.claim(job, allowed.contract_id, allowed.contract.concurrency_limit)
     if claim is Claim.UNKNOWN:
         return

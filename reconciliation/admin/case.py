@@ -99,7 +99,7 @@ def _would_prove(case: Case, *, size: int | None = None, sha256: str | None = No
 def load_attempt_case(shown: ExportJob) -> AttemptCase:
     """Load an export's current attempt and evidence without locking. The caller must have checked access."""
     job = find_export(shown.tenant_id, shown.id)
-    assert job is not None, "no export is ever deleted"  # noqa: S101 - it was read a moment ago
+    assert job is not None, "no export is ever deleted"  # noqa: S101 - the export was just read
     count = count_evidence(job.id, job.attempt_id)  # counted first, so that later evidence is detected
     return AttemptCase(
         job=job,

@@ -112,7 +112,7 @@ def _correct(request: HttpRequest, job: ExportJob, form: CorrectForm) -> HttpRes
         case DecisionResult.RECORDED:
             messages.success(request, _("The record was corrected to: {}.").format(BADGES[form.new_status].label))
             return HttpResponseRedirect(export_url(job.id))
-        case DecisionResult.NEW_EVIDENCE:  # revalidation reports it
+        case DecisionResult.NEW_EVIDENCE:  # validating the form again shows the error
             return _render_form(request, job, CorrectForm(request.POST, case=load_attempt_case(job)))
         case DecisionResult.NO_RESPONSE:
             return render_busy(request, BUSY_UNKNOWN, export_url(job.id), seconds=1)

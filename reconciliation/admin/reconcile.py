@@ -85,7 +85,7 @@ def _reconcile(request: HttpRequest, job: ExportJob, form: ReconcileForm) -> Htt
         case DecisionResult.RECORDED:
             messages.success(request, _("Recorded: {}.").format(BADGES[status].label))
             return HttpResponseRedirect(export_url(job.id))
-        case DecisionResult.AGAINST_EVIDENCE | DecisionResult.NEW_EVIDENCE:  # revalidation reports both
+        case DecisionResult.AGAINST_EVIDENCE | DecisionResult.NEW_EVIDENCE:  # the new form shows the error
             return _render_form(request, job, ReconcileForm(request.POST, case=load_attempt_case(job)))
         case DecisionResult.NOT_FOUND:
             return render_export_notice(request, job, str(TITLE), Notice("red", str(NOT_FOUND)), status=404)

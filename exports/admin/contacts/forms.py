@@ -60,7 +60,8 @@ class UploadForm(forms.Form):
         except ContactDataError as error:
             self.add_error("file", str(error))
         else:
-            self.sample = [table.header, *table.sample]  # Keeping the table would keep a workbook's process running.
+            # Copy the sample, because a reference to the table would keep the workbook parser's process running.
+            self.sample = [table.header, *table.sample]
 
 
 class ParseForm(forms.Form):

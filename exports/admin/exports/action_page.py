@@ -87,7 +87,7 @@ def find_actions(request: HttpRequest, job: ExportJob, names: Container[str] | N
     actions = [action for action in _list_allowed_actions(request) if names is None or action.name in names]
     offered = {action.name: action for action in actions if action.is_offered(job)}
     if "replace" in offered:
-        offered.pop("again", None)  # that page would only lead to the replacement
+        offered.pop("again", None)  # the "again" page would only link to the "replace" page
     return offered
 
 

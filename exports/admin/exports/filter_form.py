@@ -119,6 +119,6 @@ class ExportFilterForm(DateRangeForm):
         for name, value in self.cleaned_data.items():
             field: Any = self.fields[name]
             if value:
-                text = dict(field.choices)[value] if type(field) is forms.ChoiceField else value  # type: ignore[arg-type] # no groups
+                text = dict(field.choices)[value] if type(field) is forms.ChoiceField else value  # type: ignore[arg-type] # the choices have no option groups
                 described[name] = [str(field.label), str(text)]
         return described

@@ -78,7 +78,7 @@ def _replace(request: HttpRequest, job: ExportJob, form: ReplaceForm) -> HttpRes
         case Created(created) | Repeated(created):
             messages.success(request, _("The replacement was created."))
             return HttpResponseRedirect(export_url(created.id))
-        case action.JustificationRequired() | action.AgreementNotFound():  # the form checked both a moment ago
+        case action.JustificationRequired() | action.AgreementNotFound():  # changed after form validation
             links = ((_("Start again"), request.path),)
             notice = Notice("amber", _("The records have changed. No replacement was created."), links=links)
         case action.NotReplaceable():

@@ -22,7 +22,7 @@ class Command(BaseCommand):
     """Runs the import pipeline in the foreground. Exits with 1 on failure, and with 3 if confirmation is needed."""
 
     help = __doc__ or ""
-    requires_system_checks: list[str] = []  # they load the whole console
+    requires_system_checks: list[str] = []  # the checks would import the whole console
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         """Define the arguments."""
