@@ -71,7 +71,7 @@ class SharedCache(BaseCache):
         except (RedisError, ValueError):
             return default
 
-    def set(self, key: str, value: Any, timeout: Any = DEFAULT_TIMEOUT, version: int | None = None) -> None:
+    def set(self, key: str, value: object, timeout: Any = DEFAULT_TIMEOUT, version: int | None = None) -> None:
         """Store a JSON-serializable value for `timeout` seconds."""
         try:
             self._redis.set(self.make_key(key, version), json.dumps(value), px=self._to_milliseconds(timeout))
@@ -81,7 +81,7 @@ class SharedCache(BaseCache):
             self._fallback.delete(key, version)
             self._pending_deletes.delete(key, version)
 
-    def add(self, key: str, value: Any, timeout: Any = DEFAULT_TIMEOUT, version: int | None = None) -> bool:
+    def add(self, key: str, value: object, timeout: Any = DEFAULT_TIMEOUT, version: int | None = None) -> bool:
         """Store a value unless the key exists, and return whether it was stored."""
         if self.has_key(key, version):
             return False

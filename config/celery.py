@@ -14,7 +14,7 @@ os.environ.setdefault("EXPORT_ROLE", "worker")
 os.environ.setdefault("CELERY_SKIP_CHECKS", "1")
 
 from celery import Celery, signals
-from celery.beat import Scheduler, SchedulingError
+from celery.beat import Scheduler, SchedulingError, Service
 from django.conf import settings
 from django.db import close_old_connections
 from kombu import Queue
@@ -134,7 +134,7 @@ def close_stale_connections(**_: object) -> None:
 
 
 @signals.beat_init.connect
-def start_beat(sender: Any, **_: object) -> None:
+def start_beat(sender: Service, **_: object) -> None:
     """Run the startup checks for Celery beat, and exit if a check fails."""
 
     def stop(*_: object) -> None:

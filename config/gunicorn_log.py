@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import logging.config
-from typing import Any
 
 from gunicorn import glogging
+from gunicorn.config import Config
 
 from config.env import read_environment
 from config.logs import logging_config
@@ -14,7 +14,7 @@ from config.logs import logging_config
 class Logger(glogging.Logger):
     """A `--logger-class` that writes gunicorn's error log in the application's format."""
 
-    def setup(self, cfg: Any) -> None:
+    def setup(self, cfg: Config) -> None:
         """Send gunicorn's error log to the root log handler, which Django also configures in each gunicorn worker."""
         super().setup(cfg)  # type: ignore[no-untyped-call] # the library has no types
         environment, _ = read_environment()

@@ -11,8 +11,9 @@ import sys
 from typing import Any
 
 import structlog
+from structlog.typing import Processor
 
-SHARED_PROCESSORS: list[Any] = [
+SHARED_PROCESSORS: list[Processor] = [
     structlog.contextvars.merge_contextvars,
     structlog.stdlib.add_log_level,
     structlog.stdlib.add_logger_name,
@@ -62,7 +63,7 @@ def logging_config(*, as_json: bool | None) -> dict[str, Any]:
     }
 
 
-def _redact_paths(_logger: Any, _method: str, line: str) -> str:
+def _redact_paths(_logger: object, _method: str, line: str) -> str:
     """Redact secret link tokens and contact IDs from the URL paths in a log line.
 
     Contact IDs are redacted because they may be email addresses.
@@ -72,7 +73,7 @@ def _redact_paths(_logger: Any, _method: str, line: str) -> str:
     return re.sub(r'(/api/v1/contacts/)(?:[^"\\\n]|\\.)+', r"\1[redacted]", line)
 
 
-def _renderers(json_lines: bool) -> list[Any]:  # noqa: FBT001 - one private caller
+def _renderers(json_lines: bool) -> list[Processor]:  # noqa: FBT001 - one private caller
     if json_lines:
         # JSON escapes newlines in values, which prevents log injection.
         return [structlog.processors.format_exc_info, structlog.processors.JSONRenderer()]

@@ -11,7 +11,7 @@ import os
 import signal
 import sys
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from dataclasses import asdict, dataclass
 from enum import StrEnum, unique
 from pathlib import Path
@@ -49,17 +49,23 @@ class Event:
     half_written: bool = False
 
 
+_Completion = Awaitable[None] | None
+"""The return type of an asyncssh file operation, which may be synchronous or asynchronous."""
+
+
 class JournalingSFTPServer(asyncssh.SFTPServer):
     """An SFTP session that is confined to one directory and records each successful file operation."""
 
     _open_for_writing: Counter[str] = Counter()
 
-    def __init__(self, chan: Any, root: os.PathLike[str], record: Callable[[Event], None]) -> None:
+    def __init__(
+        self, chan: asyncssh.SSHServerChannel[bytes], root: os.PathLike[str], record: Callable[[Event], None]
+    ) -> None:
         super().__init__(chan, chroot=os.fsencode(root))
         self._record = record
         self._written: dict[object, str] = {}
 
-    def open(self, path: bytes, pflags: int, attrs: Any) -> Any:
+    def open(self, path: bytes, pflags: int, attrs: asyncssh.SFTPAttrs) -> object:
         """Open a file."""
         opened = super().open(path, pflags, attrs)
         name = self._map(path)
@@ -69,7 +75,7 @@ class JournalingSFTPServer(asyncssh.SFTPServer):
             self._record(Event(FileOperation.CREATED if pflags & asyncssh.FXF_EXCL else FileOperation.OPENED, name))
         return opened
 
-    def close(self, file_obj: object) -> Any:
+    def close(self, file_obj: object) -> _Completion:
         """Close a file."""
         if name := self._written.pop(file_obj, None):
             self._open_for_writing[name] -= 1
@@ -81,27 +87,27 @@ class JournalingSFTPServer(asyncssh.SFTPServer):
         self._written.clear()
         super().exit()
 
-    def link(self, oldpath: bytes, newpath: bytes) -> Any:
+    def link(self, oldpath: bytes, newpath: bytes) -> _Completion:
         """Create a hard link."""
         return self._apply_and_record(FileOperation.LINKED, oldpath, newpath, super().link)
 
-    def rename(self, oldpath: bytes, newpath: bytes) -> Any:
+    def rename(self, oldpath: bytes, newpath: bytes) -> _Completion:
         """Rename a file."""
         return self._apply_and_record(FileOperation.RENAMED, oldpath, newpath, super().rename)
 
-    def posix_rename(self, oldpath: bytes, newpath: bytes) -> Any:
+    def posix_rename(self, oldpath: bytes, newpath: bytes) -> _Completion:
         """Rename a file, replacing the target if it exists."""
         return self._apply_and_record(FileOperation.REPLACED, oldpath, newpath, super().posix_rename)
 
-    def remove(self, path: bytes) -> Any:
+    def remove(self, path: bytes) -> _Completion:
         """Remove a file."""
         result = super().remove(path)
         self._record(Event(FileOperation.REMOVED, self._map(path)))
         return result
 
     def _apply_and_record(
-        self, operation: FileOperation, old: bytes, new: bytes, apply: Callable[[bytes, bytes], Any]
-    ) -> Any:
+        self, operation: FileOperation, old: bytes, new: bytes, apply: Callable[[bytes, bytes], _Completion]
+    ) -> _Completion:
         source = self._map(old)
         target = self._map(new)
         event = Event(operation, target, os.path.lexists(target), self._open_for_writing[source] > 0)
@@ -117,7 +123,11 @@ class _SlowSFTPServer(JournalingSFTPServer):
     """An SFTP session that delays `lstat` of export files that do not exist yet."""
 
     def __init__(
-        self, chan: Any, root: os.PathLike[str], record: Callable[[Event], None], delay_seconds: float
+        self,
+        chan: asyncssh.SSHServerChannel[bytes],
+        root: os.PathLike[str],
+        record: Callable[[Event], None],
+        delay_seconds: float,
     ) -> None:
         super().__init__(chan, root, record)
         self._delay_seconds = delay_seconds
@@ -168,7 +178,7 @@ async def serve(directory: Path, port: int) -> None:
         def record(event: Event) -> None:
             print(json.dumps(asdict(event)), file=journal)
 
-        def create_sftp_server(channel: Any) -> JournalingSFTPServer:
+        def create_sftp_server(channel: asyncssh.SSHServerChannel[bytes]) -> JournalingSFTPServer:
             username = channel.get_extra_info("username")
             root = directory / "partner" / username
             delay = json.loads((files / "accounts.json").read_text())[username].get("stat_delay_seconds")

@@ -1,18 +1,22 @@
 """Filters for the console's change lists."""
 
-from typing import Any
+from typing import TYPE_CHECKING, Any
 from urllib.parse import urlencode
 
-from django.contrib.admin import SimpleListFilter
-from django.db.models import QuerySet
+from django.contrib.admin import ModelAdmin, SimpleListFilter
+from django.db.models import Model
 from django.http import HttpRequest
 from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from exports.access import Rows
 from exports.states import EventKind
 
-Choices = list[tuple[str, Any]]
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
+Choices = list[tuple[str, "StrOrPromise"]]
 
 
 def export_list_links(request: HttpRequest, **filters: object) -> list[tuple[str, str]]:
@@ -24,18 +28,20 @@ def export_list_links(request: HttpRequest, **filters: object) -> list[tuple[str
 class ChoiceFilter(SimpleListFilter):
     """A single-choice filter. The value in the URL is applied and shown even if it is not among the choices."""
 
-    def __init__(self, request: HttpRequest, params: dict[str, list[str]], model: Any, model_admin: Any) -> None:
+    def __init__(
+        self, request: HttpRequest, params: dict[str, list[str]], model: type[Model], model_admin: "ModelAdmin[Any]"
+    ) -> None:
         super().__init__(request, params, model, model_admin)
         value = self.value()
         if value and value not in dict(self.lookup_choices):
             self.lookup_choices.append((value, value))
 
-    def queryset(self, _request: HttpRequest, queryset: QuerySet[Any]) -> QuerySet[Any]:
+    def queryset(self, _request: HttpRequest, queryset: Rows) -> Rows:
         """Apply the selected value, if any."""
         value = (self.value() or "").strip()
         return self.filter_by(queryset, value) if value else queryset
 
-    def filter_by(self, rows: QuerySet[Any], value: str) -> QuerySet[Any]:
+    def filter_by(self, rows: Rows, value: str) -> Rows:
         """Return the rows that match `value`. An unknown value matches no rows."""
         return rows.filter(**{str(self.parameter_name): value})
 
@@ -61,7 +67,7 @@ class OpenHoldFilter(ChoiceFilter):
         """Return the choices Active and Ended."""
         return [("open", gettext_lazy("Active")), ("ended", gettext_lazy("Ended"))]
 
-    def filter_by(self, rows: QuerySet[Any], value: str) -> QuerySet[Any]:
+    def filter_by(self, rows: Rows, value: str) -> Rows:
         """Return the active or the ended holds."""
         if value not in {"open", "ended"}:
             return rows.none()

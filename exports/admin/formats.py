@@ -1,9 +1,8 @@
 """Formats times and counts for the console. Every time carries its exact UTC value as a tooltip."""
 
 from datetime import UTC, datetime, timedelta
-from typing import Any
 
-from django.db.models import QuerySet
+from django.db.models import Model, QuerySet
 from django.template.loader import render_to_string
 from django.utils import timezone
 from django.utils.formats import date_format
@@ -76,7 +75,7 @@ def format_count(count: int, limit: int) -> str:
     return f"{count:,}" if count < limit else f"{limit:,}+"
 
 
-def format_row_count(rows: QuerySet[Any], limit: int) -> str:
+def format_row_count(rows: QuerySet[Model], limit: int) -> str:
     """Count up to `limit` rows and format the result."""
     return format_count(rows.order_by().values("pk")[:limit].count(), limit)
 

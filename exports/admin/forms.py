@@ -1,5 +1,6 @@
 """The base form for console actions, and helper functions that create form fields."""
 
+from collections.abc import Sequence
 from datetime import date, datetime, time
 from enum import Enum, auto
 from typing import TYPE_CHECKING, Any
@@ -127,7 +128,11 @@ def conditional(field: forms.CharField) -> forms.CharField:
 
 
 def radio_choice(
-    label: "StrOrPromise", choices: list[tuple[str, Any]], *, help_text: "StrOrPromise" = "", **kwargs: Any
+    label: "StrOrPromise",
+    choices: Sequence[tuple[str, "StrOrPromise"]],
+    *,
+    help_text: "StrOrPromise" = "",
+    **kwargs: Any,
 ) -> forms.ChoiceField:
     """Return a radio button field without a preselected choice."""
     return forms.ChoiceField(label=label, choices=choices, help_text=help_text, widget=forms.RadioSelect(), **kwargs)

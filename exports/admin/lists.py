@@ -17,7 +17,7 @@ from exports.access import TenantScope
 from exports.admin.access import selected_scope, selected_tenant, tenant_scope
 from exports.compat.changelist import CursorChangeList
 from exports.models import AuditEntry
-from exports.queries.keyset import InvalidCursorError, Keyset, Page
+from exports.queries.keyset import InvalidCursorError, Keyset, ModelT, Page
 
 if TYPE_CHECKING:
     _ModelAdmin = admin.ModelAdmin[Any]
@@ -31,7 +31,7 @@ MAX_SHOWN_CHANGES = 10
 PAGE_SIZE = 50
 
 
-def paginate(request: HttpRequest, rows: QuerySet[Any], keyset: Keyset, size: int = PAGE_SIZE) -> Page:
+def paginate(request: HttpRequest, rows: QuerySet[ModelT], keyset: Keyset, size: int = PAGE_SIZE) -> Page[ModelT]:
     """Return the requested page of `rows`, for `{% pagination page %}`. An invalid cursor raises BadRequest."""
     try:
         return keyset.page(rows, size, request.GET.get(CURSOR_VAR))
@@ -44,13 +44,13 @@ class KeysetChangeList(CursorChangeList):
 
     cursor_parameter = CURSOR_VAR
     model_admin: "ConsoleAdmin"
-    page: Page
+    page: Page[Model]
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.title = str(self.model_admin.list_title) or capfirst(str(self.opts.verbose_name_plural))
 
-    def load_page(self, request: HttpRequest, rows: QuerySet[Any]) -> list[Any]:
+    def load_page(self, request: HttpRequest, rows: QuerySet[Model]) -> list[Model]:
         """Return one page of `rows`, limited to the selected tenant if there is one.
 
         An invalid pagination cursor causes a redirect to the first page.
@@ -112,7 +112,7 @@ class ConsoleAdmin(_ModelAdmin):
             "components/history.html", {"entries": AuditEntry.objects.about(obj)[:MAX_SHOWN_CHANGES]}
         )
 
-    def history_view(self, request: HttpRequest, object_id: str, extra_context: Any = None) -> HttpResponse:  # noqa: ARG002 - the framework's signature
+    def history_view(self, request: HttpRequest, object_id: str, extra_context: object = None) -> HttpResponse:  # noqa: ARG002 - the framework's signature
         """Raise Http404: the audit log replaces the admin's history page."""
         raise Http404
 
@@ -134,11 +134,11 @@ class ConsoleAdmin(_ModelAdmin):
             context |= {"title": capfirst(str(obj)), "subtitle": None}
         return super().render_change_form(request, context, *args, **kwargs)
 
-    def lookup_allowed(self, lookup: str, value: Any, request: HttpRequest | None = None) -> bool:  # noqa: ARG002 - the framework's signature
+    def lookup_allowed(self, lookup: str, value: str, request: HttpRequest | None = None) -> bool:  # noqa: ARG002 - the framework's signature
         """Allow query string lookups only for the declared list filters."""
         return lookup in {getattr(declared, "parameter_name", None) for declared in self.list_filter}
 
-    def has_add_permission(self, request: HttpRequest, obj: Any = None) -> bool:  # noqa: ARG002 - the framework's signature
+    def has_add_permission(self, request: HttpRequest, obj: Model | None = None) -> bool:  # noqa: ARG002 - the framework's signature
         """Return False to disable the admin's add form. Records are created on separate console pages."""
         return False
 
@@ -148,13 +148,14 @@ class ConsoleAdmin(_ModelAdmin):
         """Check the view permission. `get_queryset()` restricts the tenants."""
         return request.user.has_perm(f"{self.opts.app_label}.view_{self.opts.model_name}")
 
-    def get_object(self, request: HttpRequest, object_id: str, from_field: str | None = None) -> Any:
+    def get_object(self, request: HttpRequest, object_id: str, from_field: str | None = None) -> Model:
         """Return a record, or raise Http404 if it is missing or belongs to another tenant.
 
         Django's admin would redirect instead.
         """
         if not self.has_view_permission(request):
             raise PermissionDenied
-        if (record := super().get_object(request, object_id, from_field)) is None:
+        record: Model | None = super().get_object(request, object_id, from_field)
+        if record is None:
             raise Http404
         return record

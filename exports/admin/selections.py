@@ -60,7 +60,7 @@ class PartnerField(DestinationField):
         self.error_messages["required"] = _("Choose a partner.")
         self.error_messages["invalid_choice"] = _("This partner is not available. Choose another.")
 
-    def label_from_instance(self, obj: Any) -> str:
+    def label_from_instance(self, obj: Destination) -> str:
         """Return the names of the partner and its tenant."""
         return f"{obj.name} ({obj.tenant.name})"
 

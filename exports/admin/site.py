@@ -1,5 +1,6 @@
 """The console's AdminSite, which registers all pages."""
 
+from collections.abc import Iterable
 from datetime import UTC, tzinfo
 from functools import wraps
 from typing import Any, Final
@@ -10,10 +11,10 @@ from django.contrib.auth import REDIRECT_FIELD_NAME
 from django.contrib.auth.views import redirect_to_login
 from django.core.exceptions import PermissionDenied
 from django.db.models import Model
-from django.http import Http404, HttpRequest, HttpResponse
+from django.http import Http404, HttpRequest, HttpResponse, HttpResponseBase
 from django.shortcuts import redirect
 from django.template.response import TemplateResponse
-from django.urls import path, reverse
+from django.urls import URLPattern, URLResolver, path, reverse
 from django.utils import timezone
 from django.utils.translation import gettext, gettext_lazy
 from django.views.generic import RedirectView
@@ -96,9 +97,9 @@ class ConsoleSite(AdminSite):
         for model, model_admin in MODEL_ADMINS.items():
             self.register(model, model_admin)
 
-    def register(self, model_or_iterable: Any, *args: Any, **kwargs: Any) -> None:
+    def register(self, model_or_iterable: type[Model] | Iterable[type[Model]], *args: Any, **kwargs: Any) -> None:
         """Register models, except those of `HIDDEN_APPS`."""
-        models: list[Any] = [model_or_iterable] if isinstance(model_or_iterable, type) else list(model_or_iterable)
+        models = [model_or_iterable] if isinstance(model_or_iterable, type) else list(model_or_iterable)
         super().register([each for each in models if each._meta.app_label not in HIDDEN_APPS], *args, **kwargs)  # noqa: SLF001 - documented by Django
 
     def each_context(self, request: HttpRequest) -> dict[str, Any]:
@@ -123,7 +124,7 @@ class ConsoleSite(AdminSite):
         """Show the overview."""
         return super().index(request, {**(extra_context or {}), **overview_context(request)})
 
-    def get_urls(self) -> list[Any]:
+    def get_urls(self) -> list[URLPattern | URLResolver]:
         """Add the pages that have no ModelAdmin."""
         return [
             path(
@@ -158,11 +159,11 @@ class ConsoleSite(AdminSite):
         protected_view = super().admin_view(view, cacheable)
 
         @wraps(protected_view)
-        def wrapper(request: HttpRequest, *args: Any, **kwargs: Any) -> Any:
+        def wrapper(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
             reject_null_characters(request.GET)
             with timezone.override(_get_time_zone(request)):
                 try:
-                    response = protected_view(request, *args, **kwargs)
+                    response: HttpResponseBase = protected_view(request, *args, **kwargs)
                     if request.method == "POST":
                         invalidate_item_count(request)
                     return response.render() if isinstance(response, TemplateResponse) else response
@@ -181,7 +182,7 @@ class ConsoleSite(AdminSite):
             raise PermissionDenied
         return redirect("mfa_index" if not self.has_permission(request) else f"{self.name}:index")
 
-    def app_index(self, request: HttpRequest, app_label: str, extra_context: Any = None) -> Any:  # noqa: ARG002 - the framework's signature
+    def app_index(self, request: HttpRequest, app_label: str, extra_context: dict[str, Any] | None = None) -> Any:  # noqa: ARG002 - the framework's signature
         """Redirect to the overview: the sidebar replaces the admin's model index."""
         return redirect(f"{self.name}:index")
 

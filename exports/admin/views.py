@@ -1,5 +1,6 @@
 """Base classes of console pages. Route them through `AdminSite.admin_view()`, which authenticates the user."""
 
+from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
@@ -8,7 +9,8 @@ from typing import Any
 from django.contrib import admin
 from django.contrib.auth.mixins import PermissionRequiredMixin
 from django.core.exceptions import BadRequest
-from django.http import HttpRequest, HttpResponse, QueryDict
+from django.forms import BaseForm
+from django.http import HttpRequest, HttpResponse, HttpResponseBase, QueryDict
 from django.template.response import TemplateResponse
 from django.urls import reverse
 from django.utils.functional import Promise
@@ -22,6 +24,7 @@ from exports.models import Tenant
 
 REFRESH_HEADER = "X-Refresh"
 """The HTTP header that marks an automatic background request. Such requests do not count as user activity."""
+View = Callable[..., HttpResponseBase]
 Breadcrumbs = list[tuple[str, str]]
 """The label and URL of each parent page, outermost first."""
 
@@ -128,6 +131,6 @@ class ConsoleFormView(ConsoleMixin, FormView):  # type: ignore[type-arg] # gener
         buttons = {"button": self.submit_label, "is_dangerous": self.is_dangerous, "back": self.get_cancel_url()}
         return buttons | super().get_context_data(**kwargs)
 
-    def form_invalid(self, form: Any) -> HttpResponse:
+    def form_invalid(self, form: BaseForm) -> HttpResponse:
         """Show the form with its errors, with status 400."""
         return self.render_to_response(self.get_context_data(form=form), status=400)

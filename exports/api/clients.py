@@ -36,7 +36,7 @@ class ClientTokenAuthentication(TokenAuthentication):
     The client and its tenants are loaded in one query. All invalid tokens get the same response.
     """
 
-    def authenticate_credentials(self, key: str) -> tuple[Any, ClientToken]:
+    def authenticate_credentials(self, key: str) -> tuple[Client, ClientToken]:
         """Return the API client and its token.
 
         The time at which the token was last used is updated at most once a minute.
@@ -61,7 +61,7 @@ class StrictJSONParser(BaseParser):
 
     def parse(
         self,
-        stream: IO[Any],
+        stream: IO[bytes],
         media_type: str | None = None,  # noqa: ARG002 - required by BaseParser
         parser_context: Mapping[str, Any] | None = None,  # noqa: ARG002 - required by BaseParser
     ) -> Any:
@@ -77,7 +77,7 @@ class StrictJSONParser(BaseParser):
         return body
 
 
-def _unique_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+def _unique_keys(pairs: list[tuple[str, object]]) -> dict[str, object]:
     values = dict(pairs)
     if len(values) < len(pairs):
         raise ParseError("A JSON object in the body has a duplicate key.")

@@ -49,7 +49,7 @@ class ParseQuery(TenantQuery):
 class ValueField(serializers.JSONField):
     """A serializer field that accepts a JSON scalar and converts it to text."""
 
-    def to_internal_value(self, data: Any) -> Any:
+    def to_internal_value(self, data: object) -> Any:
         """Reject arrays, objects and null characters."""
         text = to_text(data)
         if UNREADABLE in text:

@@ -314,7 +314,7 @@ class DigitsField(serializers.IntegerField):
     The base class also accepts `1.0` and `1_0`, which the OpenAPI schema does not allow.
     """
 
-    def to_internal_value(self, data: Any) -> int:
+    def to_internal_value(self, data: float | str) -> int:
         """Parse an integer, rejecting any character other than a digit."""
         if not re.fullmatch("[0-9]+", str(data)):
             self.fail("invalid")

@@ -10,7 +10,7 @@ from typing import Any, ClassVar
 
 from django.contrib.admin.views.main import ChangeList
 from django.core.paginator import Paginator
-from django.db.models import QuerySet
+from django.db.models import Model, QuerySet
 from django.http import HttpRequest
 
 
@@ -19,17 +19,17 @@ class CursorChangeList(ChangeList):
 
     cursor_parameter: ClassVar[str]
 
-    def load_page(self, request: HttpRequest, rows: QuerySet[Any]) -> list[Any]:
+    def load_page(self, request: HttpRequest, rows: QuerySet[Model]) -> list[Model]:
         """Return the requested page of `rows`, which match the filters and the search term but are unordered."""
         raise NotImplementedError
 
-    def get_queryset(self, request: HttpRequest, exclude_parameters: Any = None) -> Any:
+    def get_queryset(self, request: HttpRequest, exclude_parameters: list[str | None] | None = None) -> QuerySet[Model]:
         """Return the matching rows, without treating the cursor as a filter."""
         self.params.pop(self.cursor_parameter, None)
         self.filter_params.pop(self.cursor_parameter, None)
         return super().get_queryset(request, exclude_parameters)
 
-    def get_ordering(self, request: HttpRequest, queryset: Any) -> list[Any]:  # noqa: ARG002 - the framework's signature
+    def get_ordering(self, request: HttpRequest, queryset: QuerySet[Model]) -> list[Any]:  # noqa: ARG002 - the framework's signature
         """Ignore any ordering in the query string, because `load_page()` orders the rows."""
         return []
 

@@ -6,20 +6,18 @@ cannot provide the connection, because creating one may reconnect. Django is pin
 Contract test: tests/integration/database/test_driver_connection.py.
 """
 
-from typing import Any
-
 import psycopg
 from django.db.backends.base.base import BaseDatabaseWrapper
 
 
-def get_driver_connection(connection: BaseDatabaseWrapper) -> psycopg.Connection[Any] | None:
+def get_driver_connection(connection: BaseDatabaseWrapper) -> psycopg.Connection | None:
     """Return the current psycopg connection, even if it is broken, or None if there is none. Never connects."""
-    driver_connection: psycopg.Connection[Any] | None = connection.connection
+    driver_connection: psycopg.Connection | None = connection.connection
     return driver_connection
 
 
-def open_driver_connection(connection: BaseDatabaseWrapper) -> psycopg.Connection[Any]:
+def open_driver_connection(connection: BaseDatabaseWrapper) -> psycopg.Connection:
     """Return the current psycopg connection, connecting first if there is none."""
     connection.ensure_connection()
-    driver_connection: psycopg.Connection[Any] = connection.connection
+    driver_connection: psycopg.Connection = connection.connection
     return driver_connection

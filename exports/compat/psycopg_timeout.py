@@ -17,7 +17,7 @@ from psycopg.abc import PQGen
 from psycopg.pq import TransactionStatus
 
 
-def set_response_timeout(connection: psycopg.Connection[Any], seconds: float | None) -> None:
+def set_response_timeout(connection: psycopg.Connection, seconds: float | None) -> None:
     """Set how long a database connection waits for a response. Pass None to wait indefinitely.
 
     After `seconds` without a response, the connection is closed and OperationalError is raised.

@@ -10,9 +10,10 @@ The contract tests are in tests/integration/delivery/test_ssh_transport.py. requ
 
 import socket
 import threading
-from typing import Any
+from collections.abc import Callable
 
 import paramiko
+from paramiko import Message
 from paramiko.auth_handler import AuthOnlyHandler
 from paramiko.kex_curve25519 import KexCurve25519
 
@@ -23,11 +24,13 @@ class _AuthHandler(AuthOnlyHandler):
     It creates the `threading.Event` for the response before it sends the request.
     """
 
-    def send_auth_request(self, username: str, method: str, finish_message: Any = None) -> Any:
+    def send_auth_request(
+        self, username: str, method: str, finish_message: Callable[[Message], None] | None = None
+    ) -> list[str]:
         self._response_received = threading.Event()
         return super().send_auth_request(username, method, finish_message)
 
-    def wait_for_response(self, event: threading.Event) -> Any:
+    def wait_for_response(self, event: threading.Event) -> list[str]:
         del event
         return super().wait_for_response(self._response_received)
 

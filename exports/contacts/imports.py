@@ -10,7 +10,7 @@ import uuid
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from tempfile import TemporaryFile
-from typing import IO, Any, Final
+from typing import IO, Any, Final, TypedDict
 from uuid import UUID
 
 from django.db import Error, close_old_connections, transaction
@@ -23,7 +23,7 @@ from exports.contacts.lease import ImportLease, ImportStoppedError, Progress, le
 from exports.contacts.lifecycle import finish_imports
 from exports.contacts.locks import is_lock_timeout, lock_fields, lock_store, wait_for_lock
 from exports.contacts.mapping import describe_missing_columns, resolve_settings
-from exports.contacts.pipeline import COUNTS, Pipeline, Report
+from exports.contacts.pipeline import Pipeline, Report
 from exports.contacts.store import changing_contacts
 from exports.contacts.sync import download
 from exports.contacts.tables import Table, open_table
@@ -43,6 +43,22 @@ SELECT set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true)
 """
 
 logger = logging.getLogger(__name__)
+
+
+class _Result(TypedDict):
+    """The values of the `ContactImport` fields that record an import's result."""
+
+    added: int
+    changed: int
+    unchanged: int
+    deleted: int
+    invalid: int
+    skipped: int
+    unreadable: int
+    problems: list[dict[str, int | str]]
+    ignored_columns: list[str]
+    settings: dict[str, Any]
+    preview_digest: str
 
 
 def import_file(
@@ -171,7 +187,7 @@ def _import_transaction(tenant_id: UUID, checkpoint: Progress) -> Iterator[None]
         yield
 
 
-def _apply(record: ContactImport, table: Table, settings: ImportSettings, checkpoint: Progress) -> dict[str, Any]:
+def _apply(record: ContactImport, table: Table, settings: ImportSettings, checkpoint: Progress) -> _Result:
     """Apply an import to the fields and contacts. Return the results as field values for `ContactImport`."""
     tenant_id = record.tenant_id
     if record.source == ImportSource.FIELD:
@@ -184,7 +200,13 @@ def _apply(record: ContactImport, table: Table, settings: ImportSettings, checkp
         report = _save_rows(record, table, settings, checkpoint)
     used = {settings.id_column, *(name for name, key in settings.columns.items() if key)}
     return {
-        **{name: report.counts[name] for name in COUNTS},
+        "added": report.counts["added"],
+        "changed": report.counts["changed"],
+        "unchanged": report.counts["unchanged"],
+        "deleted": report.counts["deleted"],
+        "invalid": report.counts["invalid"],
+        "skipped": report.counts["skipped"],
+        "unreadable": report.counts["unreadable"],
         "problems": report.problems,
         "ignored_columns": [name for name in table.header if name not in used],
         "settings": settings.as_json(),
@@ -212,7 +234,7 @@ def _add_fields(tenant_id: UUID, table: Table, settings: ImportSettings) -> None
             fields[key] = add_field(tenant_id, key, label, field_type)
 
 
-def _find_confirmation_warning(record: ContactImport, result: dict[str, Any]) -> str | None:
+def _find_confirmation_warning(record: ContactImport, result: _Result) -> str | None:
     """Return the warning to show if the import needs a user's confirmation, or None if it may commit.
 
     An empty string means that confirmation is needed but there is nothing to warn about.
@@ -225,7 +247,7 @@ def _find_confirmation_warning(record: ContactImport, result: dict[str, Any]) ->
     return f"The contacts changed after the preview, so it was computed again. {risk}".strip()
 
 
-def _describe_risk(result: dict[str, Any]) -> str:
+def _describe_risk(result: _Result) -> str:
     deleted = result["deleted"]
     before = deleted + result["changed"] + result["unchanged"]
     if not deleted:
@@ -236,7 +258,7 @@ def _describe_risk(result: dict[str, Any]) -> str:
     return f"{summary}, more than {MAX_DELETED_PERCENT}%." if deleted * 100 > before * MAX_DELETED_PERCENT else ""
 
 
-def _complete(record: ContactImport, lease: ImportLease, result: dict[str, Any]) -> None:
+def _complete(record: ContactImport, lease: ImportLease, result: _Result) -> None:
     if result["unreadable"] and not (result["added"] or result["changed"] or result["unchanged"]):
         first = result["problems"][0]
         raise ContactDataError(f"No row could be read. Line {first['line']}: {first['message']}")

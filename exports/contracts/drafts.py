@@ -110,7 +110,7 @@ def _validate(groups: Iterable[type[Terms]], terms: Mapping[str, Any]) -> list[t
     return [(path.partition(".")[0], message) for path, messages in problems.items() for message in messages]
 
 
-def _normalize(name: str, value: Any) -> Any:
+def _normalize(name: str, value: object) -> object:
     """Convert a draft value to its stored type, so that "22" and 22 compare equal.
 
     Return an invalid value unchanged.

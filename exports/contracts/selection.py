@@ -5,7 +5,7 @@ These models validate structure only. `exports.files` validates them against a t
 
 from collections.abc import Iterator
 from enum import StrEnum
-from typing import Any, Final, Self
+from typing import Final, Self
 
 from pydantic import Field, model_validator
 
@@ -96,7 +96,7 @@ class Column(ContractPart):
 
     @model_validator(mode="before")
     @classmethod
-    def expand_shorthand(cls, value: Any) -> Any:
+    def expand_shorthand(cls, value: object) -> object:
         """Convert a field key to a column with default settings."""
         return {"field": value} if isinstance(value, str) else value
 

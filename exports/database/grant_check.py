@@ -1,7 +1,7 @@
 """Compare the database's privileges with `exports.database.grants`, and repair differences (invariants I7 and I10)."""
 
 from collections.abc import Iterator
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from psycopg import Connection
 
@@ -51,7 +51,7 @@ WHERE relnamespace = 'public'::regnamespace AND relname = ANY(%s)
 """
 
 
-def find_differences(connection: Connection[Any]) -> list[str]:
+def find_differences(connection: Connection) -> list[str]:
     """Describe each missing or excess privilege, and each table with the wrong owner."""
     missing, excess = _compare(connection)
     return [
@@ -61,7 +61,7 @@ def find_differences(connection: Connection[Any]) -> list[str]:
     ]
 
 
-def apply_grants(connection: Connection[Any]) -> list[str]:
+def apply_grants(connection: Connection) -> list[str]:
     """Repair the privileges of the application's roles and PUBLIC, and return the differences found.
 
     The connection must use the table owner's role. Roles and tables that do not exist yet are skipped. Privileges of
@@ -80,7 +80,7 @@ def apply_grants(connection: Connection[Any]) -> list[str]:
     return differences
 
 
-def _compare(connection: Connection[Any]) -> tuple[list[Grant], list[Grant]]:
+def _compare(connection: Connection) -> tuple[list[Grant], list[Grant]]:
     """Return the missing and the excess privileges. A privilege WITH GRANT OPTION counts as excess."""
     rows = connection.execute(_ACTUAL, {"tables": list(TABLES), "roles": list(GRANTS)}).fetchall()
     # A hosting provider's grants to PUBLIC on its own database or schema cannot be revoked, and need not be repeated.
@@ -92,7 +92,7 @@ def _compare(connection: Connection[Any]) -> tuple[list[Grant], list[Grant]]:
     return sorted(expected - actual - grantable), sorted((actual - expected) | grantable)
 
 
-def _list_expected(connection: Connection[Any]) -> Iterator[Grant]:
+def _list_expected(connection: Connection) -> Iterator[Grant]:
     tables = {name for name, _ in _find_tables(connection)}
     query = "SELECT rolname, quote_ident(current_database()) FROM pg_roles WHERE rolname = ANY(%s)"
     for role, database in connection.execute(query, [list(GRANTS)]).fetchall():
@@ -105,10 +105,10 @@ def _list_expected(connection: Connection[Any]) -> Iterator[Grant]:
                     yield from (Grant(f"{privilege}{name} ON TABLE {table}", role) for name in names)
 
 
-def _find_tables(connection: Connection[Any]) -> list[tuple[str, str]]:
+def _find_tables(connection: Connection) -> list[tuple[str, str]]:
     return connection.execute(_TABLES, [list(TABLES)]).fetchall()
 
 
-def _run(connection: Connection[Any], commands: list[str]) -> None:
+def _run(connection: Connection, commands: list[str]) -> None:
     if commands:
         connection.execute("; ".join(commands).encode())

@@ -102,12 +102,12 @@ def check(urls: ConnectionUrls) -> list[str]:
         return differences + grant_check.find_differences(owner)
 
 
-def _fetch_value(connection: Connection[Any], query: str, *parameters: str) -> Any:
+def _fetch_value(connection: Connection, query: str, *parameters: str) -> Any:
     row = connection.execute(query, parameters).fetchone()
     return row[0] if row else None
 
 
-def _connect(url: str, **overrides: Any) -> Connection[Any]:
+def _connect(url: str, **overrides: Any) -> Connection:
     parameters: dict[str, Any] = {
         "connect_timeout": _CONNECT_TIMEOUT_SECONDS,
         "target_session_attrs": "primary",
@@ -120,7 +120,7 @@ def _connect(url: str, **overrides: Any) -> Connection[Any]:
     return psycopg.connect(**parameters, autocommit=True)
 
 
-def _connect_to_any_database(url: str) -> Connection[Any]:
+def _connect_to_any_database(url: str) -> Connection:
     """Connect as the database administrator, trying `postgres`, then the database in `url`, then `template1`.
 
     Several databases are tried, because hosting providers may block `postgres` and the database in `url` may not exist
@@ -137,7 +137,7 @@ def _connect_to_any_database(url: str) -> Connection[Any]:
 
 
 @contextmanager
-def _connect_admin(url: str) -> Iterator[Connection[Any]]:
+def _connect_admin(url: str) -> Iterator[Connection]:
     """Connect as the database administrator, and take a lock so that only one process provisions at a time."""
     with _connect_to_any_database(url) as connection:
         connection.execute(f"SET lock_timeout = '{_LOCK_TIMEOUT_SECONDS}s'")
@@ -145,7 +145,7 @@ def _connect_admin(url: str) -> Iterator[Connection[Any]]:
         yield connection
 
 
-def _check_prerequisites(admin: Connection[Any], urls: ConnectionUrls) -> None:
+def _check_prerequisites(admin: Connection, urls: ConnectionUrls) -> None:
     user = admin.info.user
     name = urls.database
     if admin.info.server_version < _MIN_SERVER_VERSION:
@@ -170,7 +170,7 @@ def _check_prerequisites(admin: Connection[Any], urls: ConnectionUrls) -> None:
                 )
 
 
-def _check_same_installation(admin: Connection[Any], urls: ConnectionUrls) -> None:
+def _check_same_installation(admin: Connection, urls: ConnectionUrls) -> None:
     """Raise ProvisioningError if the PostgreSQL server already has an installation with different passwords.
 
     All databases of a server share their roles, so changing the passwords would lock that installation out.
@@ -189,7 +189,7 @@ def _check_same_installation(admin: Connection[Any], urls: ConnectionUrls) -> No
             ) from None
 
 
-def _ensure_database(admin: Connection[Any], name: str) -> list[str]:
+def _ensure_database(admin: Connection, name: str) -> list[str]:
     previous_owner = _fetch_value(admin, _DATABASE_OWNER, name)
     if previous_owner == Role.OWNER:
         return []
@@ -204,7 +204,7 @@ def _ensure_database(admin: Connection[Any], name: str) -> list[str]:
     return [f"database {name} belonged to {previous_owner}" if previous_owner else f"database {name} did not exist"]
 
 
-def _ensure_schema(owner: Connection[Any], urls: ConnectionUrls) -> list[str]:
+def _ensure_schema(owner: Connection, urls: ConnectionUrls) -> list[str]:
     if _fetch_value(owner, _OWNS_SCHEMA):
         return []
     with _connect(urls.admin_url, dbname=urls.database) as admin, _as_member_of_owner(admin):
@@ -220,7 +220,7 @@ def _ensure_schema(owner: Connection[Any], urls: ConnectionUrls) -> list[str]:
     return []
 
 
-def _transfer(admin: Connection[Any], target: sql.Composable) -> bool:
+def _transfer(admin: Connection, target: sql.Composable) -> bool:
     """Transfer ownership of a database or schema to the table owner's role, and return whether that succeeded.
 
     If PostgreSQL denies the transfer, try to grant the role all privileges on the object instead.
@@ -236,7 +236,7 @@ def _transfer(admin: Connection[Any], target: sql.Composable) -> bool:
 
 
 @contextmanager
-def _as_member_of_owner(admin: Connection[Any]) -> Iterator[None]:
+def _as_member_of_owner(admin: Connection) -> Iterator[None]:
     """Make the database administrator a member of the table owner's role for the duration of the `with` block.
 
     A non-superuser needs this membership to transfer objects to the role.

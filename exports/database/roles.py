@@ -4,7 +4,6 @@ No role is a member of another, so a process cannot gain privileges with SET ROL
 """
 
 from collections.abc import Iterator, Mapping
-from typing import Any
 
 from psycopg import Connection, sql
 
@@ -110,12 +109,12 @@ WHERE rolname = ANY(%s)
 """
 
 
-def find_differences(connection: Connection[Any]) -> list[str]:
+def find_differences(connection: Connection) -> list[str]:
     """Describe each missing role, and each wrong attribute, membership or session default."""
     return [problem for problem, _ in _find_problems(connection)]
 
 
-def repair_roles(connection: Connection[Any], passwords: Mapping[Role, str]) -> list[str]:
+def repair_roles(connection: Connection, passwords: Mapping[Role, str]) -> list[str]:
     """Create or repair the roles and return the differences found. Passwords not in `passwords` are unchanged."""
     problems = list(_find_problems(connection))
     for _, repair in problems:
@@ -129,8 +128,8 @@ def repair_roles(connection: Connection[Any], passwords: Mapping[Role, str]) -> 
     return [problem for problem, _ in problems]
 
 
-def _find_problems(connection: Connection[Any]) -> Iterator[tuple[str, str]]:
-    settings = dict(connection.execute(_SETTINGS, [list(Role)]).fetchall())
+def _find_problems(connection: Connection) -> Iterator[tuple[str, str]]:
+    settings: dict[str, list[str]] = dict(connection.execute(_SETTINGS, [list(Role)]).fetchall())
     yield from ((f"role {role} does not exist", f"CREATE ROLE {role} LOGIN") for role in Role if role not in settings)
     yield from connection.execute(_PROBLEMS, {"roles": list(Role), "owner": Role.OWNER}).fetchall()
     for role, actual in settings.items():

@@ -76,7 +76,7 @@ def prepare_session(connection: BaseDatabaseWrapper, **_: object) -> None:
         raise
 
 
-def apply_response_timeout(connection: psycopg.Connection[Any], statement_seconds: float) -> None:
+def apply_response_timeout(connection: psycopg.Connection, statement_seconds: float) -> None:
     """Set a response timeout slightly above the server's statement timeout. Zero means no timeout."""
     set_response_timeout(connection, statement_seconds + RESPONSE_MARGIN_SECONDS if statement_seconds else None)
 
@@ -127,6 +127,6 @@ def is_transaction_pooler(**parameters: Any) -> bool:
     return False
 
 
-def _get_pid(connection: psycopg.Connection[Any]) -> int:
+def _get_pid(connection: psycopg.Connection) -> int:
     ((pid,),) = connection.execute("SELECT pg_backend_pid()").fetchall()
     return int(pid)

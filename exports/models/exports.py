@@ -12,6 +12,7 @@ from django.db import models
 
 from exports.managers import AttemptEventManager, CancellationRequestManager, ExportJobManager, OutboxManager
 from exports.models.base import ClockTimestamp, StatementOwned, unconstrained_foreign_key
+from exports.models.selections import Selection
 from exports.states import EventKind, Status
 
 
@@ -57,6 +58,12 @@ class ExportJob(StatementOwned):
     destination_is_enabled: bool | None
     contract_id: UUID | None
     hold_reason: str | None
+
+    # Summary attributes. Only `exports.queries.summaries.attach_summaries()` sets them.
+    not_before: datetime | None
+    selection: Selection | None
+    contact_count: int | None
+    ended_at: datetime | None
 
     objects: ClassVar[ExportJobManager[Self]] = ExportJobManager()
 

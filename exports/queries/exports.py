@@ -4,13 +4,12 @@ import logging
 import re
 import uuid
 from collections.abc import Iterable
-from typing import Any
 from uuid import UUID
 
 from django.db.models import BooleanField, F, Func, IntegerField, QuerySet, Value
 from structlog.contextvars import bind_contextvars
 
-from exports.access import TenantScope
+from exports.access import Rows, TenantScope
 from exports.models import CancellationRequest, CreationRequest, Delivery, Destination, ExportJob, OutboxMessage, Tenant
 from exports.queries.keyset import Keyset
 from exports.states import Status
@@ -37,7 +36,7 @@ def any_of(column: str, ids: Iterable[UUID] | Iterable[int]) -> Func:
     return Func(F(column), Value(list(ids)), template=condition, arg_joiner=" = ANY(", output_field=BooleanField())
 
 
-def visible_exports(scope: TenantScope) -> QuerySet[Any]:
+def visible_exports(scope: TenantScope) -> QuerySet[ExportJob]:
     """Return the exports in scope, with their tenants and destinations."""
     return scope.narrow(ExportJob.objects.select_related("tenant", "destination"))
 
@@ -59,7 +58,7 @@ def find_export(scope: TenantScope, job_id: UUID | None, *, actor: str) -> Expor
     return None
 
 
-def search_exports(rows: QuerySet[Any], text: str, scope: TenantScope) -> QuerySet[Any]:
+def search_exports(rows: QuerySet[ExportJob], text: str, scope: TenantScope) -> QuerySet[ExportJob]:
     """Filter exports by a search term.
 
     The term is first matched as an ID, a delivery key or a file name, and the results include the replacements of
@@ -75,13 +74,13 @@ def search_exports(rows: QuerySet[Any], text: str, scope: TenantScope) -> QueryS
     return rows.filter(id__in=ids | _find_replacements(ids))
 
 
-def filter_by_delivery_key(rows: QuerySet[Any], key: str, scope: TenantScope) -> QuerySet[Any]:
+def filter_by_delivery_key(rows: QuerySet[ExportJob], key: str, scope: TenantScope) -> QuerySet[ExportJob]:
     """Filter by delivery key, matching the original export and its replacements."""
     ids = _find_originals({key}, scope)
     return rows.filter(id__in=ids | _find_replacements(ids))
 
 
-def sort_by_urgency(rows: QuerySet[Any], limit: int) -> list[UUID]:
+def sort_by_urgency(rows: QuerySet[ExportJob], limit: int) -> list[UUID]:
     """Return the IDs of up to `limit` exports: running, then queued, then all others.
 
     A single statement reads all three groups, so an export that is claimed concurrently appears exactly once.
@@ -155,7 +154,7 @@ def _find_by_id(searched_id: UUID, scope: TenantScope) -> set[UUID]:
 
     The searched ID can identify an export, a cancellation request, an outbox message or an HTTP request.
     """
-    rows: tuple[QuerySet[Any], ...] = (
+    rows: tuple[QuerySet[CreationRequest | CancellationRequest | OutboxMessage], ...] = (
         CreationRequest.objects.filter(web_request_id=str(searched_id)),
         _filter_by_tenant(CancellationRequest.objects.filter(id=searched_id), scope),
         OutboxMessage.objects.filter(message_id=searched_id),
@@ -163,7 +162,7 @@ def _find_by_id(searched_id: UUID, scope: TenantScope) -> set[UUID]:
     return {searched_id, *(job_id for each in rows for job_id in each.values_list("job_id", flat=True)[:MAX_MATCHES])}
 
 
-def _filter_by_tenant(rows: QuerySet[Any], scope: TenantScope) -> QuerySet[Any]:
+def _filter_by_tenant(rows: Rows, scope: TenantScope) -> Rows:
     """Filter rows by tenant.
 
     The filter is added even for an unrestricted scope, so that the query can use the primary key index, which starts

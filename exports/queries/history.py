@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Iterable
 from datetime import datetime
 from functools import cached_property
-from typing import Any, TypeVar
+from typing import TypeVar
 from uuid import UUID
 
 from django.db.models import Model, Q, QuerySet, Window
@@ -28,6 +28,8 @@ from exports.models import (
 )
 from exports.queries.exports import as_uuid
 from exports.states import UNDELIVERED, EventKind, Status
+
+_JobRecord = TypeVar("_JobRecord", ExportAttemptEvent, CancellationRequest, ExportRejection)
 
 MAX_HISTORY_ROWS = 1_000
 """The maximum number of rows loaded from each history table for one export. The newest rows are kept."""
@@ -213,10 +215,10 @@ def load_history(job: ExportJob) -> History:
     return load_histories([job])[job.id]
 
 
-def _group_by_job(rows: QuerySet[Any], *columns: str) -> dict[UUID, list[Any]]:
+def _group_by_job(rows: QuerySet[_JobRecord], *columns: str) -> dict[UUID, list[_JobRecord]]:
     """Return the last `MAX_HISTORY_ROWS` rows of each export, in ascending order of `columns`."""
     position = Window(RowNumber(), partition_by="job_id", order_by=[f"-{column}" for column in columns])
-    found = defaultdict(list)
+    found: dict[UUID, list[_JobRecord]] = defaultdict(list)
     for row in rows.annotate(position=position).filter(position__lte=MAX_HISTORY_ROWS).order_by(*columns):
         found[row.job_id].append(row)
     return found

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from operator import attrgetter
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from django.core import signing
 from django.core.exceptions import ValidationError
@@ -16,16 +16,19 @@ from django.db.models import Field, Q
 if TYPE_CHECKING:
     from django.db.models import Model, QuerySet
 
+RowT = TypeVar("RowT")
+ModelT = TypeVar("ModelT", bound="Model")
+
 
 class InvalidCursorError(ValueError):
     """The cursor is malformed or was issued for another list."""
 
 
 @dataclass(frozen=True, slots=True)
-class Page:
+class Page(Generic[RowT]):
     """One page of rows, with the cursors of the next and previous pages if they exist."""
 
-    rows: list[Any]
+    rows: list[RowT]
     next_cursor: str | None
     previous_cursor: str | None
 
@@ -33,7 +36,7 @@ class Page:
 @dataclass(frozen=True, slots=True)
 class _Position:
     backwards: bool
-    values: tuple[Any, ...]
+    values: tuple[object, ...]
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,7 +57,7 @@ class Keyset:
         """Return the arguments for `order_by()`, reversed if `backwards` is true."""
         return tuple(f"-{name}" if self.descending != backwards else name for name in self.columns)
 
-    def page(self, rows: QuerySet[Any], size: int, cursor: str | None = None) -> Page:
+    def page(self, rows: QuerySet[ModelT], size: int, cursor: str | None = None) -> Page[ModelT]:
         """Return up to `size` rows at the cursor, or raise InvalidCursorError."""
         position = _parse_cursor(rows.model, self.columns, cursor) if cursor else None
         if position is None:
@@ -67,14 +70,14 @@ class Keyset:
             return self._page(kept[::-1], after=True, before=has_more)
         return self._page(kept, after=has_more, before=True)
 
-    def _fetch(self, rows: QuerySet[Any], limit: int, *, backwards: bool) -> list[Any]:
+    def _fetch(self, rows: QuerySet[ModelT], limit: int, *, backwards: bool) -> list[ModelT]:
         ordered = rows.order_by(*self.ordering(backwards=backwards))
         if not self.partitions:
             return list(ordered[:limit])
         found = [row for partition in self.partitions for row in ordered.filter(partition)[:limit]]
         return sorted(found, key=attrgetter(*self.columns), reverse=self.descending != backwards)[:limit]
 
-    def _page(self, rows: list[Any], *, after: bool, before: bool) -> Page:
+    def _page(self, rows: list[ModelT], *, after: bool, before: bool) -> Page[ModelT]:
         return Page(
             rows=rows,
             next_cursor=self._cursor(rows[-1], backwards=False) if rows and after else None,
@@ -92,7 +95,7 @@ class Keyset:
             is_past |= Q((f"{column}__{comparison}", value))
         return Q((f"{self.columns[0]}__{comparison}e", position.values[0])) & is_past
 
-    def _cursor(self, row: Any, *, backwards: bool) -> str:
+    def _cursor(self, row: Model, *, backwards: bool) -> str:
         values = [_field(type(row), name).value_to_string(row) for name in self.columns]
         return signing.dumps([int(backwards), *values], salt=_salt(type(row), self.columns), compress=False)
 

@@ -1,11 +1,11 @@
 """Loads the export details that are stored outside the `ExportJob` table."""
 
 from collections.abc import Sequence
-from typing import Any, Final
+from typing import Final
 
 from rest_framework import serializers
 
-from exports.models import Selection
+from exports.models import ExportJob, Selection
 from exports.sql import execute
 from exports.states import TERMINAL
 
@@ -24,7 +24,7 @@ _SUMMARIES: Final = """
     WHERE j.id = ANY (%(ids)s::uuid[])"""
 
 
-def attach_summaries(jobs: Sequence[Any]) -> None:
+def attach_summaries(jobs: Sequence[ExportJob]) -> None:
     """Set `not_before`, `selection`, `contact_count` and `ended_at` on each export, in at most two queries."""
     by_id = {job.id: job for job in jobs}
     rows = execute(_SUMMARIES, {"ids": list(by_id)}, prepare=False)

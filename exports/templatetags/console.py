@@ -130,7 +130,7 @@ def _collect_errors(source: object) -> Iterator[tuple[str, object]]:
 
 
 @register.inclusion_tag("components/pagination.html", takes_context=True)
-def pagination(context: template.RequestContext, page: Page) -> dict[str, Any]:
+def pagination(context: template.RequestContext, page: Page[Any]) -> dict[str, Any]:
     """Render links to the neighbouring pages, keeping the current filters."""
     return {"page": page, "query": context.request.GET, "path": context.request.path}
 

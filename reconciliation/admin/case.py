@@ -1,5 +1,6 @@
 """The evidence summary and base form shared by the pages for reconciling and correcting an export's outcome."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
@@ -8,6 +9,7 @@ from django import forms
 from django.http import HttpRequest
 from django.http.response import HttpResponseBase
 from django.utils import timezone
+from django.utils.functional import Promise
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
@@ -165,7 +167,7 @@ def _describe_duplicate(other: ExportJob) -> SafeString | None:
 class _InitialValueField(forms.IntegerField):
     """A numeric form field that always renders its initial value, even in a bound form."""
 
-    def bound_data(self, data: Any, initial: Any) -> Any:  # noqa: ARG002 - Django's signature
+    def bound_data(self, data: object, initial: object) -> object:  # noqa: ARG002 - Django's signature
         """Return the field's initial value for rendering, ignoring the submitted value."""
         return initial
 
@@ -200,7 +202,11 @@ class CaseForm(ActionForm):
 
 
 def render_case(
-    request: HttpRequest, job: ExportJob, title: str, form: CaseForm, choices: list[tuple[Any, list[str | SafeString]]]
+    request: HttpRequest,
+    job: ExportJob,
+    title: str,
+    form: CaseForm,
+    choices: Sequence[tuple[str | Promise, list[str | SafeString]]],
 ) -> HttpResponseBase:
     """Render the page for reconciling or correcting an export's outcome.
 

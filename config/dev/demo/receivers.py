@@ -5,7 +5,7 @@ from email import message_from_bytes
 from email.message import EmailMessage
 from email.policy import default
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from socketserver import StreamRequestHandler, ThreadingTCPServer
+from socketserver import BaseServer, StreamRequestHandler, ThreadingTCPServer
 from typing import Any, Self, cast
 
 from standardwebhooks import Webhook, WebhookVerificationError
@@ -19,12 +19,12 @@ class _Server:
     daemon_threads = True
 
     def __enter__(self) -> Self:
-        threading.Thread(target=cast("Any", self).serve_forever, args=(0.05,), daemon=True).start()
+        threading.Thread(target=cast("BaseServer", self).serve_forever, args=(0.05,), daemon=True).start()
         return self
 
     def __exit__(self, *_: object) -> None:
-        cast("Any", self).shutdown()
-        cast("Any", self).server_close()
+        cast("BaseServer", self).shutdown()
+        cast("BaseServer", self).server_close()
 
 
 class MailServer(_Server, ThreadingTCPServer):

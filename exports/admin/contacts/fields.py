@@ -75,7 +75,7 @@ class FieldFormView(ConsoleFormView):
         """Return the contact field's current definition as the form's initial values."""
         return forms.model_to_dict(self.field) if self.field else {}
 
-    def get_form(self, _form_class: Any = None) -> FieldForm:
+    def get_form(self, _form_class: type[forms.BaseForm] | None = None) -> FieldForm:
         """Return the form. If a contract uses the contact field, the field's key and type are read-only."""
         form = FieldForm(**self.get_form_kwargs())
         if self.field is None:

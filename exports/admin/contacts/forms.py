@@ -1,6 +1,6 @@
 """The forms for uploading a file and mapping its columns."""
 
-from typing import Any, Final
+from typing import TYPE_CHECKING, Any, Final
 
 import pycountry
 from django import forms
@@ -20,6 +20,9 @@ from exports.contacts.tables import open_table
 from exports.models import ContactImport, ImportMode
 from exports.states import FieldType
 
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
 NEW_FIELD: Final = "new:"
 """The prefix of a choice value that maps a column to a new contact field. The field's type follows the prefix."""
 MAX_SHOWN_EXAMPLES: Final = 3
@@ -27,7 +30,7 @@ MAX_SHOWN_EXAMPLES: Final = 3
 _DETECT: Final = ("", _("Detect automatically"))
 
 
-def _list_countries() -> list[tuple[str, Any]]:
+def _list_countries() -> list[tuple[str, "StrOrPromise"]]:
     countries = [(each.alpha_2, dict(each).get("common_name", each.name)) for each in pycountry.countries]
     return [("", _("None")), *sorted(countries, key=lambda country: fold(country[1]))]
 

@@ -1,14 +1,14 @@
 """The URLs of the contact pages."""
 
 from collections.abc import Callable
-from typing import Any
 
 from django.urls import URLPattern, path
 
 from exports.admin.contacts import contacts, fields, imports, syncs
+from exports.admin.views import View
 
 
-def contact_urls(admin_view: Callable[[Any], Any]) -> list[URLPattern]:
+def contact_urls(admin_view: Callable[[View], View]) -> list[URLPattern]:
     """Return the URL patterns, each wrapped in `admin_view`."""
     edit_sync = syncs.SyncFormView.as_view()
     routes = [

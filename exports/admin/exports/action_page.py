@@ -22,14 +22,13 @@ from exports.access import actor_name
 from exports.admin.access import per_request, require_permission, tenant_scope
 from exports.admin.forms import ActionForm
 from exports.admin.status_text import describe_page_status
-from exports.admin.views import Breadcrumbs, Notice, render_page
+from exports.admin.views import Breadcrumbs, Notice, View, render_page
 from exports.models import CreationRequest, ExportJob
 from exports.queries.exports import as_uuid, find_export
 from exports.queries.history import load_history
 from exports.queries.holds import find_hold
 from exports.states import TERMINAL
 
-View = Callable[..., HttpResponseBase]
 ORDER = ("cancel", "terms", "reconcile", "replace", "again", "correct", "evidence", "dismiss")
 """The display order of the actions on an export. The most likely next action comes first."""
 

@@ -1,7 +1,7 @@
 """The read-only pages of one export: its detail page, its receipt and its contacts."""
 
 import json
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Any
 
 from django.core.exceptions import BadRequest
@@ -144,7 +144,7 @@ def _compare_with_previous(history: History) -> str:
 def _dump_records(history: History) -> Iterator[tuple[str, int, str]]:
     """Yield (table name, row count, rows as JSON) for each database table that has rows about the export."""
     single = (history.job, history.request, history.file, history.progress)
-    tables: list[list[Any]] = [[each] for each in single if each is not None]
+    tables: list[Sequence[Model]] = [[each] for each in single if each is not None]
     tables += [history.events, history.cancellations, history.outbox_messages, history.terms, history.rejections]
     for rows in filter(None, (*tables, history.dismissals)):
         # ASCII escapes keep control characters and direction marks in a partner's messages visible.

@@ -34,7 +34,7 @@ _KEY_TEXT: Final = {"rows": 3, "autocomplete": "off", "spellcheck": "false"}
 class SecretTextarea(forms.Textarea):
     """A text area that never renders its value."""
 
-    def format_value(self, value: Any) -> None:
+    def format_value(self, value: object) -> None:
         """Omit the widget's value, so that the secret never appears in the HTML."""
 
 

@@ -134,9 +134,11 @@ class DestinationAdmin(ConsoleAdmin):
         protect = self.admin_site.admin_view
         return [path(route, protect(view), name=f"exports_destination_{name}") for route, view, name in pages]
 
-    def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
+    def get_queryset(self, request: HttpRequest) -> QuerySet[Destination]:
         """Annotate each partner with `is_held`."""
-        partners: QuerySet[Any] = super().get_queryset(request).annotate(is_held=Exists(_find_holds(OuterRef("id"))))
+        partners: QuerySet[Destination] = (
+            super().get_queryset(request).annotate(is_held=Exists(_find_holds(OuterRef("id"))))
+        )
         return partners
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:

@@ -137,11 +137,11 @@ class ScheduleAdmin(ConsoleAdmin):
             *super().get_urls(),
         ]
 
-    def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
+    def get_queryset(self, request: HttpRequest) -> QuerySet[Schedule]:
         """Annotate each schedule with the outcome of its last run."""
         runs = ScheduleRun.objects.filter(schedule=OuterRef("id")).order_by("-due_at")
         latest = Subquery(runs.values("outcome")[:1])
-        schedules: QuerySet[Any] = super().get_queryset(request).annotate(last_outcome=latest)
+        schedules: QuerySet[Schedule] = super().get_queryset(request).annotate(last_outcome=latest)
         return schedules
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
-from typing import Any, assert_never
+from typing import assert_never
 from urllib.parse import urlencode
 from uuid import UUID
 
@@ -76,7 +76,7 @@ class HoldAdmin(ConsoleAdmin):
         ]
         return [*own, *super().get_urls()]
 
-    def narrow(self, rows: QuerySet[Any], scope: TenantScope) -> QuerySet[Any]:
+    def narrow(self, rows: QuerySet[Hold], scope: TenantScope) -> QuerySet[Hold]:
         """Filter the queryset to global holds and the holds of the tenants in scope."""
         return filter_holds(rows, scope)
 

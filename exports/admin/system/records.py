@@ -41,8 +41,8 @@ class ExportAttemptEventAdmin(ConsoleAdmin):
     search_help_text = gettext_lazy("Paste the ID of an export.")
 
     def get_search_results(
-        self, request: HttpRequest, queryset: QuerySet[Any], search_term: str
-    ) -> tuple[QuerySet[Any], bool]:
+        self, request: HttpRequest, queryset: QuerySet[ExportAttemptEvent], search_term: str
+    ) -> tuple[QuerySet[ExportAttemptEvent], bool]:
         """Search attempt events by export ID.
 
         If there is no search term and the user's access is limited to specific tenants, only the newest
@@ -94,9 +94,9 @@ class OutboxMessageAdmin(ConsoleAdmin):
     def get_search_results(
         self,
         request: HttpRequest,  # noqa: ARG002 - the framework's signature
-        queryset: QuerySet[Any],
+        queryset: QuerySet[OutboxMessage],
         search_term: str,
-    ) -> tuple[QuerySet[Any], bool]:
+    ) -> tuple[QuerySet[OutboxMessage], bool]:
         """Search outbox messages by export ID or message ID. Without a search term, list the unpublished messages."""
         if not search_term.strip():
             return queryset.filter(published_at=None), False

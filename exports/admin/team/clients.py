@@ -142,9 +142,9 @@ class ClientView(BaseClientView):
             raise PermissionDenied
         return super().get_form_kwargs() | {"request": self.request, "instance": self.client}
 
-    def get_form(self, form_class: Any = None) -> Any:
+    def get_form(self, form_class: type[forms.BaseForm] | None = None) -> forms.BaseForm:
         """Return the form, with a warning that giving the API client more access revokes its existing tokens."""
-        form = super().get_form(form_class)
+        form: forms.BaseForm = super().get_form(form_class)
         form.fields["scopes"].help_text = _("Adding a scope or a tenant revokes the client's existing tokens.")
         return form
 
@@ -220,9 +220,9 @@ class IssueTokenView(BaseClientView):
         """Require the user to have all the access that the API client has, because the page shows a new API token."""
         return super().has_permission() and may_change(self.request, self.client)
 
-    def get_form(self, form_class: Any = None) -> Any:
+    def get_form(self, form_class: type[forms.BaseForm] | None = None) -> forms.BaseForm:
         """Return the token form. It has the `may_replace` field only if the client's scopes allow replacements."""
-        form = super().get_form(form_class)
+        form: forms.BaseForm = super().get_form(form_class)
         form.initial["request_id"] = uuid.uuid4()
         if ClientScope.REPLACE not in self.client.scopes:
             del form.fields["may_replace"]
@@ -310,9 +310,9 @@ class ClientAdmin(ConsoleAdmin):
             *super().get_urls(),
         ]
 
-    def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
+    def get_queryset(self, request: HttpRequest) -> QuerySet[Client]:
         """Annotate each API client with the time of its last request."""
-        clients: QuerySet[Any] = super().get_queryset(request).annotate(used_at=Max("tokens__used_at"))
+        clients: QuerySet[Client] = super().get_queryset(request).annotate(used_at=Max("tokens__used_at"))
         return clients
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:

@@ -4,7 +4,7 @@ from typing import Any
 
 from django import forms
 from django.conf import settings
-from django.contrib.auth.models import User
+from django.contrib.auth.models import Group, User
 from django.core.exceptions import ValidationError
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
@@ -19,9 +19,9 @@ class RolesField(forms.ModelMultipleChoiceField):  # type: ignore[type-arg] # ge
 
     widget = forms.CheckboxSelectMultiple
 
-    def label_from_instance(self, obj: Any) -> str:
+    def label_from_instance(self, obj: Group) -> str:
         """Return the role's name and, for a built-in role, its summary."""
-        return f"{obj.name}: {ROLE_SUMMARIES[obj.name]}" if obj.name in ROLE_SUMMARIES else str(obj.name)
+        return f"{obj.name}: {ROLE_SUMMARIES[obj.name]}" if obj.name in ROLE_SUMMARIES else obj.name
 
 
 class AccessForm(forms.Form):

@@ -1,9 +1,8 @@
 """Password reset, built on Django's views. A reset never signs the user in, so the second factor still applies."""
 
-from typing import Any
-
 from django.contrib import messages
 from django.contrib.auth import views
+from django.contrib.auth.forms import PasswordResetForm, SetPasswordForm
 from django.contrib.auth.models import User
 from django.contrib.auth.tokens import default_token_generator
 from django.http import HttpRequest, HttpResponse
@@ -33,7 +32,7 @@ class RequestResetView(views.PasswordResetView):
     email_template_name = "account/email/password_reset.txt"
     success_url = reverse_lazy("account_login")
 
-    def form_valid(self, form: Any) -> HttpResponse:
+    def form_valid(self, form: PasswordResetForm) -> HttpResponse:
         """Email the password reset link."""
         self.extra_email_context = {"base_url": public_url(self.request, ""), "site_name": "Contact exports"}
         messages.info(self.request, _("If this address has an account, a reset link is on its way."))
@@ -46,7 +45,7 @@ class SetPasswordView(views.PasswordResetConfirmView):
     template_name = "account/set_password.html"
     success_url = reverse_lazy("account_login")
 
-    def form_valid(self, form: Any) -> HttpResponse:
+    def form_valid(self, form: "SetPasswordForm[User]") -> HttpResponse:
         """Save the password."""
         response = super().form_valid(form)
         AuditEntry.objects.record(actor_name(form.user), "Reset password", form.user)

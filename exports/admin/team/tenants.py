@@ -104,7 +104,7 @@ class TenantAdmin(ConsoleAdmin):
         """Return the "Add a tenant" link, if the current user may add tenants."""
         return [(_("Add a tenant"), reverse("admin:tenant_new"))] if request.user.has_perm("exports.add_tenant") else []
 
-    def links(self, request: HttpRequest, obj: Any) -> list[tuple[str, str]]:
+    def links(self, request: HttpRequest, obj: Tenant) -> list[tuple[str, str]]:
         """Return the links for listing a tenant's exports, pausing or resuming the tenant, and editing the tenant."""
         links = [
             *export_list_links(request, tenant=obj.slug),

@@ -1,12 +1,12 @@
 """The URLs of the Team section."""
 
 from collections.abc import Callable
-from typing import Any
 
 from django.urls import URLPattern, path
 
 from exports.admin.team import invitations, members, passwords, signup
 from exports.admin.team.tenants import TenantFormView
+from exports.admin.views import View
 
 # These pages need no sign-in. The logs omit everything after "link/", because it is a credential.
 public_urls = [
@@ -17,7 +17,7 @@ public_urls = [
 ]
 
 
-def team_urls(admin_view: Callable[..., Any]) -> list[URLPattern]:
+def team_urls(admin_view: Callable[[View], View]) -> list[URLPattern]:
     """Return the pages for signed-in users, wrapped in `admin_view`."""
     routes = (
         ("team/", members.TeamView.as_view(), "team"),
