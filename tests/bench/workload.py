@@ -12,9 +12,7 @@ from uuid import UUID
 from django.db import connections
 
 from config.dev.processes import wait_until
-from exports.conf import get_settings
-from exports.credentials import encrypt
-from exports.models import Destination, DestinationSecret, ExportJob, Tenant
+from exports.models import Destination, ExportJob, Tenant
 from exports.sql import execute
 from exports.states import Status
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, TenantFactory
@@ -38,10 +36,9 @@ def run_partner(parent: Path | None = None) -> Iterator[TestPartner]:
 def create_destination(partner: TestPartner, tenant: Tenant | None = None, **terms: object) -> Destination:
     """Create a destination with an active contract for `partner`, by default in a new tenant with a few contacts."""
     destination = DestinationFactory.create(tenant=tenant or TenantFactory.create(contacts=DEFAULT_CONTACTS))
-    ciphertext = encrypt(partner.secret, get_settings().credential_keys)
-    secret = DestinationSecret.objects.create(destination=destination, ciphertext=ciphertext, created_by="user:bench")
-    defaults = {"credential_id": secret.id, "may_read": True, "max_running": 100, "deadline_seconds": 600}
-    ContractFactory.create(destination=destination, terms=partner.contract.model_dump() | defaults | terms, active=True)
+    server = partner.contract.model_dump(exclude={"credential_id"})
+    defaults = {"may_read": True, "max_running": 100, "deadline_seconds": 600}
+    ContractFactory.create(destination=destination, secret=partner.secret, terms=server | defaults | terms, active=True)
     return destination
 
 

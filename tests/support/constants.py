@@ -8,6 +8,7 @@ ALIASES = ["default", "api", "worker", "dispatcher", "acknowledger", "reconcilia
 ACTOR = "user:tests"
 WORKER_ID = "worker:test"
 PASSWORD = "a long password for tests"
+TOTP_SECRET = "GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ"
 LEASE_SECONDS = 60.0
 EXPORTS_URL = "/api/v1/exports/"
 

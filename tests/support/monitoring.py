@@ -1,23 +1,15 @@
 """Record process heartbeats, and measure Prometheus counters."""
 
-from datetime import timedelta
-
 from exports.metrics import REGISTRY
-from exports.models import ProcessHeartbeat
-from exports.models.base import ClockTimestamp
+from tests.support.factories import HeartbeatFactory
 
 ALL_COMPONENTS = ("worker:host:1:aa", "dispatcher:host:2:bb", "beat", "exports", "maintenance", "bulk", "imports")
 
 
 def set_heartbeats(*names: str, seconds_ago: float = 0.0) -> None:
     """Record a heartbeat for each named process or queue, dated `seconds_ago`."""
-    rows = [
-        ProcessHeartbeat(process_id=name, role="worker", seen_at=ClockTimestamp() - timedelta(seconds=seconds_ago))
-        for name in names
-    ]
-    ProcessHeartbeat.objects.bulk_create(
-        rows, update_conflicts=True, unique_fields=["process_id"], update_fields=["seen_at"]
-    )
+    for name in names:
+        HeartbeatFactory.create(process_id=name, seconds_ago=seconds_ago)
 
 
 class CounterSnapshot:

@@ -4,12 +4,11 @@ from collections.abc import Callable
 
 import pytest
 
-from exports.models import Destination, ExportedContacts, ExportJob, Tenant
+from exports.models import Destination, Tenant
 from tests.support.browser.visitor import Visitor
 from tests.support.constants import ALIASES
-from tests.support.factories import ContactFactory, ExportFactory, UserFactory
+from tests.support.factories import ContactFactory, ExportedContactsFactory, ExportFactory, UserFactory
 from tests.support.privacy import process_requests
-from tests.support.queries import get_attempt_id
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -18,10 +17,8 @@ def test_privacy_objection_can_be_recorded_and_lifted(
     visit: Callable[..., Visitor], destination: Destination, tenant: Tenant
 ) -> None:
     contact = ContactFactory.create(tenant=tenant, external_id="C-1", email="zoe@example.org")
-    ExportFactory.create(destination=destination, completed=True)
-    part, offset = divmod(contact.id, 1 << 16)
-    members = (1 << offset).to_bytes(1 << 13, "little")
-    ExportedContacts.objects.create(part=part, attempt_id=get_attempt_id(ExportJob.objects.get()), members=members)
+    job = ExportFactory.create(destination=destination, completed=True)
+    ExportedContactsFactory.create(job=job, contact_id=contact.id)
     officer = visit(UserFactory.create(tenants=[tenant], is_superuser=True))
 
     page = officer.open("/admin/privacy-requests/search/")

@@ -13,9 +13,9 @@ from exports.models import Destination, Tenant
 from exports.states import Status
 from tests.support.browser.visitor import Visitor
 from tests.support.constants import ALIASES, PASSWORD
-from tests.support.factories import ExportFactory, UserFactory
+from tests.support.factories import AuthenticatorFactory, ExportFactory, UserFactory
 from tests.support.queries import reload
-from tests.support.totp import enable_totp, generate_totp_code
+from tests.support.totp import generate_totp_code
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -119,7 +119,7 @@ def provider(settings: Any) -> Iterator[None]:
 
 @pytest.mark.usefixtures("provider")
 def test_sso_matches_users_by_email(anonymous: Visitor, rita: User) -> None:
-    key = enable_totp(rita)
+    AuthenticatorFactory.create(user=rita)
     page = anonymous.open("/admin/account/login/")
     anonymous.check_accessibility("sign-in-with-provider")
     page.get_by_role("link", name="Sign in with your company account").click()
@@ -131,7 +131,7 @@ def test_sso_matches_users_by_email(anonymous: Visitor, rita: User) -> None:
     enter_code(anonymous, "000000")
     page.get_by_text("Incorrect code.").wait_for()
     anonymous.check_accessibility("second-factor-wrong")
-    enter_code(anonymous, generate_totp_code(key))
+    enter_code(anonymous, generate_totp_code())
     page.wait_for_url("**/admin/")
     assert page.get_by_text("rita").count()
 
@@ -152,30 +152,30 @@ def test_outcome_decision_is_saved_after_user_must_reauthenticate(
     anonymous: Visitor, rita: User, destination: Destination, settings: Any, action: str
 ) -> None:
     status, button = DECISIONS[action]
-    key = enable_totp(rita)
+    AuthenticatorFactory.create(user=rita)
     job = ExportFactory.create(destination=destination, status=status)
     anonymous.submit_password("rita")
-    enter_code(anonymous, generate_totp_code(key))
+    enter_code(anonymous, generate_totp_code())
     anonymous.page.wait_for_url(f"**{LIST}")
     anonymous.open(f"{LIST}{job.id}/{action}/")
     anonymous.check_accessibility(f"prove-before-{action}")
-    enter_code(anonymous, generate_totp_code(key), "Confirm")
+    enter_code(anonymous, generate_totp_code(), "Confirm")
     fill_in(anonymous, f"{LIST}{job.id}/{action}/", action)
     settings.ACCOUNT_REAUTHENTICATION_TIMEOUT = 0  # five minutes have passed
     press(anonymous, button)
     settings.ACCOUNT_REAUTHENTICATION_TIMEOUT = 300
-    enter_code(anonymous, generate_totp_code(key), "Confirm")
+    enter_code(anonymous, generate_totp_code(), "Confirm")
 
     anonymous.page.wait_for_url("**/change/")
     assert reload(job).status == Status.FAILED
 
 
 def test_user_can_sign_out_other_sessions(visit: Callable[..., Visitor], rita: User) -> None:
-    key = enable_totp(rita)
+    AuthenticatorFactory.create(user=rita)
     windows = [visit(None), visit(None)]
     for window in windows:
         window.submit_password("rita")
-        enter_code(window, generate_totp_code(key))
+        enter_code(window, generate_totp_code())
         window.page.wait_for_url(f"**{LIST}")
     here, other_destination = windows
     here.open("/admin/account/sessions/")

@@ -9,10 +9,10 @@ import pytest
 
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
-from tests.support.factories import CallerFactory, Recipient, RecipientFactory
+from tests.support.factories import CallerFactory, RecipientFactory
 from tests.support.machines.client import claimed_by, create_exports, is_idle, verify_deliveries
 from tests.support.machines.deployment import DEFAULT_VARIABLES, deployed
-from tests.support.machines.network import Network, one_machine, require_root, skewed_clocks, three_machines
+from tests.support.machines.network import one_machine, require_root, skewed_clocks, three_machines
 from tests.support.machines.watcher import watching
 from tests.support.plugins.fixtures import Count
 from tests.support.waiting import wait_until
@@ -37,17 +37,13 @@ This equals the concurrency of one worker.
 """
 
 
-def create_recipient(partner: PartnerAccount, network: Network) -> Recipient:
-    return RecipientFactory.create(account=partner, contacts=200, terms={"host": network.servers})
-
-
 @pytest.mark.parametrize("size", [pytest.param(SMALL, marks=SKIP_AS_ROOT), LARGE])
 def test_redundant_processes_deliver_every_export_once(
     size: tuple[int, float], stack: Stack, partner: PartnerAccount, tmp_path: Path
 ) -> None:
     count, seconds = size
     network = one_machine()
-    recipient = create_recipient(partner, network)
+    recipient = RecipientFactory.create(account=partner, contacts=200, terms={"host": network.servers})
     with watching(partner.directory) as log, deployed(network, stack.broker.url(), tmp_path) as deployment:
         requested = create_exports(count, recipient, CallerFactory.create(tenants=[recipient.tenant]), deployment.web)
         wait_until(lambda: deployment.check_processes() and is_idle(), seconds)
@@ -67,7 +63,7 @@ def test_no_export_is_lost_or_duplicated_in_a_network_partition_with_clock_skew(
     exports, seconds = size
     ports = (stack.postgres.port, stack.broker.port, partner.port)
     with three_machines(ports, tmp_path, skewed_clocks(minutes=10)) as network, watching(partner.directory) as log:
-        recipient = create_recipient(partner, network)
+        recipient = RecipientFactory.create(account=partner, contacts=200, terms={"host": network.servers})
         caller = CallerFactory.create(tenants=[recipient.tenant])
         with deployed(network, stack.broker.url(), tmp_path) as deployment:
             worker = deployment.workers[-1]

@@ -12,8 +12,8 @@ from config.dev.demo.receivers import MailServer
 from exports.models import AuditEntry
 from tests.support.console.pages import fill, signed_in, text_of
 from tests.support.constants import PASSWORD
+from tests.support.factories import AuthenticatorFactory
 from tests.support.routing import RoleClient
-from tests.support.totp import enable_totp
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
@@ -33,7 +33,7 @@ def sign_in(password: str) -> Any:
 
 def test_emailed_link_resets_the_password_once(administrator: User, mail_server: MailServer, settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, public_url="https://exports.example.org")
-    enable_totp(administrator)
+    AuthenticatorFactory.create(user=administrator)
     old_session = signed_in(administrator)
     assert RESET in RoleClient().get("/admin/account/login/").content.decode()
     fill(RoleClient(), RESET, email="ADA@example.com")
@@ -65,7 +65,7 @@ def test_password_reset_requests_are_throttled(browser: RoleClient) -> None:
 
 def test_owner_can_reset_a_users_credentials_without_sending_email(administrator: User, owner: User) -> None:
     lost_device = sign_in(PASSWORD).client
-    enable_totp(administrator)
+    AuthenticatorFactory.create(user=administrator)
     credentials = {"credentials": ["password", "two-factor"]}
 
     page = signed_in(owner).post(f"/admin/team/{administrator.id}/recover/", credentials)

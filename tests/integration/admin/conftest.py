@@ -6,9 +6,9 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from exports.models import ProcessHeartbeat
 from exports.queue.heartbeats import MAX_AGE_SECONDS
 from tests.support.console.pages import sign_in_as
+from tests.support.monitoring import set_heartbeats
 from tests.support.routing import RoleClient
 
 if TYPE_CHECKING:
@@ -35,4 +35,4 @@ def staff(tenant: Tenant) -> RoleClient:
 @pytest.fixture
 def healthy_processes() -> None:
     """Record a current heartbeat for every kind of background process."""
-    ProcessHeartbeat.objects.bulk_create(ProcessHeartbeat(process_id=name, role="worker") for name in MAX_AGE_SECONDS)
+    set_heartbeats(*MAX_AGE_SECONDS)

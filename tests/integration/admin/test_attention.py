@@ -26,10 +26,6 @@ ATTENTION = f"{EXPORTS}?attention=yes"
 REFUSED = seen.Acknowledged(binding=seen.Binding.ATTEMPT, accepted=False)
 
 
-def failed(destination: Destination) -> ExportJob:
-    return ExportFactory.create(destination=destination, failed=True)
-
-
 def create_held_export(destination: Destination) -> ExportJob:
     job = ExportFactory.create(destination=destination)
     run_as("worker", hold_for_review, job, [Finding(check=Check.NO_CONTACTS)], "worker-1")
@@ -42,13 +38,13 @@ def test_attention_list_shows_the_oldest_export_first(operator: RoleClient, appr
     other_destination = DestinationFactory.create(approved=True)
     waiting = [
         ExportFactory.create(destination=destination, publish_timed_out=True),
-        failed(approved_destination),
+        ExportFactory.create(destination=approved_destination, failed=True),
         create_held_export(approved_destination),
     ]
     ExportFactory.create(destination=destination)
     ExportFactory.create(destination=destination, running=True)
     ExportFactory.create(destination=destination, completed=True)
-    failed(other_destination)
+    ExportFactory.create(destination=other_destination, failed=True)
     create_held_export(other_destination)
     ExportFactory.create(destination=other_destination, publish_timed_out=True)
 
@@ -62,8 +58,8 @@ def test_attention_list_shows_the_oldest_export_first(operator: RoleClient, appr
 def test_attention_list_omits_dismissed_exports_and_exports_with_an_active_replacement(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
-    replaced = failed(approved_destination)
-    dismissed = failed(approved_destination)
+    replaced = ExportFactory.create(destination=approved_destination, failed=True)
+    dismissed = ExportFactory.create(destination=approved_destination, failed=True)
     replacement = ExportFactory.create(original=replaced)
     page = f"{EXPORTS}{dismissed.id}/dismiss/"
 
@@ -170,7 +166,7 @@ def test_attention_list_uses_constant_number_of_queries(staff: RoleClient, appro
     for more in (1, 4):
         for _ in range(more):
             ExportFactory.create(destination=approved_destination, publish_timed_out=True)
-            failed(approved_destination)
+            ExportFactory.create(destination=approved_destination, failed=True)
             create_held_export(approved_destination)
             transitions.append_evidence(ExportFactory.create(destination=approved_destination, completed=True), REFUSED)
         with CaptureQueriesContext(connections["api"]) as queries:

@@ -12,7 +12,7 @@ from exports.models import Destination, ExportJob, Membership, OutboxMessage, Te
 from tests.support import transitions
 from tests.support.console.pages import EXPORTS, fields_of, get_choices, list_export_ids, text_of
 from tests.support.constants import ALIASES, SHA256
-from tests.support.factories import DestinationFactory, ExportFactory, TenantFactory
+from tests.support.factories import DestinationFactory, ExportFactory, MembershipFactory, TenantFactory
 from tests.support.routing import RoleClient
 from tests.support.transitions import cancel
 
@@ -154,7 +154,7 @@ def test_export_list_can_be_filtered_by_a_value_that_the_dropdown_omits(
 ) -> None:
     job = ExportFactory.create(destination=destination)
     first = TenantFactory.create(slug="a-first")
-    Membership.objects.create(user=Membership.objects.get().user, tenant=first)
+    MembershipFactory.create(user=Membership.objects.get().user, tenant=first)
     ExportFactory.create(destination=DestinationFactory.create(tenant=first, name="a first"))
     monkeypatch.setattr("exports.admin.exports.filter_form.MAX_CHOICES", 1)
     key = destination.id if model_name == "destination" else destination.tenant_id

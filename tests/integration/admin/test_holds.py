@@ -4,13 +4,20 @@ import pytest
 from django.contrib.auth.models import User
 
 from exports.files.safety import Check, Finding
-from exports.models import Destination, ExportJob, Hold, Membership, OutboxMessage, Tenant
+from exports.models import Destination, ExportJob, Hold, OutboxMessage, Tenant
 from exports.queue.holds import hold_destination, hold_for_review, run_once
 from exports.queue.policy import NO_CONTRACT
 from exports.states import HoldCause
 from tests.support import transitions
 from tests.support.console.pages import fields_of, fill, sign_in_as, signed_in, text_of
-from tests.support.factories import DestinationFactory, ExportFactory, HoldFactory, TenantFactory, UserFactory
+from tests.support.factories import (
+    DestinationFactory,
+    ExportFactory,
+    HoldFactory,
+    MembershipFactory,
+    TenantFactory,
+    UserFactory,
+)
 from tests.support.queries import find_hold
 from tests.support.routing import RoleClient, run_as
 
@@ -82,7 +89,7 @@ def test_freezing_all_exports_affects_every_tenant(
 ) -> None:
     job = ExportFactory.create(destination=destination)
     inaccessible = ExportFactory.create(destination=DestinationFactory.create())
-    Membership.objects.create(user=User.objects.get(username="ada"), tenant_id=inaccessible.tenant_id)
+    MembershipFactory.create(user=User.objects.get(username="ada"), tenant=inaccessible.tenant)
     assert f"{HOLDS}freeze/" in administrator.get(HOLDS).content.decode()
 
     fill(administrator, f"{HOLDS}freeze/", reason="A wrong list went out.")

@@ -9,12 +9,19 @@ from django.db import connections
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
-from exports.models import AttemptProgress, Destination, DestinationContract, ExportJob, ProcessHeartbeat, Tenant
+from exports.models import Destination, DestinationContract, ExportJob, ProcessHeartbeat, Tenant
 from exports.states import HoldCause
 from tests.support.console.pages import backdate_creation, list_export_ids, signed_in, text_of
 from tests.support.constants import ALIASES
 from tests.support.contracts import confirm, propose
-from tests.support.factories import ContactFactory, DestinationFactory, ExportFactory, HoldFactory, UserFactory
+from tests.support.factories import (
+    AttemptProgressFactory,
+    ContactFactory,
+    DestinationFactory,
+    ExportFactory,
+    HoldFactory,
+    UserFactory,
+)
 from tests.support.gnupg import run_gnupg
 from tests.support.routing import RoleClient
 from tests.support.transitions import cancel
@@ -146,8 +153,7 @@ def test_long_running_upload_is_shown_as_stuck_unless_it_reports_progress(
     ExportJob.objects.update(delivery_authorized_at=timezone.now() - timedelta(minutes=10))
     assert "Upload stuck" in overview(viewer)
 
-    assert attempt.attempt_id is not None
-    AttemptProgress.objects.create(attempt_id=attempt.attempt_id, job=attempt, bytes_done=64, bytes_total=100)
+    AttemptProgressFactory.create(job=attempt, bytes_done=64, bytes_total=100)
 
     assert "Upload stuck" not in overview(viewer)
     assert "64% of 100 bytes" in text_of(viewer.get("/admin/exports/exportjob/"))

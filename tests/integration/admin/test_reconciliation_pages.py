@@ -14,7 +14,6 @@ from exports.delivery.verdicts import evidence as seen
 from exports.delivery.verdicts.evidence import Found, LaterCheck, Reply, StatResult
 from exports.models import Destination, ExportAttemptEvent, ExportJob, Tenant
 from exports.states import EventKind, FailureReason, Status
-from reconciliation.actions import DecisionResult
 from tests.support import decisions, transitions
 from tests.support.console.pages import fields_of, fill, signed_in, text_of
 from tests.support.constants import ALIASES, CONTENT, SHA256
@@ -42,13 +41,6 @@ def create_proven_export(destination: Destination) -> ExportJob:
     job = ExportFactory.create(destination=destination, unknown=True)
     transitions.append_evidence(job, transitions.published(job, Reply.NO_RESPONSE))
     return job
-
-
-def failed(destination: Destination) -> ExportJob:
-    """Create an export that was reconciled as not delivered."""
-    job = ExportFactory.create(destination=destination, unknown=True)
-    assert decisions.reconcile(job, Status.FAILED) is DecisionResult.RECORDED
-    return reload(job)
 
 
 def replacement_of(job: ExportJob) -> ExportJob:
@@ -134,7 +126,10 @@ def test_recording_an_unproven_outcome_requires_an_evidence_reference_and_a_reas
 def test_help_text_describes_evidence_required_for_correction(
     staff: RoleClient, tenant: Tenant, *, size_identifies: bool
 ) -> None:
-    job = failed(DestinationFactory.create(approved=True, tenant=tenant, terms={"size_identifies": size_identifies}))
+    job = ExportFactory.create(
+        destination=DestinationFactory.create(approved=True, tenant=tenant, terms={"size_identifies": size_identifies}),
+        reconciled_to_failed=True,
+    )
     staff.cookies["timezone"] = "Pacific/Auckland"
     for action in ("evidence", "correct"):
         assert ("size or SHA-256" in text_of(staff.get(get_url(job, action)))) is size_identifies
@@ -184,7 +179,7 @@ def test_correction_form_rejects_repeated_and_self_approved_corrections(
 def test_correcting_an_outcome_to_delivered_requires_proof(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
-    job = failed(approved_destination)
+    job = ExportFactory.create(destination=approved_destination, reconciled_to_failed=True)
     waiting = replacement_of(job)
     refused = fill(staff, get_url(job, "correct"), **CORRECTION)
     assert refused.status_code == 409
@@ -204,7 +199,7 @@ def test_correcting_an_outcome_to_delivered_requires_proof(
 def test_correction_form_accepts_original_delivered_as_a_failure_reason(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
-    replacement = replacement_of(failed(approved_destination))
+    replacement = replacement_of(ExportFactory.create(destination=approved_destination, reconciled_to_failed=True))
     transitions.claim(replacement, approved_destination)
     transitions.authorize(reload(replacement), approved_destination)
     transitions.finish(reload(replacement))

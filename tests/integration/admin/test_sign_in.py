@@ -16,9 +16,9 @@ from exports.admin.team.authentication import SIGNED_IN_AT, USED_AT
 from exports.models import Tenant
 from tests.support.console.pages import signed_in, text_of
 from tests.support.constants import PASSWORD
-from tests.support.factories import UserFactory
+from tests.support.factories import AuthenticatorFactory, UserFactory
 from tests.support.routing import RoleClient
-from tests.support.totp import enable_totp, generate_totp_code
+from tests.support.totp import generate_totp_code
 
 pytestmark = pytest.mark.django_db(databases=["default", "api"], transaction=True)
 
@@ -122,7 +122,7 @@ def test_console_redirects_to_setup_if_a_required_second_factor_is_missing(tenan
 
 @pytest.mark.usefixtures("_second_factor_required")
 def test_sign_in_requires_valid_unused_totp_code(tenant: Tenant) -> None:
-    key = enable_totp(UserFactory.create(tenants=[tenant], role="Export viewers", username="vera"))
+    AuthenticatorFactory.create(user=UserFactory.create(tenants=[tenant], role="Export viewers", username="vera"))
     browser = RoleClient()
     page = "/admin/account/second-factor/authenticate/"
     assert sign_in("vera", browser=browser).headers["Location"] == page
@@ -130,7 +130,7 @@ def test_sign_in_requires_valid_unused_totp_code(tenant: Tenant) -> None:
     assert browser.post(page, {"code": "000000"}).status_code == 200
     assert browser.get(LIST).status_code == 302
 
-    code = generate_totp_code(key)
+    code = generate_totp_code()
     assert browser.post(page, {"code": code}).headers["Location"] == LIST
     assert browser.get(LIST).status_code == 200
 
@@ -141,7 +141,7 @@ def test_sign_in_requires_valid_unused_totp_code(tenant: Tenant) -> None:
 
 def test_reauthentication_requires_second_factor_if_enabled(tenant: Tenant) -> None:
     rita = UserFactory.create(tenants=[tenant], role="Reconciliation staff")
-    enable_totp(rita)
+    AuthenticatorFactory.create(user=rita)
     response = signed_in(rita).post("/admin/account/reauthenticate/", {"password": PASSWORD})
     assert response.headers["Location"] == "/admin/account/second-factor/reauthenticate/"
 

@@ -6,11 +6,10 @@ import pytest
 from django.contrib.auth.models import Group, Permission, User
 from django.db import connections
 
-from exports.contacts.store import save_contacts
 from exports.models import Destination, DestinationContract, ExportJob
 from exports.queue.policy import NO_CONTRACT
 from tests.support.console.pages import fields_of, fill, get_choices, sign_in_as, text_of
-from tests.support.factories import DestinationFactory, ExportFactory, HoldFactory
+from tests.support.factories import ContactFactory, DestinationFactory, ExportFactory, HoldFactory
 from tests.support.routing import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
@@ -19,9 +18,8 @@ START = "/admin/exports/exportjob/start/"
 
 
 def add_contacts(destination: Destination, *names: str) -> None:
-    save_contacts(
-        destination.tenant.id, {f"C-{number}": {"email": f"{name}@example.org"} for number, name in enumerate(names)}
-    )
+    for number, name in enumerate(names):
+        ContactFactory.create(tenant=destination.tenant, external_id=f"C-{number}", email=f"{name}@example.org")
 
 
 def test_review_before_starting_an_export_mentions_that_the_export_is_a_delta(

@@ -16,6 +16,7 @@ from tests.support.factories import (
     Caller,
     CallerFactory,
     ExportFactory,
+    MembershipFactory,
     OverwriteAgreementFactory,
     TenantFactory,
     UserFactory,
@@ -135,7 +136,7 @@ def test_replacement_is_refused_after_the_approver_loses_access(
 ) -> None:
     Membership.objects.filter(user=approver, tenant=tenant).delete()
     assert_error(post_replacement(caller, failed), 403, "PersonRequired")
-    Membership.objects.create(user=approver, tenant=tenant)
+    MembershipFactory.create(user=approver, tenant=tenant)
     approver.groups.clear()
     assert_error(post_replacement(caller, failed), 403, "PersonRequired")
     assert count_replacements() == 0

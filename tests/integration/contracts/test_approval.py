@@ -12,7 +12,6 @@ from exports.models import (
     ContractDecision,
     Destination,
     DestinationContract,
-    DestinationSecret,
     ExportJob,
     Hold,
     OutboxMessage,
@@ -34,7 +33,13 @@ from tests.support.contracts import (
     try_to_propose,
 )
 from tests.support.database.sessions import Background, session, wait_until_blocked_by
-from tests.support.factories import ConnectionTestFactory, DestinationFactory, ExportFactory
+from tests.support.factories import (
+    ConnectionTestFactory,
+    ContractFactory,
+    DestinationFactory,
+    DestinationSecretFactory,
+    ExportFactory,
+)
 from tests.support.queries import evaluate_policy, find_hold
 from tests.support.routing import run_as
 
@@ -190,9 +195,7 @@ def test_repeated_proposal_creates_one_version(destination: Destination) -> None
 
 
 def test_contract_proposal_cannot_use_credential_of_another_destination(destination: Destination) -> None:
-    other = DestinationSecret.objects.create(
-        destination=DestinationFactory.create(), ciphertext=b"sealed", created_by=ANN
-    )
+    other = DestinationSecretFactory.create()
 
     with pytest.raises(AssertionError):
         try_to_propose(destination, contract=make_contract(credential_id=other.id))
@@ -200,9 +203,8 @@ def test_contract_proposal_cannot_use_credential_of_another_destination(destinat
 
 def test_contract_lookup_returns_only_valid_versions(destination: Destination) -> None:
     version = propose(destination)
-    outdated = DestinationContract.objects.create(
-        destination=destination, version=2, terms={"host": ""}, reason="old", created_by=ANN
-    )
+    outdated = ContractFactory.create(destination=destination)
+    DestinationContract.objects.filter(id=outdated.id).update(terms={"host": ""})
 
     found = run_as("worker", find_contract, str(version.id))
 

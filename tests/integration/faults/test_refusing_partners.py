@@ -12,9 +12,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from django.db.models import F
 
-from exports.conf import get_settings
-from exports.credentials import encrypt
-from exports.models import DestinationSecret, Hold
+from exports.models import Hold
 from exports.queue import holds
 from exports.states import FailureReason, HoldCause, Status
 from tests.support import transitions
@@ -153,9 +151,7 @@ def test_outage_hold_ends_even_if_the_probe_file_cannot_be_deleted(tmp_path: Pat
 def create_recipient(server: TestPartner, account: PartnerAccount) -> Recipient:
     """Create a recipient whose contract points to `server`."""
     terms = server.contract.model_dump(include={"host", "port", "user", "host_keys", "folder"})
-    recipient = RecipientFactory.create(account=account, terms=terms)
-    DestinationSecret.objects.update(ciphertext=encrypt(server.secret, get_settings().credential_keys))
-    return recipient
+    return RecipientFactory.create(account=account, terms=terms, contract__secret=server.secret)
 
 
 def poll(job: ExportJob, after_seconds: int = 60) -> bool:

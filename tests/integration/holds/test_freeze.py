@@ -6,17 +6,14 @@ import pytest
 
 from exports.models import ExportJob, Hold
 from exports.models.base import ClockTimestamp
-from exports.states import Authorization, HoldCause
+from exports.states import Authorization
 from tests.support import transitions
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory, HoldFactory
+from tests.support.routing import run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
-
-
-def freeze() -> Hold:
-    return Hold.objects.using("api").create(cause=HoldCause.FROZEN, reason="incident", created_by="user:ada")
 
 
 def unfreeze(hold: Hold) -> None:
@@ -26,7 +23,7 @@ def unfreeze(hold: Hold) -> None:
 def test_delivery_authorization_is_refused_while_exports_are_frozen() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination, running=True)
-    hold = freeze()
+    hold = run_as("api", HoldFactory.create, frozen=True)
     assert transitions.authorize(job, destination) is Authorization.FROZEN
     unfreeze(hold)
     assert transitions.authorize(job, destination) is Authorization.AUTHORIZED
@@ -54,7 +51,7 @@ def test_export_freeze_blocks_a_delivery_authorization_that_was_waiting_for_a_lo
         run(holder, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
         waiting = Background(lambda: transitions.authorize(job, destination))
         wait_until_blocked_by(holder)
-        freeze()
+        run_as("api", HoldFactory.create, frozen=True)
         holder.execute("ROLLBACK")
     assert waiting.result() is Authorization.FROZEN
     assert ExportJob.objects.get(id=job.id).status == "Running"

@@ -12,9 +12,17 @@ from exports.contacts.store import save_contacts
 from exports.models import Contact, ExportJob, Hold
 from exports.models.base import ClockTimestamp
 from exports.states import HoldCause, Status
-from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, Recipient, RecipientFactory
+from tests.support.factories import (
+    ContractFactory,
+    DestinationFactory,
+    ExportFactory,
+    HoldFactory,
+    Recipient,
+    RecipientFactory,
+)
 from tests.support.queries import get_transitions, reload
 from tests.support.recovery import recover
+from tests.support.routing import run_as
 from tests.support.worker import LocalWorker, paused_at
 
 pytestmark = [
@@ -48,7 +56,7 @@ def test_attempt_is_released_if_exports_are_frozen_during_its_build(
     with paused_at("build.after") as pause_point:
         running = local_worker.start(job)
         pause_point.wait()
-        Hold.objects.using("api").create(cause=HoldCause.FROZEN, reason="incident", created_by="user:ada")
+        run_as("api", HoldFactory.create, frozen=True)
         pause_point.resume()
         running.result(30)
     recover()

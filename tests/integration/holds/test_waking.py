@@ -25,7 +25,7 @@ from exports.states import HoldCause
 from tests.support import transitions
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import run, session
-from tests.support.factories import DestinationFactory, ExportBatchFactory, ExportFactory
+from tests.support.factories import DestinationFactory, ExportBatchFactory, ExportFactory, HoldFactory
 from tests.support.queries import evaluate_policy, get_contract_version, get_wake_up_ids, reload
 from tests.support.routing import run_as
 
@@ -34,7 +34,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 def pause(destination: Destination, /, **scope: Any) -> Hold:
     chosen = scope or {"destination": destination, "tenant": destination.tenant}
-    return Hold.objects.using("api").create(cause=HoldCause.PAUSED, reason="pause", created_by="user:ada", **chosen)
+    return run_as("api", HoldFactory.create, **chosen)
 
 
 def end(hold: Hold) -> None:

@@ -23,7 +23,7 @@ from exports.queue.holds import hold_destination
 from exports.states import FeedKind, HoldCause
 from tests.support.console.pages import fill, sign_in_as
 from tests.support.contacts import import_text
-from tests.support.factories import ExportFactory, SubscriptionFactory, UserFactory
+from tests.support.factories import ExportFactory, FeedEventFactory, SubscriptionFactory, UserFactory
 from tests.support.routing import role, run_as
 from tests.support.subscriptions import make_due, refresh, send_all
 from tests.support.transitions import cancel
@@ -80,8 +80,7 @@ def test_events_that_occur_close_together_are_grouped_into_one_email(
     subscription = SubscriptionFactory.create(tenant=tenant, by_email=True)
     run_as("worker", hold_destination, destination.id, HoldCause.UNREACHABLE, "no route to host\x1b[2J", "worker:1")
     send_all()
-    events = [FeedEvent(tenant=tenant, destination=destination, kind=FeedKind.CANCELED) for _ in range(200)]
-    FeedEvent.objects.bulk_create(events)
+    FeedEventFactory.create_batch(200, tenant=tenant, destination=destination, kind=FeedKind.CANCELED)
     ExportFactory.create(destination=destination, publish_timed_out=True)
     assert send_all() == 0
 

@@ -10,10 +10,17 @@ import pytest
 from standardwebhooks import Webhook
 
 from config.dev.demo.receivers import WebhookReceiver
-from exports.models import AuditEntry, FeedEvent, Interval, Subscription
+from exports.models import AuditEntry, Interval, Subscription
 from exports.states import FeedKind
 from tests.support.console.pages import fields_of, get_choices, sign_in_as, text_of
-from tests.support.factories import DestinationFactory, ExportFactory, SubscriptionFactory, TenantFactory, UserFactory
+from tests.support.factories import (
+    DestinationFactory,
+    ExportFactory,
+    FeedEventFactory,
+    SubscriptionFactory,
+    TenantFactory,
+    UserFactory,
+)
 from tests.support.subscriptions import send_all
 from tests.support.transitions import cancel
 
@@ -84,7 +91,7 @@ def test_administrator_creates_webhook_and_redelivers_event(
 def test_event_that_has_not_been_sent_yet_cannot_be_redelivered(administrator: RoleClient, tenant: Tenant) -> None:
     webhook = SubscriptionFactory.create(tenant=tenant, url="https://example.org/")
     for number in (1, 2):
-        FeedEvent.objects.create(tenant=tenant, kind=FeedKind.FAILED, number=number)
+        FeedEventFactory.create(tenant=tenant, kind=FeedKind.FAILED, number=number)
 
     assert administrator.post(f"{PAGES}{webhook.pk}/again/2/").status_code == 404
     assert not webhook.refused.exists(), "sending event 2 first would move the cursor past event 1"
@@ -115,8 +122,8 @@ def test_email_subscription_requires_email_address(tenant: Tenant) -> None:
 
 def test_inaccessible_subscriptions_return_404(viewer: RoleClient, administrator: RoleClient, tenant: Tenant) -> None:
     other_tenant = TenantFactory.create()
-    FeedEvent.objects.create(tenant=tenant, kind=FeedKind.FAILED, number=1)
-    FeedEvent.objects.create(tenant=other_tenant, kind=FeedKind.FAILED, number=2)
+    FeedEventFactory.create(tenant=tenant, kind=FeedKind.FAILED, number=1)
+    FeedEventFactory.create(tenant=other_tenant, kind=FeedKind.FAILED, number=2)
     by_email = SubscriptionFactory.create(
         tenant=tenant, by_email=True, user=UserFactory.create(tenants=[tenant], email="bob@example.org")
     )

@@ -25,7 +25,7 @@ from exports.notifications.retries import MAX_RETRY_PERIOD
 from exports.notifications.sending import send_next
 from exports.notifications.subscribe import issue_secret, redeliver
 from exports.states import FeedKind
-from tests.support.factories import DestinationFactory, ExportFactory, SubscriptionFactory
+from tests.support.factories import DestinationFactory, ExportFactory, FeedEventFactory, SubscriptionFactory
 from tests.support.processes import worker_environment
 from tests.support.routing import run_as
 from tests.support.subscriptions import enable_tls, make_due, refresh, send_all
@@ -84,7 +84,7 @@ def test_subscription_filters_by_kind_and_destination(
     wanted = ExportFactory.create(destination=destination)
     cancel(ExportFactory.create(destination=DestinationFactory.create(tenant=tenant)))
     cancel(wanted)
-    FeedEvent.objects.create(tenant=tenant, destination=destination, kind=FeedKind.REJECTED)
+    FeedEventFactory.create(tenant=tenant, destination=destination, kind=FeedKind.REJECTED)
 
     assert send_all() == 1
     assert get_export_ids(receiver) == [str(wanted.id)]

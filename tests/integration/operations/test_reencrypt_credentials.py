@@ -9,8 +9,14 @@ import pytest
 from django.core.management import CommandError, call_command
 
 from exports.credentials import Secret, decrypt, encrypt, new_key, rotate
-from exports.models import DatabaseSync, DestinationSecret, SubscriptionSecret
-from tests.support.factories import DestinationFactory, SubscriptionFactory, SyncFactory
+from exports.models import DatabaseSync
+from tests.support.factories import (
+    DestinationFactory,
+    DestinationSecretFactory,
+    SubscriptionFactory,
+    SubscriptionSecretFactory,
+    SyncFactory,
+)
 
 OLD = new_key()
 NEW = new_key()
@@ -22,11 +28,10 @@ def test_all_credentials_are_reencrypted_with_the_newest_key(settings: Any) -> N
     settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(NEW, OLD))
     destination = DestinationFactory.create()
     rows: list[Any] = [
-        DestinationSecret.objects.create(destination=destination, ciphertext=encrypt(SECRET, [key]))
-        for key in (OLD, NEW)
+        DestinationSecretFactory.create(destination=destination, secret=SECRET, keys=[key]) for key in (OLD, NEW)
     ]
     webhook = SubscriptionFactory.create(tenant=destination.tenant, url="https://a.example")
-    rows.append(SubscriptionSecret.objects.create(subscription=webhook, ciphertext=encrypt(SECRET, [OLD])))
+    rows.append(SubscriptionSecretFactory.create(subscription=webhook, secret=SECRET, keys=[OLD]))
     output = io.StringIO()
     call_command("reencrypt_credentials", stdout=output)
     for row in rows:
@@ -35,7 +40,7 @@ def test_all_credentials_are_reencrypted_with_the_newest_key(settings: Any) -> N
     assert "3 credentials" in output.getvalue()
     assert "You can remove the older keys" in output.getvalue()
 
-    DestinationSecret.objects.create(destination=destination, ciphertext=encrypt(SECRET, [new_key()]))
+    DestinationSecretFactory.create(destination=destination, secret=SECRET, keys=[new_key()])
     with pytest.raises(CommandError, match="Keep the older keys"):
         call_command("reencrypt_credentials", stdout=output)
 

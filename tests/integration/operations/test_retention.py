@@ -11,7 +11,7 @@ from exports.states import EventKind
 from tests.support import valid_histories
 from tests.support.audit import find_violations
 from tests.support.constants import ALIASES
-from tests.support.factories import DestinationFactory, ExportFactory
+from tests.support.factories import DestinationFactory, ExportedContactsFactory, ExportFactory
 from tests.support.queries import get_attempt_id
 from tests.support.routing import run_as
 
@@ -21,7 +21,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=[*ALIASES, "reten
 def backdate(job: ExportJob, days: int) -> None:
     """Backdate the export's claim events by `days`, and add a placeholder list of exported contacts."""
     if job.attempt_id:
-        ExportedContacts.objects.create(part=0, attempt_id=job.attempt_id, members=b"\1")
+        ExportedContactsFactory.create(job=job)
     with connections["default"].cursor() as cursor:
         cursor.execute(
             "UPDATE export_attempt_events SET recorded_at = recorded_at - make_interval(days => %s)"

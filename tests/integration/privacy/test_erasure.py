@@ -34,6 +34,7 @@ from reconciliation.recovery import recover
 from tests.support.console.pages import signed_in, text_of
 from tests.support.database.sessions import session, wait_until_blocked_by
 from tests.support.factories import (
+    ContractDraftFactory,
     ContractFactory,
     ExportFactory,
     Recipient,
@@ -170,7 +171,7 @@ def test_erasure_removes_personal_values_from_contract_drafts(recipient: Recipie
     import_person(recipient)
     phones = {"field": "phone", "operator": "one_of", "values": [PERSON["phone"], "+49 30 1234567"]}
     ContractFactory.create(destination=recipient.destination, account=partner, active=True, terms={"filters": [phones]})
-    ContractDraft.objects.create(destination=recipient.destination, base_version=2, changes={"filters": [phones]})
+    ContractDraftFactory.create(destination=recipient.destination, base_version=2, changes={"filters": [phones]})
     officer = signed_in(UserFactory.create(tenants=[recipient.tenant], role="Privacy officers"))
     form = {
         "external_id": PERSON["external_id"],

@@ -1,7 +1,5 @@
 """Fixtures that create destinations with reachable and unreachable SFTP servers."""
 
-from collections.abc import Callable
-
 import pytest
 
 from config.dev.partner import PartnerAccount
@@ -16,17 +14,6 @@ def destination() -> Destination:
 
 
 @pytest.fixture
-def make_destination(partner: PartnerAccount) -> Callable[..., Destination]:
-    """Return a function that creates a destination on the test's SFTP account.
-
-    The function takes contract terms as keyword arguments.
-    """
-    return lambda **terms: DestinationFactory.create(
-        approved=True, contract__account=partner, terms={"may_read": False} | terms
-    )
-
-
-@pytest.fixture
-def reachable(make_destination: Callable[..., Destination]) -> Destination:
+def reachable(partner: PartnerAccount) -> Destination:
     """Return a destination on the test's SFTP account."""
-    return make_destination()
+    return DestinationFactory.create(write_only=True, contract__account=partner)

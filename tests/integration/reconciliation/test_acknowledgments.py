@@ -4,7 +4,6 @@ Each file must be attributed to the right delivery (invariants I6 and I8).
 """
 
 import hashlib
-from collections.abc import Callable
 from typing import Any
 
 import pytest
@@ -20,7 +19,7 @@ from exports.queries.delivery_case import load_evidence
 from exports.states import EventKind, Status
 from reconciliation.polling import poll_destination
 from tests.support.constants import ALIASES, CONTENT
-from tests.support.factories import ContractFactory, ExportFactory
+from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory
 from tests.support.queries import get_file_hash, reload
 from tests.support.routing import run_as
 from tests.support.transitions import (
@@ -40,9 +39,9 @@ REBUILT = hashlib.sha256(CONTENT + b"2,b@example.org\n")
 class AcknowledgingServer:
     """The SFTP folder of a test partner that responds to exports with acknowledgment and rejection files."""
 
-    def __init__(self, account: PartnerAccount, make_destination: Callable[..., Destination]) -> None:
+    def __init__(self, account: PartnerAccount) -> None:
         self.folder = account.directory
-        self._make_destination = make_destination
+        self._account = account
 
     def create_destination(self, **contract: Any) -> Destination:
         """Create a destination that expects response files from the partner.
@@ -54,15 +53,15 @@ class AcknowledgingServer:
             "rejection_name": "{name}.nak",
             "acknowledgment_completes": True,
         }
-        return self._make_destination(**{"may_read": True} | defaults | contract)
+        return DestinationFactory.create(approved=True, contract__account=self._account, terms=defaults | contract)
 
     def write(self, name: str, content: bytes = b"") -> None:
         (self.folder / name).write_bytes(content)
 
 
 @pytest.fixture
-def server(partner: PartnerAccount, make_destination: Callable[..., Destination]) -> AcknowledgingServer:
-    return AcknowledgingServer(partner, make_destination)
+def server(partner: PartnerAccount) -> AcknowledgingServer:
+    return AcknowledgingServer(partner)
 
 
 def poll(*jobs: ExportJob) -> list[str]:

@@ -4,7 +4,6 @@ They cover the polling schedule, holds during outages, orphaned files and connec
 """
 
 import uuid
-from collections.abc import Callable
 from datetime import timedelta
 from typing import Any
 
@@ -16,10 +15,10 @@ from config.dev.partner import PartnerAccount
 from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.delivery import Publishing
 from exports.delivery.temporary_files import make_temporary_name
-from exports.models import ConnectionTest, ContractDecision, Destination, ExportJob, Hold
+from exports.models import ConnectionTest, Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
 from exports.queue.holds import hold_destination
-from exports.states import Approval, HoldCause, Status
+from exports.states import HoldCause, Status
 from reconciliation.connection_tests import end_interrupted_tests
 from reconciliation.polling import find_due_destinations, poll_destination
 from tests.support.constants import ALIASES
@@ -27,6 +26,7 @@ from tests.support.contracts import confirm, propose
 from tests.support.database.sessions import Background
 from tests.support.factories import (
     ConnectionTestFactory,
+    ContractDecisionFactory,
     ContractFactory,
     DestinationFactory,
     ExportFactory,
@@ -65,9 +65,9 @@ def pass_time(*destinations: Destination, **passed: float) -> None:
 
 @pytest.mark.parametrize(("contract", "minutes"), [({}, 60), ({"acknowledgment_name": "{name}.ack"}, 1)])
 def test_poll_interval_is_shorter_for_partners_that_send_acknowledgments(
-    make_destination: Callable[..., Destination], contract: dict[str, Any], minutes: int
+    partner: PartnerAccount, contract: dict[str, Any], minutes: int
 ) -> None:
-    destination = make_destination(**contract)
+    destination = DestinationFactory.create(write_only=True, contract__account=partner, terms=contract)
     assert find_due() == [destination.id]
     poll(destination)
     assert find_due() == []
@@ -77,10 +77,8 @@ def test_poll_interval_is_shorter_for_partners_that_send_acknowledgments(
     assert find_due() == [destination.id]
 
 
-def test_enabled_destinations_are_polled_in_order_of_their_last_poll(
-    make_destination: Callable[..., Destination],
-) -> None:
-    destinations = [make_destination() for _ in range(4)]
+def test_enabled_destinations_are_polled_in_order_of_their_last_poll(partner: PartnerAccount) -> None:
+    destinations = [DestinationFactory.create(write_only=True, contract__account=partner) for _ in range(4)]
     for destination in destinations[1:]:
         poll(destination)
     pass_time(destinations[1], destinations[3], hours=2)
@@ -119,10 +117,8 @@ def start_outage(destination: Destination) -> Hold:
     return Hold.objects.get(destination=destination)
 
 
-def test_outage_hold_ends_when_server_accepts_files_again(
-    make_destination: Callable[..., Destination], partner: PartnerAccount
-) -> None:
-    destination = make_destination(folder="/in")
+def test_outage_hold_ends_when_server_accepts_files_again(partner: PartnerAccount) -> None:
+    destination = DestinationFactory.create(write_only=True, contract__account=partner, terms={"folder": "/in"})
     hold = start_outage(destination)
     assert find_due() == []
     pass_time(destination, seconds=12)
@@ -142,9 +138,13 @@ def test_outage_hold_ends_when_server_accepts_files_again(
 
 @pytest.mark.parametrize(("user", "expected"), [(None, [20, 50, 50]), ("nobody", [20, 60, 900])])
 def test_delay_between_polls_during_a_partner_outage_stays_under_a_minute_unless_authentication_fails(
-    make_destination: Callable[..., Destination], user: str | None, expected: list[int]
+    partner: PartnerAccount, user: str | None, expected: list[int]
 ) -> None:
-    destination = make_destination(user=user) if user else DestinationFactory.create(approved=True)
+    destination = (
+        DestinationFactory.create(write_only=True, contract__account=partner, terms={"user": user})
+        if user
+        else DestinationFactory.create(approved=True)
+    )
     start_outage(destination)
     delays = []
     for minutes in (0.6, 3, 180):
@@ -155,10 +155,10 @@ def test_delay_between_polls_during_a_partner_outage_stays_under_a_minute_unless
     assert delays == expected
 
 
-def test_outage_hold_ends_without_a_probe_file_if_the_contract_uses_direct_publishing(
-    make_destination: Callable[..., Destination], partner: PartnerAccount
-) -> None:
-    destination = make_destination(publishing=Publishing.DIRECT)
+def test_outage_hold_ends_without_a_probe_file_if_the_contract_uses_direct_publishing(partner: PartnerAccount) -> None:
+    destination = DestinationFactory.create(
+        write_only=True, contract__account=partner, terms={"publishing": Publishing.DIRECT}
+    )
     start_outage(destination)
     pass_time(destination, seconds=12)
     untouched = partner.directory.stat().st_mtime_ns
@@ -181,16 +181,16 @@ def test_concurrent_polls_open_one_connection() -> None:
 # Orphaned files
 
 
-def test_only_temporary_files_of_ended_attempts_are_removed(
-    make_destination: Callable[..., Destination], partner: PartnerAccount
-) -> None:
-    destination = make_destination(deadline_seconds=10)
+def test_only_temporary_files_of_ended_attempts_are_removed(partner: PartnerAccount) -> None:
+    destination = DestinationFactory.create(write_only=True, contract__account=partner, terms={"deadline_seconds": 10})
     ended = ExportFactory.create(destination=destination, running=True)
     live = ExportFactory.create(destination=destination, delivering=True)
     unknown = finish(ExportFactory.create(destination=destination, delivering=True), Status.OUTCOME_UNKNOWN)
     expire_lease(ended)
     recover()
-    other_tenants = ExportFactory.create(destination=make_destination(), delivering=True)
+    other_tenants = ExportFactory.create(
+        destination=DestinationFactory.create(write_only=True, contract__account=partner), delivering=True
+    )
     names = {job.id: get_temporary_name(job, destination) for job in (ended, live, unknown, other_tenants)}
     for name in (*names.values(), "contacts-1.csv", ".other.part"):
         (partner.directory / name).touch()
@@ -215,16 +215,15 @@ def age_events(seconds: int) -> None:
 
 
 def test_temporary_file_is_kept_until_the_delivery_deadline_passes(
-    make_destination: Callable[..., Destination], partner: PartnerAccount
+    reachable: Destination, partner: PartnerAccount
 ) -> None:
-    destination = make_destination()
-    job = ExportFactory.create(destination=destination, running=True)
+    job = ExportFactory.create(destination=reachable, running=True)
     expire_lease(job)
-    name = get_temporary_name(job, destination)
+    name = get_temporary_name(job, reachable)
     recover()
     (partner.directory / name).touch()
 
-    poll(destination)
+    poll(reachable)
     assert (partner.directory / name).exists()
 
 
@@ -241,13 +240,12 @@ def read_problem(test: ConnectionTest) -> str:
     return ConnectionReport.model_validate(test.report).problem
 
 
-def test_connection_test_runs_without_an_active_contract(make_destination: Callable[..., Destination]) -> None:
-    destination = make_destination()
+def test_connection_test_runs_without_an_active_contract(reachable: Destination) -> None:
     Destination.objects.update(active_contract=None)
-    test = request_test(destination)
-    assert find_due() == [destination.id]
+    test = request_test(reachable)
+    assert find_due() == [reachable.id]
 
-    poll(destination)
+    poll(reachable)
     test.refresh_from_db()
     report = ConnectionReport.model_validate(test.report)
     assert test.finished_at is not None
@@ -255,39 +253,29 @@ def test_connection_test_runs_without_an_active_contract(make_destination: Calla
     assert find_due() == []
 
 
-def test_connection_test_does_not_send_credential_to_unapproved_server(
-    make_destination: Callable[..., Destination],
-) -> None:
+def test_connection_test_does_not_send_credential_to_unapproved_server(reachable: Destination) -> None:
     """A user must not be able to steal a stored password by testing a contract that names the user's own server."""
-    destination = make_destination()
-    ContractDecision.objects.create(
-        contract_id=get_contract_version(destination).id,
-        decision=Approval.CONFIRMED,
-        proposed_by=get_contract_version(destination).created_by,
-        decided_by="user:bob",
-        reason="agreed",
-    )
+    ContractDecisionFactory.create(contract=get_contract_version(reachable))
     with SilentPartner() as silent:
-        test = request_test(destination, port=silent.port)
-        poll(destination)
+        test = request_test(reachable, port=silent.port)
+        poll(reachable)
         assert silent.connections == []
     assert "belongs to another server" in read_problem(test)
 
 
 def test_connection_test_uses_the_stored_credential_once_a_contract_with_a_new_host_is_approved(
-    make_destination: Callable[..., Destination],
+    reachable: Destination,
 ) -> None:
-    destination = make_destination()
-    moved = get_terms(destination).model_copy(update={"host": "localhost"})
-    confirm(propose(destination, contract=moved, is_tested=False))
+    moved = get_terms(reachable).model_copy(update={"host": "localhost"})
+    confirm(propose(reachable, contract=moved, is_tested=False))
 
-    poll(destination)
+    poll(reachable)
 
     assert read_problem(ConnectionTest.objects.get()) == ""
 
 
-def test_interrupted_connection_test_is_marked_as_failed(make_destination: Callable[..., Destination]) -> None:
-    test = request_test(make_destination())
+def test_interrupted_connection_test_is_marked_as_failed(reachable: Destination) -> None:
+    test = request_test(reachable)
     ConnectionTest.objects.update(started_at=ClockTimestamp() - timedelta(minutes=3))
 
     run_as("acknowledger", end_interrupted_tests)

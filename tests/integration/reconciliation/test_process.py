@@ -2,7 +2,6 @@
 
 import subprocess
 import sys
-from collections.abc import Callable
 from pathlib import Path
 
 import pytest
@@ -27,9 +26,9 @@ def environment(stack: Stack, tmp_path: Path) -> dict[str, str]:
 
 @pytest.mark.usefixtures("empty_broker")
 def test_partner_worker_runs_connection_tests_without_celery_beat(
-    environment: dict[str, str], make_destination: Callable[..., Destination], tmp_path: Path
+    environment: dict[str, str], reachable: Destination, tmp_path: Path
 ) -> None:
-    contract = DestinationContract.objects.get(destination=make_destination())
+    contract = DestinationContract.objects.get(destination=reachable)
     command = [sys.executable, "-m", "celery", "-A", "config", "--quiet", "worker", "-Q", "acknowledgments", "-c", "2"]
     worker = Process(command, environment, tmp_path / "log")
     try:
@@ -43,12 +42,9 @@ def test_partner_worker_runs_connection_tests_without_celery_beat(
         worker.end()
 
 
-def test_poll_partners_command_works_without_a_worker(
-    environment: dict[str, str], make_destination: Callable[..., Destination]
-) -> None:
-    destination = make_destination()
+def test_poll_partners_command_works_without_a_worker(environment: dict[str, str], reachable: Destination) -> None:
     command = [sys.executable, "manage.py", "poll_partners", "--once"]
     subprocess.run(command, cwd=PROJECT, env=environment, check=True, timeout=60)
 
-    destination.refresh_from_db()
-    assert destination.polled_at is not None
+    reachable.refresh_from_db()
+    assert reachable.polled_at is not None

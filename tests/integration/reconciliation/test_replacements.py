@@ -141,7 +141,7 @@ def test_export_can_be_replaced_again_if_its_replacement_was_not_delivered() -> 
 
 def test_replacement_is_refused_after_concurrent_correction_to_completed() -> None:
     destination = DestinationFactory.create(approved=True)
-    original = _reconciled_to_failed(destination)
+    original = ExportFactory.create(destination=destination, reconciled_to_failed=True)
     with session("reconciliation") as correcting:
         correcting.execute("BEGIN")
         run(correcting, "correct", **_correction(original))
@@ -149,12 +149,6 @@ def test_replacement_is_refused_after_concurrent_correction_to_completed() -> No
         wait_until_blocked_by(correcting)
         correcting.execute("COMMIT")
     assert creating.result() == NotReplaceable(Status.COMPLETED, None)
-
-
-def _reconciled_to_failed(destination: Destination) -> ExportJob:
-    job = ExportFactory.create(destination=destination, unknown=True)
-    assert decisions.reconcile(job, Status.FAILED) is DecisionResult.RECORDED
-    return reload(job)
 
 
 def _correction(job: ExportJob) -> dict[str, Any]:
@@ -196,7 +190,7 @@ def test_replacement_inherits_the_delivery_key_and_destination() -> None:
 
 
 def test_replacement_export_requires_a_justification_if_it_could_duplicate_a_delivery() -> None:
-    original = _reconciled_to_failed(DestinationFactory.create(approved=True))
+    original = ExportFactory.create(reconciled_to_failed=True)
     assert isinstance(decisions.replacement(original, answers=decisions.SAFE_ANSWERS), Created)
     unknown = ExportFactory.create(unknown=True)
     result = decisions.replacement(unknown, answers=decisions.SAFE_ANSWERS)
@@ -206,7 +200,7 @@ def test_replacement_export_requires_a_justification_if_it_could_duplicate_a_del
         original_may_still_upload=replace(decisions.SAFE_ANSWERS.original_may_still_upload, yes=True),
     )
     assert isinstance(
-        decisions.replacement(_reconciled_to_failed(DestinationFactory.create(approved=True)), answers=may_upload),
+        decisions.replacement(ExportFactory.create(reconciled_to_failed=True), answers=may_upload),
         JustificationRequired,
     )
 
@@ -234,7 +228,7 @@ def test_replacement_request_is_idempotent_only_for_the_same_user() -> None:
 @pytest.mark.parametrize("building", [False, True])
 def test_replacement_is_not_authorized_after_original_is_corrected_to_completed(*, building: bool) -> None:
     destination = DestinationFactory.create(approved=True)
-    original = _reconciled_to_failed(destination)
+    original = ExportFactory.create(destination=destination, reconciled_to_failed=True)
     job = replace_export(original)
     if building:
         transitions.claim(job, destination)
@@ -274,7 +268,7 @@ def test_replacement_is_not_authorized_after_original_is_reconciled_as_completed
 
 def test_delivery_authorization_is_refused_after_waiting_for_a_concurrent_correction() -> None:
     destination = DestinationFactory.create(approved=True)
-    original = _reconciled_to_failed(destination)
+    original = ExportFactory.create(destination=destination, reconciled_to_failed=True)
     job = start_replacement(original, destination)
     with session("reconciliation") as correcting:
         correcting.execute("BEGIN")
@@ -287,7 +281,7 @@ def test_delivery_authorization_is_refused_after_waiting_for_a_concurrent_correc
 
 def test_correction_succeeds_after_waiting_for_a_concurrent_delivery_authorization() -> None:
     destination = DestinationFactory.create(approved=True)
-    original = _reconciled_to_failed(destination)
+    original = ExportFactory.create(destination=destination, reconciled_to_failed=True)
     job = start_replacement(original, destination)
     with session("worker") as authorizing:
         authorizing.execute("BEGIN")
@@ -316,7 +310,7 @@ def test_correction_succeeds_after_waiting_for_a_concurrent_delivery_authorizati
 
 def test_replacement_cannot_be_corrected_to_completed_while_another_replacement_is_active() -> None:
     destination = DestinationFactory.create(approved=True, terms={"acknowledgment_name": "{name}.ack"})
-    original = _reconciled_to_failed(destination)
+    original = ExportFactory.create(destination=destination, reconciled_to_failed=True)
     job = start_replacement(original, destination)
     transitions.authorize(job, destination)
     transitions.append_evidence(reload(job), transitions.about_to_publish(reload(job)))

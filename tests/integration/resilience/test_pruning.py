@@ -3,36 +3,37 @@
 from datetime import datetime, timedelta
 
 import pytest
-from allauth.usersessions.models import UserSession
-from django.contrib.sessions.models import Session
 from django.db import DatabaseError
 from django.db.models import Model
 from django.utils import timezone
 
 from exports.models import (
-    ContractDecision,
     DestinationContract,
     DestinationSecret,
     ExportAttemptEvent,
     ExportJob,
     FeedEvent,
     OutboxMessage,
-    RefusedEvent,
     Subscription,
 )
 from exports.notifications.feed import number_events
 from exports.operations.pruning import prune
-from exports.states import Approval, EventKind, HoldCause
+from exports.states import EventKind, HoldCause
 from tests.support.audit import find_violations
 from tests.support.constants import ALIASES
 from tests.support.factories import (
     ConnectionTestFactory,
+    ContractDecisionFactory,
     ContractFactory,
     DestinationFactory,
+    DestinationSecretFactory,
     ExportFactory,
     HoldFactory,
+    RefusedEventFactory,
+    SessionFactory,
     SubscriptionFactory,
-    UserFactory,
+    SubscriptionSecretFactory,
+    UserSessionFactory,
 )
 from tests.support.services import Services
 
@@ -62,16 +63,16 @@ def add_exports() -> Expectations:
     messages = {message.job_id: message for message in OutboxMessage.objects.all()}
     webhook = SubscriptionFactory.create(tenant=destination.tenant, url="https://crm.example/hook", kinds=[])
     Subscription.objects.update(cursor=events[old.id].number, newest=events[unsent.id].number)
-    RefusedEvent.objects.create(subscription=webhook, event=events[retried.id], since=days_ago(91), due_at=days_ago(0))
-    RefusedEvent.objects.create(subscription=webhook, event=events[abandoned.id], since=days_ago(91))
+    RefusedEventFactory.create(subscription=webhook, event=events[retried.id], since=days_ago(91), due_at=days_ago(0))
+    RefusedEventFactory.create(subscription=webhook, event=events[abandoned.id], since=days_ago(91))
     return {
         messages[old.id]: False,
         **{messages[job.id]: True for job in (unsent, queued, recent)},
         **{events[job.id]: False for job in (old, abandoned)},
         **{events[job.id]: True for job in (unsent, retried, recent)},
-        webhook.secrets.create(ciphertext=b"", ends_at=days_ago(1)): False,
-        webhook.secrets.create(ciphertext=b"", ends_at=days_ago(-1)): True,
-        webhook.secrets.create(ciphertext=b""): True,
+        SubscriptionSecretFactory.create(subscription=webhook, ends_at=days_ago(1)): False,
+        SubscriptionSecretFactory.create(subscription=webhook, ends_at=days_ago(-1)): True,
+        SubscriptionSecretFactory.create(subscription=webhook): True,
         HoldFactory.create(cause=HoldCause.FULL, ended_at=days_ago(8), released_at=days_ago(8)): False,
         HoldFactory.create(ended_at=days_ago(8), released_at=days_ago(8)): True,
         **dict.fromkeys(ExportAttemptEvent.objects.all(), True),
@@ -81,8 +82,8 @@ def add_exports() -> Expectations:
 def add_sessions() -> Expectations:
     rows: Expectations = {}
     for key, days in (("expired", 1), ("current", -1)):
-        rows[Session.objects.create(session_key=key, expire_date=days_ago(days))] = key == "current"
-        rows[UserSession.objects.create(session_key=key, user=UserFactory.create(), ip="127.0.0.1")] = key == "current"
+        rows[SessionFactory.create(session_key=key, expire_date=days_ago(days))] = key == "current"
+        rows[UserSessionFactory.create(session_key=key)] = key == "current"
     return rows
 
 
@@ -90,16 +91,10 @@ def add_contracts() -> Expectations:
     destination = DestinationFactory.create()
 
     def approve(days: int) -> tuple[DestinationContract, DestinationSecret]:
-        secret = destination.secrets.create(ciphertext=b"", created_at=days_ago(days))
+        secret = DestinationSecretFactory.create(destination=destination, created_at=days_ago(days))
         terms = {"credential_id": str(secret.id)}
         contract = ContractFactory.create(destination=destination, terms=terms, created_at=days_ago(days))
-        ContractDecision.objects.create(
-            contract=contract,
-            decision=Approval.CONFIRMED,
-            proposed_by=contract.created_by,
-            decided_by="user:bob",
-            decided_at=days_ago(days),
-        )
+        ContractDecisionFactory.create(contract=contract, decided_at=days_ago(days))
         return contract, secret
 
     contract, of_unknown_export = approve(300)

@@ -12,7 +12,7 @@ from exports.privacy.suppressions import MAX_MATCHES
 from tests.support.console.pages import EXPORTS, fill, sign_in_as
 from tests.support.constants import ALIASES
 from tests.support.contacts import delete, import_text, read_values, run_imports
-from tests.support.factories import DestinationFactory
+from tests.support.factories import ContractDraftFactory, DestinationFactory
 from tests.support.privacy import erase, suppress
 from tests.support.routing import RoleClient
 from tests.support.selections import GermanList
@@ -70,7 +70,7 @@ def test_erasure_removes_personal_values_from_filters_on_a_renamed_field(
     german: GermanList, manager: RoleClient
 ) -> None:
     cancel(german.create(selection={"conditions": [BY_PHONE]}))
-    ContractDraft.objects.create(destination=german.destination, base_version=1, changes={"filters": [BY_PHONE]})
+    ContractDraftFactory.create(destination=german.destination, base_version=1, changes={"filters": [BY_PHONE]})
     assert fill(manager, get_field_url(german, "phone"), key="mobile").status_code == 302
 
     erase(german.tenant, external_id="cy")

@@ -9,11 +9,19 @@ import pytest
 from config.dev.partner import PartnerAccount
 from exports import failpoints
 from exports.contacts.store import save_contacts
-from exports.models import AuditEntry, ContractDecision
+from exports.models import AuditEntry
 from exports.states import Status
 from tests.support.console.pages import EXPORTS, sign_in_as, signed_in, text_of
 from tests.support.constants import UNUSED_HOST_KEY
-from tests.support.factories import CallerFactory, ContractFactory, ExportFactory, Recipient, TenantFactory, UserFactory
+from tests.support.factories import (
+    CallerFactory,
+    ContractDecisionFactory,
+    ContractFactory,
+    ExportFactory,
+    Recipient,
+    TenantFactory,
+    UserFactory,
+)
 from tests.support.queries import reload
 from tests.support.recovery import recover
 from tests.support.sftp.servers import make_key, public_line
@@ -38,8 +46,7 @@ def test_receipt_still_describes_the_delivered_file_after_a_contract_change(
             "host_keys": [public_line(make_key()), partner.host_key],
         },
     )
-    approval = {"decision": "Confirmed", "proposed_by": version.created_by, "decided_by": "user:bob"}
-    ContractDecision.objects.update_or_create(contract=version, defaults=approval)
+    ContractDecisionFactory.create(contract=version)
     job = ExportFactory.create(destination=recipient.destination)
     caller = CallerFactory.create(tenants=[recipient.tenant])
     viewer = sign_in_as("Export viewers", recipient.tenant)

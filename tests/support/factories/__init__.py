@@ -1,29 +1,44 @@
 """Factories for test data. See tests/support/README.md for examples."""
 
 from tests.support.factories.accounts import (
+    AuthenticatorFactory,
     Caller,
     CallerFactory,
     ClientFactory,
+    MembershipFactory,
+    SessionFactory,
     TenantFactory,
     UserFactory,
+    UserSessionFactory,
     issue_token,
 )
 from tests.support.factories.batches import BatchState, ExportBatchFactory
 from tests.support.factories.contacts import ContactFactory, ContactFieldFactory, ImportFactory, SyncFactory
 from tests.support.factories.destinations import (
     ConnectionTestFactory,
+    ContractDecisionFactory,
+    ContractDraftFactory,
     ContractFactory,
     DestinationFactory,
+    DestinationSecretFactory,
     OverwriteAgreementFactory,
     Recipient,
     RecipientFactory,
     ScheduleFactory,
 )
-from tests.support.factories.exports import ExportFactory
+from tests.support.factories.exports import AttemptProgressFactory, ExportedContactsFactory, ExportFactory
+from tests.support.factories.heartbeats import HeartbeatFactory
 from tests.support.factories.holds import HoldFactory
-from tests.support.factories.subscriptions import SubscriptionFactory
+from tests.support.factories.notifications import (
+    FeedEventFactory,
+    RefusedEventFactory,
+    SubscriptionFactory,
+    SubscriptionSecretFactory,
+)
 
 __all__ = [
+    "AttemptProgressFactory",
+    "AuthenticatorFactory",
     "BatchState",
     "Caller",
     "CallerFactory",
@@ -31,19 +46,30 @@ __all__ = [
     "ConnectionTestFactory",
     "ContactFactory",
     "ContactFieldFactory",
+    "ContractDecisionFactory",
+    "ContractDraftFactory",
     "ContractFactory",
     "DestinationFactory",
+    "DestinationSecretFactory",
     "ExportBatchFactory",
     "ExportFactory",
+    "ExportedContactsFactory",
+    "FeedEventFactory",
+    "HeartbeatFactory",
     "HoldFactory",
     "ImportFactory",
+    "MembershipFactory",
     "OverwriteAgreementFactory",
     "Recipient",
     "RecipientFactory",
+    "RefusedEventFactory",
     "ScheduleFactory",
+    "SessionFactory",
     "SubscriptionFactory",
+    "SubscriptionSecretFactory",
     "SyncFactory",
     "TenantFactory",
     "UserFactory",
+    "UserSessionFactory",
     "issue_token",
 ]

@@ -1,4 +1,4 @@
-"""Factories for tenants, console users and API clients."""
+"""Factories for tenants, console users, their sessions and API clients."""
 
 import secrets
 from collections.abc import Sequence
@@ -8,13 +8,18 @@ from typing import Any
 from uuid import uuid4
 
 import factory
+from allauth.mfa.adapter import get_adapter
+from allauth.mfa.models import Authenticator
+from allauth.usersessions.models import UserSession
 from django.contrib.auth.models import Group, User
+from django.contrib.sessions.models import Session
+from django.utils import timezone
 from factory.base import Factory
 from factory.django import DjangoModelFactory
 
 from exports.contacts.store import save_contacts
 from exports.models import Client, ClientToken, Membership, Tenant
-from tests.support.constants import EXPORTS_URL, PASSWORD
+from tests.support.constants import EXPORTS_URL, PASSWORD, TOTP_SECRET
 from tests.support.routing import RoleClient
 
 
@@ -60,6 +65,51 @@ class UserFactory(DjangoModelFactory[User]):
             user.groups.add(Group.objects.get(name=role))
         Membership.objects.bulk_create(Membership(user=user, tenant=tenant) for tenant in tenants)
         return user
+
+
+class MembershipFactory(DjangoModelFactory[Membership]):
+    """Gives an existing user access to another tenant. For a new user, pass `tenants` to `UserFactory`."""
+
+    class Meta:
+        model = Membership
+
+    user = factory.SubFactory(UserFactory)
+    tenant = factory.SubFactory(TenantFactory)
+
+
+class AuthenticatorFactory(DjangoModelFactory[Authenticator]):
+    """Registers an authenticator app for a user. `secret` is the Base32 secret from which its codes are generated."""
+
+    class Meta:
+        model = Authenticator
+
+    class Params:
+        secret = TOTP_SECRET
+
+    user = factory.SubFactory(UserFactory)
+    type = Authenticator.Type.TOTP
+    data = factory.LazyAttribute(lambda row: {"secret": get_adapter().encrypt(row.secret)})
+
+
+class SessionFactory(DjangoModelFactory[Session]):
+    """Creates an empty Django session that expires in a day."""
+
+    class Meta:
+        model = Session
+
+    session_key = unique_name("session")
+    expire_date = factory.LazyFunction(lambda: timezone.now() + timedelta(days=1))
+
+
+class UserSessionFactory(DjangoModelFactory[UserSession]):
+    """Creates the record that links a session key to a user."""
+
+    class Meta:
+        model = UserSession
+
+    session_key = unique_name("session")
+    user = factory.SubFactory(UserFactory)
+    ip = "127.0.0.1"
 
 
 class ClientFactory(DjangoModelFactory[Client]):

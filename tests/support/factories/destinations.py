@@ -1,4 +1,4 @@
-"""Factories for destinations, contracts and schedules."""
+"""Factories for destinations, credentials, contracts and schedules."""
 
 import hashlib
 import os
@@ -22,6 +22,8 @@ from exports.credentials import Secret, encrypt
 from exports.files.baseline import apply_contract_change
 from exports.models import (
     ConnectionTest,
+    ContractDecision,
+    ContractDraft,
     Destination,
     DestinationContract,
     DestinationSecret,
@@ -30,7 +32,7 @@ from exports.models import (
     Schedule,
     Tenant,
 )
-from exports.states import BaselineChoice
+from exports.states import Approval, BaselineChoice
 from tests.support.constants import ACTOR, CLOSED_PORT, COLUMNS, CONTACT_COUNT, UNUSED_HOST_KEY
 from tests.support.factories.accounts import TenantFactory, unique_name
 from tests.support.queries import reload
@@ -47,7 +49,8 @@ class DestinationFactory(DjangoModelFactory[Destination]):
     """Creates a destination.
 
     The `approved` trait adds an active contract. Configure the contract with `terms={...}`, or pass any argument of
-    `ContractFactory` with the prefix `contract__`.
+    `ContractFactory` with the prefix `contract__`. The `write_only` trait adds an active contract that does not allow
+    reading files back from the partner's server.
     """
 
     class Meta:
@@ -61,9 +64,32 @@ class DestinationFactory(DjangoModelFactory[Destination]):
                 f"{__name__}.ContractFactory", "destination", active=True, terms=factory.SelfAttribute("..terms")
             )
         )
+        write_only = factory.Trait(
+            contract=factory.RelatedFactory(
+                f"{__name__}.ContractFactory",
+                "destination",
+                active=True,
+                terms=factory.LazyAttribute(lambda contract: {"may_read": False} | contract.factory_parent.terms),
+            )
+        )
 
     tenant = factory.SubFactory(TenantFactory)
     name = unique_name("partner")
+
+
+class DestinationSecretFactory(DjangoModelFactory[DestinationSecret]):
+    """Stores the credential `secret`, encrypted with the first of `keys`. By default, the configured keys are used."""
+
+    class Meta:
+        model = DestinationSecret
+
+    class Params:
+        secret = Secret(password="unused")
+        keys = factory.LazyFunction(lambda: get_settings().credential_keys)
+
+    destination = factory.SubFactory(DestinationFactory)
+    ciphertext = factory.LazyAttribute(lambda row: encrypt(row.secret, row.keys))
+    created_by = ACTOR
 
 
 class ContractFactory(DjangoModelFactory[DestinationContract]):
@@ -72,7 +98,8 @@ class ContractFactory(DjangoModelFactory[DestinationContract]):
     Args:
         terms: Fields of `Contract` that override the defaults.
         account: The SFTP account to deliver to. By default, the partner is unreachable.
-        password: The credential to store. Defaults to the account's password, if there is an account.
+        password: The password to store. Defaults to the account's password, if there is an account.
+        secret: The credential to store instead of a password, such as a private key.
         active: Whether the version becomes the destination's active contract.
         baseline: How to treat the delta baseline when an active contract is replaced.
     """
@@ -80,11 +107,14 @@ class ContractFactory(DjangoModelFactory[DestinationContract]):
     class Meta:
         model = DestinationContract
 
+    class Params:
+        password = factory.SelfAttribute("account.password", default=None)
+
     destination = factory.SubFactory(DestinationFactory)
     version = factory.LazyAttribute(lambda contract: contract.destination.contracts.count() + 1)
     terms = factory.LazyFunction(dict)
     account = None
-    password = factory.SelfAttribute("account.password", default=None)
+    secret = factory.LazyAttribute(lambda row: None if row.password is None else Secret(password=row.password))
     reason = "agreed"
     created_by = ACTOR
 
@@ -94,7 +124,10 @@ class ContractFactory(DjangoModelFactory[DestinationContract]):
     ) -> DestinationContract:
         destination = values["destination"]
         defaults = _get_default_terms(values.pop("account"))
-        defaults["credential_id"] = _store_password(destination, values.pop("password"))
+        if (secret := values.pop("secret")) is None:
+            defaults["credential_id"] = uuid.uuid4()
+        else:
+            defaults["credential_id"] = DestinationSecretFactory.create(destination=destination, secret=secret).id
         contract = Contract.model_validate(defaults | dict(values.pop("terms")))
         version = DestinationContract.objects.create(terms=contract.model_dump(mode="json"), **values)
         if active:
@@ -114,12 +147,28 @@ def _get_default_terms(account: PartnerAccount | None) -> dict[str, Any]:
     return terms | server | ENCRYPTION_TERMS | {"may_read": True}
 
 
-def _store_password(destination: Destination, password: str | None) -> uuid.UUID:
-    """Store a password as a credential, and return its ID. If `password` is None, return a random, unused ID."""
-    if password is None:
-        return uuid.uuid4()
-    ciphertext = encrypt(Secret(password=password), get_settings().credential_keys)
-    return DestinationSecret.objects.create(destination=destination, ciphertext=ciphertext, created_by=ACTOR).id
+class ContractDecisionFactory(DjangoModelFactory[ContractDecision]):
+    """Records a second user's approval of a contract version, without activating the version."""
+
+    class Meta:
+        model = ContractDecision
+
+    contract = factory.SubFactory(ContractFactory)
+    decision = Approval.CONFIRMED
+    proposed_by = factory.SelfAttribute("contract.created_by")
+    decided_by = "user:bob"
+    reason = "agreed"
+
+
+class ContractDraftFactory(DjangoModelFactory[ContractDraft]):
+    """Creates a user's unsubmitted `changes` to the latest version of a destination's contract."""
+
+    class Meta:
+        model = ContractDraft
+
+    destination = factory.SubFactory(DestinationFactory, approved=True)
+    author = "user:ann"
+    base_version = factory.LazyAttribute(lambda draft: draft.destination.contracts.count())
 
 
 class ConnectionTestFactory(DjangoModelFactory[ConnectionTest]):

@@ -1,4 +1,4 @@
-"""The export factory. Each export gets a real history, written by the production statements and database roles."""
+"""Factories for exports. Each export gets a real history, written by the production statements and database roles."""
 
 import uuid
 from dataclasses import dataclass, fields
@@ -6,11 +6,14 @@ from typing import Any
 
 import factory
 from factory.base import Factory
+from factory.django import DjangoModelFactory
 
 from exports.delivery.verdicts.evidence import Found, Reply, StatResult
-from exports.models import Destination, ExportJob
+from exports.files.contact_set import PART_SIZE
+from exports.models import AttemptProgress, Destination, ExportedContacts, ExportJob
 from exports.states import Authorization, FailureReason, Status, WriteResult, derive_delivery_key
-from tests.support import transitions
+from reconciliation.actions import DecisionResult
+from tests.support import decisions, transitions
 from tests.support.constants import CONTENT, LEASE_SECONDS, SHA256
 from tests.support.factories.destinations import ContractFactory, DestinationFactory
 from tests.support.queries import get_export, reload
@@ -27,6 +30,7 @@ class _Target:
     size: int = len(CONTENT)
     sha256: bytes = SHA256
     has_publish_result: bool = True
+    reconciled_to: Status | None = None
 
 
 class ExportFactory(Factory[ExportJob]):
@@ -61,6 +65,7 @@ class ExportFactory(Factory[ExportJob]):
         # In these two, the evidence does not include the result of the rename.
         unknown = factory.Trait(status=Status.OUTCOME_UNKNOWN, has_publish_result=False)
         completed_without_proof = factory.Trait(status=Status.COMPLETED, has_publish_result=False)
+        reconciled_to_failed = factory.Trait(unknown=True, reconciled_to=Status.FAILED)
 
     id = factory.LazyFunction(uuid.uuid4)
     original = None
@@ -76,7 +81,34 @@ class ExportFactory(Factory[ExportJob]):
         target = _Target(**{field.name: values.pop(field.name) for field in fields(_Target) if field.name in values})
         job = _insert(values.pop("id"), destination, original, values)
         _advance(job, destination, target)
+        if target.reconciled_to is not None:
+            assert decisions.reconcile(reload(job), target.reconciled_to) is DecisionResult.RECORDED
         return reload(job)
+
+
+class AttemptProgressFactory(DjangoModelFactory[AttemptProgress]):
+    """Records the progress of the current attempt of `job`."""
+
+    class Meta:
+        model = AttemptProgress
+
+    job = factory.SubFactory(ExportFactory, running=True)
+    attempt_id = factory.SelfAttribute("job.attempt_id")
+
+
+class ExportedContactsFactory(DjangoModelFactory[ExportedContacts]):
+    """Records that the file of `job` contains the contact whose primary key is `contact_id`."""
+
+    class Meta:
+        model = ExportedContacts
+
+    class Params:
+        job = factory.SubFactory(ExportFactory, completed=True)
+        contact_id = 0
+
+    attempt_id = factory.SelfAttribute("job.attempt_id")
+    part = factory.LazyAttribute(lambda row: row.contact_id // PART_SIZE)
+    members = factory.LazyAttribute(lambda row: (1 << row.contact_id % PART_SIZE).to_bytes(PART_SIZE // 8, "little"))
 
 
 def _insert(

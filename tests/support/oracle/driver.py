@@ -17,11 +17,10 @@ from exports import failpoints
 from exports.actions.change_contract import ApprovalResult
 from exports.actions.create_export import Created, create_export
 from exports.actions.holds import EndHoldRequest, end_hold
-from exports.conf import get_settings
 from exports.contacts.imports import import_file
 from exports.contacts.store import delete_contacts
 from exports.contracts.contract import Contract
-from exports.credentials import Secret, encrypt
+from exports.credentials import Secret
 from exports.delivery.delivery_connection import DeliveryAbortedError
 from exports.delivery.verdicts.evidence import NotPublishedReason
 from exports.files.baseline import list_choices, resend_all
@@ -31,7 +30,6 @@ from exports.models import (
     ConnectionTest,
     Contact,
     Destination,
-    DestinationSecret,
     ExportJob,
     Hold,
     ImportMode,
@@ -48,7 +46,7 @@ from reconciliation.polling import poll_destination
 from reconciliation.recovery import recover
 from tests.support import contracts, decisions, privacy
 from tests.support.database.cleanup import empty_tables
-from tests.support.factories import DestinationFactory, TenantFactory
+from tests.support.factories import DestinationFactory, DestinationSecretFactory, TenantFactory
 from tests.support.oracle.model import IDS, Terms, Values
 from tests.support.oracle.partner import PUBLIC_KEY
 from tests.support.queries import get_export
@@ -228,8 +226,9 @@ class Product:
 
     def _describe_connection(self, index: int) -> dict[str, Any]:
         account = self.servers.accounts[self.terms[index].account]
-        ciphertext = encrypt(Secret(password=account.password), get_settings().credential_keys)
-        secret = DestinationSecret.objects.create(destination=self.destinations[index], ciphertext=ciphertext)
+        secret = DestinationSecretFactory.create(
+            destination=self.destinations[index], secret=Secret(password=account.password)
+        )
         return {
             "host": account.host,
             "port": account.port,

@@ -1,0 +1,32 @@
+"""The factory for process heartbeats."""
+
+from datetime import timedelta
+from typing import Any
+
+import factory
+from factory.django import DjangoModelFactory
+
+from exports.models import ProcessHeartbeat
+from exports.models.base import ClockTimestamp
+from tests.support.factories.accounts import unique_name
+
+
+class HeartbeatFactory(DjangoModelFactory[ProcessHeartbeat]):
+    """Records a heartbeat dated `seconds_ago`, replacing any earlier heartbeat with the same `process_id`."""
+
+    class Meta:
+        model = ProcessHeartbeat
+
+    class Params:
+        seconds_ago = 0.0
+
+    process_id = unique_name("worker:host")
+    role = "worker"
+    seen_at = factory.LazyAttribute(lambda row: ClockTimestamp() - timedelta(seconds=row.seconds_ago))
+
+    @classmethod
+    def _create(cls, *_: Any, **values: Any) -> ProcessHeartbeat:
+        (heartbeat,) = ProcessHeartbeat.objects.bulk_create(
+            [ProcessHeartbeat(**values)], update_conflicts=True, unique_fields=["process_id"], update_fields=["seen_at"]
+        )
+        return heartbeat
