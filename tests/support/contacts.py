@@ -1,14 +1,10 @@
-"""Helpers for importing, reading, deleting and locking contacts."""
+"""Helpers for importing, reading and deleting contacts."""
 
-from collections.abc import Iterator
-from contextlib import contextmanager
 from io import StringIO
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-import psycopg
 from django.core.management import call_command
-from django.db import connection
 
 from exports.contacts import background
 from exports.contacts.fields import get_fields
@@ -24,14 +20,6 @@ def delete(tenant: Tenant, *external_ids: str) -> None:
     if external_ids:
         contacts = contacts.filter(external_id__in=external_ids)
     delete_contacts(tenant.id, list(contacts.values_list("id", flat=True)))
-
-
-@contextmanager
-def builds_blocked() -> Iterator[None]:
-    """Block the building of export files in all processes until the `with` block exits."""
-    with psycopg.connect(**connection.get_connection_params()) as holder:
-        holder.execute("LOCK TABLE contacts IN ACCESS EXCLUSIVE MODE")
-        yield
 
 
 def read_values(tenant: Tenant, key: str, *, normalized: bool = False) -> dict[str, str | None]:

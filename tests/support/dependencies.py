@@ -1,6 +1,7 @@
 """Skip or fail a test when the machine lacks a required program or privilege."""
 
 import os
+import shutil
 from typing import NoReturn
 
 import pytest
@@ -11,3 +12,9 @@ def skip_or_fail(reason: str) -> NoReturn:
     if os.environ.get("REQUIRE_SERVERS") == "1":
         pytest.fail(f"REQUIRE_SERVERS=1, but {reason}")
     pytest.skip(reason)
+
+
+def require_program(name: str) -> str:
+    """Return the path of a program, or skip the test if it is not installed."""
+    path = os.environ.get("PATH", "") + ":/usr/sbin:/usr/local/sbin:/sbin"
+    return shutil.which(name, path=path) or skip_or_fail(f"{name} is not installed")

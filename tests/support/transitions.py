@@ -8,7 +8,6 @@ from uuid import UUID
 
 from django.db import connections
 
-from exports.actions.request_cancellation import CancellationInput, Recorded, request_cancellation
 from exports.delivery.verdicts.evidence import (
     AboutToPublish,
     Document,
@@ -24,9 +23,9 @@ from exports.delivery.verdicts.evidence import (
 )
 from exports.models import CancellationRequest, Destination, ExportAttemptEvent, ExportJob
 from exports.states import Authorization, Claim, FailureReason, Status, WriteResult
+from tests.support.cancellation import build_cancellation, recorded, submit
 from tests.support.constants import CONTENT, LEASE_SECONDS, SHA256, WORKER_ID
 from tests.support.queries import get_attempt_id, get_contract_version, get_file_hash, get_terms, reload
-from tests.support.routing import run_as
 
 INCONCLUSIVE_EVIDENCE = Document(
     reference="ticket 1", observed_by="user:ann", observed_at=datetime(2026, 5, 3, tzinfo=UTC)
@@ -129,12 +128,7 @@ def reject(job: ExportJob, *reasons: str) -> ExportJob:
 
 def cancel(job: ExportJob, requested_by: str = "user:ann", reason: str | None = "wrong list") -> CancellationRequest:
     """Request cancellation of an export, and return the recorded request."""
-    request = CancellationInput(
-        tenant_id=job.tenant_id, job_id=job.id, request_id=uuid.uuid4(), requested_by=requested_by, reason=reason
-    )
-    result = run_as("api", request_cancellation, request)
-    assert isinstance(result, Recorded)
-    return result.request
+    return recorded(submit(build_cancellation(job, requested_by=requested_by, reason=reason)))
 
 
 def append_evidence(job: ExportJob, *records: Evidence | str) -> None:
@@ -172,6 +166,11 @@ def expire_lease(*jobs: ExportJob, seconds: float = 1.0) -> None:
 def backdate_wake_up(*jobs: ExportJob, seconds: float) -> None:
     """Set each export's last wake-up time to `seconds` ago."""
     _backdate("woken_at", jobs, seconds)
+
+
+def backdate_creation(job: ExportJob, seconds: float) -> None:
+    """Set an export's creation time to `seconds` ago."""
+    _backdate("created_at", [job], seconds)
 
 
 def _backdate(column: str, jobs: Sequence[ExportJob], seconds: float) -> None:

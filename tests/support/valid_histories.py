@@ -3,14 +3,21 @@
 from collections.abc import Callable
 
 from exports.models import Destination, ExportJob
-from exports.states import Authorization, FailureReason, Status, WriteResult
+from exports.states import FailureReason, Status, WriteResult
 from reconciliation.actions import count_evidence
 from reconciliation.managers import outcomes
-from tests.support.cancellation import build_cancellation, submit
 from tests.support.factories import ExportFactory
 from tests.support.queries import get_attempt_id, reload
 from tests.support.recovery import recover
-from tests.support.transitions import about_to_publish, append_evidence, authorize, claim, expire_lease, finish
+from tests.support.transitions import (
+    about_to_publish,
+    append_evidence,
+    cancel,
+    claim,
+    expire_lease,
+    finish,
+    stop,
+)
 
 
 def queued(destination: Destination) -> ExportJob:
@@ -31,47 +38,34 @@ def delivering(destination: Destination) -> ExportJob:
 def canceled(destination: Destination) -> ExportJob:
     """Create a queued export, and request its cancellation twice."""
     job = ExportFactory.create(destination=destination)
-    submit(build_cancellation(job))
-    submit(build_cancellation(job))
+    cancel(job)
+    cancel(job)
     return reload(job)
 
 
 def rejected(destination: Destination) -> ExportJob:
     """Create an export with the status `Rejected`."""
-    job = ExportFactory.create(destination=destination)
-    ExportJob.objects.db_manager("worker").reject(job_id=job.id, checked_version=1, reasons=["test"])
-    return reload(job)
+    return ExportFactory.create(destination=destination, rejected=True)
 
 
 def stop_requested(destination: Destination) -> ExportJob:
     """Create a running export with two stop requests."""
     job = ExportFactory.create(destination=destination, running=True)
-    submit(build_cancellation(job))
-    submit(build_cancellation(job))
+    cancel(job)
+    cancel(job)
     return reload(job)
 
 
 def stopped(destination: Destination) -> ExportJob:
     """Create an export that its worker stopped on request."""
-    job = stop_requested(destination)
-    ExportJob.objects.db_manager("worker").finish_stopped(
-        job_id=job.id, attempt_id=get_attempt_id(job), worker_id="worker:test", stop_point="while building"
-    )
-    submit(build_cancellation(job))
+    job = stop(stop_requested(destination))
+    cancel(job)
     return reload(job)
 
 
 def build_failed(destination: Destination) -> ExportJob:
     """Create an export whose build failed."""
-    job = ExportFactory.create(destination=destination, running=True)
-    ExportJob.objects.db_manager("worker").finish_failed(
-        job_id=job.id,
-        attempt_id=get_attempt_id(job),
-        worker_id="worker:test",
-        reason=FailureReason.BUILD_FAILED,
-        detail=None,
-    )
-    return reload(job)
+    return ExportFactory.create(destination=destination, failed=True)
 
 
 def requeued(destination: Destination) -> ExportJob:
@@ -105,7 +99,7 @@ def exhausted(destination: Destination) -> ExportJob:
 def completed(destination: Destination) -> ExportJob:
     """Create a completed export, then request its cancellation."""
     job = finish(ExportFactory.create(destination=destination, delivering=True))
-    submit(build_cancellation(job))
+    cancel(job)
     return reload(job)
 
 
@@ -131,22 +125,6 @@ def failed_by_recovery(destination: Destination) -> ExportJob:
     return reload(job)
 
 
-def reconcile(job: ExportJob, resolution: Status) -> ExportJob:
-    """Reconcile an unknown outcome."""
-    written = outcomes.db_manager("reconciliation").reconcile(
-        tenant_id=job.tenant_id,
-        job_id=job.id,
-        attempt_id=get_attempt_id(job),
-        resolution=resolution,
-        evidence_count=count_evidence(job.id, job.attempt_id),
-        reconciled_by="user:rita",
-        evidence_ref="ticket 1",
-        reason="the partner said so",
-    )
-    assert written is WriteResult.APPLIED
-    return reload(job)
-
-
 def correct(job: ExportJob, to: Status) -> ExportJob:
     """Correct an export's outcome to the given status."""
     written = outcomes.db_manager("reconciliation").correct(
@@ -168,7 +146,7 @@ def correct(job: ExportJob, to: Status) -> ExportJob:
 
 def reconciled(destination: Destination) -> ExportJob:
     """Create an export whose unknown outcome was reconciled as not delivered."""
-    return reconcile(unknown(destination), Status.FAILED)
+    return ExportFactory.create(destination=destination, reconciled_to_failed=True)
 
 
 def corrected_to_completed(destination: Destination) -> ExportJob:
@@ -183,10 +161,7 @@ def corrected_to_failed(destination: Destination) -> ExportJob:
 
 def delivering_replacement(destination: Destination) -> ExportJob:
     """Create a replacement that is authorized for delivery."""
-    job = ExportFactory.create(original=reconciled(destination))
-    claim(job, destination)
-    assert authorize(reload(job), destination) is Authorization.AUTHORIZED
-    return reload(job)
+    return ExportFactory.create(original=reconciled(destination), delivering=True)
 
 
 def replaced(destination: Destination) -> ExportJob:

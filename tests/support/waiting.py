@@ -61,12 +61,6 @@ def blocked_by(holder: int) -> list[int]:
     return _fetch_pids("SELECT pid FROM pg_stat_activity WHERE %s = ANY(pg_blocking_pids(pid))", holder)
 
 
-def wait_for_blocked_session(holder: int) -> int:
-    """Wait until the session `holder` blocks another session, and return the blocked session's PID."""
-    wait_until(lambda: bool(blocked_by(holder)))
-    return blocked_by(holder)[0]
-
-
 def is_alive(pid: int) -> bool:
     """Return whether the database session still exists."""
     return bool(_fetch_pids("SELECT pid FROM pg_stat_activity WHERE pid = %s", pid))

@@ -9,8 +9,8 @@ from tests.bench import deployment
 from tests.bench.bench import Bench
 from tests.bench.results import Figure, measure_seconds, percentile
 from tests.bench.workload import create_destination, create_in_background, run_partner, wait_for_status
-from tests.support.contacts import builds_blocked
 from tests.support.factories import ExportFactory
+from tests.support.waiting import lock_contacts
 
 EXPORT_RATE = 50
 REQUEST_INTERVAL_SECONDS = 0.1
@@ -37,7 +37,7 @@ def run(bench: Bench) -> Iterator[Figure]:
 
 
 def _measure_stops(bench: Bench, destination: Destination, api: deployment.Api) -> Figure:
-    with builds_blocked():
+    with lock_contacts():
         for _ in range(bench.rounds):
             ids = [job.id for job in ExportFactory.create_batch(deployment.SLOTS, destination=destination)]
             wait_for_status(ids, Status.RUNNING)

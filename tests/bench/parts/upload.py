@@ -13,8 +13,9 @@ from tests.bench.bench import Bench
 from tests.bench.programs import run_program
 from tests.bench.results import Figure, compare
 from tests.bench.workload import run_partner
+from tests.support.dependencies import require_program
 from tests.support.sftp.partner import TestPartner
-from tests.support.sftp.servers import require_program, write_private
+from tests.support.sftp.servers import write_private
 
 MEMORY = Path("/dev/shm")  # noqa: S108 - only the parent of a private temporary directory
 MIN_SPEED_OF_SFTP = 1.0

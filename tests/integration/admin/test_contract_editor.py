@@ -26,11 +26,11 @@ from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.sftp.keys import get_public_key
 from tests.support.console.pages import fields_of, fill, sign_in_as, signed_in, text_of
 from tests.support.constants import UNUSED_HOST_KEY
-from tests.support.contacts import builds_blocked
 from tests.support.contracts import CID, confirm, decline, finish_test, get_active_version_id, make_contract, propose
 from tests.support.factories import ContactFactory, ContactFieldFactory, DestinationFactory, UserFactory
 from tests.support.gnupg import run_gnupg
 from tests.support.routing import RoleClient
+from tests.support.waiting import lock_contacts
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
@@ -461,7 +461,7 @@ def test_approval_page_summarizes_contact_and_column_changes(bob: RoleClient, de
 def test_approval_page_opens_when_contacts_cannot_be_counted(bob: RoleClient, destination: Destination) -> None:
     version = propose(destination)
 
-    with builds_blocked():
+    with lock_contacts():
         assert "could not be counted in time; sends ID, Email" in text_of(bob.get(version_url(version)))
 
 

@@ -11,7 +11,7 @@ from django.utils import timezone
 
 from exports.models import Destination, DestinationContract, ExportJob, ProcessHeartbeat, Tenant
 from exports.states import HoldCause
-from tests.support.console.pages import backdate_creation, list_export_ids, signed_in, text_of
+from tests.support.console.pages import list_export_ids, signed_in, text_of
 from tests.support.constants import ALIASES
 from tests.support.contracts import confirm, propose
 from tests.support.factories import (
@@ -24,7 +24,7 @@ from tests.support.factories import (
 )
 from tests.support.gnupg import run_gnupg
 from tests.support.routing import RoleClient
-from tests.support.transitions import cancel
+from tests.support.transitions import backdate_creation, cancel
 
 pytestmark = [
     pytest.mark.django_db(transaction=True, databases=ALIASES),

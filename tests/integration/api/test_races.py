@@ -12,27 +12,15 @@ from django.db import connections, transaction
 
 from exports import failpoints
 from exports.models import ExportJob, OutboxMessage
+from tests.support.database.sessions import wait_until_blocked_by
 from tests.support.factories import Caller, DestinationFactory
 from tests.support.faults.wire_proxy import Fault, WireProxy
 from tests.support.routing import role
-from tests.support.waiting import wait_for_blocked_session
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from config.dev.stack import Stack
     from exports.models import Destination
 
-LOSSY = "lossy_api"
-pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", LOSSY])
-
-
-@pytest.fixture
-def proxy(stack: Stack) -> Iterator[WireProxy]:
-    with WireProxy("127.0.0.1", stack.postgres.port) as relay:
-        connections.databases[LOSSY] |= {"HOST": "127.0.0.1", "PORT": relay.port}
-        yield relay
-        connections[LOSSY].close()
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "lossy_api"])
 
 
 def post_in_its_own_thread(caller: Caller, body: dict[str, str], ready: Barrier | None = None) -> Any:
@@ -109,7 +97,7 @@ def test_duplicate_creation_request_waits_until_the_first_request_commits_or_rol
         with transaction.atomic(using="api"):
             holder = create_uncommitted(caller, destination, request_id)
             sent = thread.submit(post_in_its_own_thread, caller, body)
-            wait_for_blocked_session(holder)
+            wait_until_blocked_by(holder)
             transaction.set_rollback(not first_commits, using="api")
         response = sent.result(timeout=60)
 
@@ -118,22 +106,22 @@ def test_duplicate_creation_request_waits_until_the_first_request_commits_or_rol
 
 
 def test_export_creation_succeeds_if_the_database_response_is_lost_after_commit(
-    caller: Caller, destination: Destination, proxy: WireProxy
+    caller: Caller, destination: Destination, proxy: WireProxy, lossy_api: str
 ) -> None:
     proxy.inject("create_export", Fault.CUT_REPLY)
 
-    response = caller.post({"destination_id": str(destination.id)}, alias=LOSSY)
+    response = caller.post({"destination_id": str(destination.id)}, alias=lossy_api)
 
     assert response.status_code == 201
     assert response.json()["id"] == str(ExportJob.objects.get().id)
 
 
 def test_export_creation_can_be_retried_if_its_insert_never_reaches_the_database(
-    caller: Caller, destination: Destination, proxy: WireProxy
+    caller: Caller, destination: Destination, proxy: WireProxy, lossy_api: str
 ) -> None:
     proxy.inject("create_export", Fault.DROP_REQUEST)
 
-    lost = caller.post({"destination_id": str(destination.id)}, alias=LOSSY)
+    lost = caller.post({"destination_id": str(destination.id)}, alias=lossy_api)
 
     assert (lost.status_code, lost.json()["code"]) == (503, "Busy")
     assert int(lost["Retry-After"]) > 0
@@ -143,13 +131,13 @@ def test_export_creation_can_be_retried_if_its_insert_never_reaches_the_database
 
 
 def test_repeated_creation_request_returns_200_despite_a_lost_database_response(
-    caller: Caller, destination: Destination, proxy: WireProxy
+    caller: Caller, destination: Destination, proxy: WireProxy, lossy_api: str
 ) -> None:
     body = {"id": str(uuid.uuid4()), "destination_id": str(destination.id)}
     caller.post(body)
     proxy.inject("create_export", Fault.CUT_REPLY)
 
-    assert caller.post(body, alias=LOSSY).status_code == 200
+    assert caller.post(body, alias=lossy_api).status_code == 200
 
 
 def test_api_database_connection_uses_the_api_role() -> None:

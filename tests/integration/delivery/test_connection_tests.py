@@ -7,13 +7,14 @@ from typing import Any
 
 import pytest
 
+from config.dev.directory import find_free_port
 from exports.contracts.connection_report import ConnectionReport, StepName
 from exports.contracts.delivery import ExistenceCheck, Publishing
 from exports.delivery import connection_test, connections
 from exports.delivery.connection_test import run_connection_test
 from tests.support.sftp.flaky_server import Behaviour, FlakyFiles, run_flaky_server
 from tests.support.sftp.partner import TestPartner
-from tests.support.sftp.servers import free_port, make_key, public_line, run_openssh, run_proftpd
+from tests.support.sftp.servers import make_key, public_line, run_openssh, run_proftpd
 
 HIDES_FILES = "ForceCommand internal-sftp -P stat,lstat,fstat,opendir,readdir,read"
 
@@ -137,5 +138,5 @@ def test_unknown_host_key_is_included_in_the_connection_test_report(openssh: Tes
 
 
 def test_refused_connection_is_reported(openssh: TestPartner) -> None:
-    report, _ = run_test(openssh, port=free_port())
+    report, _ = run_test(openssh, port=find_free_port())
     assert "Connection refused" in report.problem

@@ -13,11 +13,13 @@ from typing import Any, cast
 import pytest
 
 from config.dev.demo.receivers import WebhookReceiver
+from config.dev.directory import find_free_port
 from exports.notifications.connections import NotificationError, post
 from exports.proxy import parse_proxy
 from exports.sftp.connection import ConnectError
+from tests.support.dependencies import require_program
 from tests.support.sftp.partner import Export, TestPartner
-from tests.support.sftp.servers import free_port, require_program, run_openssh
+from tests.support.sftp.servers import run_openssh
 from tests.support.subscriptions import enable_tls
 
 PROXY_ADDRESS = "127.0.0.9"
@@ -35,7 +37,7 @@ class RecordingHandler(BaseHTTPRequestHandler):
 
 @pytest.fixture(params=["socks5", "http"])
 def proxy_url(request: pytest.FixtureRequest, tmp_path: Path, settings: Any) -> Iterator[str]:
-    port = free_port()
+    port = find_free_port()
     if request.param == "socks5":
         command = [
             require_program("microsocks"),
@@ -76,7 +78,7 @@ def test_webhook_is_sent_through_the_proxy(tmp_path: Path, monkeypatch: pytest.M
 def test_proxy_failure_never_falls_back_to_a_direct_connection(
     proxy_url: str, openssh: TestPartner, settings: Any
 ) -> None:
-    for url in (proxy_url.replace("s3cret", "wrong"), f"http://127.0.0.1:{free_port()}"):
+    for url in (proxy_url.replace("s3cret", "wrong"), f"http://127.0.0.1:{find_free_port()}"):
         settings.EXPORTS = replace(settings.EXPORTS, outbound_proxy=url)
         with pytest.raises(ConnectError, match="outbound proxy"):
             Export(openssh).deliver()

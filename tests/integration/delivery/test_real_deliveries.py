@@ -10,8 +10,9 @@ from exports.contracts.delivery import ControlContent
 from exports.delivery import temporary_files
 from exports.delivery.verdicts.evidence import Reply
 from exports.delivery.verdicts.proof_rules import Conclusion
+from tests.support.dependencies import require_program
 from tests.support.sftp.partner import Export, TestPartner
-from tests.support.sftp.servers import require_program, run_openssh, run_proftpd
+from tests.support.sftp.servers import run_openssh, run_proftpd
 
 MAX_REQUESTS = 10
 """The maximum number of SFTP requests for a delivery that does not read the uploaded file back."""

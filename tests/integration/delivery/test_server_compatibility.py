@@ -18,9 +18,10 @@ from exports.delivery.verdicts.evidence import ServerResponse
 from exports.delivery.verdicts.proof_rules import Conclusion, Proof
 from exports.sftp.keys import InvalidCredentialError, KeyType, generate_private_key, get_public_key
 from exports.states import HoldCause
+from tests.support.dependencies import require_program
 from tests.support.sftp.flaky_server import Behaviour, FlakyFiles, run_flaky_server
 from tests.support.sftp.partner import Export, TestPartner
-from tests.support.sftp.servers import make_key, require_program, run_erlang, run_openssh
+from tests.support.sftp.servers import make_key, run_erlang, run_openssh
 
 HIDES_FILES = "ForceCommand internal-sftp -P stat,lstat,opendir"
 

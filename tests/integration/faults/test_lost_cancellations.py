@@ -6,16 +6,16 @@ I6, I9).
 
 from __future__ import annotations
 
-import uuid
 from typing import TYPE_CHECKING
 
 import pytest
 from django.db import connections
 
-from exports.actions.request_cancellation import Busy, BusyCause, CancellationInput, Recorded, request_cancellation
+from exports.actions.request_cancellation import Busy, BusyCause, Recorded, request_cancellation
 from exports.models import CancellationRequest
 from exports.states import CancellationOutcome, Status
-from tests.support.constants import ACTOR, ALIASES
+from tests.support.cancellation import build_cancellation
+from tests.support.constants import ALIASES
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.relay import AcceptMode
 from tests.support.faults.wire_proxy import Fault, containing
@@ -47,10 +47,6 @@ LOSSES = (Fault.CUT_REPLY, Fault.DROP_REQUEST)
 each_loss = pytest.mark.parametrize("loss", LOSSES, ids=[loss.name for loss in LOSSES])
 
 
-def build_request(job: ExportJob) -> CancellationInput:
-    return CancellationInput(tenant_id=job.tenant_id, job_id=job.id, request_id=uuid.uuid4(), requested_by=ACTOR)
-
-
 def outcome_of(result: CancellationResult) -> str:
     assert isinstance(result, Recorded)
     return result.request.outcome
@@ -67,7 +63,7 @@ def test_cancellation_interrupted_before_commit_changes_nothing(
     step: str, loss: Fault, proxy: WireProxy, lossy_api: str, recipient: Recipient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
-    request = build_request(job)
+    request = build_cancellation(job)
     injected = proxy.inject(STEPS[step], loss)
 
     assert run_as(lossy_api, request_cancellation, request) == Busy(request.request_id, BusyCause.UNKNOWN)
@@ -83,7 +79,7 @@ def test_cancellation_succeeds_on_retry_if_its_commit_never_reaches_the_database
     proxy: WireProxy, lossy_api: str, recipient: Recipient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
-    request = build_request(job)
+    request = build_cancellation(job)
     injected = proxy.inject(containing("COMMIT"), Fault.DROP_REQUEST)
 
     assert run_as(lossy_api, request_cancellation, request) == Busy(request.request_id, BusyCause.UNKNOWN)
@@ -116,7 +112,7 @@ def test_cancellation_with_a_lost_commit_response_returns_the_recorded_outcome(
     recipient: Recipient,
 ) -> None:
     job = arrange(recipient)
-    request = build_request(job)
+    request = build_cancellation(job)
     injected = proxy.inject(containing("COMMIT"), Fault.CUT_REPLY)
 
     result = run_as(lossy_api, request_cancellation, request)
@@ -132,7 +128,7 @@ def test_cancellation_result_is_unknown_until_the_database_is_reachable_again(
 ) -> None:
     monkeypatch.setattr("exports.database.lost_response.REREAD_TIMEOUT_SECONDS", 0.3)
     job = ExportFactory.create(destination=recipient.destination)
-    request = build_request(job)
+    request = build_cancellation(job)
     injected = proxy.inject(
         containing("COMMIT"), Fault.CUT_REPLY, then=lambda: proxy.set_accept_mode(AcceptMode.CLOSED)
     )

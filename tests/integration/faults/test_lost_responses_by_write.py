@@ -11,12 +11,13 @@ import pytest
 from exports.database import lost_response
 from exports.states import Status
 from tests.support.constants import ALIASES
+from tests.support.database.sessions import wait_until_blocked_by
 from tests.support.factories import Recipient
 from tests.support.faults import attempt_writes
 from tests.support.faults.attempt_writes import ATTEMPT_WRITES, AttemptWrite
 from tests.support.faults.relay import AcceptMode
 from tests.support.faults.wire_proxy import Fault
-from tests.support.waiting import WAIT_TIMEOUT_SECONDS, lock_export_tables, wait_for_blocked_session, wait_until
+from tests.support.waiting import WAIT_TIMEOUT_SECONDS, lock_export_tables, wait_until
 from tests.support.worker import LocalWorker
 
 if TYPE_CHECKING:
@@ -132,7 +133,7 @@ def test_write_in_a_terminated_session_is_retried_or_reported_as_not_applied(
     context = write.prepare(recipient, lossy)
     with lock_export_tables() as holder:
         future = local_worker.call(lambda: write.write(context), using=lossy)
-        end_session(superuser_connection, wait_for_blocked_session(holder))
+        end_session(superuser_connection, wait_until_blocked_by(holder))
 
     assert future.result() == write.after_lost_request
     assert context.status() == (write.after if write.retries() else write.before)

@@ -10,12 +10,13 @@ from django.db import connections
 from exports import failpoints
 from exports.states import Status
 from tests.support.constants import ALIASES
+from tests.support.database.sessions import wait_until_blocked_by
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.attempt_writes import ATTEMPT_WRITES, AttemptWrite
 from tests.support.faults.wire_proxy import Fault
 from tests.support.queries import get_transitions, reload
 from tests.support.recovery import recover
-from tests.support.waiting import lock_export_tables, wait_for_blocked_session
+from tests.support.waiting import lock_export_tables
 from tests.support.worker import LocalWorker
 
 if TYPE_CHECKING:
@@ -48,7 +49,7 @@ def test_write_waiting_for_a_lock_has_a_known_result_after_a_database_restart(
     context = write.prepare(recipient, "worker")
     with lock_export_tables() as holder:
         future = local_worker.call(lambda: write.write(context))
-        wait_for_blocked_session(holder)
+        wait_until_blocked_by(holder)
         restart()
 
     assert future.result() == write.after_lost_request

@@ -15,7 +15,6 @@ from exports.states import Status
 from reconciliation import recovery
 from tests.support.broker.messages import get_all_messages
 from tests.support.constants import ALIASES
-from tests.support.contacts import builds_blocked
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.processes import running_dispatcher, running_worker, worker_environment
 from tests.support.queries import get_lease_expiry, get_transitions, is_lease_expired, reload
@@ -122,7 +121,7 @@ def test_worker_restarts_during_a_build_do_not_count_toward_the_attempt_limit(
     job = ExportFactory.create(destination=recipient.destination)
     environment = worker_environment(stack.broker.url(), spool, **SINGLE_ATTEMPT)
     with ExitStack() as processes, ExitStack() as blocked:
-        blocked.enter_context(builds_blocked())
+        blocked.enter_context(lock_contacts())
 
         def start_worker(name: str) -> Process:
             return processes.enter_context(running_worker(environment, spool.parent / f"{name}.log"))

@@ -13,10 +13,11 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from tests.support.constants import ALIASES
+from tests.support.database.sessions import wait_until_blocked_by
 from tests.support.factories import Recipient
 from tests.support.faults.attempt_writes import ATTEMPT_WRITES, AttemptWrite
 from tests.support.faults.wire_proxy import Fault
-from tests.support.waiting import is_alive, lock_export_row, wait_for_blocked_session, wait_until
+from tests.support.waiting import is_alive, lock_export_row, wait_until
 from tests.support.worker import LocalWorker
 
 if TYPE_CHECKING:
@@ -48,7 +49,7 @@ def make_zombie(
     found: list[int] = []
 
     injected = proxy.inject(
-        write.statement, Fault.LOSE_CLIENT, then=lambda: found.append(wait_for_blocked_session(holder))
+        write.statement, Fault.LOSE_CLIENT, then=lambda: found.append(wait_until_blocked_by(holder))
     )
     future = local_worker.call(lambda: write.write(context), using="lossy")
     injected.wait()

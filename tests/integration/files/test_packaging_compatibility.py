@@ -17,9 +17,8 @@ from exports.contracts.pgp import find_usable_keys
 from exports.errors import ExportBuildError
 from exports.files.packing import pack
 from tests.support.contracts import make_contract
-from tests.support.dependencies import skip_or_fail
+from tests.support.dependencies import require_program, skip_or_fail
 from tests.support.gnupg import GnuPG, run_gnupg
-from tests.support.sftp.servers import require_program
 
 CONTENT = b"".join(hashlib.sha256(bytes(size)).hexdigest().encode() + b"\n" for size in range(2000))
 NAME = "files@partner.example"

@@ -20,11 +20,12 @@ from exports.queue.holds import run_once
 from exports.queue.policy import Decision, evaluate_contract
 from exports.states import HoldCause, Status
 from tests.support.audit import find_violations
-from tests.support.console.pages import EXPORTS, backdate_creation, fields_of, fill, text_of
+from tests.support.console.pages import EXPORTS, fields_of, fill, text_of
 from tests.support.constants import ALIASES
 from tests.support.factories import ContractFactory, DestinationFactory, HoldFactory, ScheduleFactory
 from tests.support.routing import RoleClient, run_as
 from tests.support.selections import GermanList
+from tests.support.transitions import backdate_creation
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 

@@ -12,7 +12,6 @@ from exports.notifications.subscribe import redeliver
 from exports.queue.holds import hold_for_review
 from exports.states import FailureReason, Status
 from tests.support import transitions
-from tests.support.console.pages import backdate_creation
 from tests.support.contracts import propose
 from tests.support.factories import (
     CallerFactory,
@@ -30,7 +29,7 @@ from tests.support.factories import (
 )
 from tests.support.privacy import suppress
 from tests.support.routing import run_as
-from tests.support.transitions import cancel
+from tests.support.transitions import backdate_creation, cancel
 
 
 class PageData:

@@ -8,11 +8,9 @@ from html.parser import HTMLParser
 from typing import Any
 
 import pytest
-from django.db import connections
 
 from exports.access import GROUPS
 from exports.actions import bulk_action
-from exports.models import ExportJob
 from tests.support.factories import UserFactory
 from tests.support.routing import RoleClient, run_as
 
@@ -142,15 +140,6 @@ def confirm(browser: RoleClient, path: str, **values: object) -> Any:
     assert review_page.status_code == 200, review_page.status_code
     assert "Check your answers" in text_of(review_page), text_of(review_page)
     return browser.post(path, {**fields_of(review_page), "confirmed": "yes"})
-
-
-def backdate_creation(job: ExportJob, seconds: float) -> None:
-    """Set an export's creation time to `seconds` ago."""
-    with connections["default"].cursor() as cursor:
-        cursor.execute(
-            "UPDATE export_jobs SET created_at = clock_timestamp() - make_interval(secs => %s) WHERE id = %s",
-            [seconds, job.id],
-        )
 
 
 def run_bulk_actions() -> None:

@@ -12,6 +12,7 @@ from django.db import connections
 
 from exports.sql import STATEMENTS
 from exports.states import Role
+from tests.support.waiting import WAIT_TIMEOUT_SECONDS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -27,9 +28,6 @@ ALIAS_OF: dict[str, str] = {
     Role.RETENTION: "retention",
 }
 """The database alias of each role in the test settings."""
-
-WAIT_SECONDS = 10.0
-"""The timeout that keeps a broken test from hanging."""
 
 
 @contextmanager
@@ -69,17 +67,17 @@ class Background:
         return self._thread.is_alive()
 
     def result(self) -> Any:
-        self._thread.join(WAIT_SECONDS)
+        self._thread.join(WAIT_TIMEOUT_SECONDS)
         assert not self._thread.is_alive(), "the call did not end"
         if self._error is not None:
             raise self._error
         return self._value
 
 
-def wait_until_blocked_by(holder: psycopg.Connection[Any]) -> int:
-    """Wait until another session is blocked by `holder`, and return that session's PID."""
-    pid = holder.info.backend_pid
-    deadline = time.monotonic() + WAIT_SECONDS
+def wait_until_blocked_by(holder: psycopg.Connection[Any] | int) -> int:
+    """Wait until another session is blocked by `holder` (a connection or PID), and return that session's PID."""
+    pid = holder if isinstance(holder, int) else holder.info.backend_pid
+    deadline = time.monotonic() + WAIT_TIMEOUT_SECONDS
     with session("default") as observer:
         while time.monotonic() < deadline:
             row = observer.execute(

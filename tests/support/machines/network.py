@@ -8,7 +8,6 @@ from __future__ import annotations
 import os
 import platform
 import secrets
-import shutil
 import subprocess
 import sys
 from contextlib import ExitStack, contextmanager
@@ -18,7 +17,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.support.dependencies import skip_or_fail
+from tests.support.dependencies import require_program, skip_or_fail
 from tests.support.machines.port_forwarder import LISTENING
 from tests.support.processes import Process
 
@@ -92,14 +91,14 @@ def _machine(cleanup: ExitStack, name: str, bridge: str, address: str, clock: di
     _ip("-n", name, "addr", "add", f"{address}/24", "dev", "eth0")
     _ip("-n", name, "link", "set", "eth0", "up")
     _ip("-n", name, "link", "set", "lo", "up")
-    return Machine(name, address, clock, (_program("ip"), "netns", "exec", name))
+    return Machine(name, address, clock, (require_program("ip"), "netns", "exec", name))
 
 
 def require_root() -> None:
     """Skip the test unless network namespaces can be created."""
     if os.geteuid() != 0:
         pytest.skip("Creating network namespaces requires root")
-    _program("ip")
+    require_program("ip")
     name = f"try{secrets.token_hex(3)}"
     try:
         _ip("netns", "add", name)
@@ -119,13 +118,12 @@ def skewed_clocks(minutes: int) -> list[dict[str, str]]:
     return [{}, *(fake | {"FAKETIME": f"{sign}{minutes}m"} for sign in "+-")]
 
 
-def _program(name: str) -> str:
-    found = shutil.which(name, path=f"{os.environ.get('PATH', '')}:/usr/sbin:/sbin")
-    return found or skip_or_fail(f"{name} is not installed")
-
-
 def _ip(*arguments: str) -> None:
     result = subprocess.run(
-        [_program("ip"), *arguments], capture_output=True, text=True, check=False, timeout=COMMAND_TIMEOUT_SECONDS
+        [require_program("ip"), *arguments],
+        capture_output=True,
+        text=True,
+        check=False,
+        timeout=COMMAND_TIMEOUT_SECONDS,
     )
     assert result.returncode == 0, f"ip {' '.join(arguments)}: {result.stderr}"

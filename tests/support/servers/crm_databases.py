@@ -15,8 +15,7 @@ import pymysql
 
 from config.dev.directory import StackDirectory
 from config.dev.postgres import Postgres, get_server_account
-from tests.support.dependencies import skip_or_fail
-from tests.support.sftp.servers import require_program
+from tests.support.dependencies import require_program, skip_or_fail
 
 
 @dataclass(frozen=True)

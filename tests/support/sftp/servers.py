@@ -3,7 +3,6 @@
 import grp
 import os
 import pwd
-import shutil
 import socket
 import subprocess
 import time
@@ -15,19 +14,14 @@ import asyncssh
 import psutil
 import pytest
 
+from config.dev.directory import find_free_port
 from exports.contracts.contract import Contract
 from exports.credentials import Secret
-from tests.support.dependencies import skip_or_fail
+from tests.support.dependencies import require_program
 from tests.support.sftp.partner import TestPartner
 
-_PATH = os.environ.get("PATH", "") + ":/usr/sbin:/usr/local/sbin"
 _START_SECONDS = 20
 _UNPRIVILEGED = 65_534  # ProFTPD refuses to serve as root
-
-
-def require_program(name: str) -> str:
-    """Return the path of a program, or skip the test if it is not installed."""
-    return shutil.which(name, path=_PATH) or skip_or_fail(f"{name} is not installed")
 
 
 def make_key(algorithm: str = "ssh-ed25519") -> asyncssh.SSHKey:
@@ -49,13 +43,6 @@ def write_private(path: Path, text: str) -> None:
     """Write a file that only its owner can access (mode 0600), as SSH servers require for private keys."""
     path.touch(mode=0o600)
     path.write_text(text)
-
-
-def free_port() -> int:
-    """Return a currently unused loopback port."""
-    with socket.socket() as sock:
-        sock.bind(("127.0.0.1", 0))
-        return int(sock.getsockname()[1])
 
 
 @contextmanager
@@ -92,7 +79,7 @@ def run_openssh(directory: Path, *lines: str, host_key: str = "ssh-ed25519") -> 
     program = require_program("sshd")
     key = make_key(host_key)
     user_key = make_key()
-    port = free_port()
+    port = find_free_port()
     root = directory / "upload"
     root.mkdir(parents=True)
     write_private(directory / "host_key", private_text(key))
@@ -130,7 +117,7 @@ def run_proftpd(directory: Path, *lines: str, modules: tuple[str, ...] = ()) -> 
     program = require_program("proftpd")
     key = make_key("ssh-rsa")
     user_key = make_key()
-    port = free_port()
+    port = find_free_port()
     uid = os.geteuid() or _UNPRIVILEGED
     root = directory / "upload"
     root.mkdir(parents=True)
@@ -183,7 +170,7 @@ def run_rclone(directory: Path, *options: str) -> Iterator[TestPartner]:
     """Run `rclone serve sftp`. This server overwrites files on rename and ignores the flag for exclusive creation."""
     program = require_program("rclone")
     key = make_key()
-    port = free_port()
+    port = find_free_port()
     root = directory / "upload"
     root.mkdir(parents=True)
     write_private(directory / "host_key", private_text(key))
@@ -214,7 +201,7 @@ def run_erlang(directory: Path) -> Iterator[TestPartner]:
     """Run Erlang/OTP's SFTP server, which closes the channel on an unknown extension."""
     program = require_program("erl")
     key = make_key("ssh-rsa")
-    port = free_port()
+    port = find_free_port()
     root = directory / "upload"
     root.mkdir(parents=True)
     write_private(directory / "ssh_host_rsa_key", private_text(key, "pkcs1-pem"))

@@ -16,7 +16,7 @@ from config.process_group import EXIT_TIMEOUT_SECONDS
 from exports import metrics
 from exports.conf import ExportSettings
 from exports.operations.prometheus import GAUGES
-from tests.support.sftp.servers import require_program
+from tests.support.dependencies import require_program
 
 DEPLOY = PROJECT / "deploy"
 COMPOSE = yaml.safe_load((DEPLOY / "compose.yml").read_text())
