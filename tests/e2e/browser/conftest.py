@@ -9,7 +9,7 @@ from django.contrib.auth.models import User
 from playwright.sync_api import sync_playwright
 
 from tests.support.browser.chromium import find_chromium
-from tests.support.browser.visitor import Visitor
+from tests.support.browser.tab import BrowserTab
 from tests.support.dependencies import skip_or_fail
 from tests.support.factories import UserFactory
 
@@ -43,30 +43,30 @@ def chromium(django_db_setup: None) -> Iterator[Browser]:  # noqa: ARG001 - orde
 
 
 @pytest.fixture
-def visit(chromium: Browser, address: str) -> Iterator[Callable[..., Visitor]]:
+def open_tab(chromium: Browser, address: str) -> Iterator[Callable[..., BrowserTab]]:
     """Return a function that opens a browser tab for a user, or for an anonymous visitor if given None.
 
     Teardown fails the test if any tab recorded an error or an accessibility violation.
     """
-    visitors: list[Visitor] = []
+    tabs: list[BrowserTab] = []
 
-    def enter(user: User | None, **context: Any) -> Visitor:
+    def enter(user: User | None, **context: Any) -> BrowserTab:
         context.setdefault("viewport", {"width": 1280, "height": 900})
         has_scripts = context.get("java_script_enabled", True)
-        visitor = Visitor(chromium.new_context(base_url=address, **context), has_scripts=has_scripts)
-        visitors.append(visitor)
+        tab = BrowserTab(chromium.new_context(base_url=address, **context), has_scripts=has_scripts)
+        tabs.append(tab)
         if user is not None:
-            visitor.sign_in(user)
-        return visitor
+            tab.sign_in(user)
+        return tab
 
     yield enter
-    for visitor in visitors:
-        visitor.context.close()
-    assert [visitor.errors for visitor in visitors if visitor.errors] == []
-    assert [visitor.violations for visitor in visitors if visitor.violations] == []
+    for tab in tabs:
+        tab.context.close()
+    assert [tab.errors for tab in tabs if tab.errors] == []
+    assert [tab.violations for tab in tabs if tab.violations] == []
 
 
 @pytest.fixture
-def operator(visit: Callable[..., Visitor], tenant: Tenant) -> Visitor:
+def operator(open_tab: Callable[..., BrowserTab], tenant: Tenant) -> BrowserTab:
     """Return a browser tab that is signed in as the export operator `olga`."""
-    return visit(UserFactory.create(tenants=[tenant], role="Export operators", username="olga"))
+    return open_tab(UserFactory.create(tenants=[tenant], role="Export operators", username="olga"))

@@ -5,7 +5,7 @@ from collections.abc import Callable
 import pytest
 
 from exports.models import Tenant
-from tests.support.browser.visitor import Visitor
+from tests.support.browser.tab import BrowserTab
 from tests.support.constants import ALIASES
 from tests.support.factories import UserFactory
 
@@ -14,8 +14,8 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 ADMINISTRATORS = "Export administrators"
 
 
-def test_client_token_is_shown_once_and_can_be_revoked(visit: Callable[..., Visitor], tenant: Tenant) -> None:
-    ann = visit(UserFactory.create(tenants=[tenant], role=ADMINISTRATORS, username="ann"))
+def test_client_token_is_shown_once_and_can_be_revoked(open_tab: Callable[..., BrowserTab], tenant: Tenant) -> None:
+    ann = open_tab(UserFactory.create(tenants=[tenant], role=ADMINISTRATORS, username="ann"))
     page = ann.open("/admin/exports/client/")
     page.get_by_role("link", name="Add an API client").click()
     page.get_by_label("Name", exact=True).fill("crm")

@@ -14,7 +14,7 @@ from django.utils.text import slugify
 from config.dev.processes import PROJECT
 from exports.actions import bulk_action
 from exports.models import BulkAction, Destination
-from tests.support.browser.visitor import SCHEMES, Visitor
+from tests.support.browser.tab import SCHEMES, BrowserTab
 from tests.support.console.crawler import Page, list_pages, resolve_url
 from tests.support.console.page_data import PageData
 from tests.support.console.pages import EXPORTS, run_bulk_actions, signed_in
@@ -58,43 +58,45 @@ def urls(owner: User) -> dict[str, str]:
     return urls | {page.name: resolve_url(client, page) for page in pages}
 
 
-def get_overflow(visitor: Visitor) -> int:
+def get_overflow(tab: BrowserTab) -> int:
     """Return the number of pixels by which the page is wider than the viewport."""
-    return int(visitor.page.evaluate("document.documentElement.scrollWidth - document.documentElement.clientWidth"))
+    return int(tab.page.evaluate("document.documentElement.scrollWidth - document.documentElement.clientWidth"))
 
 
-def test_main_pages_are_accessible_on_a_phone(visit: Callable[..., Visitor], owner: User, urls: dict[str, str]) -> None:
-    visitor = visit(owner, viewport={"width": min(WIDTHS), "height": 800})
+def test_main_pages_are_accessible_on_a_phone(
+    open_tab: Callable[..., BrowserTab], owner: User, urls: dict[str, str]
+) -> None:
+    tab = open_tab(owner, viewport={"width": min(WIDTHS), "height": 800})
 
     for name in MAIN_PAGES:
-        visitor.open(urls[name])
+        tab.open(urls[name])
         for scheme in SCHEMES:
-            visitor.check_accessibility(name, scheme)
-        assert get_overflow(visitor) == 0, name
+            tab.check_accessibility(name, scheme)
+        assert get_overflow(tab) == 0, name
 
 
 @pytest.mark.soak
 @pytest.mark.parametrize("shard", range(SHARDS))
 def test_every_page_is_accessible_at_each_width_and_color_scheme(
-    visit: Callable[..., Visitor], owner: User, urls: dict[str, str], shard: int
+    open_tab: Callable[..., BrowserTab], owner: User, urls: dict[str, str], shard: int
 ) -> None:
-    visitor = visit(owner)
-    visitor.open(reverse("admin:fields")).locator("main").get_by_role("button", name=PageData.TENANT_NAME).click()
+    tab = open_tab(owner)
+    tab.open(reverse("admin:fields")).locator("main").get_by_role("button", name=PageData.TENANT_NAME).click()
 
     for name, url in sorted(urls.items())[shard::SHARDS]:
-        if "<html" not in visitor.context.request.get(url).text():
+        if "<html" not in tab.context.request.get(url).text():
             continue
-        page = visitor.open(url)
+        page = tab.open(url)
         for width in WIDTHS:
             page.set_viewport_size({"width": width, "height": 800})
             for scheme in SCHEMES:
-                visitor.check_accessibility(f"{name} at {width} px", scheme)
+                tab.check_accessibility(f"{name} at {width} px", scheme)
                 page.screenshot(path=SCREENSHOTS / f"{width}-{scheme}" / f"{slugify(name)}.png", full_page=True)
-            if overflow := get_overflow(visitor):
-                visitor.violations.append(f"{name} at {width} px: {overflow} px too wide")
+            if overflow := get_overflow(tab):
+                tab.violations.append(f"{name} at {width} px: {overflow} px too wide")
 
 
-def test_receipt_prints_on_one_page_without_controls(operator: Visitor, approved_destination: Destination) -> None:
+def test_receipt_prints_on_one_page_without_controls(operator: BrowserTab, approved_destination: Destination) -> None:
     job = ExportFactory.create(destination=approved_destination, completed=True)
     page = operator.open(f"{EXPORTS}{job.id}/receipt/")
     page.set_viewport_size({"width": A4_CONTENT_WIDTH, "height": 1_000})
@@ -108,11 +110,11 @@ def test_receipt_prints_on_one_page_without_controls(operator: Visitor, approved
     assert len(re.findall(rb"/Type /Page\b", page.pdf(format="A4"))) == 1
 
 
-def test_sidebar_loads_the_number_of_exports_needing_attention(operator: Visitor) -> None:
+def test_sidebar_loads_the_number_of_exports_needing_attention(operator: BrowserTab) -> None:
     operator.open(EXPORTS).get_by_role("link", name=re.compile(r"Needs attention \d")).wait_for()
 
 
-def test_browser_checks_detect_axe_and_csp_violations(operator: Visitor) -> None:
+def test_browser_checks_detect_axe_and_csp_violations(operator: BrowserTab) -> None:
     page = operator.open(EXPORTS)
     page.locator("main").evaluate("main => main.insertAdjacentHTML('beforeend', '<input><img src=/x.png>')")
     page.evaluate("document.body.append(Object.assign(document.createElement('script'), { text: '1' }))")

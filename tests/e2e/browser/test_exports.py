@@ -9,7 +9,7 @@ from playwright.sync_api import expect
 from exports.models import CancellationRequest, Destination, ExportJob, Tenant
 from exports.states import Status
 from tests.support import transitions
-from tests.support.browser.visitor import Visitor
+from tests.support.browser.tab import BrowserTab
 from tests.support.constants import ALIASES
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, Recipient, UserFactory
 from tests.support.transitions import cancel, claim
@@ -24,7 +24,7 @@ def get_url(job: ExportJob, action: str = "change") -> str:
     return f"{LIST}{job.id}/{action}/"
 
 
-def test_double_click_and_back_button_record_one_cancellation(operator: Visitor, destination: Destination) -> None:
+def test_double_click_and_back_button_record_one_cancellation(operator: BrowserTab, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     page = operator.open(get_url(job, "cancel"))
     page.get_by_role("button", name="Cancel this export").dblclick()
@@ -40,7 +40,7 @@ def test_double_click_and_back_button_record_one_cancellation(operator: Visitor,
     assert CancellationRequest.objects.count() == 1
 
 
-def test_export_can_be_cancelled_with_keyboard_only(operator: Visitor, destination: Destination) -> None:
+def test_export_can_be_cancelled_with_keyboard_only(operator: BrowserTab, destination: Destination) -> None:
     page = operator.open(get_url(ExportFactory.create(destination=destination)))
 
     for text in ("Cancel", "Cancel this export"):
@@ -55,7 +55,7 @@ def test_export_can_be_cancelled_with_keyboard_only(operator: Visitor, destinati
     page.get_by_text("Cancelled. It had not started; nothing was sent.").wait_for()
 
 
-def test_invalid_form_focuses_error_summary(operator: Visitor, destination: Destination) -> None:
+def test_invalid_form_focuses_error_summary(operator: BrowserTab, destination: Destination) -> None:
     page = operator.open(get_url(ExportFactory.create(destination=destination), "cancel"))
     page.locator("#id_reason").evaluate("each => each.removeAttribute('maxlength')")
     page.locator("#id_reason").fill("x" * 2_001)
@@ -67,7 +67,7 @@ def test_invalid_form_focuses_error_summary(operator: Visitor, destination: Dest
     assert page.evaluate("document.activeElement.id") == "id_reason"
 
 
-def test_live_update_preserves_text_selection(operator: Visitor, destination: Destination) -> None:
+def test_live_update_preserves_text_selection(operator: BrowserTab, destination: Destination) -> None:
     export = ExportFactory.create(destination=destination, running=True)
     page = operator.open(get_url(export))
     page.get_by_text("Technical details").click()
@@ -82,7 +82,7 @@ def test_live_update_preserves_text_selection(operator: Visitor, destination: De
     assert page.evaluate("document.getSelection().toString()") == selected_text
 
 
-def test_export_list_is_not_refreshed_while_rows_are_selected(operator: Visitor, destination: Destination) -> None:
+def test_export_list_is_not_refreshed_while_rows_are_selected(operator: BrowserTab, destination: Destination) -> None:
     selected = ExportFactory.create(destination=destination)
     page = operator.open(f"{LIST}?status=Queued")
     box = page.get_by_label(f"Select {selected.id}")
@@ -101,7 +101,7 @@ def test_export_list_is_not_refreshed_while_rows_are_selected(operator: Visitor,
     assert box.count() == 0
 
 
-def test_list_shows_fourteen_exports_without_scrolling(operator: Visitor, destination: Destination) -> None:
+def test_list_shows_fourteen_exports_without_scrolling(operator: BrowserTab, destination: Destination) -> None:
     for _ in range(14):
         ExportFactory.create(destination=destination)
     operator.page.set_viewport_size({"width": 1280, "height": 800})
@@ -111,7 +111,7 @@ def test_list_shows_fourteen_exports_without_scrolling(operator: Visitor, destin
     assert last_row.evaluate("row => row.getBoundingClientRect().bottom") <= 800
 
 
-def test_live_update_reports_expired_session(operator: Visitor, destination: Destination) -> None:
+def test_live_update_reports_expired_session(operator: BrowserTab, destination: Destination) -> None:
     ExportFactory.create(destination=destination)
     page = operator.open(LIST)
 
@@ -121,9 +121,9 @@ def test_live_update_reports_expired_session(operator: Visitor, destination: Des
 
 
 def test_filtering_and_cancelling_work_without_javascript(
-    visit: Callable[..., Visitor], tenant: Tenant, destination: Destination
+    open_tab: Callable[..., BrowserTab], tenant: Tenant, destination: Destination
 ) -> None:
-    olga = visit(UserFactory.create(tenants=[tenant], role="Export operators"), java_script_enabled=False)
+    olga = open_tab(UserFactory.create(tenants=[tenant], role="Export operators"), java_script_enabled=False)
     job = ExportFactory.create(destination=destination)
     page = olga.open(LIST)
     page.get_by_role("link", name="In progress").click()
@@ -144,10 +144,10 @@ def test_filtering_and_cancelling_work_without_javascript(
 
 @pytest.mark.parametrize("has_scripts", [True, False])
 def test_export_can_be_started_and_run_again(
-    visit: Callable[..., Visitor], tenant: Tenant, *, has_scripts: bool
+    open_tab: Callable[..., BrowserTab], tenant: Tenant, *, has_scripts: bool
 ) -> None:
     destination = DestinationFactory.create(approved=True, tenant=tenant)
-    olga = visit(UserFactory.create(tenants=[tenant], role="Export operators"), java_script_enabled=has_scripts)
+    olga = open_tab(UserFactory.create(tenants=[tenant], role="Export operators"), java_script_enabled=has_scripts)
     page = olga.open(LIST)
     page.get_by_role("link", name="New export").click()
     page.get_by_role("button", name="Add condition").click()
@@ -177,9 +177,9 @@ def test_export_can_be_started_and_run_again(
 
 @pytest.mark.parametrize("has_scripts", [True, False])
 def test_new_schedule_shows_next_runs(
-    visit: Callable[..., Visitor], destination: Destination, tenant: Tenant, *, has_scripts: bool
+    open_tab: Callable[..., BrowserTab], destination: Destination, tenant: Tenant, *, has_scripts: bool
 ) -> None:
-    ann = visit(UserFactory.create(tenants=[tenant], role="Export administrators"), java_script_enabled=has_scripts)
+    ann = open_tab(UserFactory.create(tenants=[tenant], role="Export administrators"), java_script_enabled=has_scripts)
     page = ann.open(LIST)
     page.get_by_role("link", name="Schedules").click()
     page.get_by_role("link", name="Add a schedule").click()
@@ -195,12 +195,12 @@ def test_new_schedule_shows_next_runs(
     ann.check_accessibility("schedule")
 
 
-def submit_cancellation(visitor: Visitor, job: ExportJob) -> str:
+def submit_cancellation(tab: BrowserTab, job: ExportJob) -> str:
     """Submit an export's cancel form, and return the text of the outcome page."""
-    page = visitor.open(get_url(job, "cancel"))
+    page = tab.open(get_url(job, "cancel"))
     page.locator("#action-form button[type=submit]").click()
     page.wait_for_url("**/cancel/*-*/")
-    return visitor.text()
+    return tab.text()
 
 
 @pytest.mark.parametrize(
@@ -211,7 +211,7 @@ def submit_cancellation(visitor: Visitor, job: ExportJob) -> str:
     ],
 )
 def test_cancellation_result_page_refreshes_until_the_export_ends(  # noqa: PLR0917 - fixtures and parameters
-    visit: Callable[..., Visitor],
+    open_tab: Callable[..., BrowserTab],
     recipient: Recipient,
     local_worker: LocalWorker,
     point: str,
@@ -219,7 +219,7 @@ def test_cancellation_result_page_refreshes_until_the_export_ends(  # noqa: PLR0
     end: str,
     status: Status,
 ) -> None:
-    olga = visit(UserFactory.create(tenants=[recipient.tenant], role="Export operators", username="olga"))
+    olga = open_tab(UserFactory.create(tenants=[recipient.tenant], role="Export operators", username="olga"))
     job = ExportFactory.create(destination=recipient.destination)
     with paused_at(point) as standing:
         worker = local_worker.start(job)

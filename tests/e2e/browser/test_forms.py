@@ -8,7 +8,7 @@ import pytest
 from exports.actions import bulk_action
 from exports.models import Destination, ExportJob, Subscription, Tenant
 from exports.states import Status
-from tests.support.browser.visitor import Visitor
+from tests.support.browser.tab import BrowserTab
 from tests.support.constants import ALIASES
 from tests.support.factories import DestinationFactory, ExportFactory, UserFactory
 from tests.support.routing import run_as
@@ -18,9 +18,9 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 @pytest.mark.parametrize("has_scripts", [True, False])
 def test_user_can_subscribe_to_notifications_and_unsubscribe(
-    visit: Callable[..., Visitor], tenant: Tenant, destination: Destination, *, has_scripts: bool
+    open_tab: Callable[..., BrowserTab], tenant: Tenant, destination: Destination, *, has_scripts: bool
 ) -> None:
-    vera = visit(
+    vera = open_tab(
         UserFactory.create(tenants=[tenant], role="Export viewers", email="vera@example.org"),
         java_script_enabled=has_scripts,
     )
@@ -45,11 +45,11 @@ def test_user_can_subscribe_to_notifications_and_unsubscribe(
 
 @pytest.mark.parametrize("has_scripts", [True, False])
 def test_unknown_outcomes_are_reconciled_from_an_uploaded_partner_file_list(
-    visit: Callable[..., Visitor], tenant: Tenant, tmp_path: Path, *, has_scripts: bool
+    open_tab: Callable[..., BrowserTab], tenant: Tenant, tmp_path: Path, *, has_scripts: bool
 ) -> None:
     destination = DestinationFactory.create(approved=True, tenant=tenant)
     jobs = [ExportFactory.create(destination=destination, unknown=True) for _ in range(3)]
-    rita = visit(UserFactory.create(tenants=[tenant], role="Reconciliation staff"), java_script_enabled=has_scripts)
+    rita = open_tab(UserFactory.create(tenants=[tenant], role="Reconciliation staff"), java_script_enabled=has_scripts)
     page = rita.open("/admin/exports/exportjob/?status=OutcomeUnknown")
     page.get_by_label(f"Select {jobs[0].id}").check()
     page.get_by_role("button", name="Reconcile").last.click()

@@ -18,7 +18,7 @@ from exports.worker.process import WorkerProcess
 from exports.worker.runner import run_wake_up
 from reconciliation.polling import poll_destination
 from tests.support.browser.contract_editor import set_up_partner
-from tests.support.browser.visitor import Visitor
+from tests.support.browser.tab import BrowserTab
 from tests.support.constants import ALIASES
 from tests.support.factories import ContactFactory, ContactFieldFactory, UserFactory
 from tests.support.routing import run_as
@@ -48,12 +48,12 @@ def run_in_thread(task: Callable[[], object]) -> None:
 
 
 def test_new_partner_receives_an_export_after_setup_and_approval(
-    visit: Callable[..., Visitor], tenant: Tenant, partner: PartnerAccount
+    open_tab: Callable[..., BrowserTab], tenant: Tenant, partner: PartnerAccount
 ) -> None:
     ContactFieldFactory.create(tenant=tenant, key="consent", label="Postal consent", type="boolean")
     for name, country, consent in (("Müller", "Germany", "yes"), ("Weiß", "DE", "no"), ("Roux", "FR", "yes")):
         ContactFactory.create(tenant=tenant, family_name=name, postal_code="01067", country=country, consent=consent)
-    ann = visit(UserFactory.create(tenants=[tenant], role=ADMINISTRATORS, username="ann"))
+    ann = open_tab(UserFactory.create(tenants=[tenant], role=ADMINISTRATORS, username="ann"))
     page = ann.open(PARTNERS)
     page.set_viewport_size({"width": 1280, "height": 800})
 
@@ -84,7 +84,7 @@ def test_new_partner_receives_an_export_after_setup_and_approval(
 
     user = UserFactory.create(tenants=[tenant], role=ADMINISTRATORS, username="bob")
     user.groups.add(Group.objects.get(name="Export operators"))
-    bob = visit(user)
+    bob = open_tab(user)
     page = bob.open(f"{PARTNERS}{destination.id}/change/")
     page.get_by_role("link", name="Review version 1").click()
     bob.check_accessibility("partner-approve")

@@ -5,7 +5,7 @@ from collections.abc import Callable
 import pytest
 
 from exports.models import Destination, Tenant
-from tests.support.browser.visitor import Visitor
+from tests.support.browser.tab import BrowserTab
 from tests.support.constants import ALIASES
 from tests.support.factories import ContactFactory, ExportedContactsFactory, ExportFactory, UserFactory
 from tests.support.privacy import process_requests
@@ -14,12 +14,12 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 def test_privacy_objection_can_be_recorded_and_lifted(
-    visit: Callable[..., Visitor], destination: Destination, tenant: Tenant
+    open_tab: Callable[..., BrowserTab], destination: Destination, tenant: Tenant
 ) -> None:
     contact = ContactFactory.create(tenant=tenant, external_id="C-1", email="zoe@example.org")
     job = ExportFactory.create(destination=destination, completed=True)
     ExportedContactsFactory.create(job=job, contact_id=contact.id)
-    officer = visit(UserFactory.create(tenants=[tenant], is_superuser=True))
+    officer = open_tab(UserFactory.create(tenants=[tenant], is_superuser=True))
 
     page = officer.open("/admin/privacy-requests/search/")
     page.get_by_label("Email address").fill("zoe@example.org")

@@ -11,7 +11,7 @@ from django.core.cache import cache
 
 from exports.models import Destination, Tenant
 from exports.states import Status
-from tests.support.browser.visitor import Visitor
+from tests.support.browser.tab import BrowserTab
 from tests.support.constants import ALIASES, PASSWORD
 from tests.support.factories import AuthenticatorFactory, ExportFactory, UserFactory
 from tests.support.queries import reload
@@ -33,29 +33,29 @@ def rita(tenant: Tenant) -> User:
 
 
 @pytest.fixture
-def anonymous(visit: Callable[..., Visitor]) -> Visitor:
-    """Return a visitor who is not signed in."""
-    return visit(None)
+def anonymous(open_tab: Callable[..., BrowserTab]) -> BrowserTab:
+    """Return a browser tab that is not signed in."""
+    return open_tab(None)
 
 
-def press(visitor: Visitor, name: str) -> None:
-    visitor.page.get_by_role("button", name=name, exact=True).click()
+def press(tab: BrowserTab, name: str) -> None:
+    tab.page.get_by_role("button", name=name, exact=True).click()
 
 
-def reauthenticate(visitor: Visitor) -> None:
-    visitor.page.get_by_label("Password").fill(PASSWORD)
-    press(visitor, "Confirm")
+def reauthenticate(tab: BrowserTab) -> None:
+    tab.page.get_by_label("Password").fill(PASSWORD)
+    press(tab, "Confirm")
 
 
-def enter_code(visitor: Visitor, code: str, button: str = "Sign In") -> None:
+def enter_code(tab: BrowserTab, code: str, button: str = "Sign In") -> None:
     cache.clear()  # allow the same TOTP code to be used again
-    visitor.page.get_by_role("textbox", name="Code").fill(code)
-    press(visitor, button)
+    tab.page.get_by_role("textbox", name="Code").fill(code)
+    press(tab, button)
 
 
 @pytest.mark.usefixtures("rita")
 def test_authenticator_app_is_required_at_sign_in_after_setup(
-    anonymous: Visitor, visit: Callable[..., Visitor]
+    anonymous: BrowserTab, open_tab: Callable[..., BrowserTab]
 ) -> None:
     page = anonymous.page
     anonymous.open("/admin/")
@@ -73,7 +73,7 @@ def test_authenticator_app_is_required_at_sign_in_after_setup(
     anonymous.check_accessibility("recovery-codes")
     press(anonymous, "Sign out")
 
-    again = visit(None)
+    again = open_tab(None)
     again.submit_password("rita")
     again.check_accessibility("second-factor")
     enter_code(again, generate_totp_code(key))
@@ -81,7 +81,7 @@ def test_authenticator_app_is_required_at_sign_in_after_setup(
 
 
 @pytest.mark.usefixtures("rita")
-def test_passkey_signs_in_without_password(anonymous: Visitor) -> None:
+def test_passkey_signs_in_without_password(anonymous: BrowserTab) -> None:
     page = anonymous.page
     devtools = anonymous.context.new_cdp_session(page)
     devtools.send("WebAuthn.enable")
@@ -118,7 +118,7 @@ def provider(settings: Any) -> Iterator[None]:
 
 
 @pytest.mark.usefixtures("provider")
-def test_sso_matches_users_by_email(anonymous: Visitor, rita: User) -> None:
+def test_sso_matches_users_by_email(anonymous: BrowserTab, rita: User) -> None:
     AuthenticatorFactory.create(user=rita)
     page = anonymous.open("/admin/account/login/")
     anonymous.check_accessibility("sign-in-with-provider")
@@ -136,8 +136,8 @@ def test_sso_matches_users_by_email(anonymous: Visitor, rita: User) -> None:
     assert page.get_by_text("rita").count()
 
 
-def fill_in(visitor: Visitor, path: str, action: str) -> None:
-    page = visitor.open(path)
+def fill_in(tab: BrowserTab, path: str, action: str) -> None:
+    page = tab.open(path)
     if action == "reconcile":
         page.get_by_role("radio", name="It did not arrive").check()
     page.get_by_label("Reference").fill("ticket 9")
@@ -149,7 +149,7 @@ DECISIONS = {"reconcile": (Status.OUTCOME_UNKNOWN, "Reconcile"), "correct": (Sta
 
 @pytest.mark.parametrize("action", DECISIONS)
 def test_outcome_decision_is_saved_after_user_must_reauthenticate(
-    anonymous: Visitor, rita: User, destination: Destination, settings: Any, action: str
+    anonymous: BrowserTab, rita: User, destination: Destination, settings: Any, action: str
 ) -> None:
     status, button = DECISIONS[action]
     AuthenticatorFactory.create(user=rita)
@@ -170,9 +170,9 @@ def test_outcome_decision_is_saved_after_user_must_reauthenticate(
     assert reload(job).status == Status.FAILED
 
 
-def test_user_can_sign_out_other_sessions(visit: Callable[..., Visitor], rita: User) -> None:
+def test_user_can_sign_out_other_sessions(open_tab: Callable[..., BrowserTab], rita: User) -> None:
     AuthenticatorFactory.create(user=rita)
-    windows = [visit(None), visit(None)]
+    windows = [open_tab(None), open_tab(None)]
     for window in windows:
         window.submit_password("rita")
         enter_code(window, generate_totp_code())

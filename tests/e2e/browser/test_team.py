@@ -8,7 +8,7 @@ from django.urls import reverse
 from playwright.sync_api import Page
 
 from exports.actions.team import make_setup_token
-from tests.support.browser.visitor import Visitor
+from tests.support.browser.tab import BrowserTab
 from tests.support.constants import ALIASES, PASSWORD
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -21,8 +21,8 @@ def create_account(page: Page) -> None:
     page.wait_for_url("**/admin/")
 
 
-def test_first_user_invites_a_colleague(visit: Callable[..., Visitor]) -> None:
-    owner = visit(None)
+def test_first_user_invites_a_colleague(open_tab: Callable[..., BrowserTab]) -> None:
+    owner = open_tab(None)
     page = owner.open(reverse("setup", args=[make_setup_token()]))
     page.get_by_label("Organization").fill("Nordwind")
     page.get_by_label("Username").fill("owen")
@@ -41,7 +41,7 @@ def test_first_user_invites_a_colleague(visit: Callable[..., Visitor]) -> None:
     link = page.locator("pre").inner_text()
     owner.check_accessibility("invitation")
 
-    create_account(visit(None, java_script_enabled=False).open(link))
+    create_account(open_tab(None, java_script_enabled=False).open(link))
 
     olga = User.objects.get(username="olga")
     assert {role.name for role in olga.groups.all()} == {"Export operators", "Reconciliation staff"}

@@ -45,7 +45,7 @@ def _read_axe() -> str:
     return AXE.read_text(encoding="utf-8")
 
 
-class Visitor:
+class BrowserTab:
     """A user's browser tab.
 
     Attributes:
