@@ -80,7 +80,7 @@ docs: .venv/.has-test
 	@exec $(PYTHON) -m mkdocs build --strict
 
 pictures: .venv/.has-test
-	@exec $(PYTHON) -m tests.support.browser.pictures
+	@exec $(PYTHON) -m tests.support.browser.screenshots
 
 lint: .venv/.has-test
 	@exec $(PYTHON) -m config.dev.lint

@@ -3,12 +3,12 @@
 import re
 
 from config.dev.processes import PROJECT
-from tests.support.browser.pictures import MAX_BYTES, PICTURES
+from tests.support.browser.screenshots import MAX_BYTES, SCREENSHOTS
 
 
 def test_readme_shows_every_picture_with_alternative_text() -> None:
     shown = re.findall(r"!\[(.+?)\]\((.+?)\)", (PROJECT / "README.md").read_text())
-    assert {PROJECT / path for _, path in shown} == set(PICTURES.iterdir())
+    assert {PROJECT / path for _, path in shown} == set(SCREENSHOTS.iterdir())
     for text, path in shown:
         content = (PROJECT / path).read_bytes()
         assert len(text) > 20

@@ -8,17 +8,17 @@ from config.dev.processes import PROJECT
 from tests.support.browser.chromium import find_chromium
 from tests.support.demo import running_demo
 
-PICTURES: Final = PROJECT / "docs" / "pictures"
+SCREENSHOTS: Final = PROJECT / "docs" / "pictures"
 MAX_BYTES: Final = 200_000
 
 
-def take_pictures(page: Page) -> None:
+def take_screenshots(page: Page) -> None:
     """Save screenshots of the overview, the export list and one export. `page` must start on the overview."""
 
     def save(name: str) -> None:
         page.wait_for_load_state("networkidle")
         page.mouse.move(0, 0)
-        page.screenshot(path=PICTURES / f"{name}.png")
+        page.screenshot(path=SCREENSHOTS / f"{name}.png")
 
     page.locator("#demo").evaluate("card => card.remove()")  # not part of the product
     save("overview")
@@ -35,7 +35,7 @@ def main() -> None:
         raise SystemExit("Install Chromium first.")
     with running_demo() as demo, sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=chromium, args=["--no-sandbox", "--disable-lcd-text"])
-        take_pictures(demo.sign_in(browser))
+        take_screenshots(demo.sign_in(browser))
 
 
 if __name__ == "__main__":
