@@ -20,7 +20,7 @@ from tests.support.plugins.servers import STACK
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
-SEEN: list[Event] = []
+FILE_EVENTS: list[Event] = []
 """File operations on the SFTP servers that run inside this process."""
 
 FINAL_NAME: Final = re.compile(r"contacts-[A-Za-z0-9-]+\.csv", re.ASCII)
@@ -71,7 +71,7 @@ def pytest_sessionfinish(session: pytest.Session) -> None:
     """
     config = session.config
     stack = config.stash.get(STACK, None)
-    events = [*SEEN, *(read_journal(stack.partner.journal) if stack is not None else [])]
+    events = [*FILE_EVENTS, *(read_journal(stack.partner.journal) if stack is not None else [])]
     found = [*config.stash.get(_FOUND, []), *find_violations(events)]
     watched = config.stash.get(_WATCHED, 0) + len({e.path for e in events if FINAL_NAME.fullmatch(Path(e.path).name)})
     config.stash[_FOUND] = found
