@@ -46,9 +46,9 @@ def import_text(tenant: Tenant, content: str | bytes, *arguments: str, name: str
     return output.getvalue()
 
 
-def preview_and_confirm(browser: RoleClient, import_url: str, **mapping: str) -> None:
+def preview_and_confirm(web_client: RoleClient, import_url: str, **mapping: str) -> None:
     """Submit an import's column mapping in the console, confirm the preview, and run the import."""
-    assert fill(browser, f"{import_url}mapping/", **mapping).status_code == 302
+    assert fill(web_client, f"{import_url}mapping/", **mapping).status_code == 302
     run_imports()
-    assert fill(browser, import_url, action="confirm").status_code == 302
+    assert fill(web_client, import_url, action="confirm").status_code == 302
     run_imports()

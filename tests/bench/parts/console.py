@@ -101,7 +101,7 @@ def _redirect_reconciliation(bench: Bench, database: str) -> Iterator[None]:
 
 def _measure_as_user(alias: str, slug: str | None) -> list[PageTiming]:
     """Measure every console page as a member of the tenant `slug`. If `slug` is None, use a superuser."""
-    browser = RoleClient(alias)
+    web_client = RoleClient(alias)
     with role(alias):
         tenant = Tenant.objects.get(slug=slug or "tenant-1")
         user = UserFactory.create(is_superuser=True) if slug is None else UserFactory.create(tenants=[tenant])
@@ -114,27 +114,27 @@ def _measure_as_user(alias: str, slug: str | None) -> list[PageTiming]:
         values: dict[str, Any] = {"expected_version": 1, "reason": "agreed by mail", "proposed_by": "user:ann"}
         run_as(alias, propose_contract, destination, make_contract(folder="/new"), **values)
         pages = list_pages(tenant)
-        browser.force_login(user)
+        web_client.force_login(user)
     startup.freeze_gc()  # as the web process does
-    return list(_measure_pages(browser, pages, SAMPLES))
+    return list(_measure_pages(web_client, pages, SAMPLES))
 
 
-def _measure_pages(browser: RoleClient, pages: list[Page], times: int) -> Iterator[PageTiming]:
+def _measure_pages(web_client: RoleClient, pages: list[Page], times: int) -> Iterator[PageTiming]:
     """Measure the queries and response times of each page.
 
     A page that is reached through a form takes two steps: submitting the form and loading the page. The time of the
     slower step is recorded.
     """
     for page in pages:
-        path = resolve_url(browser, page)
-        with capture_queries(browser.alias) as queries:
-            response = browser.get(path)
+        path = resolve_url(web_client, page)
+        with capture_queries(web_client.alias) as queries:
+            response = web_client.get(path)
         timing = PageTiming(page, response.status_code, queries)
         for _ in range(times if response.status_code < MIN_ERROR_STATUS else 1):
             began = time.perf_counter()
-            path = resolve_url(browser, page)
+            path = resolve_url(web_client, page)
             arrived = time.perf_counter()
-            browser.get(path)
+            web_client.get(path)
             timing.milliseconds.append(max(arrived - began, time.perf_counter() - arrived) * 1000)
         yield timing
 

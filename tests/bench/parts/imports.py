@@ -108,12 +108,12 @@ def _time_copy(bench: Bench, path: Path) -> float:
 def _measure_pages(tenant: Tenant, count: int) -> Iterator[Figure]:
     ids = [f"C-{number:08}" for number in range(0, count, count // SAMPLED_CONTACTS)]
     contacts = list(Contact.objects.filter(tenant=tenant, external_id__in=ids))
-    browser = RoleClient()
-    browser.force_login(UserFactory.create(tenants=[tenant], role="Contact managers"))
+    web_client = RoleClient()
+    web_client.force_login(UserFactory.create(tenants=[tenant], role="Contact managers"))
 
     def open_page(path: str, search: str = "") -> None:
         url = f"/admin/contacts/{path}"
-        response = browser.post(url, {"q": search}) if search else browser.get(url)
+        response = web_client.post(url, {"q": search}) if search else web_client.get(url)
         assert response.status_code == 200
 
     searches = []

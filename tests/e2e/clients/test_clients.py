@@ -54,10 +54,10 @@ def make_clients(recipient: Recipient, port: int) -> tuple[Client, Client]:
     user = UserFactory.create(tenants=[recipient.tenant], role="Export replacement approvers")
     user.groups.add(Group.objects.get(name="Export operators"))
     caller = CallerFactory.create(tenants=[recipient.tenant], scopes=list(ClientScope), approver=user)
-    browser = RoleClient()
+    web_client = RoleClient()
     token = "t" * 32
-    browser.force_login(user)
-    cookies = f"csrftoken={token}; sessionid={browser.cookies['sessionid'].value}"
+    web_client.force_login(user)
+    cookies = f"csrftoken={token}; sessionid={web_client.cookies['sessionid'].value}"
     form = {"Cookie": cookies, "X-CSRFToken": token, "Content-Type": "application/x-www-form-urlencoded"}
     api = caller.headers | {"Content-Type": "application/json"}
     return partial(call_api, Endpoint(port, api)), partial(call_console, Endpoint(port, form))

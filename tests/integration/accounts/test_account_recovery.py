@@ -22,9 +22,9 @@ NEW_PASSWORD = "another long passphrase"
 
 
 def set_password(link: str) -> str:
-    browser = RoleClient()
-    path = browser.get(link, follow=True).wsgi_request.path
-    return text_of(browser.post(path, {"new_password1": NEW_PASSWORD, "new_password2": NEW_PASSWORD}, follow=True))
+    web_client = RoleClient()
+    path = web_client.get(link, follow=True).wsgi_request.path
+    return text_of(web_client.post(path, {"new_password1": NEW_PASSWORD, "new_password2": NEW_PASSWORD}, follow=True))
 
 
 def sign_in(password: str) -> Any:
@@ -59,8 +59,8 @@ def test_password_reset_does_not_reveal_whether_an_account_exists(
     assert [mail["To"] for mail in mail_server.mails] == [administrator.email]
 
 
-def test_password_reset_requests_are_throttled(browser: RoleClient) -> None:
-    assert [browser.post(RESET, {"email": "ada@example.com"}).status_code for _ in range(6)] == [302] * 5 + [429]
+def test_password_reset_requests_are_throttled(web_client: RoleClient) -> None:
+    assert [web_client.post(RESET, {"email": "ada@example.com"}).status_code for _ in range(6)] == [302] * 5 + [429]
 
 
 def test_owner_can_reset_a_users_credentials_without_sending_email(administrator: User, owner: User) -> None:
@@ -78,11 +78,11 @@ def test_owner_can_reset_a_users_credentials_without_sending_email(administrator
 
 
 def test_owner_can_change_user_email_to_unused_address(administrator: User, owner: User) -> None:
-    browser = signed_in(owner)
+    web_client = signed_in(owner)
     path = f"/admin/team/{administrator.id}/email/"
 
-    assert fill(browser, path, email=owner.email).status_code == 400
-    assert fill(browser, path, email="new@example.com").status_code == 302
+    assert fill(web_client, path, email=owner.email).status_code == 400
+    assert fill(web_client, path, email="new@example.com").status_code == 302
 
     assert User.objects.get(email="new@example.com") == administrator
 

@@ -39,8 +39,8 @@ def test_api_and_console_reject_the_id_reserved_for_a_scheduled_export(destinati
 
 def test_api_client_cannot_use_a_request_id_reserved_for_a_bulk_action(destination: Destination, owner: User) -> None:
     job = ExportFactory.create(destination=destination)
-    browser = signed_in(owner)
-    fill(browser, browser.post(f"{EXPORTS}many/?kind=cancel", {"job": job.id})["Location"], reason="Wrong list.")
+    web_client = signed_in(owner)
+    fill(web_client, web_client.post(f"{EXPORTS}many/?kind=cancel", {"job": job.id})["Location"], reason="Wrong list.")
     run_bulk_actions()
     caller = CallerFactory.create(tenants=[destination.tenant], scopes=[ClientScope.CANCEL])
 
@@ -70,11 +70,11 @@ def test_another_tenant_cannot_use_the_id_reserved_for_an_erasure_request(tenant
 def test_privacy_request_form_rejects_contact_and_request_ids_of_another_tenant(tenant: Tenant) -> None:
     contact = ContactFactory.create(external_id="C-1")
     objection = suppress(contact.tenant, external_id="C-1")
-    browser = sign_in_as("Privacy officers", tenant)
+    web_client = sign_in_as("Privacy officers", tenant)
     form = {"external_id": "C-1", "kind": "Erasure", "confirms_erasure": "on"}
 
-    by_contact = browser.post(SEARCH, {**form, "request_id": uuid4(), "contacts": contact.id})
-    by_request = browser.post(SEARCH, {**form, "request_id": objection.id})
+    by_contact = web_client.post(SEARCH, {**form, "request_id": uuid4(), "contacts": contact.id})
+    by_request = web_client.post(SEARCH, {**form, "request_id": objection.id})
 
     assert "A confirmed contact does not match" in text_of(by_contact)
     assert by_request.status_code == 400
@@ -86,8 +86,8 @@ def test_privacy_request_form_rejects_contact_and_request_ids_of_another_tenant(
     "path", ["/admin/contacts/", "/admin/fields/new/", "/admin/imports/new/", "/admin/imports/syncs/new/", SEARCH]
 )
 def test_submitting_a_form_with_the_id_of_an_inaccessible_tenant_returns_404(tenant: Tenant, path: str) -> None:
-    browser = sign_in_as("Privacy officers" if path == SEARCH else "Contact managers", tenant)
+    web_client = sign_in_as("Privacy officers" if path == SEARCH else "Contact managers", tenant)
     form = {"q": "a", "external_id": "C-1", "key": "vip", "label": "VIP", "type": "boolean"}
 
-    assert browser.post(path, {**form, "_tenant": TenantFactory.create().id}).status_code == 404
-    assert browser.post(path, {**form, "_tenant": tenant.id}).status_code in {200, 302, 400}
+    assert web_client.post(path, {**form, "_tenant": TenantFactory.create().id}).status_code == 404
+    assert web_client.post(path, {**form, "_tenant": tenant.id}).status_code in {200, 302, 400}

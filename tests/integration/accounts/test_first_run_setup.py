@@ -39,66 +39,68 @@ def setup_link() -> str:
     return output.getvalue().strip()
 
 
-def test_setup_creates_a_signed_in_owner_and_a_tenant(browser: RoleClient) -> None:
+def test_setup_creates_a_signed_in_owner_and_a_tenant(web_client: RoleClient) -> None:
     link = setup_link()
-    assert browser.get(link).status_code == 200
+    assert web_client.get(link).status_code == 200
 
-    assert browser.post(link, FORM)["Location"] == "/admin/"
+    assert web_client.post(link, FORM)["Location"] == "/admin/"
 
     user = User.objects.get()
     tenant = Tenant.objects.get()
     assert (user.is_superuser, user.email, user.memberships.get().tenant) == (True, "owen@example.com", tenant)
     assert {group.name for group in user.groups.all()} == set(GROUPS)
     assert (tenant.slug, tenant.allows_self_approval) == ("muller-sohne", False)
-    assert browser.get("/admin/team/").status_code == 200
+    assert web_client.get("/admin/team/").status_code == 200
 
 
-def test_first_run_setup_continues_with_second_factor_enrollment(browser: RoleClient, settings: Any) -> None:
+def test_first_run_setup_continues_with_second_factor_enrollment(web_client: RoleClient, settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, second_factor=True)
 
-    response = browser.post(setup_link(), FORM, follow=True)
+    response = web_client.post(setup_link(), FORM, follow=True)
 
     assert response.redirect_chain[-1][0] == "/admin/account/second-factor/"
 
 
-def test_new_owner_can_add_a_second_factor_without_reauthentication_during_a_grace_period(browser: RoleClient) -> None:
-    browser.post(setup_link(), FORM)
+def test_new_owner_can_add_a_second_factor_without_reauthentication_during_a_grace_period(
+    web_client: RoleClient,
+) -> None:
+    web_client.post(setup_link(), FORM)
 
-    assert browser.get(reverse("mfa_activate_totp")).status_code == 200
-    assert "reauthenticate" in browser.post("/admin/team/invite/")["Location"]
+    assert web_client.get(reverse("mfa_activate_totp")).status_code == 200
+    assert "reauthenticate" in web_client.post("/admin/team/invite/")["Location"]
 
-    session = browser.session
+    session = web_client.session
     session[SIGNED_UP_AT] -= SIGNUP_GRACE_SECONDS
     session.save()
-    assert "reauthenticate" in browser.get(reverse("mfa_activate_totp"))["Location"]
+    assert "reauthenticate" in web_client.get(reverse("mfa_activate_totp"))["Location"]
 
 
-def test_enabling_self_approval_during_setup_is_recorded_in_the_audit_log(browser: RoleClient) -> None:
-    browser.post(setup_link(), FORM | {"allows_self_approval": "on", "organization": "株式会社"})
+def test_enabling_self_approval_during_setup_is_recorded_in_the_audit_log(web_client: RoleClient) -> None:
+    web_client.post(setup_link(), FORM | {"allows_self_approval": "on", "organization": "株式会社"})
 
     entry = AuditEntry.objects.about(Tenant.objects.get(allows_self_approval=True, slug="main")).get()
     assert (entry.actor, entry.detail) == ("user:owen", "Active. Self-approval is on.")
 
 
-def test_setup_link_works_only_once(browser: RoleClient) -> None:
+def test_setup_link_works_only_once(web_client: RoleClient) -> None:
     link = setup_link()
-    browser.post(link, FORM)
+    web_client.post(link, FORM)
 
     assert RoleClient().get(link).status_code == 404
     assert RoleClient().post(link, FORM | {"username": "eve"}).status_code == 404
     assert setup_link() == ""
 
 
-def test_forged_and_expired_setup_links_are_rejected(browser: RoleClient, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_forged_and_expired_setup_links_are_rejected(web_client: RoleClient, monkeypatch: pytest.MonkeyPatch) -> None:
     link = setup_link()
-    assert browser.post(f"{link[:-1]}x/", FORM).status_code == 404
+    assert web_client.post(f"{link[:-1]}x/", FORM).status_code == 404
     monkeypatch.setattr(team, "SETUP_LINK_LIFETIME", timedelta(seconds=-1))
-    assert browser.post(link, FORM).status_code == 404
+    assert web_client.post(link, FORM).status_code == 404
     assert not User.objects.exists()
 
 
-def test_first_run_setup_rejects_a_weak_password(browser: RoleClient) -> None:
-    assert browser.post(setup_link(), FORM | {"password1": "short", "password2": "short"}).status_code == 400
+def test_first_run_setup_rejects_a_weak_password(web_client: RoleClient) -> None:
+    assert web_client.post(setup_link(), FORM | {"password1": "short", "password2": "short"}).status_code == 400
     assert not Tenant.objects.exists()
 
 
@@ -118,13 +120,13 @@ def test_concurrent_setups_create_one_owner() -> None:
     assert (User.objects.count(), Tenant.objects.count()) == (1, 1)
 
 
-def test_logs_omit_the_setup_token(browser: RoleClient, caplog: pytest.LogCaptureFixture) -> None:
+def test_logs_omit_the_setup_token(web_client: RoleClient, caplog: pytest.LogCaptureFixture) -> None:
     options = logging_config(as_json=True)["formatters"]["structured"]
     formatter = options.pop("()")(**options)
     link = setup_link()
 
     with caplog.at_level(logging.INFO):
-        browser.post(link, {})
+        web_client.post(link, {})
 
     lines = "\n".join(map(formatter.format, caplog.records))
     assert "/link/setup/[redacted]" in lines

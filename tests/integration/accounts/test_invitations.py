@@ -141,7 +141,7 @@ def test_unconfirmed_account_cannot_get_more_access_than_its_inviter(
     owner: User, administrator: User, tenant: Tenant
 ) -> None:
     accept(invite(administrator, tenant).context["link"])
-    browser = signed_in(owner)
+    web_client = signed_in(owner)
     path = f"/admin/team/{User.objects.get(username='vera').id}/"
     roles = dict(Group.objects.values_list("name", "id"))
     other = TenantFactory.create()
@@ -150,14 +150,14 @@ def test_unconfirmed_account_cannot_get_more_access_than_its_inviter(
         {"roles": roles["Privacy officers"]},
         {"is_owner": "on"},
     ]
-    assert "Unconfirmed" in text_of(browser.get("/admin/team/"))
+    assert "Unconfirmed" in text_of(web_client.get("/admin/team/"))
 
     for escalation in escalations:
-        assert "An owner must confirm its email address" in text_of(fill(browser, path, **escalation))
-    assert fill(browser, path, roles=roles["Export administrators"]).status_code == 302
+        assert "An owner must confirm its email address" in text_of(fill(web_client, path, **escalation))
+    assert fill(web_client, path, roles=roles["Export administrators"]).status_code == 302
 
-    assert fill(browser, f"{path}email/").status_code == 302
-    assert fill(browser, path, tenants=other.id).status_code == 302
+    assert fill(web_client, f"{path}email/").status_code == 302
+    assert fill(web_client, path, tenants=other.id).status_code == 302
     assert User.objects.get(email="vera@example.com").memberships.get().tenant == other
 
 

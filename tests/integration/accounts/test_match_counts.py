@@ -33,7 +33,7 @@ def editor_url(destination: Destination) -> str:
 
 
 @pytest.fixture
-def browser(administrator: User, tenant: Tenant) -> RoleClient:
+def web_client(administrator: User, tenant: Tenant) -> RoleClient:
     """Create two contacts, and return a test client for a user who may edit contracts and start exports."""
     ContactFactory.create(tenant=tenant, city="Berlin", **ANNA)
     ContactFactory.create(tenant=tenant, city="Bonn", external_id="C-2")
@@ -46,55 +46,55 @@ def condition(field: str, value: str) -> dict[str, str]:
 
 
 def test_contract_editor_hides_the_number_of_matching_contacts_if_a_filter_identifies_a_person(
-    browser: RoleClient, editor_url: str
+    web_client: RoleClient, editor_url: str
 ) -> None:
     for field, value in ANNA.items():
         for columns in ({}, {"columns-TOTAL_FORMS": "0"}):
-            page = fill(browser, f"{editor_url}selection/", preview="yes", **condition(field, value), **columns)
+            page = fill(web_client, f"{editor_url}selection/", preview="yes", **condition(field, value), **columns)
 
             assert WITHHELD in text_of(page)
             assert page.context["live"]["count"] is None
 
 
 def test_draft_contract_that_filters_by_email_address_does_not_show_a_contact_count(
-    browser: RoleClient, editor_url: str
+    web_client: RoleClient, editor_url: str
 ) -> None:
-    fill(browser, f"{editor_url}selection/", **condition("email", ANNA["email"]))
-    assert browser.get(f"{editor_url}review/").context["effect"] == "Counted once submitted"
+    fill(web_client, f"{editor_url}selection/", **condition("email", ANNA["email"]))
+    assert web_client.get(f"{editor_url}review/").context["effect"] == "Counted once submitted"
 
-    submitted = fill(browser, f"{editor_url}review/", reason="Only Anna.")
+    submitted = fill(web_client, f"{editor_url}review/", reason="Only Anna.")
     ConnectionTest.objects.all().delete()  # the page shows the effect only when no test is in progress
 
-    assert "2 → 1 contact" in text_of(browser.get(submitted["Location"]))
+    assert "2 → 1 contact" in text_of(web_client.get(submitted["Location"]))
 
 
 @pytest.mark.usefixtures("editor_url")
 def test_match_count_for_specific_people_requires_permission_to_view_contacts(
-    browser: RoleClient, administrator: User
+    web_client: RoleClient, administrator: User
 ) -> None:
     probes = [condition("email", ANNA["email"]), condition("city", "Berlin") | {"external_ids": "C-1\nC-2"}]
     for probe in probes:
-        page = fill(browser, START, **probe)
+        page = fill(web_client, START, **probe)
         assert WITHHELD in text_of(page)
         assert (page.context["preview"].count, page.context["left_out"]) == (None, 0)
 
     administrator.groups.add(Group.objects.get(name="Contact managers"))
 
-    assert [fill(browser, START, **probe).context["preview"].count for probe in probes] == [1, 1]
+    assert [fill(web_client, START, **probe).context["preview"].count for probe in probes] == [1, 1]
     assert not AuditEntry.objects.exists()
 
 
 @pytest.mark.usefixtures("editor_url")
 def test_counting_the_contacts_that_match_a_filter_is_subject_to_a_daily_limit(
-    browser: RoleClient, monkeypatch: pytest.MonkeyPatch
+    web_client: RoleClient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(match_counts, "MAX_SELECTIONS_PER_DAY", 2)
 
     def count(city: str) -> object:
-        return fill(browser, START, **condition("city", city)).context["preview"].count
+        return fill(web_client, START, **condition("city", city)).context["preview"].count
 
     assert [count(city) for city in ("Berlin", "Ulm", "Bonn", "Berlin")] == [1, 0, None, 1]
-    assert fill(browser, START).context["preview"].count == 2
+    assert fill(web_client, START).context["preview"].count == 2
     entries = AuditEntry.objects.filter(actor="user:ada", detail__regex=r"^By city \(selection \w{12}\)\.$")
     assert entries.count() == 2
 

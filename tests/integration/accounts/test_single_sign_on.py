@@ -40,10 +40,10 @@ def _provider(provider_url: str, settings: Any) -> None:
 
 
 def sign_in(subject: str) -> Any:
-    browser = RoleClient()
-    authorize = browser.get("/admin/account/oidc/company/login/")["Location"]
+    web_client = RoleClient()
+    authorize = web_client.get("/admin/account/oidc/company/login/")["Location"]
     callback = requests.post(authorize, {"sub": subject}, allow_redirects=False, timeout=30).headers["Location"]
-    return browser.get(callback)
+    return web_client.get(callback)
 
 
 def test_sso_login_keeps_the_existing_password_valid(administrator: User) -> None:
@@ -74,10 +74,10 @@ def test_sso_rejects_an_unverified_or_unknown_email_address(subject: str) -> Non
 
 
 def test_sso_is_refused_for_an_account_whose_invitation_link_was_not_emailed(administrator: User) -> None:
-    browser = signed_in(administrator)
+    web_client = signed_in(administrator)
     role = Group.objects.get(name="Export viewers")
-    invited = fill(browser, "/admin/team/invite/", email="eve@example.com", roles=role.id, send_email="")
-    link = browser.get(invited["Location"]).context["link"]
+    invited = fill(web_client, "/admin/team/invite/", email="eve@example.com", roles=role.id, send_email="")
+    link = web_client.get(invited["Location"]).context["link"]
     assert fill(RoleClient(), link, password1=PASSWORD, password2=PASSWORD).status_code == 302
 
     assert sign_in("stranger").status_code == 403

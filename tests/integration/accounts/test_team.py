@@ -30,18 +30,18 @@ def test_change_to_a_users_permissions_takes_effect_on_their_next_request(
     page = f"/admin/exports/exportjob/{ExportFactory.create(destination=destination).id}/cancel/"
     other = TenantFactory.create()
     vera = UserFactory.create(tenants=[other], role=VIEWERS)
-    browser = signed_in(vera)
-    assert browser.get(page).status_code == 404
+    web_client = signed_in(vera)
+    assert web_client.get(page).status_code == 404
 
     assert save(owner, vera, OPERATORS, tenant) == 302
 
-    assert browser.get(page).status_code == 200
+    assert web_client.get(page).status_code == 200
     assert set(AuditEntry.objects.values_list("tenant", "action", "detail")) == {
         (other.id, "Removed user from tenant", ""),
         (tenant.id, "Changed access", "Roles: Export operators."),
     }
     assert save(owner, vera, OPERATORS, tenant, is_active="") == 302
-    assert browser.get(page).status_code == 302
+    assert web_client.get(page).status_code == 302
 
 
 def test_administrator_cannot_grant_more_access_than_they_have(administrator: User, tenant: Tenant) -> None:
@@ -89,22 +89,22 @@ def test_last_active_owner_cannot_be_demoted_or_deactivated(owner: User, tenant:
 
 def test_team_pages_hide_other_tenants(administrator: User, tenant: Tenant) -> None:
     other = TenantFactory.create()
-    browser = signed_in(administrator)
+    web_client = signed_in(administrator)
     stranger = UserFactory.create(tenants=[other])
     shared = UserFactory.create(tenants=[tenant, other])
 
-    text = text_of(browser.get("/admin/team/")) + text_of(browser.get(f"/admin/team/{shared.id}/"))
+    text = text_of(web_client.get("/admin/team/")) + text_of(web_client.get(f"/admin/team/{shared.id}/"))
 
     assert shared.username in text
     assert stranger.username not in text
     assert other.name not in text
     for path in (f"/admin/team/{stranger.id}/", f"/admin/team/{stranger.id}/remove/"):
-        assert [browser.get(path).status_code, browser.post(path).status_code] == [404, 404]
+        assert [web_client.get(path).status_code, web_client.post(path).status_code] == [404, 404]
 
 
 @pytest.mark.parametrize("role", GROUPS)
 def test_team_pages_reject_unauthorized_roles(role: str, tenant: Tenant) -> None:
-    browser = sign_in_as(role, tenant)
+    web_client = sign_in_as(role, tenant)
     member = f"/admin/team/{UserFactory.create(tenants=[tenant]).id}/"
     tenants = "/admin/exports/tenant/"
     forbidden = [f"{member}email/", f"{member}recover/", f"{tenants}new/", f"{tenants}{tenant.id}/edit/"]
@@ -112,16 +112,16 @@ def test_team_pages_reject_unauthorized_roles(role: str, tenant: Tenant) -> None
         forbidden += ["/admin/team/", "/admin/team/invite/", member, f"{member}remove/"]
 
     for path in forbidden:
-        assert [browser.get(path).status_code, browser.post(path).status_code] == [403, 403], path
+        assert [web_client.get(path).status_code, web_client.post(path).status_code] == [403, 403], path
 
 
 def test_owner_adds_and_edits_a_tenant(owner: User) -> None:
-    browser = signed_in(owner)
-    assert fill(browser, "/admin/exports/tenant/new/", name="Acme", slug="acme").status_code == 302
-    assert fill(browser, "/admin/exports/tenant/new/", name="Other", slug="acme").status_code == 400
+    web_client = signed_in(owner)
+    assert fill(web_client, "/admin/exports/tenant/new/", name="Acme", slug="acme").status_code == 302
+    assert fill(web_client, "/admin/exports/tenant/new/", name="Other", slug="acme").status_code == 400
     path = f"/admin/exports/tenant/{Tenant.objects.get(slug='acme').id}/edit/"
 
-    assert fill(browser, path, name="Acme Ltd", slug="renamed", allows_self_approval="on").status_code == 302
+    assert fill(web_client, path, name="Acme Ltd", slug="renamed", allows_self_approval="on").status_code == 302
 
     tenant = Tenant.objects.get(slug="acme", name="Acme Ltd", is_active=True, allows_self_approval=True)
     assert [entry.detail for entry in AuditEntry.objects.about(tenant)] == [
@@ -137,7 +137,7 @@ def test_administrator_cannot_remove_an_owner(administrator: User, owner: User, 
 
 def test_access_changes_require_reauthentication(owner: User, tenant: Tenant, settings: Any) -> None:
     settings.ACCOUNT_REAUTHENTICATION_TIMEOUT = 0
-    browser = signed_in(owner)
+    web_client = signed_in(owner)
     client = ClientFactory.create(tenants=[tenant], scopes=["view"])
     paths = [
         "/admin/team/invite/",
@@ -147,6 +147,6 @@ def test_access_changes_require_reauthentication(owner: User, tenant: Tenant, se
     ]
 
     for path in paths:
-        response = browser.post(path, {"name": "erp", "tenants": tenant.id, "scopes": "create"})
+        response = web_client.post(path, {"name": "erp", "tenants": tenant.id, "scopes": "create"})
         assert response["Location"].startswith("/admin/account/reauthenticate/"), path
     assert Client.objects.get().scopes == ["view"]

@@ -23,13 +23,13 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"
 @pytest.mark.parametrize("in_bulk", [False, True])
 def test_replacement_from_the_console_waits_until_the_cancellation_window_ends(*, in_bulk: bool) -> None:
     original = ExportFactory.create(failed=True)
-    browser = sign_in_as(APPROVERS, original.tenant)
+    web_client = sign_in_as(APPROVERS, original.tenant)
     path = f"{EXPORTS}{original.id}/replace/"
     if in_bulk:
-        path = browser.post(f"{EXPORTS}many/?kind=replace", {"job": original.id})["Location"]
+        path = web_client.post(f"{EXPORTS}many/?kind=replace", {"job": original.id})["Location"]
     before = timezone.now()
 
-    fill(browser, path, reason="Fixed.")
+    fill(web_client, path, reason="Fixed.")
     run_bulk_actions()
 
     replacement = ExportJob.objects.get(replaces_job_id=original.id)
@@ -37,7 +37,7 @@ def test_replacement_from_the_console_waits_until_the_cancellation_window_ends(*
     assert until is not None
     assert before <= until - timedelta(seconds=60) <= timezone.now()
     assert find_hold(replacement) is not None
-    assert b"data-seconds-left" in browser.get(f"{EXPORTS}{replacement.id}/change/").content
+    assert b"data-seconds-left" in web_client.get(f"{EXPORTS}{replacement.id}/change/").content
     assert cancel(replacement).outcome == "CanceledWhileQueued"
 
 

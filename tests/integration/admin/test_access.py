@@ -134,17 +134,17 @@ def test_model_list_and_detail_pages_enforce_role_and_tenant(group: str) -> None
     mine = create_tenant_pages()
     own = mine.records()
     inaccessible = create_tenant_pages().records()
-    browser = sign_in_as(group, mine.tenant)
+    web_client = sign_in_as(group, mine.tenant)
     assert set(own) | PER_USER_MODELS == {str(model._meta.model_name) for model in MODEL_ADMINS}
 
     for name, key in own.items():
         is_allowed = group == ADMINISTRATORS or name not in ADMINISTRATOR_LISTS
-        listed = browser.get(reverse(f"admin:exports_{name}_changelist"), {"q": str(own["exportjob"])})
+        listed = web_client.get(reverse(f"admin:exports_{name}_changelist"), {"q": str(own["exportjob"])})
         assert listed.status_code == (200 if is_allowed else 403), name
         assert get_url(name, inaccessible[name]) not in listed.content.decode(), name
-        assert browser.get(get_url(name, key)).status_code == (200 if is_allowed else 403), name
+        assert web_client.get(get_url(name, key)).status_code == (200 if is_allowed else 403), name
         missing = 2_000_000_000 if isinstance(key, int) else uuid.uuid4()
-        responses = [browser.get(get_url(name, other)) for other in (inaccessible[name], missing, "x")]
+        responses = [web_client.get(get_url(name, other)) for other in (inaccessible[name], missing, "x")]
         assert [response.status_code for response in responses] == [404 if is_allowed else 403] * 3, name
         assert len({response.content for response in responses}) == 1, name
 
@@ -153,23 +153,23 @@ def test_model_list_and_detail_pages_enforce_role_and_tenant(group: str) -> None
 def test_export_actions_enforce_role_and_tenant(group: str) -> None:
     own = create_tenant_pages()
     inaccessible = create_tenant_pages()
-    browser = sign_in_as(group, own.tenant)
+    web_client = sign_in_as(group, own.tenant)
     before = count_rows()
 
     for name, allowed in ACTION_ROLES.items():
         is_allowed = group == allowed
         opened = 405 if name == "send_now" else 200
-        assert browser.get(own.action_url(name)).status_code == (opened if is_allowed else 403), name
+        assert web_client.get(own.action_url(name)).status_code == (opened if is_allowed else 403), name
         refused = {"cancel_outcome": 405, "again": 405, "send_now": 302, "correct": 409}.get(name, 400)
         body = {} if name == "dismiss" else INVALID_DATA
-        assert browser.post(own.action_url(name), body).status_code == (refused if is_allowed else 403), name
+        assert web_client.post(own.action_url(name), body).status_code == (refused if is_allowed else 403), name
         missing = [own.action_url(name).replace(str(own.job.id), other) for other in (str(uuid.uuid4()), "x")]
-        for method in (browser.get, browser.post):
+        for method in (web_client.get, web_client.post):
             responses = [method(url) for url in (inaccessible.action_url(name), *missing)]
             assert [response.status_code for response in responses] == [404] * 3, name
             assert len({response.content for response in responses}) == 1, name
     crossed = reverse("admin:exports_exportjob_cancel_outcome", args=[own.job.id, inaccessible.request_id])
-    assert browser.get(crossed).status_code == (404 if group == OPERATORS else 403)
+    assert web_client.get(crossed).status_code == (404 if group == OPERATORS else 403)
     assert count_rows() == before
 
 
@@ -178,19 +178,19 @@ def test_bulk_actions_enforce_role_and_ownership(group: str) -> None:
     own = create_tenant_pages()
     has_bulk_actions = group in BULK_ACTION_TYPES.values()
     author = sign_in_as(OPERATORS, own.tenant)
-    browser = sign_in_as(group, own.tenant)
+    web_client = sign_in_as(group, own.tenant)
     many = f"{reverse('admin:exports_exportjob_many')}?matching=yes&kind="
     plan = str(author.post(f"{many}cancel")["Location"])
     before = count_rows()
 
-    assert browser.get(f"{many}cancel").status_code == 405
+    assert web_client.get(f"{many}cancel").status_code == 405
     for verb, allowed in BULK_ACTION_TYPES.items():
-        assert browser.post(f"{many}{verb}").status_code == (302 if group == allowed else 403)
-    assert browser.post(f"{many}destroy").status_code == 404
+        assert web_client.post(f"{many}{verb}").status_code == (302 if group == allowed else 403)
+    assert web_client.post(f"{many}destroy").status_code == 404
     for url in (plan, f"{plan}table/"):
-        assert browser.get(url).status_code == (404 if has_bulk_actions else 403)
+        assert web_client.get(url).status_code == (404 if has_bulk_actions else 403)
         assert author.get(url).status_code == 200
-    assert browser.post(plan, {"reason": "x"}).status_code == (404 if has_bulk_actions else 403)
+    assert web_client.post(plan, {"reason": "x"}).status_code == (404 if has_bulk_actions else 403)
     assert not BulkAction.objects.exclude(confirmed_at=None).exists()
     assert count_rows() == before
 
@@ -200,32 +200,32 @@ def test_hold_actions_enforce_role_and_tenant(group: str) -> None:
     own = create_tenant_pages()
     inaccessible = create_tenant_pages()
     is_allowed = group == ADMINISTRATORS
-    browser = sign_in_as(group, own.tenant)
+    web_client = sign_in_as(group, own.tenant)
     before = count_rows()
     pause = reverse("admin:exports_hold_pause")
     freeze = reverse("admin:exports_hold_freeze")
 
     for records, opened, refused in ((own, 200, 400), (inaccessible, 404, 404)):
         for scope in (f"destination={records.job.destination_id}", f"tenant={records.tenant.id}"):
-            assert browser.get(f"{pause}?{scope}").status_code == (opened if is_allowed else 403)
-            assert browser.post(f"{pause}?{scope}", INVALID_DATA).status_code == (refused if is_allowed else 403)
-    for method in (browser.get, browser.post):
+            assert web_client.get(f"{pause}?{scope}").status_code == (opened if is_allowed else 403)
+            assert web_client.post(f"{pause}?{scope}", INVALID_DATA).status_code == (refused if is_allowed else 403)
+    for method in (web_client.get, web_client.post):
         assert method(freeze).status_code == 403  # it would hold the other tenant's exports too
     for hold, ends in ((own.pause, ADMINISTRATORS), (own.guard, OPERATORS)):
         end = reverse("admin:exports_hold_end", args=[hold.id])
-        assert browser.get(end).status_code == (200 if group == ends else 403)
-        assert browser.post(end, {}).status_code == (400 if group == ends else 403)
+        assert web_client.get(end).status_code == (200 if group == ends else 403)
+        assert web_client.post(end, {}).status_code == (400 if group == ends else 403)
     for hold_id in (inaccessible.pause.id, inaccessible.guard.id, uuid.uuid4()):
-        assert browser.post(reverse("admin:exports_hold_end", args=[hold_id]), {"reason": "x"}).status_code == 404
+        assert web_client.post(reverse("admin:exports_hold_end", args=[hold_id]), {"reason": "x"}).status_code == 404
     assert count_rows() == before
 
 
 @pytest.mark.parametrize("group", list_roles(OPERATORS, ADMINISTRATORS))
 def test_freezing_all_exports_requires_administrator_role(group: str) -> None:
-    browser = sign_in_as(group, TenantFactory.create(), TenantFactory.create())
+    web_client = sign_in_as(group, TenantFactory.create(), TenantFactory.create())
     freeze = reverse("admin:exports_hold_freeze")
 
-    assert browser.get(freeze).status_code == (200 if group == ADMINISTRATORS else 403)
+    assert web_client.get(freeze).status_code == (200 if group == ADMINISTRATORS else 403)
 
 
 def list_urls(records: TenantPages) -> list[str]:
@@ -241,12 +241,12 @@ def list_urls(records: TenantPages) -> list[str]:
     return [*map(records.action_url, ACTION_ROLES), *map(reverse, plain), *named]
 
 
-def test_anonymous_requests_redirect_to_sign_in(browser: RoleClient) -> None:
+def test_anonymous_requests_redirect_to_sign_in(web_client: RoleClient) -> None:
     records = create_tenant_pages()
     before = count_rows()
 
     for url in list_urls(records):
-        for method in (browser.get, browser.post):
+        for method in (web_client.get, web_client.post):
             response = method(url)
             assert response.status_code == 302, url
             assert response["Location"].startswith("/admin/login/?next="), url
@@ -255,48 +255,48 @@ def test_anonymous_requests_redirect_to_sign_in(browser: RoleClient) -> None:
 
 def test_user_without_role_can_open_only_the_overview() -> None:
     records = create_tenant_pages()
-    browser = signed_in(UserFactory.create(tenants=[records.tenant]))
+    web_client = signed_in(UserFactory.create(tenants=[records.tenant]))
 
     for url in list_urls(records)[1:]:
         if url != "/admin/":
-            assert browser.get(url).status_code in {403, 404, 405}, url
-    assert "You have no role yet." in browser.get("/admin/").content.decode()
+            assert web_client.get(url).status_code in {403, 404, 405}, url
+    assert "You have no role yet." in web_client.get("/admin/").content.decode()
 
 
 def test_removing_a_role_revokes_access_immediately() -> None:
     records = create_tenant_pages()
     user = UserFactory.create(tenants=[records.tenant], role=STAFF)
-    browser = signed_in(user)
-    assert browser.get(records.action_url("reconcile")).status_code == 200
+    web_client = signed_in(user)
+    assert web_client.get(records.action_url("reconcile")).status_code == 200
 
     user.groups.remove(Group.objects.get(name=STAFF))
 
-    assert browser.get(records.action_url("reconcile")).status_code == 403
+    assert web_client.get(records.action_url("reconcile")).status_code == 403
 
 
 def test_forms_require_csrf_token() -> None:
     records = create_tenant_pages()
-    browser = signed_in(UserFactory.create(is_superuser=True))
+    web_client = signed_in(UserFactory.create(is_superuser=True))
     before = count_rows()
-    browser.handler.enforce_csrf_checks = True
+    web_client.handler.enforce_csrf_checks = True
     urls = [records.action_url(name) for name in ACTION_ROLES.keys() - {"cancel_outcome"}]
 
     for url in (*urls, f"{reverse('admin:exports_exportjob_many')}?kind=cancel&matching=yes"):
-        assert browser.post(url, INVALID_DATA).status_code == 403, url
+        assert web_client.post(url, INVALID_DATA).status_code == 403, url
     assert count_rows() == before
 
 
 def test_builtin_admin_forms_cannot_modify_records() -> None:
     keys = create_tenant_pages().records()
-    browser = signed_in(UserFactory.create(is_superuser=True))
+    web_client = signed_in(UserFactory.create(is_superuser=True))
 
     for model in MODEL_ADMINS.keys() - {Client, Schedule, Subscription}:
         name = str(model._meta.model_name)
         rows = list(model._default_manager.order_by("pk").values())
         listed = reverse(f"admin:exports_{name}_changelist")
-        assert browser.post(f"{listed}add/", {"name": "new"}).status_code in {403, 404}, name
-        assert browser.post(f"{listed}{keys[name]}/delete/", {"post": "yes"}).status_code in {403, 404}, name
-        browser.post(get_url(name, keys[name]), {"name": "changed", "reason": "changed"})
+        assert web_client.post(f"{listed}add/", {"name": "new"}).status_code in {403, 404}, name
+        assert web_client.post(f"{listed}{keys[name]}/delete/", {"post": "yes"}).status_code in {403, 404}, name
+        web_client.post(get_url(name, keys[name]), {"name": "changed", "reason": "changed"})
         assert list(model._default_manager.order_by("pk").values()) == rows, name
 
 
@@ -305,7 +305,7 @@ def test_builtin_admin_urls_and_lookups_do_not_expose_other_tenants() -> None:
     inaccessible = create_tenant_pages().records()
     user: User = UserFactory.create(tenants=[mine], role=ADMINISTRATORS)
     user.user_permissions.add(Permission.objects.get(codename="view_contact"))
-    browser = signed_in(user)
+    web_client = signed_in(user)
     urls = [
         f"/admin/exports/{name}/{key}/{page}/" for name, key in inaccessible.items() for page in ("history", "delete")
     ]
@@ -314,17 +314,17 @@ def test_builtin_admin_urls_and_lookups_do_not_expose_other_tenants() -> None:
     urls.append(f"/admin/autocomplete/?{field}&term={inaccessible['exportjob']}")
 
     for url in urls:
-        assert browser.get(url).status_code in {403, 404}, url
+        assert web_client.get(url).status_code in {403, 404}, url
     for column in ("claimed_by", "tenant__name__startswith", "destination__contracts__terms__host"):
-        assert browser.get("/admin/exports/exportjob/", {column: "a"}).status_code == 400
+        assert web_client.get("/admin/exports/exportjob/", {column: "a"}).status_code == 400
 
 
 def test_builtin_user_and_group_pages_are_disabled() -> None:
     user = UserFactory.create(tenants=[TenantFactory.create()], role="Export viewers")
     group = user.groups.get()
-    browser = signed_in(UserFactory.create(is_superuser=True))
+    web_client = signed_in(UserFactory.create(is_superuser=True))
     urls = [f"/admin/auth/user/{user.id}/delete/", "/admin/auth/group/add/"]
     urls += [f"/admin/auth/group/{group.id}/{verb}/" for verb in ("change", "delete")]
 
     for url in urls:
-        assert browser.post(url, {"post": "yes", "name": "others"}).status_code == 404, url
+        assert web_client.post(url, {"post": "yes", "name": "others"}).status_code == 404, url

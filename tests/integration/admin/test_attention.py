@@ -86,8 +86,8 @@ def test_attention_items_offer_only_permitted_actions(
         f"/admin/exports/hold/{hold.id}/end/": {"operator"},
     }
     pages = {
-        name: browser.get("/admin/attention/").content.decode()
-        for name, browser in {"staff": staff, "operator": operator, "viewer": viewer}.items()
+        name: web_client.get("/admin/attention/").content.decode()
+        for name, web_client in {"staff": staff, "operator": operator, "viewer": viewer}.items()
     }
 
     for url, roles in allowed_roles.items():

@@ -29,8 +29,8 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 LOG = "/admin/audit-log/"
 
 
-def list_actions(browser: RoleClient, **query: Any) -> list[str]:
-    return [line.what for line in browser.get(LOG, query).context["page"].rows]
+def list_actions(web_client: RoleClient, **query: Any) -> list[str]:
+    return [line.what for line in web_client.get(LOG, query).context["page"].rows]
 
 
 def test_audit_log_lists_actions_in_the_users_tenants_newest_first(

@@ -30,23 +30,23 @@ LIST = "/admin/exports/exportjob/"
 REASON = {"reason": "the wrong list"}
 
 
-def plan(browser: RoleClient, verb: str, *jobs: ExportJob, **filters: str) -> str:
+def plan(web_client: RoleClient, verb: str, *jobs: ExportJob, **filters: str) -> str:
     """Prepare a bulk action and return the URL of its page.
 
     The action covers `jobs` if given, and otherwise all exports that match `filters`.
     """
     if jobs:
-        response = browser.post(f"{LIST}many/?kind={verb}", {"job": [str(job.id) for job in jobs]})
+        response = web_client.post(f"{LIST}many/?kind={verb}", {"job": [str(job.id) for job in jobs]})
     else:
-        fields = fields_of(browser.get(LIST), "filters")
+        fields = fields_of(web_client.get(LIST), "filters")
         assert filters.keys() <= fields.keys()
-        response = browser.post(f"{LIST}many/?kind={verb}&matching=yes", fields | filters)
+        response = web_client.post(f"{LIST}many/?kind={verb}&matching=yes", fields | filters)
     assert response.status_code == 302
     return str(response["Location"])
 
 
-def download_results(browser: RoleClient, path: str) -> list[dict[str, str]]:
-    response = browser.get(f"{path}table/")
+def download_results(web_client: RoleClient, path: str) -> list[dict[str, str]]:
+    response = web_client.get(f"{path}table/")
     assert response["Content-Disposition"].startswith('attachment; filename="exports-')
     return list(csv.DictReader(io.StringIO(response.content.decode())))
 

@@ -24,15 +24,15 @@ TICKET = {"reference": "ticket 7"}
 REASON = {"reason": "the outage of Monday"}
 
 
-def plan(browser: RoleClient, *jobs: ExportJob) -> str:
-    return str(browser.post(f"{LIST}many/?kind=reconcile", {"job": [str(job.id) for job in jobs]})["Location"])
+def plan(web_client: RoleClient, *jobs: ExportJob) -> str:
+    return str(web_client.post(f"{LIST}many/?kind=reconcile", {"job": [str(job.id) for job in jobs]})["Location"])
 
 
-def submit_list(browser: RoleClient, path: str, lines: str) -> str:
+def submit_list(web_client: RoleClient, path: str, lines: str) -> str:
     """Submit the partner's list of received files, and return the text of the proposed reconciliation."""
-    sent = browser.post(path, {"answer": "list", "lines": lines, **TICKET})
+    sent = web_client.post(path, {"answer": "list", "lines": lines, **TICKET})
     assert (sent.status_code, sent["Location"]) == (302, path)
-    return text_of(browser.get(path))
+    return text_of(web_client.get(path))
 
 
 def line(job: ExportJob, size: int | None = None) -> str:

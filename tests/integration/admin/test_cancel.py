@@ -25,9 +25,9 @@ def get_url(job: ExportJob) -> str:
     return f"/admin/exports/exportjob/{job.id}/cancel/"
 
 
-def request_cancel(browser: RoleClient, job: ExportJob, **values: str) -> Any:
+def request_cancel(web_client: RoleClient, job: ExportJob, **values: str) -> Any:
     """Submit the cancel form and follow the redirect."""
-    return browser.post(get_url(job), {**fields_of(browser.get(get_url(job))), **values}, follow=True)
+    return web_client.post(get_url(job), {**fields_of(web_client.get(get_url(job))), **values}, follow=True)
 
 
 def cancelled(job: ExportJob) -> ExportJob:

@@ -88,8 +88,8 @@ def list_linked_contacts(page: Any) -> list[str]:
     return [str(Contact.objects.get(id=number).external_id) for number in numbers]
 
 
-def submit(browser: RoleClient, destination: Destination) -> DestinationContract:
-    response = fill(browser, url(destination, "review"), reason="As agreed.")
+def submit(web_client: RoleClient, destination: Destination) -> DestinationContract:
+    response = fill(web_client, url(destination, "review"), reason="As agreed.")
     assert response.status_code == 302, text_of(response)
     return destination.contracts.latest("version")
 
@@ -481,4 +481,4 @@ def test_contract_editor_restores_a_declined_first_proposal_only_for_the_user_wh
 ) -> None:
     decline(propose(destination, contract=make_contract(folder="/typo")))
 
-    assert [fields_of(browser.get(url(destination)))["folder"] for browser in (ann, bob)] == ["/typo", ""]
+    assert [fields_of(web_client.get(url(destination)))["folder"] for web_client in (ann, bob)] == ["/typo", ""]

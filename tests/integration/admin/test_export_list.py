@@ -19,8 +19,8 @@ from tests.support.transitions import cancel
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
-def follow(browser: RoleClient, path: str, rel: str) -> str | None:
-    link = re.search(rf'rel="{rel}" href="([^"]+)"', browser.get(path).content.decode())
+def follow(web_client: RoleClient, path: str, rel: str) -> str | None:
+    link = re.search(rf'rel="{rel}" href="([^"]+)"', web_client.get(path).content.decode())
     return EXPORTS + link.group(1).replace("&amp;", "&") if link else None
 
 

@@ -31,21 +31,21 @@ LIST = "/admin/exports/exportjob/"
 IMAGE = "<img src=x onerror=alert(1)>\\u202e"
 
 
-def page(browser: RoleClient, job: ExportJob) -> str:
-    response = browser.get(f"{LIST}{job.id}/change/")
+def page(web_client: RoleClient, job: ExportJob) -> str:
+    response = web_client.get(f"{LIST}{job.id}/change/")
     assert response.status_code == 200
     return str(response.content.decode())
 
 
-def state(browser: RoleClient, job: ExportJob) -> str:
+def state(web_client: RoleClient, job: ExportJob) -> str:
     """Return the status message on an export's page, with all times replaced by 03:00."""
-    notice = page(browser, job).partition('id="state"')[2].partition("<p>")[2].partition("</p>")[0]
+    notice = page(web_client, job).partition('id="state"')[2].partition("<p>")[2].partition("</p>")[0]
     return re.sub(r"\d\d:\d\d", "03:00", unescape(strip_tags(notice)).strip())
 
 
-def titles(browser: RoleClient, job: ExportJob) -> list[str]:
+def titles(web_client: RoleClient, job: ExportJob) -> list[str]:
     """Return the titles of the entries in an export's timeline, oldest first."""
-    timeline = page(browser, job).split('id="timeline"')[1]
+    timeline = page(web_client, job).split('id="timeline"')[1]
     return [unescape(each) for each in re.findall(r"<div><p>(.*?)(?: <span.*?)?</p>", timeline)][::-1]
 
 

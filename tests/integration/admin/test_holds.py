@@ -96,8 +96,8 @@ def test_freezing_all_exports_affects_every_tenant(
 
     hold = Hold.objects.get()
     assert [find_hold(each) for each in (job, inaccessible)] == [hold.reason, hold.reason]
-    for browser in (administrator, viewer):
-        assert "by ada: A wrong list went out." in text_of(browser.get("/admin/exports/exportjob/"))
+    for web_client in (administrator, viewer):
+        assert "by ada: A wrong list went out." in text_of(web_client.get("/admin/exports/exportjob/"))
     assert end_url(hold) in administrator.get("/admin/").content.decode()
     assert end_url(hold) not in viewer.get("/admin/").content.decode()
     fill(administrator, end_url(hold), reason="The list is right.")

@@ -30,14 +30,14 @@ def classify_url(url: str) -> set[tuple[str, str]]:
     return {(parts.path if page == EXPORT else page, name) for name in ("", *parse_qs(parts.query))}
 
 
-def follow_all(browser: RoleClient) -> dict[str, tuple[int, str]]:
+def follow_all(web_client: RoleClient) -> dict[str, tuple[int, str]]:
     """Crawl the console from the overview, and return the status and referrer of each broken link."""
     pending = [("/admin/", "")]
     seen = set[tuple[str, str]]()
     failed = dict[str, tuple[int, str]]()
     while pending:
         url, found_on = pending.pop()
-        response = browser.get(url, follow=True)
+        response = web_client.get(url, follow=True)
         if response.status_code != 200:
             failed[url] = response.status_code, found_on
         elif "text/html" in response["Content-Type"]:

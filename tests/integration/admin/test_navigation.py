@@ -20,19 +20,19 @@ def test_tenant_switcher_filters_lists_without_restricting_access(destination: D
     first = ExportFactory.create(destination=destination)
     second = ExportFactory.create(destination=other)
     HoldFactory.create(destination=destination, reason="Server move")
-    browser = sign_in_as("Export viewers", destination.tenant, other.tenant)
+    web_client = sign_in_as("Export viewers", destination.tenant, other.tenant)
 
-    response = browser.post(f"{SWITCH}?next={EXPORTS}", {"_tenant": other.tenant_id})
+    response = web_client.post(f"{SWITCH}?next={EXPORTS}", {"_tenant": other.tenant_id})
 
     assert response["Location"] == EXPORTS
-    assert list_export_ids(browser) == [str(second.id)]
-    assert destination.name not in text_of(browser.get("/admin/"))
-    assert "Server move" not in text_of(browser.get("/admin/exports/hold/"))
-    assert list_export_ids(browser, destination=destination.id) == [str(first.id)]
-    assert browser.get(f"{EXPORTS}{first.id}/change/").status_code == 200
+    assert list_export_ids(web_client) == [str(second.id)]
+    assert destination.name not in text_of(web_client.get("/admin/"))
+    assert "Server move" not in text_of(web_client.get("/admin/exports/hold/"))
+    assert list_export_ids(web_client, destination=destination.id) == [str(first.id)]
+    assert web_client.get(f"{EXPORTS}{first.id}/change/").status_code == 200
 
     Membership.objects.filter(tenant=other.tenant).delete()
-    assert list_export_ids(browser) == [str(first.id)]
+    assert list_export_ids(web_client) == [str(first.id)]
 
 
 def test_tenant_switcher_rejects_other_tenants_and_external_redirects(viewer: RoleClient) -> None:
@@ -50,14 +50,14 @@ def test_sidebar_shows_only_entries_that_the_user_can_use(viewer: RoleClient) ->
 def test_form_keeps_its_tenant_after_the_user_switches_tenants_in_another_tab() -> None:
     first = TenantFactory.create()
     second = TenantFactory.create()
-    browser = sign_in_as("Export administrators", first, second)
+    web_client = sign_in_as("Export administrators", first, second)
     url = "/admin/exports/hold/freeze/"
-    browser.post(SWITCH, {"_tenant": first.id})
-    form = fields_of(browser.get(url))
+    web_client.post(SWITCH, {"_tenant": first.id})
+    form = fields_of(web_client.get(url))
 
-    browser.post(SWITCH, {"_tenant": second.id})
+    web_client.post(SWITCH, {"_tenant": second.id})
 
-    assert current_tenant(browser.post(url, form).wsgi_request) == first
+    assert current_tenant(web_client.post(url, form).wsgi_request) == first
 
 
 @pytest.mark.usefixtures("healthy_processes")

@@ -34,8 +34,8 @@ pytestmark = [
 ALL_CLEAR = "Nothing needs attention."
 
 
-def overview(browser: RoleClient) -> str:
-    return text_of(browser.get("/admin/")).partition("Times in UTC")[2]
+def overview(web_client: RoleClient) -> str:
+    return text_of(web_client.get("/admin/")).partition("Times in UTC")[2]
 
 
 def test_overview_reports_failed_exports_but_not_healthy_ones(

@@ -49,10 +49,10 @@ def sign_in_with_all_roles(tenant: Tenant) -> RoleClient:
     return signed_in(user)
 
 
-def capture_page_queries(browser: RoleClient, page: Page) -> list[CapturedQuery]:
-    path = resolve_url(browser, page)
+def capture_page_queries(web_client: RoleClient, page: Page) -> list[CapturedQuery]:
+    path = resolve_url(web_client, page)
     with capture_queries("api", "reconciliation") as queries:
-        response = browser.get(path)
+        response = web_client.get(path)
     assert response.status_code < 500, (page.name, response.status_code)
     return queries
 
@@ -65,9 +65,9 @@ def find_repeated(queries: list[CapturedQuery]) -> list[str]:
 def test_crawler_covers_all_console_urls() -> None:
     data = PageData()
     data.grow(1)
-    browser = sign_in_with_all_roles(data.tenant)
+    web_client = sign_in_with_all_roles(data.tenant)
 
-    paths = [path for page in list_pages(data.tenant) for path in (page.path, resolve_url(browser, page))]
+    paths = [path for page in list_pages(data.tenant) for path in (page.path, resolve_url(web_client, page))]
 
     assert set(list_url_names()) - {resolve(path.partition("?")[0]).url_name for path in paths} == ENDS_THE_SESSION
 
@@ -78,9 +78,9 @@ def test_pages_have_no_per_row_queries_or_full_scans() -> None:
     with connections["default"].cursor() as cursor:
         # Earlier tests leave dead rows. In such small tables, a bloated index makes the planner choose another one.
         cursor.execute(f"VACUUM FULL ANALYZE {', '.join(connections['default'].introspection.table_names())}")
-    browser = sign_in_with_all_roles(data.tenant)
+    web_client = sign_in_with_all_roles(data.tenant)
 
-    queries = {page.name: capture_page_queries(browser, page) for page in list_pages(data.tenant)}
+    queries = {page.name: capture_page_queries(web_client, page) for page in list_pages(data.tenant)}
 
     assert {name: found for name, page_queries in queries.items() if (found := find_repeated(page_queries))} == {}
     assert find_full_scans([query for page_queries in queries.values() for query in page_queries]) == set()

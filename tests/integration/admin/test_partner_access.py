@@ -83,28 +83,28 @@ def test_partner_and_client_pages_require_administrator_of_the_tenant(group: str
     mine = TenantFactory.create()
     own = create_records(mine)
     inaccessible = create_records(TenantFactory.create())
-    browser = sign_in_as(group, mine)
+    web_client = sign_in_as(group, mine)
     is_allowed = group == ADMINISTRATORS
     before = count_rows()
 
     for key, url in own.items():
         allowed = (302, 302) if key[1] == "contract_discard" else (200, 400)
-        found = (browser.get(url).status_code, browser.post(url, INVALID_DATA).status_code)
+        found = (web_client.get(url).status_code, web_client.post(url, INVALID_DATA).status_code)
         assert found == (allowed if is_allowed else (403, 403)), key
     for key, url in inaccessible.items():
-        for method in (browser.get, browser.post):
+        for method in (web_client.get, web_client.post):
             assert method(url, INVALID_DATA).status_code == (404 if is_allowed else 403), key
     for table in NEW:
         url = reverse(f"admin:exports_{table}_new")
-        assert browser.get(url).status_code == (200 if is_allowed else 403), table
-        assert browser.post(url, INVALID_DATA).status_code == (400 if is_allowed else 403), table
+        assert web_client.get(url).status_code == (200 if is_allowed else 403), table
+        assert web_client.post(url, INVALID_DATA).status_code == (400 if is_allowed else 403), table
     assert count_rows() == before
 
 
 def test_partner_pages_return_404_for_records_of_another_tenant() -> None:
     mine = TenantFactory.create()
     inaccessible = create_records(TenantFactory.create())
-    browser = sign_in_as(ADMINISTRATORS, mine)
+    web_client = sign_in_as(ADMINISTRATORS, mine)
     missing: dict[str, list[Any]] = {
         "destination": [uuid.uuid4()],
         "destinationcontract": [uuid.uuid4()],
@@ -114,7 +114,7 @@ def test_partner_pages_return_404_for_records_of_another_tenant() -> None:
 
     for (table, name), url in inaccessible.items():
         absent = reverse(f"admin:exports_{table}_{name}", args=missing[table])
-        for method in (browser.get, browser.post):
+        for method in (web_client.get, web_client.post):
             responses = [method(each, {"reason": "x"}) for each in (url, absent)]
             assert [response.status_code for response in responses] == [404, 404], name
             assert responses[0].content == responses[1].content, name
@@ -124,12 +124,12 @@ def list_urls(records: Urls) -> list[str]:
     return [*records.values(), *(reverse(f"admin:exports_{table}_new") for table in NEW)]
 
 
-def test_anonymous_requests_redirect_to_sign_in(browser: RoleClient) -> None:
+def test_anonymous_requests_redirect_to_sign_in(web_client: RoleClient) -> None:
     records = create_records(TenantFactory.create())
     before = count_rows()
 
     for url in list_urls(records):
-        for method in (browser.get, browser.post):
+        for method in (web_client.get, web_client.post):
             response = method(url)
             assert (response.status_code, response["Location"]) == (302, f"/admin/login/?next={url}")
     assert count_rows() == before
@@ -137,10 +137,10 @@ def test_anonymous_requests_redirect_to_sign_in(browser: RoleClient) -> None:
 
 def test_forms_require_csrf_token() -> None:
     records = create_records(TenantFactory.create())
-    browser = signed_in(UserFactory.create(is_superuser=True))
-    browser.handler.enforce_csrf_checks = True
+    web_client = signed_in(UserFactory.create(is_superuser=True))
+    web_client.handler.enforce_csrf_checks = True
     before = count_rows()
 
     for url in list_urls(records):
-        assert browser.post(url, {"reason": "x"}).status_code == 403, url
+        assert web_client.post(url, {"reason": "x"}).status_code == 403, url
     assert count_rows() == before

@@ -53,8 +53,8 @@ def test_contract_approval_requires_connection_test_and_second_user(
     finish_test(version)
     assert "Ask a second person to approve this version." in text_of(ann.get(version_url(version)))
 
-    for browser, status in ((ann, 409), (bob, 302)):
-        response = browser.post(version_url(version), {"do": "approve", "reason": "as in their letter"})
+    for web_client, status in ((ann, 409), (bob, 302)):
+        response = web_client.post(version_url(version), {"do": "approve", "reason": "as in their letter"})
         assert response.status_code == status
     assert get_active_version_id(destination) == version.id
     assert "bob approved this version. as in their letter" in text_of(ann.get(version_url(version)))
@@ -158,13 +158,13 @@ def test_partner_pages_show_contract_state(ann: RoleClient, destination: Destina
 @pytest.mark.parametrize("group", ["Export viewers", "Export operators", "Reconciliation staff"])
 def test_contracts_are_read_only_for_non_administrators(tenant: Tenant, destination: Destination, group: str) -> None:
     version = propose(destination)
-    browser = sign_in_as(group, tenant)
+    web_client = sign_in_as(group, tenant)
 
-    assert browser.get(version_url(version)).status_code == 200
+    assert web_client.get(version_url(version)).status_code == 200
     for path in (f"{PARTNERS}add-partner/", contract_url(destination), f"{PARTNERS}{destination.id}/settings/"):
-        assert browser.get(path).status_code == 403
+        assert web_client.get(path).status_code == 403
     for verb in ("test", "adapt", "approve", "decline"):
-        assert browser.post(version_url(version), {"do": verb, "reason": "x"}).status_code == 403
+        assert web_client.post(version_url(version), {"do": verb, "reason": "x"}).status_code == 403
 
 
 def test_partner_of_another_tenant_returns_404(ann: RoleClient) -> None:

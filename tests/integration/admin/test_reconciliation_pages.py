@@ -53,9 +53,9 @@ def status_of(job: ExportJob) -> str:
     return str(reload(job).status)
 
 
-def submit(browser: RoleClient, path: str, page: Any, **values: str) -> Any:
+def submit(web_client: RoleClient, path: str, page: Any, **values: str) -> Any:
     """Submit the form of a page that was opened earlier."""
-    return browser.post(path, fields_of(page) | values)
+    return web_client.post(path, fields_of(page) | values)
 
 
 def test_reconciliation_page_shows_the_evidence_and_explains_what_it_proves(

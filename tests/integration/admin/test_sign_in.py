@@ -27,8 +27,8 @@ LIST = "/admin/exports/exportjob/"
 OTHER_IP = "203.0.113.7"
 
 
-def sign_in(username: Any, password: str = PASSWORD, browser: RoleClient | None = None, **extra: Any) -> Any:
-    return (browser or RoleClient()).post(LOGIN, {"login": username, "password": password, "next": LIST}, **extra)
+def sign_in(username: Any, password: str = PASSWORD, web_client: RoleClient | None = None, **extra: Any) -> Any:
+    return (web_client or RoleClient()).post(LOGIN, {"login": username, "password": password, "next": LIST}, **extra)
 
 
 def trigger_lockout(username: str, **extra: Any) -> str:
@@ -79,7 +79,7 @@ def test_malformed_username_fails_without_server_error(username: Any) -> None:
     assert sign_in(username).status_code == 200
 
 
-def test_anonymous_request_cannot_make_the_server_parse_a_huge_url(browser: RoleClient, settings: Any) -> None:
+def test_anonymous_request_cannot_make_the_server_parse_a_huge_url(web_client: RoleClient, settings: Any) -> None:
     """The test's URL takes quadratic time to parse, so parsing it would block every server thread for seconds."""
     settings.MFA_WEBAUTHN_ALLOW_INSECURE_ORIGIN = False  # as in production
     url = "https://a" + "\u0301" * 20_000 + "\u0316" * 20_000
@@ -93,14 +93,14 @@ def test_anonymous_request_cannot_make_the_server_parse_a_huge_url(browser: Role
     response = {name: urlsafe_b64encode(value).decode() for name, value in parts.items()}
     credential = json.dumps({"type": "public-key", "id": "eA", "rawId": "eA", "response": response})
     passkey_page = "/admin/account/second-factor/webauthn/login/"
-    browser.get(passkey_page, headers={"accept": "application/json", "x-requested-with": "XMLHttpRequest"})
+    web_client.get(passkey_page, headers={"accept": "application/json", "x-requested-with": "XMLHttpRequest"})
 
-    assert browser.post(passkey_page, {"credential": credential}).status_code == 413
-    assert browser.post(LOGIN, {"login": "olga", "password": "x", "next": url}).status_code == 413
+    assert web_client.post(passkey_page, {"credential": credential}).status_code == 413
+    assert web_client.post(LOGIN, {"login": "olga", "password": "x", "next": url}).status_code == 413
 
 
-def test_signup_is_closed_and_console_requires_staff(browser: RoleClient) -> None:
-    assert browser.get("/admin/account/signup/", follow=True).redirect_chain[-1][0].startswith(LOGIN)
+def test_signup_is_closed_and_console_requires_staff(web_client: RoleClient) -> None:
+    assert web_client.get("/admin/account/signup/", follow=True).redirect_chain[-1][0].startswith(LOGIN)
     assert signed_in(UserFactory.create(is_staff=False)).get(LIST, follow=True).status_code == 403
 
 
@@ -111,11 +111,11 @@ def _second_factor_required(settings: Any) -> None:
 
 @pytest.mark.usefixtures("_second_factor_required")
 def test_console_redirects_to_setup_if_a_required_second_factor_is_missing(tenant: Tenant) -> None:
-    browser = RoleClient()
+    web_client = RoleClient()
     UserFactory.create(tenants=[tenant], role="Export viewers", username="vera")
-    sign_in("vera", browser=browser)
+    sign_in("vera", web_client=web_client)
     for path in (LIST, "/admin/", "/admin/worklist/"):
-        response = browser.get(path, follow=True)
+        response = web_client.get(path, follow=True)
         assert response.redirect_chain[-1][0] == "/admin/account/second-factor/", path
         assert "requires two-factor authentication" in text_of(response)
 
@@ -123,19 +123,19 @@ def test_console_redirects_to_setup_if_a_required_second_factor_is_missing(tenan
 @pytest.mark.usefixtures("_second_factor_required")
 def test_sign_in_requires_valid_unused_totp_code(tenant: Tenant) -> None:
     AuthenticatorFactory.create(user=UserFactory.create(tenants=[tenant], role="Export viewers", username="vera"))
-    browser = RoleClient()
+    web_client = RoleClient()
     page = "/admin/account/second-factor/authenticate/"
-    assert sign_in("vera", browser=browser).headers["Location"] == page
-    assert browser.get(LIST).status_code == 302
-    assert browser.post(page, {"code": "000000"}).status_code == 200
-    assert browser.get(LIST).status_code == 302
+    assert sign_in("vera", web_client=web_client).headers["Location"] == page
+    assert web_client.get(LIST).status_code == 302
+    assert web_client.post(page, {"code": "000000"}).status_code == 200
+    assert web_client.get(LIST).status_code == 302
 
     code = generate_totp_code()
-    assert browser.post(page, {"code": code}).headers["Location"] == LIST
-    assert browser.get(LIST).status_code == 200
+    assert web_client.post(page, {"code": code}).headers["Location"] == LIST
+    assert web_client.get(LIST).status_code == 200
 
     another = RoleClient()
-    sign_in("vera", browser=another)
+    sign_in("vera", web_client=another)
     assert "Incorrect code" in text_of(another.post(page, {"code": code})), "a code must not be reusable"
 
 

@@ -123,17 +123,17 @@ def test_partner_choices_exclude_disabled_partners_and_other_tenants(
 
 def test_starting_an_export_requires_operator_role(approved_destination: Destination) -> None:
     for group in ("Export viewers", "Export administrators", "Export replacement approvers"):
-        browser = sign_in_as(group, approved_destination.tenant)
-        assert browser.get(START).status_code == browser.post(START).status_code == 403
-        assert "Roles are assigned on the Team page." in text_of(browser.get(START))
-        assert START not in browser.get("/admin/exports/exportjob/").content.decode()
+        web_client = sign_in_as(group, approved_destination.tenant)
+        assert web_client.get(START).status_code == web_client.post(START).status_code == 403
+        assert "Roles are assigned on the Team page." in text_of(web_client.get(START))
+        assert START not in web_client.get("/admin/exports/exportjob/").content.decode()
 
 
 def test_rerunning_a_failed_export_suggests_a_replacement(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
-    def again(job: ExportJob, browser: RoleClient = operator) -> str:
-        return browser.get(f"/admin/exports/exportjob/{job.id}/again/").content.decode()
+    def again(job: ExportJob, web_client: RoleClient = operator) -> str:
+        return web_client.get(f"/admin/exports/exportjob/{job.id}/again/").content.decode()
 
     done = ExportFactory.create(destination=approved_destination, completed=True)
     failed = ExportFactory.create(destination=approved_destination, failed=True)

@@ -60,11 +60,11 @@ def test_pagination_lists_each_accessible_record_once(path: str, viewer: RoleCli
     for job in (*jobs, inaccessible):
         cancel(job)
 
-    def both_pages(browser: RoleClient) -> list[str]:
-        next_link = re.search(r'rel="next" href="([^"]+)"', browser.get(path).content.decode())
+    def both_pages(web_client: RoleClient) -> list[str]:
+        next_link = re.search(r'rel="next" href="([^"]+)"', web_client.get(path).content.decode())
         assert next_link is not None
-        assert 'rel="prev"' in browser.get(path + next_link.group(1)).content.decode()
-        return sorted(list_export_ids(browser, path) + list_export_ids(browser, path + next_link.group(1)))
+        assert 'rel="prev"' in web_client.get(path + next_link.group(1)).content.decode()
+        return sorted(list_export_ids(web_client, path) + list_export_ids(web_client, path + next_link.group(1)))
 
     assert both_pages(viewer) == sorted(str(job.id) for job in jobs)
     assert both_pages(signed_in(UserFactory.create(is_superuser=True))) == sorted(

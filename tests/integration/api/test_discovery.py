@@ -54,9 +54,9 @@ def test_export_response_includes_the_summary_fields(caller: Caller, destination
             assert body["destination_name"] == destination.name
 
 
-def test_api_reference_covers_every_operation_without_remote_assets(browser: RoleClient) -> None:
-    page = browser.get("/api/v1/docs/")
-    document = browser.get("/api/v1/schema/?format=json").json()
+def test_api_reference_covers_every_operation_without_remote_assets(web_client: RoleClient) -> None:
+    page = web_client.get("/api/v1/docs/")
+    document = web_client.get("/api/v1/schema/?format=json").json()
     html = page.content.decode()
     text = text_of(page)
 

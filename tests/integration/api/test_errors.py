@@ -38,8 +38,8 @@ def assert_error(response: Any, status: int, code: str) -> dict[str, Any]:
     return body
 
 
-def send(browser: RoleClient, caller: Caller, body: Any, content_type: str = "application/json") -> Any:
-    return browser.generic("POST", EXPORTS_URL, body, content_type=content_type, headers=caller.headers)
+def send(web_client: RoleClient, caller: Caller, body: Any, content_type: str = "application/json") -> Any:
+    return web_client.generic("POST", EXPORTS_URL, body, content_type=content_type, headers=caller.headers)
 
 
 @pytest.mark.parametrize(
@@ -55,29 +55,29 @@ def send(browser: RoleClient, caller: Caller, body: Any, content_type: str = "ap
     ],
     ids=["cut", "text", "no-utf8", "nan", "deep", "long-number", "lone-surrogate"],
 )
-def test_invalid_json_is_reported_as_malformed(browser: RoleClient, caller: Caller, body: bytes) -> None:
-    assert_error(send(browser, caller, body), 400, "Malformed")
+def test_invalid_json_is_reported_as_malformed(web_client: RoleClient, caller: Caller, body: bytes) -> None:
+    assert_error(send(web_client, caller, body), 400, "Malformed")
 
 
 @pytest.mark.parametrize("depth", [800, 20_000])  # The depth that the JSON parser accepts varies by Python version.
 @pytest.mark.parametrize("field", ["id", "destination_id", "selection", "not_before"])
-def test_deeply_nested_value_is_rejected(browser: RoleClient, caller: Caller, field: str, depth: int) -> None:
+def test_deeply_nested_value_is_rejected(web_client: RoleClient, caller: Caller, field: str, depth: int) -> None:
     body = f'{{"{field}": {"[" * depth}{"]" * depth}}}'
 
-    assert send(browser, caller, body).status_code == 400
+    assert send(web_client, caller, body).status_code == 400
 
 
-def test_response_to_an_empty_request_body_lists_the_required_fields(browser: RoleClient, caller: Caller) -> None:
-    assert list(assert_error(send(browser, caller, b""), 400, "Invalid")["fields"]) == ["destination_id"]
+def test_response_to_an_empty_request_body_lists_the_required_fields(web_client: RoleClient, caller: Caller) -> None:
+    assert list(assert_error(send(web_client, caller, b""), 400, "Invalid")["fields"]) == ["destination_id"]
 
 
 @pytest.mark.parametrize("charset", ["utf-8", "utf-16", "hex", "nonsense"])
 def test_body_is_parsed_as_utf8_regardless_of_charset(
-    browser: RoleClient, caller: Caller, destination: Destination, charset: str
+    web_client: RoleClient, caller: Caller, destination: Destination, charset: str
 ) -> None:
     body = json.dumps({"destination_id": str(destination.id)}).encode()
 
-    response = send(browser, caller, body, f"application/json; charset={charset}")
+    response = send(web_client, caller, body, f"application/json; charset={charset}")
 
     assert response.status_code == 201
 
@@ -110,13 +110,13 @@ def test_validation_error_names_invalid_field(caller: Caller, body: Any, field: 
     assert not ExportJob.objects.exists()
 
 
-def test_oversized_body_returns_413(browser: RoleClient, caller: Caller) -> None:
-    assert_error(send(browser, caller, b" " * 1_100_000), 413, "TooLarge")
+def test_oversized_body_returns_413(web_client: RoleClient, caller: Caller) -> None:
+    assert_error(send(web_client, caller, b" " * 1_100_000), 413, "TooLarge")
 
 
 @pytest.mark.parametrize("content_type", ["text/plain", "application/x-www-form-urlencoded", "multipart/form-data"])
-def test_unsupported_media_type_returns_415(browser: RoleClient, caller: Caller, content_type: str) -> None:
-    assert_error(send(browser, caller, b"{}", content_type), 415, "UnsupportedMediaType")
+def test_unsupported_media_type_returns_415(web_client: RoleClient, caller: Caller, content_type: str) -> None:
+    assert_error(send(web_client, caller, b"{}", content_type), 415, "UnsupportedMediaType")
 
 
 @pytest.mark.parametrize(
@@ -133,17 +133,17 @@ def test_unsupported_media_type_returns_415(browser: RoleClient, caller: Caller,
     ],
     ids=["none", "bare", "short", "two", "unknown", "bearer", "bytes", "long"],
 )
-def test_invalid_token_returns_401(browser: RoleClient, header: str) -> None:
-    response = browser.get(EXPORTS_URL, headers={"authorization": header} if header else {})
+def test_invalid_token_returns_401(web_client: RoleClient, header: str) -> None:
+    response = web_client.get(EXPORTS_URL, headers={"authorization": header} if header else {})
 
     assert_error(response, 401, "NotAuthenticated")
     assert response["WWW-Authenticate"] == "Token"
 
 
-def test_token_with_one_wrong_character_returns_401(browser: RoleClient, caller: Caller) -> None:
+def test_token_with_one_wrong_character_returns_401(web_client: RoleClient, caller: Caller) -> None:
     token = caller.token[:-1] + ("0" if caller.token[-1] != "0" else "1")
 
-    assert_error(browser.get(EXPORTS_URL, headers={"authorization": f"Token {token}"}), 401, "NotAuthenticated")
+    assert_error(web_client.get(EXPORTS_URL, headers={"authorization": f"Token {token}"}), 401, "NotAuthenticated")
 
 
 def test_expired_token_is_rejected_but_not_deleted(caller: Caller) -> None:
@@ -203,8 +203,8 @@ def test_request_for_an_export_of_another_tenant_is_logged(
 
 
 @pytest.mark.parametrize("method", ["PUT", "PATCH", "DELETE"])
-def test_unsupported_method_returns_405(browser: RoleClient, caller: Caller, method: str) -> None:
-    assert_error(browser.generic(method, EXPORTS_URL, headers=caller.headers), 405, "MethodNotAllowed")
+def test_unsupported_method_returns_405(web_client: RoleClient, caller: Caller, method: str) -> None:
+    assert_error(web_client.generic(method, EXPORTS_URL, headers=caller.headers), 405, "MethodNotAllowed")
 
 
 @pytest.fixture

@@ -40,34 +40,36 @@ def destination(tenant: Tenant) -> Destination:
     return DestinationFactory.create(tenant=tenant, id=DESTINATION_ID)
 
 
-def get_example(browser: RoleClient, path: str) -> dict[str, Any]:
+def get_example(web_client: RoleClient, path: str) -> dict[str, Any]:
     """Return the OpenAPI document's example body for a POST to `path`."""
-    served = browser.get("/api/v1/schema/", headers={"accept": "application/json"}).json()
+    served = web_client.get("/api/v1/schema/", headers={"accept": "application/json"}).json()
     body = served["paths"][f"/api/v1/exports/{path}"]["post"]["requestBody"]["content"]["application/json"]
     (example,) = body["examples"].values()
     value: dict[str, Any] = example["value"]
     return value
 
 
-def test_creation_example_creates_export(browser: RoleClient, caller: Caller, destination: Destination) -> None:
-    response = caller.post(get_example(browser, ""))
+def test_creation_example_creates_export(web_client: RoleClient, caller: Caller, destination: Destination) -> None:
+    response = caller.post(get_example(web_client, ""))
 
     assert (response.status_code, response.json()["destination_id"]) == (201, str(destination.id))
     assert response["Location"].endswith(f"/api/v1/exports/{EXPORT_ID}/")
 
 
-def test_cancellation_example_cancels_export(browser: RoleClient, caller: Caller, destination: Destination) -> None:
+def test_cancellation_example_cancels_export(web_client: RoleClient, caller: Caller, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
 
-    response = caller.post(get_example(browser, "{job_id}/cancellation-requests/"), f"{job.id}/cancellation-requests/")
+    response = caller.post(
+        get_example(web_client, "{job_id}/cancellation-requests/"), f"{job.id}/cancellation-requests/"
+    )
 
     assert (response.status_code, response.json()["outcome"]) == (201, "CanceledWhileQueued")
 
 
 def test_openapi_example_for_editing_an_export_changes_its_destination(
-    browser: RoleClient, caller: Caller, destination: Destination, tenant: Tenant
+    web_client: RoleClient, caller: Caller, destination: Destination, tenant: Tenant
 ) -> None:
-    example = get_example(browser, "{job_id}/terms/")
+    example = get_example(web_client, "{job_id}/terms/")
     DestinationFactory.create(tenant=tenant, id=example["destination_id"])
     job = ExportFactory.create(destination=destination)
 
@@ -77,10 +79,12 @@ def test_openapi_example_for_editing_an_export_changes_its_destination(
     assert response.json()["destination_id"] == example["destination_id"]
 
 
-def test_replacement_example_creates_replacement(browser: RoleClient, caller: Caller, destination: Destination) -> None:
+def test_replacement_example_creates_replacement(
+    web_client: RoleClient, caller: Caller, destination: Destination
+) -> None:
     job = ExportFactory.create(destination=destination, failed=True)
 
-    response = caller.post(get_example(browser, "{job_id}/replacements/"), f"{job.id}/replacements/")
+    response = caller.post(get_example(web_client, "{job_id}/replacements/"), f"{job.id}/replacements/")
 
     assert (response.status_code, response.json()["replaces_job_id"]) == (201, str(job.id))
 

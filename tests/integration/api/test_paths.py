@@ -12,12 +12,12 @@ if TYPE_CHECKING:
 
 @pytest.mark.parametrize("path", ["nonsense/", "exports", "exports//", "exports/x", "exports/x/y/z/"])
 @pytest.mark.parametrize("method", ["GET", "POST", "DELETE"])
-def test_unknown_path_returns_json_404(browser: RoleClient, path: str, method: str) -> None:
-    response = browser.generic(method, f"/api/v1/{path}")
+def test_unknown_path_returns_json_404(web_client: RoleClient, path: str, method: str) -> None:
+    response = web_client.generic(method, f"/api/v1/{path}")
 
     assert (response.status_code, response.json()["code"]) == (404, "NotFound")
 
 
-def test_path_without_trailing_slash_explains_the_404(browser: RoleClient) -> None:
-    assert "ends with a slash" in browser.post("/api/v1/exports").json()["detail"]
-    assert "ends with a slash" not in browser.post("/api/v1/unknown/").json()["detail"]
+def test_path_without_trailing_slash_explains_the_404(web_client: RoleClient) -> None:
+    assert "ends with a slash" in web_client.post("/api/v1/exports").json()["detail"]
+    assert "ends with a slash" not in web_client.post("/api/v1/unknown/").json()["detail"]

@@ -15,8 +15,8 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
 
-def test_openapi_schema_is_served_without_authentication(browser: RoleClient) -> None:
-    response = browser.get("/api/v1/schema/")
+def test_openapi_schema_is_served_without_authentication(web_client: RoleClient) -> None:
+    response = web_client.get("/api/v1/schema/")
 
     assert response.status_code == 200
     assert b"/api/v1/exports/{job_id}/events/" in response.content

@@ -82,15 +82,17 @@ def test_export_list_rejects_unsupported_query_parameters(caller: Caller, query:
     assert (response.status_code, list(response.json()["fields"])) == (400, list(query))
 
 
-def test_export_list_rejects_filters_in_the_request_body(caller: Caller, browser: RoleClient) -> None:
-    response = browser.generic("GET", EXPORTS_URL, '{"status": "Failed"}', "application/json", headers=caller.headers)
+def test_export_list_rejects_filters_in_the_request_body(caller: Caller, web_client: RoleClient) -> None:
+    response = web_client.generic(
+        "GET", EXPORTS_URL, '{"status": "Failed"}', "application/json", headers=caller.headers
+    )
 
     assert response.status_code == 400
 
 
-def test_schema_endpoint_accepts_only_format_parameter(browser: RoleClient) -> None:
-    assert browser.get("/api/v1/schema/?format=json").status_code == 200
-    assert browser.get("/api/v1/schema/?colour=red").status_code == 400
+def test_schema_endpoint_accepts_only_format_parameter(web_client: RoleClient) -> None:
+    assert web_client.get("/api/v1/schema/?format=json").status_code == 200
+    assert web_client.get("/api/v1/schema/?colour=red").status_code == 400
 
 
 def test_unknown_body_field_is_rejected_by_every_operation(document: Any, destination: Destination) -> None:

@@ -23,7 +23,7 @@ ENDPOINTS = [
 """The URL name and method of every endpoint that takes an export ID."""
 
 
-def send(browser: RoleClient, caller: Caller, name: str, method: str, job_id: uuid.UUID) -> Any:
+def send(web_client: RoleClient, caller: Caller, name: str, method: str, job_id: uuid.UUID) -> Any:
     body = {
         "request_id": str(uuid.uuid4()),
         "destination_id": str(uuid.uuid4()),
@@ -33,8 +33,8 @@ def send(browser: RoleClient, caller: Caller, name: str, method: str, job_id: uu
     }
     path = reverse(f"api:{name}", args=[job_id])
     if method == "get":
-        return browser.get(path, headers=caller.headers)
-    return browser.post(path, body, content_type="application/json", headers=caller.headers)
+        return web_client.get(path, headers=caller.headers)
+    return web_client.post(path, body, content_type="application/json", headers=caller.headers)
 
 
 def test_endpoint_discovery_finds_known_endpoints() -> None:
@@ -45,13 +45,13 @@ def test_endpoint_discovery_finds_known_endpoints() -> None:
 
 @pytest.mark.parametrize(("name", "method"), ENDPOINTS)
 def test_export_of_another_tenant_returns_the_same_404_as_a_missing_export(
-    browser: RoleClient, name: str, method: str
+    web_client: RoleClient, name: str, method: str
 ) -> None:
     theirs = ExportFactory.create(destination=DestinationFactory.create())
     stranger = CallerFactory.create(tenants=[TenantFactory.create()], scopes=ClientScope.values)
 
-    inaccessible = send(browser, stranger, name, method, theirs.id)
-    missing = send(browser, stranger, name, method, uuid.uuid4())
+    inaccessible = send(web_client, stranger, name, method, theirs.id)
+    missing = send(web_client, stranger, name, method, uuid.uuid4())
 
     assert inaccessible.status_code == missing.status_code == 404
     assert inaccessible.content == missing.content
@@ -60,9 +60,9 @@ def test_export_of_another_tenant_returns_the_same_404_as_a_missing_export(
 
 
 @pytest.mark.parametrize(("name", "method"), ENDPOINTS)
-def test_each_export_endpoint_requires_a_token_and_a_scope(browser: RoleClient, name: str, method: str) -> None:
+def test_each_export_endpoint_requires_a_token_and_a_scope(web_client: RoleClient, name: str, method: str) -> None:
     tenant = TenantFactory.create()
     job = ExportFactory.create(destination=DestinationFactory.create(tenant=tenant))
 
-    assert send(browser, CallerFactory.create(tenants=[tenant], scopes=()), name, method, job.id).status_code == 403
-    assert browser.generic(method.upper(), reverse(f"api:{name}", args=[job.id])).status_code == 401
+    assert send(web_client, CallerFactory.create(tenants=[tenant], scopes=()), name, method, job.id).status_code == 403
+    assert web_client.generic(method.upper(), reverse(f"api:{name}", args=[job.id])).status_code == 401

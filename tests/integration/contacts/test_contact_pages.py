@@ -22,10 +22,10 @@ CRM_FILE = """Nr;E-Mail;Land;Geburtstag;Opt Out;Salary
 """
 
 
-def upload(browser: RoleClient, content: str, mode: str = "merge") -> str:
+def upload(web_client: RoleClient, content: str, mode: str = "merge") -> str:
     """Upload a file and return the URL of its import."""
     file = SimpleUploadedFile("crm.csv", content.encode())
-    response = browser.post("/admin/imports/new/", {"file": file, "mode": mode})
+    response = web_client.post("/admin/imports/new/", {"file": file, "mode": mode})
     assert response.status_code == 302, text_of(response)
     return response["Location"].removesuffix("mapping/")
 
@@ -236,7 +236,7 @@ def test_contact_pages_enforce_permission_and_tenant(manager: RoleClient) -> Non
     ]
 
     for url in forms:
-        assert [browser.post(url, {"action": "cancel"}).status_code for browser in (manager, administrator)] == [
+        assert [web_client.post(url, {"action": "cancel"}).status_code for web_client in (manager, administrator)] == [
             404,
             403,
         ]

@@ -26,8 +26,8 @@ SHEET = "xl/worksheets/sheet1.xml"
 HEADER = '<row r="1"><c t="inlineStr"><is><t>id</t></is></c></row>'
 
 
-def upload(browser: RoleClient, content: bytes) -> Any:
-    return browser.post("/admin/imports/new/", {"file": SimpleUploadedFile("crm", content), "mode": "merge"})
+def upload(web_client: RoleClient, content: bytes) -> Any:
+    return web_client.post("/admin/imports/new/", {"file": SimpleUploadedFile("crm", content), "mode": "merge"})
 
 
 @contextmanager

@@ -154,7 +154,7 @@ def test_user_without_access_receives_no_email(server: MailServer, tenant: Tenan
 
 
 def test_unsubscribe_link_requires_post(
-    server: MailServer, tenant: Tenant, destination: Destination, browser: RoleClient
+    server: MailServer, tenant: Tenant, destination: Destination, web_client: RoleClient
 ) -> None:
     subscription = SubscriptionFactory.create(tenant=tenant, by_email=True)
     cancel(ExportFactory.create(destination=destination))
@@ -164,13 +164,13 @@ def test_unsubscribe_link_requires_post(
     assert f"{CONSOLE}{path}" in mail.get_content()
     assert mail["List-Unsubscribe-Post"] == "List-Unsubscribe=One-Click"
 
-    assert browser.get(path).status_code == 200, "link scanners send GET requests"
+    assert web_client.get(path).status_code == 200, "link scanners send GET requests"
     assert refresh(subscription).is_active
-    browser.handler.enforce_csrf_checks = True
-    assert browser.post(path, {"List-Unsubscribe": "One-Click"}).status_code == 200
+    web_client.handler.enforce_csrf_checks = True
+    assert web_client.post(path, {"List-Unsubscribe": "One-Click"}).status_code == 200
 
     assert not refresh(subscription).is_active
-    assert browser.post(f"{path[:-3]}00/").status_code == 404
+    assert web_client.post(f"{path[:-3]}00/").status_code == 404
 
 
 def test_reactivated_subscription_skips_events_that_occurred_while_it_was_inactive(

@@ -42,8 +42,8 @@ def administrator(tenant: Tenant) -> RoleClient:
     return sign_in_as("Export administrators", tenant, username="ada", email="ada@example.org")
 
 
-def send(browser: RoleClient, path: str, **filled: Any) -> Any:
-    return browser.post(path, {**fields_of(browser.get(path)), **filled})
+def send(web_client: RoleClient, path: str, **filled: Any) -> Any:
+    return web_client.post(path, {**fields_of(web_client.get(path)), **filled})
 
 
 def test_viewer_creates_and_edits_email_subscription(
@@ -115,8 +115,8 @@ def test_invalid_subscription_shows_error_message(administrator: RoleClient, ten
 
 
 def test_email_subscription_requires_email_address(tenant: Tenant) -> None:
-    browser = sign_in_as("Export viewers", tenant)
-    response = send(browser, f"{PAGES}add/", tenant=str(tenant.id), kinds=[FeedKind.FAILED])
+    web_client = sign_in_as("Export viewers", tenant)
+    response = send(web_client, f"{PAGES}add/", tenant=str(tenant.id), kinds=[FeedKind.FAILED])
     assert "Your account has no email address." in text_of(response)
 
 
@@ -130,9 +130,9 @@ def test_inaccessible_subscriptions_return_404(viewer: RoleClient, administrator
     webhook = SubscriptionFactory.create(tenant=tenant, url="https://example.org/")
     inaccessible = SubscriptionFactory.create(tenant=other_tenant, url="https://example.org/")
 
-    def get_statuses(browser: RoleClient, subscription: Subscription) -> set[int]:
+    def get_statuses(web_client: RoleClient, subscription: Subscription) -> set[int]:
         pages = ("change/", "secret/", "again/1/")
-        return {browser.get(f"{PAGES}{subscription.pk}/{page}").status_code for page in pages}
+        return {web_client.get(f"{PAGES}{subscription.pk}/{page}").status_code for page in pages}
 
     assert [get_statuses(viewer, each) for each in (by_email, webhook, inaccessible)] == [{404}] * 3
     assert [get_statuses(administrator, each) for each in (by_email, webhook, inaccessible)] == [{404}, {200}, {404}]

@@ -36,12 +36,12 @@ Scrape = Callable[[], str]
 
 
 @pytest.fixture
-def scrape(browser: RoleClient) -> Scrape:
+def scrape(web_client: RoleClient) -> Scrape:
     """Record fresh heartbeats, and return a function that returns all Prometheus metrics as text."""
     set_heartbeats(*ALL_COMPONENTS, "partner_poll")
 
     def scraped() -> str:
-        response: Any = browser.get("/metrics", headers={"Authorization": "Bearer scraper"})
+        response: Any = web_client.get("/metrics", headers={"Authorization": "Bearer scraper"})
         return str(response.content.decode()) + generate_latest(metrics.REGISTRY).decode()
 
     return scraped

@@ -14,45 +14,45 @@ from tests.support.routing import RoleClient
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
 
-def check_readiness(browser: RoleClient) -> tuple[int, set[str]]:
+def check_readiness(web_client: RoleClient) -> tuple[int, set[str]]:
     """Return the HTTP status of the readiness endpoint and the names of the failed checks."""
-    assert browser.get("/healthz/live").status_code == 200
-    response: Any = browser.get("/healthz/ready")
+    assert web_client.get("/healthz/live").status_code == 200
+    response: Any = web_client.get("/healthz/ready")
     return response.status_code, {name for name, status in response.json()["checks"].items() if status != "ok"}
 
 
-def test_readiness_reports_heartbeat_ages(browser: RoleClient) -> None:
+def test_readiness_reports_heartbeat_ages(web_client: RoleClient) -> None:
     set_heartbeats(*ALL_COMPONENTS, seconds_ago=7)
 
-    ages = browser.get("/healthz/ready").json()["ages"]
+    ages = web_client.get("/healthz/ready").json()["ages"]
 
-    assert check_readiness(browser) == (200, set())
+    assert check_readiness(web_client) == (200, set())
     assert {name: age["max_age_seconds"] for name, age in ages.items()} == MAX_AGE_SECONDS
     assert all(7 <= age["age_seconds"] <= age["max_age_seconds"] for age in ages.values())
 
 
 @pytest.mark.parametrize(("component", "row"), list(zip(MAX_AGE_SECONDS, ALL_COMPONENTS, strict=True)))
-def test_stale_heartbeat_fails_readiness(browser: RoleClient, component: str, row: str) -> None:
+def test_stale_heartbeat_fails_readiness(web_client: RoleClient, component: str, row: str) -> None:
     set_heartbeats(*ALL_COMPONENTS)
     set_heartbeats(row, seconds_ago=46)
-    assert check_readiness(browser) == (503, {component})
+    assert check_readiness(web_client) == (503, {component})
 
     set_heartbeats(f"{row}:another" if ":" in row else row)
-    assert check_readiness(browser) == (200, set())
+    assert check_readiness(web_client) == (200, set())
 
 
-def test_database_outage_fails_readiness_but_not_liveness(browser: RoleClient) -> None:
+def test_database_outage_fails_readiness_but_not_liveness(web_client: RoleClient) -> None:
     with database_unavailable():
-        assert check_readiness(browser) == (503, {"database", *MAX_AGE_SECONDS})
+        assert check_readiness(web_client) == (503, {"database", *MAX_AGE_SECONDS})
 
 
-def test_broker_outage_or_wrong_password_fails_readiness(browser: RoleClient, settings: Any) -> None:
+def test_broker_outage_or_wrong_password_fails_readiness(web_client: RoleClient, settings: Any) -> None:
     set_heartbeats(*ALL_COMPONENTS)
     credentials, _, address = django_settings.CELERY_BROKER_URL.rpartition("@")
     settings.CELERY_BROKER_URL = f"{credentials}wrong@{address}"
-    assert check_readiness(browser) == (503, {"broker"})
+    assert check_readiness(web_client) == (503, {"broker"})
 
     with socket.socket() as closed_port:
         closed_port.bind(("127.0.0.1", 0))  # Bound but not listening, so connections are refused.
         settings.CELERY_BROKER_URL = f"redis://127.0.0.1:{closed_port.getsockname()[1]}/0"
-        assert check_readiness(browser) == (503, {"broker"})
+        assert check_readiness(web_client) == (503, {"broker"})

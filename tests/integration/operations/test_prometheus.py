@@ -30,9 +30,9 @@ from tests.support.waiting import wait_until
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher"])
 
 
-def read_gauges(browser: RoleClient) -> dict[tuple[str, str], float]:
+def read_gauges(web_client: RoleClient) -> dict[tuple[str, str], float]:
     """Return the value of every gauge by its name and first label value."""
-    response: Any = browser.get("/metrics", headers={"Authorization": "Bearer scraper"})
+    response: Any = web_client.get("/metrics", headers={"Authorization": "Bearer scraper"})
     assert response.status_code == 200
     families = text_string_to_metric_families(response.content.decode())
     samples: Iterator[Any] = (sample for family in families for sample in family.samples)
@@ -40,13 +40,13 @@ def read_gauges(browser: RoleClient) -> dict[tuple[str, str], float]:
 
 
 @pytest.mark.parametrize(("token", "status"), [("", 404), ("scraper", 401)])
-def test_metrics_require_token(browser: RoleClient, settings: Any, token: str, status: int) -> None:
+def test_metrics_require_token(web_client: RoleClient, settings: Any, token: str, status: int) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, metrics_token=token)
     for authorization in ("", "Bearer ", "Bearer wrong"):
-        assert browser.get("/metrics", headers={"Authorization": authorization}).status_code == status
+        assert web_client.get("/metrics", headers={"Authorization": authorization}).status_code == status
 
 
-def test_gauges_reflect_exports_holds_outbox_and_heartbeats(browser: RoleClient) -> None:
+def test_gauges_reflect_exports_holds_outbox_and_heartbeats(web_client: RoleClient) -> None:
     started_at = timezone.now()
     for status in (Status.QUEUED, Status.QUEUED, Status.RUNNING, Status.OUTCOME_UNKNOWN, Status.COMPLETED):
         job = ExportFactory.create(status=status)
@@ -54,7 +54,7 @@ def test_gauges_reflect_exports_holds_outbox_and_heartbeats(browser: RoleClient)
     set_heartbeats("worker:x:1:a", seconds_ago=3_600)
     set_heartbeats("worker:x:2:b", "exports")
 
-    gauges = read_gauges(browser)
+    gauges = read_gauges(web_client)
 
     max_age = (timezone.now() - started_at).total_seconds()
     counts = {"Queued": 2, "Running": 1, "Delivering": 0, "OutcomeUnknown": 1}
@@ -67,9 +67,9 @@ def test_gauges_reflect_exports_holds_outbox_and_heartbeats(browser: RoleClient)
     assert gauges["database_up", ""] == gauges["broker_up", ""] == 1
 
 
-def test_only_availability_gauges_are_reported_during_database_outage(browser: RoleClient) -> None:
+def test_only_availability_gauges_are_reported_during_database_outage(web_client: RoleClient) -> None:
     with database_unavailable():
-        assert read_gauges(browser) == {("database_up", ""): 0, ("broker_up", ""): 1}
+        assert read_gauges(web_client) == {("database_up", ""): 0, ("broker_up", ""): 1}
 
 
 @pytest.mark.parametrize("name", ["jobs", "oldest_age_seconds", "expired_leases", "outbox_lag_seconds"])

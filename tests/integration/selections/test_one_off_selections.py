@@ -159,26 +159,26 @@ def test_rerunning_an_export_keeps_its_selection(german: GermanList, operator: R
 
 
 def test_schedule_edit_applies_to_later_runs_only(german: GermanList) -> None:
-    browser = sign_in_as("Export administrators", german.tenant)
-    assert "Unknown IDs (1): typo" in text_of(fill(browser, ADD_SCHEDULE, at="06:00", external_ids="ann\ntypo"))
-    page = fill(browser, ADD_SCHEDULE, at="06:00", external_ids="ann")["Location"]
+    web_client = sign_in_as("Export administrators", german.tenant)
+    assert "Unknown IDs (1): typo" in text_of(fill(web_client, ADD_SCHEDULE, at="06:00", external_ids="ann\ntypo"))
+    page = fill(web_client, ADD_SCHEDULE, at="06:00", external_ids="ann")["Location"]
     first = run_schedule()
 
-    fill(browser, page, external_ids="bob")
+    fill(web_client, page, external_ids="bob")
 
     assert german.receive(first) == ["ann"]
     assert german.receive(run_schedule()) == ["ann", "bob"]
-    fill(browser, page, keep_list="")
+    fill(web_client, page, keep_list="")
     assert german.receive(run_schedule()) == ["ann", "bob", "cy"]
 
 
 def test_schedule_exports_no_contacts_once_all_of_its_selected_contacts_are_deleted(german: GermanList) -> None:
     german.change_contract(send_empty=True)
-    browser = sign_in_as("Export administrators", german.tenant)
-    page = fill(browser, ADD_SCHEDULE, at="06:00", external_ids="ann")["Location"]
+    web_client = sign_in_as("Export administrators", german.tenant)
+    page = fill(web_client, ADD_SCHEDULE, at="06:00", external_ids="ann")["Location"]
     delete(german.tenant, "ann")
 
-    assert fill(browser, page, at="07:00").status_code == 302
+    assert fill(web_client, page, at="07:00").status_code == 302
 
     assert german.receive(run_schedule()) == []
 
@@ -239,13 +239,13 @@ def test_field_cannot_be_deleted_while_the_selection_of_an_unfinished_export_or_
 
 
 def test_schedule_can_have_filter_conditions_unless_the_destination_is_sequential(german: GermanList) -> None:
-    browser = sign_in_as("Export administrators", german.tenant)
+    web_client = sign_in_as("Export administrators", german.tenant)
     form = {"at": "06:00", "filters-TOTAL_FORMS": "1", **BERLIN_ROW}
-    assert fill(browser, ADD_SCHEDULE, **form).status_code == 302
+    assert fill(web_client, ADD_SCHEDULE, **form).status_code == 302
     assert german.receive(run_schedule()) == ["ann", "cy"]
 
     german.change_contract(file_name="people.csv")
 
-    assert SEQUENTIAL in text_of(fill(browser, ADD_SCHEDULE, **form))
+    assert SEQUENTIAL in text_of(fill(web_client, ADD_SCHEDULE, **form))
     assert german.run(run_schedule()).status == Status.REJECTED
     assert "people.csv" not in german.recipient.list_files()

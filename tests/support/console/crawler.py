@@ -247,11 +247,11 @@ def _others(tenant: Tenant) -> Iterator[tuple[str, str]]:
         yield name, reverse(f"admin:{name}", args=[User.objects.latest("id").id])
 
 
-def resolve_url(browser: RoleClient, page: Page) -> str:
+def resolve_url(web_client: RoleClient, page: Page) -> str:
     """Return a console page's URL. If the page is reached through a form, submit that form first."""
     if page.form is None:
         return page.path
-    sent = browser.post(page.path, page.form)
+    sent = web_client.post(page.path, page.form)
     return str(sent.headers.get("Location", page.path)) + page.suffix
 
 

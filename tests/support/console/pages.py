@@ -29,9 +29,9 @@ REPLACEMENT_ANSWERS = {
 
 def signed_in(user: Any) -> RoleClient:
     """Return a test client that is signed in as `user`."""
-    browser = RoleClient()
-    browser.force_login(user)
-    return browser
+    web_client = RoleClient()
+    web_client.force_login(user)
+    return web_client
 
 
 def sign_in_as(group: str, *tenants: Any, **values: Any) -> RoleClient:
@@ -51,9 +51,9 @@ def text_of(response: Any) -> str:
     )
 
 
-def list_export_ids(browser: RoleClient, path: str = EXPORTS, **query: Any) -> list[str]:
+def list_export_ids(web_client: RoleClient, path: str = EXPORTS, **query: Any) -> list[str]:
     """Return the IDs of the exports that a page links to, in order."""
-    response = browser.get(path, query)
+    response = web_client.get(path, query)
     assert response.status_code == 200, response.status_code
     return re.findall(r'href="/admin/exports/exportjob/([0-9a-f-]{36})/change/"', response.content.decode())
 
@@ -127,19 +127,19 @@ def get_choices(response: Any, name: str, form_id: str = "action-form") -> list[
     return _parse_form(response, form_id).options.get(name, [])
 
 
-def fill(browser: RoleClient, path: str, **values: object) -> Any:
+def fill(web_client: RoleClient, path: str, **values: object) -> Any:
     """Open a page and submit its form with the given values. Redirects are not followed."""
-    opened = browser.get(path)
+    opened = web_client.get(path)
     assert opened.status_code == 200, opened.status_code
-    return browser.post(path, {**fields_of(opened), **values})
+    return web_client.post(path, {**fields_of(opened), **values})
 
 
-def confirm(browser: RoleClient, path: str, **values: object) -> Any:
+def confirm(web_client: RoleClient, path: str, **values: object) -> Any:
     """Submit a form and then its confirmation page."""
-    review_page = fill(browser, path, **values)
+    review_page = fill(web_client, path, **values)
     assert review_page.status_code == 200, review_page.status_code
     assert "Check your answers" in text_of(review_page), text_of(review_page)
-    return browser.post(path, {**fields_of(review_page), "confirmed": "yes"})
+    return web_client.post(path, {**fields_of(review_page), "confirmed": "yes"})
 
 
 def run_bulk_actions() -> None:

@@ -180,7 +180,7 @@ def web_process(settings: Any) -> None:
 
 
 @pytest.fixture
-def browser() -> RoleClient:
+def web_client() -> RoleClient:
     """Return an anonymous test client."""
     return RoleClient()
 
