@@ -43,7 +43,7 @@ def chromium(django_db_setup: None) -> Iterator[Browser]:  # noqa: ARG001 - orde
 
 
 @pytest.fixture
-def open_tab(chromium: Browser, address: str) -> Iterator[Callable[..., BrowserTab]]:
+def open_tab(chromium: Browser, live_server_url: str) -> Iterator[Callable[..., BrowserTab]]:
     """Return a function that opens a browser tab for a user, or for an anonymous visitor if given None.
 
     Teardown fails the test if any tab recorded an error or an accessibility violation.
@@ -53,7 +53,7 @@ def open_tab(chromium: Browser, address: str) -> Iterator[Callable[..., BrowserT
     def enter(user: User | None, **context: Any) -> BrowserTab:
         context.setdefault("viewport", {"width": 1280, "height": 900})
         has_scripts = context.get("java_script_enabled", True)
-        tab = BrowserTab(chromium.new_context(base_url=address, **context), has_scripts=has_scripts)
+        tab = BrowserTab(chromium.new_context(base_url=live_server_url, **context), has_scripts=has_scripts)
         tabs.append(tab)
         if user is not None:
             tab.sign_in(user)

@@ -68,7 +68,7 @@ def publish_canceled_exports(patch: pytest.MonkeyPatch, inbox: Path) -> None:
 def test_consistency_checker_detects_injected_bugs(
     inject_bug: Callable[[pytest.MonkeyPatch, Path], None],
     found: list[str],
-    address: str,
+    live_server_url: str,
     partner: PartnerAccount,
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
@@ -80,7 +80,7 @@ def test_consistency_checker_detects_injected_bugs(
     headers = CallerFactory.create(tenants=[recipient.tenant], scopes=list(ClientScope)).headers | {
         "Content-Type": "application/json"
     }
-    client = partial(call_api, Endpoint(urlsplit(address).port or 0, headers))
+    client = partial(call_api, Endpoint(urlsplit(live_server_url).port or 0, headers))
     read = Operation("read", job)
     for operation in (
         Operation("create", job, job, destination),

@@ -13,7 +13,7 @@ from config.dev.processes import PROJECT
 from exports.api.serializers import DESTINATION_ID, EXPORT_ID
 from exports.models import ClientScope, ExportJob
 from exports.states import Status
-from tests.support.browser.live_server import serving
+from tests.support.browser.live_server import run_live_server
 from tests.support.docs.pages import find_code_blocks
 from tests.support.factories import Caller, CallerFactory, DestinationFactory, ExportFactory, UserFactory
 
@@ -94,9 +94,9 @@ def test_shell_example_in_the_guide_creates_and_reads_an_export(
 ) -> None:
     if shutil.which("curl") is None:
         pytest.skip("no curl is installed here")
-    settings.MIDDLEWARE = ["tests.support.browser.live_server.AsWebProcess", *settings.MIDDLEWARE]
+    settings.MIDDLEWARE = ["tests.support.browser.live_server.ApiRoleMiddleware", *settings.MIDDLEWARE]
     (lines,) = find_code_blocks(PROJECT / "docs/integrating.md", "sh")
-    with serving() as address:
+    with run_live_server() as address:
         variables = {"ADDRESS": address, "TOKEN": caller.token, "DESTINATION": str(destination.id), "NO_PROXY": "*"}
         done = subprocess.run(
             ["/bin/sh", "-e", "-c", lines],

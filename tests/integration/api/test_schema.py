@@ -63,8 +63,8 @@ both_modes = pytest.mark.parametrize("mode", [GenerationMode.POSITIVE, Generatio
 
 
 @pytest.fixture
-def document(address: str) -> OpenApiSchema:
-    found = schemathesis.openapi.from_url(f"{address}/api/v1/schema/")
+def document(live_server_url: str) -> OpenApiSchema:
+    found = schemathesis.openapi.from_url(f"{live_server_url}/api/v1/schema/")
     found.config.generation.with_security_parameters = False  # the tests supply the token
     return found
 

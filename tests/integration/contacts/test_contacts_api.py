@@ -177,11 +177,11 @@ def test_contact_endpoints_enforce_scope_and_tenant(caller: Caller, tenant: Tena
     )
 
 
-def test_shell_examples_in_the_contacts_guide_work(caller: Caller, address: str, tmp_path: Path) -> None:
+def test_shell_examples_in_the_contacts_guide_work(caller: Caller, live_server_url: str, tmp_path: Path) -> None:
     (tmp_path / "contacts.csv").write_text("id,email\n1,a@example.org\n")
     environment = {
         "PATH": os.environ["PATH"],
-        "ADDRESS": address,
+        "ADDRESS": live_server_url,
         "TOKEN": caller.token,
         "IMPORT_ID": str(uuid.uuid4()),
     }

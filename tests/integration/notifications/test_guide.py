@@ -59,7 +59,9 @@ def test_curl_example_sends_valid_webhook() -> None:
         assert [event["type"] for event in receiver.events] == ["export.Completed"]
 
 
-def test_curl_example_reads_feed(address: str, tenant: Tenant, destination: Destination) -> None:
+def test_curl_example_reads_feed(live_server_url: str, tenant: Tenant, destination: Destination) -> None:
     job = cancel(ExportFactory.create(destination=destination)).job_id
     run_as("worker", number_events)
-    assert str(job) in run(READ_FEED, ADDRESS=address, TOKEN=CallerFactory.create(tenants=[tenant]).token, LAST_ID="0")
+    assert str(job) in run(
+        READ_FEED, ADDRESS=live_server_url, TOKEN=CallerFactory.create(tenants=[tenant]).token, LAST_ID="0"
+    )

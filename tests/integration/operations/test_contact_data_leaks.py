@@ -19,7 +19,7 @@ from tests.support.transitions import cancel
 from tests.support.worker import LocalWorker
 
 pytestmark = [
-    pytest.mark.usefixtures("spool", "web_process"),
+    pytest.mark.usefixtures("spool", "web_test_settings"),
     pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher"]),
 ]
 

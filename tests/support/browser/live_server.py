@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 _active_requests: set[HttpRequest] = set()
 
 
-class AsWebProcess:
+class ApiRoleMiddleware:
     """Middleware that serves each request under the web process's database role."""
 
     def __init__(self, get_response: Callable[[HttpRequest], HttpResponse]) -> None:
@@ -43,7 +43,7 @@ class QuietRequestHandler(WSGIRequestHandler):
 
 
 @contextmanager
-def serving() -> Iterator[str]:
+def run_live_server() -> Iterator[str]:
     """Serve the application on a free loopback port, and yield the base URL without a trailing slash."""
     server = ThreadedWSGIServer(("127.0.0.1", 0), QuietRequestHandler)
     server.set_app(WSGIHandler())
@@ -60,8 +60,8 @@ def serving() -> Iterator[str]:
 
 
 @pytest.fixture
-def address(web_process: None, transactional_db: None, settings: Any) -> Iterator[str]:  # noqa: ARG001 - order
+def live_server_url(web_test_settings: None, transactional_db: None, settings: Any) -> Iterator[str]:  # noqa: ARG001 - order
     """Serve the console and the API until the test ends, and return the base URL."""
-    settings.MIDDLEWARE = ["tests.support.browser.live_server.AsWebProcess", *settings.MIDDLEWARE]
-    with serving() as found:
+    settings.MIDDLEWARE = ["tests.support.browser.live_server.ApiRoleMiddleware", *settings.MIDDLEWARE]
+    with run_live_server() as found:
         yield found

@@ -172,7 +172,7 @@ def _disarm_failpoints() -> Iterator[None]:
 
 
 @pytest.fixture(autouse=True)
-def web_process(settings: Any) -> None:
+def web_test_settings(settings: Any) -> None:
     """Prepare Django for test requests: reset the rate limits, and serve static files without `collectstatic`."""
     cache.clear()
     settings.WHITENOISE_AUTOREFRESH = True
