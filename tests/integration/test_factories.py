@@ -7,7 +7,7 @@ from tests.support.constants import ALIASES
 from tests.support.factories import BatchState, DestinationFactory, ExportBatchFactory, ExportFactory
 from tests.support.queries import get_terms, get_transitions
 
-pytestmark = [pytest.mark.django_db(transaction=True, databases=ALIASES), pytest.mark.usefixtures("audited")]
+pytestmark = [pytest.mark.django_db(transaction=True, databases=ALIASES), pytest.mark.usefixtures("check_invariants")]
 
 
 def test_exports_in_every_status_pass_the_audit() -> None:

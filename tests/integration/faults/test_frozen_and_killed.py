@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from config.dev.partner import PartnerAccount
 
 pytestmark = [
-    pytest.mark.usefixtures("audited"),
+    pytest.mark.usefixtures("check_invariants"),
     pytest.mark.django_db(transaction=True, databases=ALIASES),
 ]
 

@@ -34,7 +34,7 @@ if TYPE_CHECKING:
 
 pytestmark = [
     pytest.mark.django_db(transaction=True, databases=[*ALIASES, "lossy"]),
-    pytest.mark.usefixtures("short_leases", "audited"),
+    pytest.mark.usefixtures("short_leases", "check_invariants"),
 ]
 
 DELIVERED = ["Claimed", "DeliveryAuthorized", "Finished"]

@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 
 pytestmark = [
     pytest.mark.django_db(transaction=True, databases=[*ALIASES, "lossy_api"]),
-    pytest.mark.usefixtures("audited"),
+    pytest.mark.usefixtures("check_invariants"),
 ]
 
 STEPS: dict[str, Callable[[str], bool]] = {

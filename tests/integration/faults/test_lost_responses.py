@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 pytestmark = [
     pytest.mark.django_db(transaction=True, databases=[*ALIASES, "lossy"]),
-    pytest.mark.usefixtures("audited"),
+    pytest.mark.usefixtures("check_invariants"),
 ]
 
 DELIVERED = ["Claimed", "DeliveryAuthorized", "Finished"]

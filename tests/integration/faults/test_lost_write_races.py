@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
 pytestmark = [
     pytest.mark.django_db(transaction=True, databases=[*ALIASES, "lossy"]),
-    pytest.mark.usefixtures("audited"),
+    pytest.mark.usefixtures("check_invariants"),
 ]
 
 WRITES = {write.name: write for write in ATTEMPT_WRITES}

@@ -34,7 +34,7 @@ if TYPE_CHECKING:
 
 pytestmark = [
     pytest.mark.django_db(transaction=True, databases=ALIASES),
-    pytest.mark.usefixtures("audited"),
+    pytest.mark.usefixtures("check_invariants"),
 ]
 
 EXISTING_CONTENT = b"somebody else's"

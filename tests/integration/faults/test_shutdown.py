@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 
 pytestmark = [
     pytest.mark.processes,
-    pytest.mark.usefixtures("audited", "empty_broker"),
+    pytest.mark.usefixtures("check_invariants", "empty_broker"),
     pytest.mark.django_db(transaction=True, databases=ALIASES),
 ]
 

@@ -98,7 +98,7 @@ def find_in_dump(stack: Stack) -> set[str]:
     return {value for value in VALUES if value.lower() in dump or value.encode().hex() in dump}
 
 
-@pytest.mark.usefixtures("audited")
+@pytest.mark.usefixtures("check_invariants")
 def test_database_dump_contains_no_personal_data_after_erasure(
     stack: Stack, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:

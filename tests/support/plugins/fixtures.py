@@ -102,7 +102,7 @@ def _route_through_proxy(proxy: WireProxy, alias: str) -> Iterator[str]:
 
 
 @pytest.fixture
-def audited(transactional_db: None) -> Iterator[None]:  # noqa: ARG001 - must run before the tables are emptied
+def check_invariants(transactional_db: None) -> Iterator[None]:  # noqa: ARG001 - must run before the tables are emptied
     """Check all invariants against the whole database after the test."""
     yield
     connections["default"].close()
