@@ -36,7 +36,7 @@ class Message:
 class LocalWorker:
     """Processes exports like a worker process, but without a broker.
 
-    The `using` argument selects the database alias: `worker`, or `lossy` to connect through the fault proxy.
+    The `using` argument selects the database alias: `worker`, or `proxied_worker` to connect through the fault proxy.
     """
 
     def __init__(self) -> None:

@@ -20,7 +20,7 @@ from tests.support.routing import role
 if TYPE_CHECKING:
     from exports.models import Destination
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "lossy_api"])
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "proxied_api"])
 
 
 def post_in_its_own_thread(caller: Caller, body: dict[str, str], ready: Barrier | None = None) -> Any:
@@ -106,22 +106,22 @@ def test_duplicate_creation_request_waits_until_the_first_request_commits_or_rol
 
 
 def test_export_creation_succeeds_if_the_database_response_is_lost_after_commit(
-    caller: Caller, destination: Destination, proxy: WireProxy, lossy_api: str
+    caller: Caller, destination: Destination, proxy: WireProxy, proxied_api: str
 ) -> None:
     proxy.inject("create_export", Fault.CUT_REPLY)
 
-    response = caller.post({"destination_id": str(destination.id)}, alias=lossy_api)
+    response = caller.post({"destination_id": str(destination.id)}, alias=proxied_api)
 
     assert response.status_code == 201
     assert response.json()["id"] == str(ExportJob.objects.get().id)
 
 
 def test_export_creation_can_be_retried_if_its_insert_never_reaches_the_database(
-    caller: Caller, destination: Destination, proxy: WireProxy, lossy_api: str
+    caller: Caller, destination: Destination, proxy: WireProxy, proxied_api: str
 ) -> None:
     proxy.inject("create_export", Fault.DROP_REQUEST)
 
-    lost = caller.post({"destination_id": str(destination.id)}, alias=lossy_api)
+    lost = caller.post({"destination_id": str(destination.id)}, alias=proxied_api)
 
     assert (lost.status_code, lost.json()["code"]) == (503, "Busy")
     assert int(lost["Retry-After"]) > 0
@@ -131,13 +131,13 @@ def test_export_creation_can_be_retried_if_its_insert_never_reaches_the_database
 
 
 def test_repeated_creation_request_returns_200_despite_a_lost_database_response(
-    caller: Caller, destination: Destination, proxy: WireProxy, lossy_api: str
+    caller: Caller, destination: Destination, proxy: WireProxy, proxied_api: str
 ) -> None:
     body = {"id": str(uuid.uuid4()), "destination_id": str(destination.id)}
     caller.post(body)
     proxy.inject("create_export", Fault.CUT_REPLY)
 
-    assert caller.post(body, alias=lossy_api).status_code == 200
+    assert caller.post(body, alias=proxied_api).status_code == 200
 
 
 def test_api_database_connection_uses_the_api_role() -> None:

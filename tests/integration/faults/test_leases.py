@@ -33,7 +33,7 @@ if TYPE_CHECKING:
     from tests.support.faults.wire_proxy import WireProxy
 
 pytestmark = [
-    pytest.mark.django_db(transaction=True, databases=[*ALIASES, "lossy"]),
+    pytest.mark.django_db(transaction=True, databases=[*ALIASES, "proxied_worker"]),
     pytest.mark.usefixtures("short_leases", "check_invariants"),
 ]
 
@@ -48,11 +48,11 @@ def paused(short_leases: None, settings: Any) -> None:  # noqa: ARG001 - overrid
 
 @pytest.mark.parametrize("point", ["build.after", "delivery.after_close"])
 def test_long_attempt_renews_its_lease_and_delivers_once(
-    point: str, proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
+    point: str, proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     with paused_at(point) as pause:
-        running = local_worker.start(job, lossy)
+        running = local_worker.start(job, proxied_worker)
         pause.wait()
         renewals = proxy.sent("renew_lease")
         wait_until(lambda: proxy.sent("renew_lease") >= renewals + 4)  # more than a whole lease
@@ -66,11 +66,11 @@ def test_long_attempt_renews_its_lease_and_delivers_once(
 
 @pytest.mark.usefixtures("paused")
 def test_worker_renews_an_expired_lease_and_retries_delivery_authorization(
-    proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
+    proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     with paused_at("build.after") as building:
-        running = local_worker.start(job, lossy)
+        running = local_worker.start(job, proxied_worker)
         building.wait()
         wait_until(lambda: is_lease_expired(job))
         building.resume()
@@ -85,13 +85,13 @@ def test_worker_renews_an_expired_lease_and_retries_delivery_authorization(
 
 @pytest.mark.usefixtures("paused")
 def test_worker_abandons_an_export_that_recovery_requeues_before_the_lease_is_renewed(
-    proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
+    proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     taken: list[int] = []
     injected = proxy.inject("authorize_delivery", Fault.HOLD_REPLY, then=lambda: taken.append(recover().requeued))
     with paused_at("build.after") as building:
-        running = local_worker.start(job, lossy)
+        running = local_worker.start(job, proxied_worker)
         building.wait()
         wait_until(lambda: is_lease_expired(job))
         building.resume()
@@ -127,12 +127,12 @@ def test_superseded_attempt_does_not_affect_the_next_attempt(recipient: Recipien
 
 @pytest.mark.parametrize("fault", [Fault.CUT_REPLY, Fault.DROP_REQUEST])
 def test_lease_renewal_error_does_not_stop_the_build(
-    fault: Fault, proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
+    fault: Fault, proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     injected = proxy.inject("renew_lease", fault)
     with paused_at("build.before") as building:
-        running = local_worker.start(job, lossy)
+        running = local_worker.start(job, proxied_worker)
         injected.wait()
         wait_until(lambda: proxy.sent("renew_lease") >= 2)  # The renewal was retried.
         building.resume()
@@ -144,12 +144,12 @@ def test_lease_renewal_error_does_not_stop_the_build(
 
 @pytest.mark.usefixtures("short_timeouts")
 def test_lease_renewal_without_a_response_is_retried_before_the_lease_expires(
-    proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
+    proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     injected = proxy.inject("renew_lease", Fault.BLACK_HOLE)
     with paused_at("build.before") as building:
-        running = local_worker.start(job, lossy)
+        running = local_worker.start(job, proxied_worker)
         injected.wait()
         wait_until(lambda: proxy.sent("renew_lease") >= 3)
         assert not is_lease_expired(job)
@@ -160,11 +160,13 @@ def test_lease_renewal_without_a_response_is_retried_before_the_lease_expires(
 
 
 def test_on_demand_lease_renewal_waits_for_a_scheduled_renewal_in_progress(
-    proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
+    proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
     injected = proxy.inject("renew_lease", Fault.HOLD_REPLY)
-    lease = bind_role(lossy, LeaseRenewer()).start_renewing(job.id, get_attempt_id(job), lambda: None, time.monotonic())
+    lease = bind_role(proxied_worker, LeaseRenewer()).start_renewing(
+        job.id, get_attempt_id(job), lambda: None, time.monotonic()
+    )
     injected.wait()  # The scheduled renewal is in progress.
 
     on_demand = local_worker.call(lambda: run_as("worker", lease.renew_now))
@@ -177,13 +179,17 @@ def test_on_demand_lease_renewal_waits_for_a_scheduled_renewal_in_progress(
 
 
 def test_lease_is_not_reported_as_lost_after_the_attempt_records_its_outcome(
-    proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker, caplog: pytest.LogCaptureFixture
+    proxy: WireProxy,
+    proxied_worker: str,
+    recipient: Recipient,
+    local_worker: LocalWorker,
+    caplog: pytest.LogCaptureFixture,
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     injected = proxy.inject("finish_delivery", Fault.HOLD_REPLY)  # The write commits, but its response is delayed.
-    running = local_worker.start(job, lossy)
+    running = local_worker.start(job, proxied_worker)
     injected.wait()
-    (lease,) = local_worker.worker(lossy).renewer._leases
+    (lease,) = local_worker.worker(proxied_worker).renewer._leases
     wait_until(lambda: lease.is_finished)  # The next renewal matches no row.
     injected.release()
 

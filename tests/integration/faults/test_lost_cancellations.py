@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from tests.support.faults.wire_proxy import WireProxy
 
 pytestmark = [
-    pytest.mark.django_db(transaction=True, databases=[*ALIASES, "lossy_api"]),
+    pytest.mark.django_db(transaction=True, databases=[*ALIASES, "proxied_api"]),
     pytest.mark.usefixtures("check_invariants"),
 ]
 
@@ -60,33 +60,33 @@ def assert_nothing_happened(job: ExportJob) -> None:
 @each_loss
 @pytest.mark.parametrize("step", STEPS)
 def test_cancellation_interrupted_before_commit_changes_nothing(
-    step: str, loss: Fault, proxy: WireProxy, lossy_api: str, recipient: Recipient
+    step: str, loss: Fault, proxy: WireProxy, proxied_api: str, recipient: Recipient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     request = build_cancellation(job)
     injected = proxy.inject(STEPS[step], loss)
 
-    assert run_as(lossy_api, request_cancellation, request) == Busy(request.request_id, BusyCause.UNKNOWN)
+    assert run_as(proxied_api, request_cancellation, request) == Busy(request.request_id, BusyCause.UNKNOWN)
 
     injected.wait()
     assert_nothing_happened(job)
     # The lost session holds no lock, so a retry succeeds.
-    assert outcome_of(run_as(lossy_api, request_cancellation, request)) == CancellationOutcome.CANCELED_WHILE_QUEUED
+    assert outcome_of(run_as(proxied_api, request_cancellation, request)) == CancellationOutcome.CANCELED_WHILE_QUEUED
     assert (reload(job).status, reload(job).cancellation_request_id) == (Status.CANCELED, request.request_id)
 
 
 def test_cancellation_succeeds_on_retry_if_its_commit_never_reaches_the_database(
-    proxy: WireProxy, lossy_api: str, recipient: Recipient
+    proxy: WireProxy, proxied_api: str, recipient: Recipient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     request = build_cancellation(job)
     injected = proxy.inject(containing("COMMIT"), Fault.DROP_REQUEST)
 
-    assert run_as(lossy_api, request_cancellation, request) == Busy(request.request_id, BusyCause.UNKNOWN)
+    assert run_as(proxied_api, request_cancellation, request) == Busy(request.request_id, BusyCause.UNKNOWN)
 
     injected.wait()
     assert_nothing_happened(job)
-    assert outcome_of(run_as(lossy_api, request_cancellation, request)) == CancellationOutcome.CANCELED_WHILE_QUEUED
+    assert outcome_of(run_as(proxied_api, request_cancellation, request)) == CancellationOutcome.CANCELED_WHILE_QUEUED
     assert CancellationRequest.objects.count() == 1
 
 
@@ -108,23 +108,23 @@ def test_cancellation_with_a_lost_commit_response_returns_the_recorded_outcome(
     arrange: Callable[[Recipient], ExportJob],
     outcome: CancellationOutcome,
     proxy: WireProxy,
-    lossy_api: str,
+    proxied_api: str,
     recipient: Recipient,
 ) -> None:
     job = arrange(recipient)
     request = build_cancellation(job)
     injected = proxy.inject(containing("COMMIT"), Fault.CUT_REPLY)
 
-    result = run_as(lossy_api, request_cancellation, request)
+    result = run_as(proxied_api, request_cancellation, request)
 
     injected.wait()
     assert outcome_of(result) == outcome
-    assert outcome_of(run_as(lossy_api, request_cancellation, request)) == outcome
+    assert outcome_of(run_as(proxied_api, request_cancellation, request)) == outcome
     assert CancellationRequest.objects.count() == 1
 
 
 def test_cancellation_result_is_unknown_until_the_database_is_reachable_again(
-    proxy: WireProxy, lossy_api: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
+    proxy: WireProxy, proxied_api: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("exports.database.lost_response.REREAD_TIMEOUT_SECONDS", 0.3)
     job = ExportFactory.create(destination=recipient.destination)
@@ -133,10 +133,10 @@ def test_cancellation_result_is_unknown_until_the_database_is_reachable_again(
         containing("COMMIT"), Fault.CUT_REPLY, then=lambda: proxy.set_accept_mode(AcceptMode.CLOSED)
     )
 
-    assert run_as(lossy_api, request_cancellation, request) == Busy(request.request_id, BusyCause.UNKNOWN)
+    assert run_as(proxied_api, request_cancellation, request) == Busy(request.request_id, BusyCause.UNKNOWN)
 
     injected.wait()
     proxy.set_accept_mode(AcceptMode.OPEN)
-    connections[lossy_api].close()
-    assert outcome_of(run_as(lossy_api, request_cancellation, request)) == CancellationOutcome.CANCELED_WHILE_QUEUED
+    connections[proxied_api].close()
+    assert outcome_of(run_as(proxied_api, request_cancellation, request)) == CancellationOutcome.CANCELED_WHILE_QUEUED
     assert CancellationRequest.objects.count() == 1

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from tests.support.faults.wire_proxy import WireProxy
 
 pytestmark = [
-    pytest.mark.django_db(transaction=True, databases=[*ALIASES, "lossy"]),
+    pytest.mark.django_db(transaction=True, databases=[*ALIASES, "proxied_worker"]),
     pytest.mark.usefixtures("check_invariants"),
 ]
 
@@ -40,12 +40,12 @@ def _short_rereads(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_worker_continues_after_a_lost_claim_response(
-    proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
+    proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     injected = proxy.inject("claim", Fault.CUT_REPLY)
 
-    assert local_worker.run(job, lossy)
+    assert local_worker.run(job, proxied_worker)
 
     injected.wait()
     # The worker reads the row again, finds the expected state with its own attempt, and continues.
@@ -56,12 +56,12 @@ def test_worker_continues_after_a_lost_claim_response(
 
 
 def test_worker_continues_after_a_lost_delivery_authorization_response(
-    proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
+    proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     injected = proxy.inject("authorize_delivery", Fault.CUT_REPLY)
 
-    assert local_worker.run(job, lossy)
+    assert local_worker.run(job, proxied_worker)
 
     injected.wait()
     # The reread confirms the status and the owner, so the statement is not repeated.
@@ -72,37 +72,37 @@ def test_worker_continues_after_a_lost_delivery_authorization_response(
 
 
 def test_export_runs_once_if_its_first_claim_never_reaches_the_database(
-    proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
+    proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     injected = proxy.inject("claim", Fault.DROP_REQUEST, then=lambda: proxy.set_accept_mode(AcceptMode.CLOSED))
 
     # The claim is dropped and the reread fails, so the message is not acknowledged.
-    assert not local_worker.run(job, lossy)
+    assert not local_worker.run(job, proxied_worker)
     injected.wait()
     assert local_worker.message.acknowledged == 0
     assert reload(job).status == Status.QUEUED
 
     # The redelivered message runs the export once.
     proxy.set_accept_mode(AcceptMode.OPEN)
-    assert local_worker.run(job, lossy)
+    assert local_worker.run(job, proxied_worker)
     assert get_transitions(job) == DELIVERED
     assert reload(job).attempt_count == 1
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
 def test_recovery_requeues_an_export_after_a_lost_claim_response(
-    proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
+    proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     injected = proxy.inject("claim", Fault.CUT_REPLY, then=lambda: proxy.set_accept_mode(AcceptMode.CLOSED))
 
-    assert not local_worker.run(job, lossy)
+    assert not local_worker.run(job, proxied_worker)
     injected.wait()
     proxy.set_accept_mode(AcceptMode.OPEN)
 
     # The redelivered message finds the job Running and does nothing.
-    assert local_worker.run(job, lossy)
+    assert local_worker.run(job, proxied_worker)
     assert get_transitions(job) == ["Claimed"]
     assert recipient.list_files() == []
 
@@ -110,18 +110,18 @@ def test_recovery_requeues_an_export_after_a_lost_claim_response(
     expire_lease(job)
     assert run_as("worker", recovery.recover)["requeued"] == 1
     assert reload(job).status == Status.QUEUED
-    assert local_worker.run(job, lossy)
+    assert local_worker.run(job, proxied_worker)
     assert reload(job).status == Status.COMPLETED
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
 def test_worker_uploads_nothing_if_recovery_has_already_marked_the_outcome_as_unknown(
-    proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
+    proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     injected = proxy.inject("authorize_delivery", Fault.CUT_REPLY, then=lambda: resolve_as_unknown(job))
 
-    assert local_worker.run(job, lossy)
+    assert local_worker.run(job, proxied_worker)
 
     injected.wait()
     # The worker finds its own attempt ID with an unexpected status, so it neither writes nor uploads.
@@ -150,12 +150,12 @@ def resolve_as_unknown(job: ExportJob) -> None:
     "lost", [*product(["record_publishing", "finish_delivery"], [Fault.CUT_REPLY, Fault.DROP_REQUEST])]
 )
 def test_export_is_delivered_once_despite_a_lost_database_write(
-    lost: tuple[str, Fault], proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
+    lost: tuple[str, Fault], proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     injected = proxy.inject(*lost)
 
-    local_worker.run(job, lossy)
+    local_worker.run(job, proxied_worker)
 
     injected.wait()
     assert reload(job).status == Status.COMPLETED

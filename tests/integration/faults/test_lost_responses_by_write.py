@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from tests.support.faults.attempt_writes import WriteContext
     from tests.support.faults.wire_proxy import WireProxy
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=[*ALIASES, "lossy"])
+pytestmark = pytest.mark.django_db(transaction=True, databases=[*ALIASES, "proxied_worker"])
 RETRYING_WRITES = [write for write in ATTEMPT_WRITES if write.retries()]
 """The worker's database writes that are retried automatically until a deadline."""
 each_write = pytest.mark.parametrize("write", ATTEMPT_WRITES, ids=[write.name for write in ATTEMPT_WRITES])
@@ -34,9 +34,9 @@ each_write = pytest.mark.parametrize("write", ATTEMPT_WRITES, ids=[write.name fo
 
 @each_write
 def test_write_with_a_lost_response_is_reported_as_applied(
-    write: AttemptWrite, proxy: WireProxy, lossy: str, recipient: Recipient
+    write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
-    context = write.prepare(recipient, lossy)
+    context = write.prepare(recipient, proxied_worker)
     injected = proxy.inject(write.statement, Fault.CUT_REPLY)
 
     assert write.write(context) == write.applied
@@ -47,9 +47,9 @@ def test_write_with_a_lost_response_is_reported_as_applied(
 
 @each_write
 def test_write_that_never_reaches_the_database_is_retried_or_reported_as_not_applied(
-    write: AttemptWrite, proxy: WireProxy, lossy: str, recipient: Recipient
+    write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
-    context = write.prepare(recipient, lossy)
+    context = write.prepare(recipient, proxied_worker)
     injected = proxy.inject(write.statement, Fault.DROP_REQUEST)
 
     assert write.write(context) == write.after_lost_request
@@ -63,11 +63,11 @@ def test_write_that_never_reaches_the_database_is_retried_or_reported_as_not_app
 
 @each_write
 def test_write_result_is_unknown_if_the_row_cannot_be_reread(
-    write: AttemptWrite, proxy: WireProxy, lossy: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
+    write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(lost_response, "REREAD_TIMEOUT_SECONDS", 0.3)
     monkeypatch.setattr(attempt_writes, "RETRY_SECONDS", 0.3)
-    context = write.prepare(recipient, lossy)
+    context = write.prepare(recipient, proxied_worker)
     injected = proxy.inject(write.statement, Fault.CUT_REPLY, then=lambda: proxy.set_accept_mode(AcceptMode.CLOSED))
 
     assert write.write(context) == write.unknown
@@ -78,10 +78,10 @@ def test_write_result_is_unknown_if_the_row_cannot_be_reread(
 
 @pytest.mark.parametrize("write", RETRYING_WRITES, ids=[write.name for write in RETRYING_WRITES])
 def test_committed_write_that_ends_an_attempt_is_not_repeated_after_a_long_database_outage(
-    write: AttemptWrite, proxy: WireProxy, lossy: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
+    write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(lost_response, "REREAD_TIMEOUT_SECONDS", 0.1)
-    context = write.prepare(recipient, lossy)
+    context = write.prepare(recipient, proxied_worker)
     refused = threading.Event()
 
     def start_outage() -> None:
@@ -107,11 +107,11 @@ def end_outage(proxy: WireProxy, accepted_before: int, refused: threading.Event)
 @each_write
 @pytest.mark.usefixtures("short_timeouts")
 def test_worker_finds_that_its_write_committed_after_a_response_timeout(
-    write: AttemptWrite, proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
+    write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    context = write.prepare(recipient, lossy)
+    context = write.prepare(recipient, proxied_worker)
     injected = proxy.inject(write.statement, Fault.BLACK_HOLE)
-    future = local_worker.call(lambda: write.write(context), using=lossy)
+    future = local_worker.call(lambda: write.write(context), using=proxied_worker)
     injected.wait()
 
     done, _ = wait([future], WAIT_TIMEOUT_SECONDS)
@@ -125,14 +125,14 @@ def test_worker_finds_that_its_write_committed_after_a_response_timeout(
 @each_write
 def test_write_in_a_terminated_session_is_retried_or_reported_as_not_applied(
     write: AttemptWrite,
-    lossy: str,
+    proxied_worker: str,
     recipient: Recipient,
     local_worker: LocalWorker,
     superuser_connection: psycopg.Connection[Any],
 ) -> None:
-    context = write.prepare(recipient, lossy)
+    context = write.prepare(recipient, proxied_worker)
     with lock_export_tables() as holder:
-        future = local_worker.call(lambda: write.write(context), using=lossy)
+        future = local_worker.call(lambda: write.write(context), using=proxied_worker)
         end_session(superuser_connection, wait_until_blocked_by(holder))
 
     assert future.result() == write.after_lost_request

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from tests.support.faults.wire_proxy import WireProxy
 
 pytestmark = [
-    pytest.mark.django_db(transaction=True, databases=[*ALIASES, "lossy"]),
+    pytest.mark.django_db(transaction=True, databases=[*ALIASES, "proxied_worker"]),
     pytest.mark.usefixtures("check_invariants"),
 ]
 
@@ -109,10 +109,10 @@ CASES = (
 
 @pytest.mark.parametrize("case", CASES, ids=str)
 def test_worker_detects_a_concurrent_change_after_its_write_is_lost(
-    case: Case, proxy: WireProxy, lossy: str, recipient: Recipient
+    case: Case, proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
     write = WRITES[case.write]
-    context = replace(write, arrange=case.arrange or write.arrange).prepare(recipient, lossy)
+    context = replace(write, arrange=case.arrange or write.arrange).prepare(recipient, proxied_worker)
     injected = proxy.inject(write.statement, Fault.DROP_REQUEST, then=lambda: case.change(context))
 
     assert write.write(context) == case.result

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from config.dev.stack import Stack
     from tests.support.faults.wire_proxy import WireProxy
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=[*ALIASES, "lossy"])
+pytestmark = pytest.mark.django_db(transaction=True, databases=[*ALIASES, "proxied_worker"])
 each_write = pytest.mark.parametrize("write", ATTEMPT_WRITES, ids=[write.name for write in ATTEMPT_WRITES])
 
 
@@ -59,9 +59,9 @@ def test_write_waiting_for_a_lock_has_a_known_result_after_a_database_restart(
 
 @each_write
 def test_write_committed_before_a_restart_is_reported_as_applied(
-    write: AttemptWrite, restart: Callable[[], None], proxy: WireProxy, lossy: str, recipient: Recipient
+    write: AttemptWrite, restart: Callable[[], None], proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
-    context = write.prepare(recipient, lossy)
+    context = write.prepare(recipient, proxied_worker)
     injected = proxy.inject(write.statement, Fault.CUT_REPLY, then=restart)
 
     assert write.write(context) == write.applied

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from tests.support.faults.attempt_writes import WriteContext
     from tests.support.faults.wire_proxy import WireProxy
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=[*ALIASES, "lossy"])
+pytestmark = pytest.mark.django_db(transaction=True, databases=[*ALIASES, "proxied_worker"])
 
 BLOCKING_WRITES = [write for write in ATTEMPT_WRITES if isinstance(write.statement, str) and write.name != "evidence"]
 """The worker's database writes that wait for a lock on the export's row. Inserting evidence does not wait."""
@@ -51,16 +51,16 @@ def make_zombie(
     injected = proxy.inject(
         write.statement, Fault.LOSE_CLIENT, then=lambda: found.append(wait_until_blocked_by(holder))
     )
-    future = local_worker.call(lambda: write.write(context), using="lossy")
+    future = local_worker.call(lambda: write.write(context), using="proxied_worker")
     injected.wait()
     return Zombie(found[0], future)
 
 
 @pytest.mark.parametrize("write", BLOCKING_WRITES, ids=[write.name for write in BLOCKING_WRITES])
 def test_worker_terminates_its_blocked_database_session_before_rereading_the_export(
-    write: AttemptWrite, proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
+    write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    context = write.prepare(recipient, lossy)
+    context = write.prepare(recipient, proxied_worker)
     with lock_export_row(context.job) as holder:
         zombie = make_zombie(write, context, holder, proxy, local_worker)
         wait_until(lambda: not is_alive(zombie.pid))
@@ -78,9 +78,9 @@ def _without_termination(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.usefixtures("_without_termination")
 @pytest.mark.parametrize("write", NON_RETRYING_WRITES, ids=[write.name for write in NON_RETRYING_WRITES])
 def test_blocked_write_commits_late_if_its_orphaned_session_is_not_terminated(
-    write: AttemptWrite, proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
+    write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    context = write.prepare(recipient, lossy)
+    context = write.prepare(recipient, proxied_worker)
     with lock_export_row(context.job) as holder:
         zombie = make_zombie(write, context, holder, proxy, local_worker)
         returned = zombie.future.result()

@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from tests.support.faults.wire_proxy import WireProxy
 
 pytestmark = [
-    pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "lossy"]),
+    pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "proxied_worker"]),
     pytest.mark.usefixtures("short_leases"),
 ]
 
@@ -119,8 +119,8 @@ def test_lost_lease_does_not_affect_other_leases(recipient: Recipient, holder: L
     assert holder.lost == [lost]
 
 
-def test_lease_renewer_survives_a_database_outage(proxy: WireProxy, lossy: str, recipient: Recipient) -> None:
-    holder = LeaseHolder(lossy)
+def test_lease_renewer_survives_a_database_outage(proxy: WireProxy, proxied_worker: str, recipient: Recipient) -> None:
+    holder = LeaseHolder(proxied_worker)
     job = ExportFactory.create(
         destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
     )
@@ -137,9 +137,9 @@ def test_lease_renewer_survives_a_database_outage(proxy: WireProxy, lossy: str, 
 
 
 def test_worker_measures_lease_expiry_from_the_time_it_sent_the_renewal(
-    proxy: WireProxy, lossy: str, recipient: Recipient
+    proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
-    holder = LeaseHolder(lossy)
+    holder = LeaseHolder(proxied_worker)
     job = ExportFactory.create(
         destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
     )
@@ -168,23 +168,23 @@ def test_on_demand_lease_renewal_returns_whether_the_attempt_still_holds_the_lea
 
 
 def test_on_demand_lease_renewal_gives_up_after_the_retry_limit(
-    proxy: WireProxy, lossy: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
+    proxy: WireProxy, proxied_worker: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)
     job = ExportFactory.create(destination=recipient.destination, running=True)
     lease = HeldLease(job.id, get_attempt_id(job), lambda: None, time.monotonic())
     proxy.set_accept_mode(AcceptMode.RESET)
-    assert run_as(lossy, lease.renew_now) is False
+    assert run_as(proxied_worker, lease.renew_now) is False
     assert proxy.accepted == lease_renewer.MAX_ON_DEMAND_TRIES
 
     proxy.set_accept_mode(AcceptMode.OPEN)
-    assert run_as(lossy, lease.renew) is WriteResult.APPLIED
+    assert run_as(proxied_worker, lease.renew) is WriteResult.APPLIED
 
 
 def test_stopping_lease_renewals_waits_for_a_renewal_in_progress(
-    proxy: WireProxy, lossy: str, recipient: Recipient
+    proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
-    holder = LeaseHolder(lossy)
+    holder = LeaseHolder(proxied_worker)
     injected = proxy.inject("renew_lease", Fault.HOLD_REPLY)
     lease = holder.hold(ExportFactory.create(destination=recipient.destination, running=True))
     injected.wait()

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
     from tests.support.faults.wire_proxy import WireProxy
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "lossy"])
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "proxied_worker"])
 
 UNKNOWN = "unknown"
 REREAD = "reread"
@@ -121,9 +121,11 @@ def test_error_on_a_closed_connection_is_classified_as_no_response() -> None:
 
 
 @pytest.mark.parametrize("fault", [Fault.CUT_REPLY, Fault.DROP_REQUEST])
-def test_row_is_reread_after_the_database_connection_is_lost(fault: Fault, proxy: WireProxy, lossy: str) -> None:
+def test_row_is_reread_after_the_database_connection_is_lost(
+    fault: Fault, proxy: WireProxy, proxied_worker: str
+) -> None:
     proxy.inject(containing("SELECT 42"), fault)
-    assert resolve_write(lambda: run("SELECT 42", lossy), using=lossy) == REREAD
+    assert resolve_write(lambda: run("SELECT 42", proxied_worker), using=proxied_worker) == REREAD
 
 
 def test_row_is_reread_after_the_database_session_is_terminated(
@@ -137,11 +139,11 @@ def test_row_is_reread_after_the_database_session_is_terminated(
 
 
 def test_write_result_is_unknown_if_the_response_is_lost_and_the_database_stays_unreachable(
-    proxy: WireProxy, lossy: str, monkeypatch: pytest.MonkeyPatch
+    proxy: WireProxy, proxied_worker: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(lost_response, "REREAD_TIMEOUT_SECONDS", 0.3)
     proxy.inject(containing("SELECT 42"), Fault.CUT_REPLY, then=lambda: proxy.set_accept_mode(AcceptMode.CLOSED))
-    assert resolve_write(lambda: run("SELECT 42", lossy), using=lossy) == UNKNOWN
+    assert resolve_write(lambda: run("SELECT 42", proxied_worker), using=proxied_worker) == UNKNOWN
 
 
 def test_read_is_retried_after_an_idle_connection_is_lost(superuser_connection: psycopg.Connection[Any]) -> None:
@@ -158,10 +160,12 @@ def test_read_is_retried_after_an_idle_connection_is_lost(superuser_connection: 
     assert run_as("worker", retry_idempotent, read_name, deadline=time.monotonic() + 5) == name
 
 
-def test_database_read_raises_an_error_at_its_deadline(proxy: WireProxy, lossy: str) -> None:
+def test_database_read_raises_an_error_at_its_deadline(proxy: WireProxy, proxied_worker: str) -> None:
     proxy.set_accept_mode(AcceptMode.CLOSED)
     with pytest.raises(DatabaseError):
-        run_as(lossy, retry_idempotent, lambda: run("SELECT 1", lossy), deadline=time.monotonic() + 0.2)
+        run_as(
+            proxied_worker, retry_idempotent, lambda: run("SELECT 1", proxied_worker), deadline=time.monotonic() + 0.2
+        )
 
 
 def test_read_is_not_retried_after_a_permanent_error() -> None:

@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from exports.models import ExportJob
 
 pytestmark = [
-    pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "lossy"]),
+    pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "proxied_worker"]),
     pytest.mark.usefixtures("short_leases"),
 ]
 

@@ -27,7 +27,9 @@ from tests.support.recovery import recover
 from tests.support.sftp.servers import make_key, public_line
 from tests.support.worker import LocalWorker
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "lossy", "reconciliation"])
+pytestmark = pytest.mark.django_db(
+    transaction=True, databases=["default", "api", "worker", "proxied_worker", "reconciliation"]
+)
 
 ICELAND = {"field": "country", "operator": "is", "values": ["IS"]}
 

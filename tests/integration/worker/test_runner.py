@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from exports.queue.policy import Decision
     from tests.support.faults.wire_proxy import WireProxy
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "lossy"])
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "proxied_worker"])
 
 
 def test_queued_export_is_claimed_and_delivered(recipient: Recipient, local_worker: LocalWorker) -> None:
@@ -61,17 +61,17 @@ def test_message_is_acknowledged_between_the_claim_and_the_build(
 
 
 def test_worker_measures_lease_expiry_from_the_time_it_sent_the_claim(
-    proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker
+    proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     injected = proxy.inject("claim", Fault.HOLD_REPLY)
     with paused_at("build.before") as building:
-        running = local_worker.start(job, lossy)
+        running = local_worker.start(job, proxied_worker)
         injected.wait()
         applied_at = time.monotonic()  # The claim is committed, and the proxy holds its response.
         injected.release()
         building.wait()
-        (lease,) = local_worker.worker(lossy).renewer._leases
+        (lease,) = local_worker.worker(proxied_worker).renewer._leases
         assert lease.current_until < applied_at + get_settings().lease_seconds
         building.resume()
         running.result()
@@ -187,13 +187,17 @@ def test_export_runs_once_if_two_workers_receive_its_message_concurrently(
 
 
 def test_database_outage_before_the_claim_leaves_the_message_unacknowledged(
-    proxy: WireProxy, lossy: str, recipient: Recipient, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
+    proxy: WireProxy,
+    proxied_worker: str,
+    recipient: Recipient,
+    local_worker: LocalWorker,
+    monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr("exports.worker.runner.CLAIM_TIMEOUT_SECONDS", 0.3)
     job = ExportFactory.create(destination=recipient.destination)
     proxy.set_accept_mode(AcceptMode.CLOSED)
     with pytest.raises(DatabaseError):  # The task then returns the message to the broker.
-        local_worker.run(job, lossy)
+        local_worker.run(job, proxied_worker)
     assert local_worker.message.acknowledged == 0
     assert reload(job).status == Status.QUEUED
 
@@ -210,11 +214,11 @@ def test_export_without_contacts_is_held(partner: PartnerAccount, local_worker: 
 
 
 def test_safety_hold_is_not_duplicated_after_a_lost_commit_response(
-    proxy: WireProxy, lossy: str, partner: PartnerAccount, local_worker: LocalWorker
+    proxy: WireProxy, proxied_worker: str, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=RecipientFactory.create(account=partner, contacts=0).destination)
     with paused_at("build.after") as built:
-        running = local_worker.start(job, lossy)
+        running = local_worker.start(job, proxied_worker)
         built.wait()
         injected = proxy.inject(containing("COMMIT"), Fault.CUT_REPLY)
     injected.wait()

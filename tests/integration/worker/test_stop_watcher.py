@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from tests.support.faults.wire_proxy import WireProxy
 
 pytestmark = [
-    pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "lossy"]),
+    pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "proxied_worker"]),
     pytest.mark.usefixtures("short_leases"),
 ]
 TIMEOUT_SECONDS = 10.0
@@ -77,8 +77,8 @@ def test_stop_watcher_does_not_notify_an_attempt_that_it_no_longer_watches(recip
     assert not forgotten_stop.is_set()
 
 
-def test_stop_watcher_survives_a_database_outage(proxy: WireProxy, lossy: str, recipient: Recipient) -> None:
-    watcher = bind_role(lossy, StopWatcher())
+def test_stop_watcher_survives_a_database_outage(proxy: WireProxy, proxied_worker: str, recipient: Recipient) -> None:
+    watcher = bind_role(proxied_worker, StopWatcher())
     job = ExportFactory.create(destination=recipient.destination, running=True)
     proxy.set_accept_mode(AcceptMode.RESET)
     seen = watch(watcher, job)

@@ -35,16 +35,16 @@ if TYPE_CHECKING:
 Count = Callable[[str], None]
 """The type of a function that increments a named counter in the test run's summary."""
 
-LOSSY = "lossy"
+PROXIED_WORKER = "proxied_worker"
 """The database alias that connects as exports_worker through the fault proxy."""
 
-LOSSY_API = "lossy_api"
+PROXIED_API = "proxied_api"
 """The database alias that connects as exports_api through the fault proxy."""
 
 
 def pytest_configure() -> None:
     """Register the proxied database aliases before the test database is created."""
-    for alias, role in ((LOSSY, "worker"), (LOSSY_API, "api")):
+    for alias, role in ((PROXIED_WORKER, "worker"), (PROXIED_API, "api")):
         if alias not in django_settings.DATABASES:
             django_settings.DATABASES[alias] = deepcopy(django_settings.DATABASES[role])
 
@@ -66,7 +66,7 @@ def proxy(stack: Stack) -> Iterator[WireProxy]:
 @pytest.fixture(autouse=True)
 def _check_for_leaked_sessions(request: pytest.FixtureRequest) -> Iterator[None]:
     """After a test that runs a worker, fail if any database session was left open."""
-    opens_sessions = {"local_worker", "lossy", "empty_broker"}.intersection(request.fixturenames)
+    opens_sessions = {"local_worker", "proxied_worker", "empty_broker"}.intersection(request.fixturenames)
     if not opens_sessions or request.node.get_closest_marker("django_db") is None:
         yield
         return
@@ -84,15 +84,15 @@ def _get_session_pids() -> set[int]:
 
 
 @pytest.fixture
-def lossy(proxy: WireProxy, transactional_db: None) -> Iterator[str]:  # noqa: ARG001 - needs the database
+def proxied_worker(proxy: WireProxy, transactional_db: None) -> Iterator[str]:  # noqa: ARG001 - needs the database
     """Return a database alias that connects as the worker role through `proxy`."""
-    yield from _route_through_proxy(proxy, LOSSY)
+    yield from _route_through_proxy(proxy, PROXIED_WORKER)
 
 
 @pytest.fixture
-def lossy_api(proxy: WireProxy, transactional_db: None) -> Iterator[str]:  # noqa: ARG001 - needs the database
+def proxied_api(proxy: WireProxy, transactional_db: None) -> Iterator[str]:  # noqa: ARG001 - needs the database
     """Return a database alias that connects as the API role through `proxy`."""
-    yield from _route_through_proxy(proxy, LOSSY_API)
+    yield from _route_through_proxy(proxy, PROXIED_API)
 
 
 def _route_through_proxy(proxy: WireProxy, alias: str) -> Iterator[str]:
@@ -113,10 +113,10 @@ def check_invariants(transactional_db: None) -> Iterator[None]:  # noqa: ARG001 
 def short_timeouts(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     """Reduce the statement and response timeouts to under a second for the worker's proxied database connection."""
     monkeypatch.setattr(sessions, "RESPONSE_MARGIN_SECONDS", 0.1)
-    options = dict(connections.databases[LOSSY]["OPTIONS"])
-    connections.databases[LOSSY]["OPTIONS"] |= {"options": "-c statement_timeout=300ms"}
+    options = dict(connections.databases[PROXIED_WORKER]["OPTIONS"])
+    connections.databases[PROXIED_WORKER]["OPTIONS"] |= {"options": "-c statement_timeout=300ms"}
     yield
-    connections.databases[LOSSY]["OPTIONS"] = options
+    connections.databases[PROXIED_WORKER]["OPTIONS"] = options
 
 
 @pytest.fixture
