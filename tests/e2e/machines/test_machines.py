@@ -14,7 +14,7 @@ from tests.support.machines.client import claimed_by, create_exports, is_idle, v
 from tests.support.machines.deployment import DEFAULT_VARIABLES, deployed
 from tests.support.machines.network import one_machine, require_root, skewed_clocks, three_machines
 from tests.support.machines.watcher import watching
-from tests.support.plugins.fixtures import Count
+from tests.support.plugins.fixtures import IncrementCounter
 from tests.support.waiting import wait_until
 
 pytestmark = [
@@ -57,7 +57,7 @@ def test_redundant_processes_deliver_every_export_once(
 
 @pytest.mark.parametrize("size", [SMALL, LARGE])
 def test_no_export_is_lost_or_duplicated_in_a_network_partition_with_clock_skew(
-    size: tuple[int, float], stack: Stack, partner: PartnerAccount, tmp_path: Path, count: Count
+    size: tuple[int, float], stack: Stack, partner: PartnerAccount, tmp_path: Path, increment_counter: IncrementCounter
 ) -> None:
     require_root()
     exports, seconds = size
@@ -87,7 +87,7 @@ def test_no_export_is_lost_or_duplicated_in_a_network_partition_with_clock_skew(
 
     assert {log.appearances(name) for name, _ in log.events if name.startswith("contacts-")} == {1}
     for _ in range(unknown):
-        count("unknown outcomes after a network partition")
+        increment_counter("unknown outcomes after a network partition")
 
 
 def has_resumed(another: set[UUID], requested: set[UUID], pid: int, before: set[UUID]) -> bool:

@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
     from config.dev.partner import PartnerAccount
     from exports.models import ExportJob
-    from tests.support.plugins.fixtures import Count
+    from tests.support.plugins.fixtures import IncrementCounter
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -74,8 +74,10 @@ def test_unarmed_failpoint_does_nothing() -> None:
 
 
 @multi_step_cases
-def test_invariants_hold_after_an_exception(case: tuple[Scenario, str], partner: PartnerAccount, count: Count) -> None:
-    count("failpoints: exception")
+def test_invariants_hold_after_an_exception(
+    case: tuple[Scenario, str], partner: PartnerAccount, increment_counter: IncrementCounter
+) -> None:
+    increment_counter("failpoints: exception")
     assert_invariants(
         *crash_and_recover(case, partner, lambda job_id: fail_at(case, job_id, failpoints.ACTIONS["raise"]))
     )
@@ -83,9 +85,9 @@ def test_invariants_hold_after_an_exception(case: tuple[Scenario, str], partner:
 
 @multi_step_cases
 def test_invariants_hold_after_a_lost_connection(
-    case: tuple[Scenario, str], partner: PartnerAccount, count: Count
+    case: tuple[Scenario, str], partner: PartnerAccount, increment_counter: IncrementCounter
 ) -> None:
-    count("failpoints: lost connection")
+    increment_counter("failpoints: lost connection")
     assert_invariants(
         *crash_and_recover(case, partner, lambda job_id: fail_at(case, job_id, lambda: break_connection(case[0].role)))
     )
@@ -93,9 +95,9 @@ def test_invariants_hold_after_a_lost_connection(
 
 @all_cases
 def test_invariants_hold_after_sigkill(
-    case: tuple[Scenario, str], partner: PartnerAccount, spool: Path, count: Count
+    case: tuple[Scenario, str], partner: PartnerAccount, spool: Path, increment_counter: IncrementCounter
 ) -> None:
-    count("failpoints: SIGKILL")
+    increment_counter("failpoints: SIGKILL")
     scenario, point = case
 
     def kill(job_id: UUID) -> None:

@@ -16,7 +16,7 @@ from tests.support.faults.scenarios import BY_NAME, wake
 
 if TYPE_CHECKING:
     from config.dev.partner import PartnerAccount
-    from tests.support.plugins.fixtures import Count
+    from tests.support.plugins.fixtures import IncrementCounter
 
 pytestmark = [pytest.mark.soak, pytest.mark.django_db(transaction=True, databases=ALIASES)]
 
@@ -30,9 +30,9 @@ RECOVERY_STEPS = 3
 
 @pytest.mark.parametrize("pair", PAIRS, ids=[f"{first}-then-{second}" for first, second in PAIRS])
 def test_invariants_hold_after_two_consecutive_crashes(
-    pair: tuple[str, str], partner: PartnerAccount, count: Count
+    pair: tuple[str, str], partner: PartnerAccount, increment_counter: IncrementCounter
 ) -> None:
-    count("failpoints: two consecutive crashes")
+    increment_counter("failpoints: two consecutive crashes")
     first, second = pair
     scenario = BY_NAME["deliver"]
     recipient = scenario.create_recipient(partner)

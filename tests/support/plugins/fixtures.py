@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from config.dev.partner import PartnerAccount
     from config.dev.stack import Stack
 
-Count = Callable[[str], None]
+IncrementCounter = Callable[[str], None]
 """The type of a function that increments a named counter in the test run's summary."""
 
 PROXIED_WORKER = "proxied_worker"
@@ -50,7 +50,7 @@ def pytest_configure() -> None:
 
 
 @pytest.fixture
-def count(request: pytest.FixtureRequest) -> Count:
+def increment_counter(request: pytest.FixtureRequest) -> IncrementCounter:
     """Return a function that increments a counter in the test run's summary."""
     counts = request.config.stash.setdefault(SUMMARY_COUNTS, [])
     return lambda label: counts.append({label: 1})
