@@ -11,7 +11,7 @@ from config.dev.directory import LOOPBACK, find_free_port, listen_on_free_port
 from config.dev.processes import DevstackError, Process, wait_until
 from exports.models import Tenant
 from tests.bench.bench import Bench
-from tests.support.factories import CallerFactory
+from tests.support.factories import ApiTestClientFactory
 
 START_SECONDS = 90
 SLOTS = 4
@@ -53,7 +53,7 @@ def run_dispatcher(bench: Bench) -> AbstractContextManager[Process]:
 @contextmanager
 def run_web(bench: Bench, tenant: Tenant) -> Iterator["Api"]:
     """Run the web process, and yield an API client that may cancel the tenant's exports."""
-    token = CallerFactory.create(tenants=[tenant], scopes=["cancel"]).token
+    token = ApiTestClientFactory.create(tenants=[tenant], scopes=["cancel"]).token
     with listen_on_free_port([find_free_port()]) as listener:
         command = ["-m", "gunicorn", "config.wsgi", "--bind", f"fd://{listener.fileno()}", "--worker-class", "gthread"]
         command += ["--threads", str(WEB_THREADS), "--no-control-socket"]

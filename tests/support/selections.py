@@ -6,7 +6,7 @@ from typing import Any
 from config.dev.partner import PartnerAccount
 from exports.contacts.store import save_contacts
 from exports.models import ClientScope, ExportJob
-from tests.support.factories import CallerFactory
+from tests.support.factories import ApiTestClientFactory
 from tests.support.sequences import Series
 from tests.support.worker import LocalWorker
 
@@ -30,12 +30,12 @@ class GermanList(Series):
         )
         self.tenant = self.recipient.tenant
         self.destination = self.recipient.destination
-        self.caller = CallerFactory.create(tenants=[self.tenant], scopes=ClientScope.values)
+        self.api_client = ApiTestClientFactory.create(tenants=[self.tenant], scopes=ClientScope.values)
         save_contacts(self.tenant.id, CONTACTS)
 
     def post(self, **body: Any) -> Any:
         """Request an export through the API, and return the response."""
-        return self.caller.post({"destination_id": str(self.destination.id), **body})
+        return self.api_client.post({"destination_id": str(self.destination.id), **body})
 
     def create(self, **body: Any) -> ExportJob:
         """Create an export through the API."""

@@ -26,7 +26,7 @@ from tests.bench.results import Figure, percentile
 from tests.support.console.crawler import Page, list_pages, resolve_url
 from tests.support.console.query_plans import CapturedQuery, capture_queries, find_full_scans
 from tests.support.contracts import make_contract
-from tests.support.factories import CallerFactory, ContactFactory, UserFactory
+from tests.support.factories import ApiTestClientFactory, ContactFactory, UserFactory
 from tests.support.routing import RoleClient, role, run_as
 
 MAX_P95_MS = 300.0
@@ -107,7 +107,7 @@ def _measure_as_user(alias: str, slug: str | None) -> list[PageTiming]:
         user = UserFactory.create(is_superuser=True) if slug is None else UserFactory.create(tenants=[tenant])
         user.groups.set(Group.objects.all())
         # Add the records that the data set lacks.
-        CallerFactory.create(tenants=[tenant])
+        ApiTestClientFactory.create(tenants=[tenant])
         create_default_fields(instance=tenant, created=True, using=alias)
         ContactFactory.create(tenant=tenant, external_id=f"C-{tenant.slug}")
         destination = Destination.objects.filter(tenant=tenant).order_by("name")[0]

@@ -23,7 +23,7 @@ from tests.support.clients.deployment import deployed
 from tests.support.clients.http import Client, Endpoint, call_api, call_console
 from tests.support.clients.workload import make_plan, run_plan, take_snapshot
 from tests.support.factories import (
-    CallerFactory,
+    ApiTestClientFactory,
     ContractFactory,
     DestinationFactory,
     Recipient,
@@ -53,13 +53,13 @@ def make_clients(recipient: Recipient, port: int) -> tuple[Client, Client]:
     """Return an API client and a console client that have permission for every operation in the test."""
     user = UserFactory.create(tenants=[recipient.tenant], role="Export replacement approvers")
     user.groups.add(Group.objects.get(name="Export operators"))
-    caller = CallerFactory.create(tenants=[recipient.tenant], scopes=list(ClientScope), approver=user)
+    api_client = ApiTestClientFactory.create(tenants=[recipient.tenant], scopes=list(ClientScope), approver=user)
     web_client = RoleClient()
     token = "t" * 32
     web_client.force_login(user)
     cookies = f"csrftoken={token}; sessionid={web_client.cookies['sessionid'].value}"
     form = {"Cookie": cookies, "X-CSRFToken": token, "Content-Type": "application/x-www-form-urlencoded"}
-    api = caller.headers | {"Content-Type": "application/json"}
+    api = api_client.headers | {"Content-Type": "application/json"}
     return partial(call_api, Endpoint(port, api)), partial(call_console, Endpoint(port, form))
 
 

@@ -24,7 +24,7 @@ from tests.support.clients.checker import (
 )
 from tests.support.clients.http import Endpoint, Operation, call_api, send_with_retries
 from tests.support.clients.workload import take_snapshot
-from tests.support.factories import CallerFactory, RecipientFactory
+from tests.support.factories import ApiTestClientFactory, RecipientFactory
 from tests.support.queries import get_export
 
 
@@ -77,7 +77,7 @@ def test_consistency_checker_detects_injected_bugs(
     destination = str(recipient.destination.id)
     job = str(uuid.uuid4())
     responses = list[Response]()
-    headers = CallerFactory.create(tenants=[recipient.tenant], scopes=list(ClientScope)).headers | {
+    headers = ApiTestClientFactory.create(tenants=[recipient.tenant], scopes=list(ClientScope)).headers | {
         "Content-Type": "application/json"
     }
     client = partial(call_api, Endpoint(urlsplit(live_server_url).port or 0, headers))

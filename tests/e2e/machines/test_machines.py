@@ -9,7 +9,7 @@ import pytest
 
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
-from tests.support.factories import CallerFactory, RecipientFactory
+from tests.support.factories import ApiTestClientFactory, RecipientFactory
 from tests.support.machines.client import claimed_by, create_exports, is_idle, verify_deliveries
 from tests.support.machines.deployment import DEFAULT_VARIABLES, deployed
 from tests.support.machines.network import one_machine, require_root, skewed_clocks, three_machines
@@ -45,7 +45,9 @@ def test_redundant_processes_deliver_every_export_once(
     network = one_machine()
     recipient = RecipientFactory.create(account=partner, contacts=200, terms={"host": network.servers})
     with watching(partner.directory) as log, deployed(network, stack.broker.url(), tmp_path) as deployment:
-        requested = create_exports(count, recipient, CallerFactory.create(tenants=[recipient.tenant]), deployment.web)
+        requested = create_exports(
+            count, recipient, ApiTestClientFactory.create(tenants=[recipient.tenant]), deployment.web
+        )
         wait_until(lambda: deployment.check_processes() and is_idle(), seconds)
         shares = [len(claimed_by(process.pid)) for process in deployment.workers]
 
@@ -64,21 +66,21 @@ def test_no_export_is_lost_or_duplicated_in_a_network_partition_with_clock_skew(
     ports = (stack.postgres.port, stack.broker.port, partner.port)
     with three_machines(ports, tmp_path, skewed_clocks(minutes=10)) as network, watching(partner.directory) as log:
         recipient = RecipientFactory.create(account=partner, contacts=200, terms={"host": network.servers})
-        caller = CallerFactory.create(tenants=[recipient.tenant])
+        api_client = ApiTestClientFactory.create(tenants=[recipient.tenant])
         with deployed(network, stack.broker.url(), tmp_path) as deployment:
             worker = deployment.workers[-1]
             machine = network.machines[-1]
-            requested = create_exports(exports // 2, recipient, caller, deployment.web)
+            requested = create_exports(exports // 2, recipient, api_client, deployment.web)
             wait_until(lambda: deployment.check_processes() and bool(claimed_by(worker.pid)), seconds)
             with machine.partitioned():
-                requested |= create_exports(exports - exports // 2, recipient, caller, deployment.web)
+                requested |= create_exports(exports - exports // 2, recipient, api_client, deployment.web)
                 time.sleep(TWO_LEASES_SECONDS)  # The partition must outlast the leases.
                 worker.wait_for("periodic_job_failed")
             wait_until(lambda: deployment.check_processes() and is_idle(), seconds)
             before = claimed_by(worker.pid)
             wait_until(
                 lambda: has_resumed(
-                    create_exports(1, recipient, caller, deployment.web), requested, worker.pid, before
+                    create_exports(1, recipient, api_client, deployment.web), requested, worker.pid, before
                 ),
                 seconds,
             )

@@ -13,7 +13,7 @@ from exports.actions import run_schedules
 from exports.models import CancellationRequest, ClientScope, Contact, Destination, ExportJob, PrivacyRequest, Tenant
 from exports.privacy.requests import get_erasure_id
 from tests.support.console.pages import EXPORTS, fill, run_bulk_actions, sign_in_as, signed_in, text_of
-from tests.support.factories import CallerFactory, ContactFactory, ExportFactory, ScheduleFactory, TenantFactory
+from tests.support.factories import ApiTestClientFactory, ContactFactory, ExportFactory, ScheduleFactory, TenantFactory
 from tests.support.privacy import suppress
 from tests.support.routing import RoleClient, run_as
 
@@ -28,7 +28,9 @@ def test_api_and_console_reject_the_id_reserved_for_a_scheduled_export(destinati
     job_id = str(schedule.export_id(schedule.next_run_at))
     failed = ExportFactory.create(destination=destination, failed=True)
 
-    response = CallerFactory.create(tenants=[destination.tenant]).post({"id": job_id, "destination_id": destination.id})
+    response = ApiTestClientFactory.create(tenants=[destination.tenant]).post(
+        {"id": job_id, "destination_id": destination.id}
+    )
     page = fill(signed_in(owner), f"{EXPORTS}{failed.id}/replace/", request_id=job_id, reason="Fixed.")
     run_as("api", run_schedules.run)
 
@@ -42,9 +44,9 @@ def test_api_client_cannot_use_a_request_id_reserved_for_a_bulk_action(destinati
     web_client = signed_in(owner)
     fill(web_client, web_client.post(f"{EXPORTS}many/?kind=cancel", {"job": job.id})["Location"], reason="Wrong list.")
     run_bulk_actions()
-    caller = CallerFactory.create(tenants=[destination.tenant], scopes=[ClientScope.CANCEL])
+    api_client = ApiTestClientFactory.create(tenants=[destination.tenant], scopes=[ClientScope.CANCEL])
 
-    response = caller.post({"request_id": CancellationRequest.objects.get().id}, f"{job.id}/cancellation-requests/")
+    response = api_client.post({"request_id": CancellationRequest.objects.get().id}, f"{job.id}/cancellation-requests/")
 
     assert response.json()["fields"] == {"request_id": ["This ID is reserved. Use a random UUID."]}
 
@@ -55,7 +57,7 @@ def test_another_tenant_cannot_use_the_id_reserved_for_an_erasure_request(tenant
     erasure_id = str(get_erasure_id(objection))
     other = TenantFactory.create()
     body = {"kind": "Objection", "external_id": "x"}
-    headers = CallerFactory.create(tenants=[other], scopes=[ClientScope.PRIVACY]).headers
+    headers = ApiTestClientFactory.create(tenants=[other], scopes=[ClientScope.PRIVACY]).headers
 
     response = RoleClient().post(
         "/api/v1/privacy-requests/", body | {"id": erasure_id}, "application/json", headers=headers

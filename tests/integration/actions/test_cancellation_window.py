@@ -12,7 +12,7 @@ from exports.access import APPROVERS
 from exports.models import Destination, ExportJob, Hold
 from exports.queue import holds
 from tests.support.console.pages import EXPORTS, fill, run_bulk_actions, sign_in_as
-from tests.support.factories import CallerFactory, DestinationFactory, ExportFactory, UserFactory
+from tests.support.factories import ApiTestClientFactory, DestinationFactory, ExportFactory, UserFactory
 from tests.support.queries import find_hold, get_export
 from tests.support.routing import run_as
 from tests.support.transitions import cancel
@@ -46,33 +46,33 @@ def test_api_replacement_uses_the_api_cancellation_window(seconds: int) -> None:
     destination = DestinationFactory.create(approved=True, terms={"cancellation_seconds": seconds})
     original = ExportFactory.create(destination=destination, failed=True)
     approver = UserFactory.create(tenants=[destination.tenant], role=APPROVERS)
-    caller = CallerFactory.create(tenants=[destination.tenant], scopes=["replace"], approver=approver)
+    api_client = ApiTestClientFactory.create(tenants=[destination.tenant], scopes=["replace"], approver=approver)
 
-    response = caller.post({"reason": "Fixed."}, f"{original.id}/replacements/")
+    response = api_client.post({"reason": "Fixed."}, f"{original.id}/replacements/")
 
     assert (response.json()["held"] is not None) == (seconds > 0)
 
 
 def test_send_now_endpoint_enqueues_the_export_and_is_idempotent(approved_destination: Destination) -> None:
-    caller = CallerFactory.create(tenants=[approved_destination.tenant])
+    api_client = ApiTestClientFactory.create(tenants=[approved_destination.tenant])
     body = {"destination_id": approved_destination.id, "not_before": timezone.now() + timedelta(days=1)}
-    job = get_export(caller.post(body).json()["id"])
-    assert caller.post({"force": True}, f"{job.id}/send-now/").status_code == 400
+    job = get_export(api_client.post(body).json()["id"])
+    assert api_client.post({"force": True}, f"{job.id}/send-now/").status_code == 400
     assert find_hold(job) is not None
 
-    responses = [caller.post({}, f"{job.id}/send-now/") for _ in range(2)]
+    responses = [api_client.post({}, f"{job.id}/send-now/") for _ in range(2)]
 
     assert [(response.status_code, response.json()["held"]) for response in responses] == [(200, None)] * 2
     assert run_as("worker", holds.run_once).woken == 1
-    assert Hold.objects.get(job_id=job.id).ended_by == f"client:{caller.name}"
+    assert Hold.objects.get(job_id=job.id).ended_by == f"client:{api_client.name}"
 
 
 def test_send_now_endpoint_rejects_a_cancelled_export(approved_destination: Destination) -> None:
-    caller = CallerFactory.create(tenants=[approved_destination.tenant])
+    api_client = ApiTestClientFactory.create(tenants=[approved_destination.tenant])
     body = {"destination_id": approved_destination.id, "not_before": timezone.now() + timedelta(days=1)}
-    job = get_export(caller.post(body).json()["id"])
+    job = get_export(api_client.post(body).json()["id"])
     cancel(job)
 
-    response = caller.post({}, f"{job.id}/send-now/")
+    response = api_client.post({}, f"{job.id}/send-now/")
 
     assert (response.status_code, response.json()["code"]) == (409, "NotDelayed")

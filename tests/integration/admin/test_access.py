@@ -30,7 +30,7 @@ from tests.support.console.crawler import list_custom_urls
 from tests.support.console.pages import list_roles, sign_in_as, signed_in
 from tests.support.constants import ALIASES
 from tests.support.factories import (
-    CallerFactory,
+    ApiTestClientFactory,
     DestinationFactory,
     ExportFactory,
     HoldFactory,
@@ -98,7 +98,7 @@ class TenantPages:
             "hold": self.pause.id,
             "schedule": ScheduleFactory.create(destination=self.job.destination).id,
             "tenant": self.tenant.id,
-            "client": CallerFactory.create(tenants=[self.tenant]).client.id,
+            "client": ApiTestClientFactory.create(tenants=[self.tenant]).client.id,
         }
 
 

@@ -13,7 +13,7 @@ from tests.support.console.pages import EXPORTS, fill, sign_in_as, signed_in, te
 from tests.support.constants import ALIASES
 from tests.support.contracts import confirm, propose
 from tests.support.factories import (
-    CallerFactory,
+    ApiTestClientFactory,
     DestinationFactory,
     ExportFactory,
     ScheduleFactory,
@@ -96,12 +96,12 @@ def test_audit_log_shows_that_a_schedule_or_api_client_started_an_export(destina
 
 
 def test_audit_log_records_that_an_api_client_started_an_export_early(approved_destination: Destination) -> None:
-    caller = CallerFactory.create(tenants=[approved_destination.tenant])
+    api_client = ApiTestClientFactory.create(tenants=[approved_destination.tenant])
     body = {"destination_id": approved_destination.id, "not_before": timezone.now() + timedelta(days=1)}
-    job_id = caller.post(body).json()["id"]
+    job_id = api_client.post(body).json()["id"]
 
-    caller.post({}, f"{job_id}/send-now/")
+    api_client.post({}, f"{job_id}/send-now/")
 
     admin = sign_in_as("Export administrators", approved_destination.tenant)
-    assert list_actions(admin, actor=caller.name, category="holds") == ["Started export early"]
+    assert list_actions(admin, actor=api_client.name, category="holds") == ["Started export early"]
     assert f"Started export early {approved_destination.name}" in text_of(admin.get(LOG))

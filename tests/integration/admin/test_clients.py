@@ -16,7 +16,14 @@ from exports.access import APPROVERS
 from exports.admin.team.clients import TokenForm
 from exports.models import Client, ClientScope, ClientToken, Destination, Tenant
 from tests.support.console.pages import fields_of, fill, sign_in_as, signed_in, text_of
-from tests.support.factories import Caller, CallerFactory, ExportFactory, TenantFactory, UserFactory, issue_token
+from tests.support.factories import (
+    ApiTestClient,
+    ApiTestClientFactory,
+    ExportFactory,
+    TenantFactory,
+    UserFactory,
+    issue_token,
+)
 from tests.support.routing import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
@@ -29,8 +36,8 @@ def ada(tenant: Tenant) -> RoleClient:
     return sign_in_as("Export administrators", tenant, username="ada")
 
 
-def get_url(caller: Caller, name: str = "change") -> str:
-    return f"{CLIENTS}{caller.client.id}/{name}/"
+def get_url(api_client: ApiTestClient, name: str = "change") -> str:
+    return f"{CLIENTS}{api_client.client.id}/{name}/"
 
 
 def read_token(page: Any) -> str:
@@ -45,17 +52,17 @@ def test_new_client_token_works_and_is_shown_once(ada: RoleClient, tenant: Tenan
     token = read_token(page)
     client = Client.objects.get(name="crm")
     assert "no-store" in page["Cache-Control"]
-    assert Caller(client, token).post({"destination_id": str(destination.id)}).status_code == 201
+    assert ApiTestClient(client, token).post({"destination_id": str(destination.id)}).status_code == 201
     kept = client.tokens.get()
     assert abs(kept.expires_at - timezone.now() - timedelta(days=30)) < timedelta(minutes=5)
-    shown = ada.get(get_url(Caller(client, token)))
+    shown = ada.get(get_url(ApiTestClient(client, token)))
     assert token not in shown.content.decode()
     assert f"Issued token by ada, now {kept}, valid for 30 days." in text_of(shown)
     assert "Created API client by ada, now Active. Scopes: create, view." in text_of(shown)
 
 
 def test_api_client_form_rejects_a_duplicate_name_or_an_inaccessible_tenant(ada: RoleClient, tenant: Tenant) -> None:
-    taken = CallerFactory.create(tenants=[tenant]).name
+    taken = ApiTestClientFactory.create(tenants=[tenant]).name
     for name, client_tenant in ((taken, tenant), ("crm", TenantFactory.create())):
         page = fill(ada, f"{CLIENTS}add/", name=name, tenants=[str(client_tenant.id)], scopes=["view"])
         assert page.status_code == 400, "the form is shown again"
@@ -63,7 +70,7 @@ def test_api_client_form_rejects_a_duplicate_name_or_an_inaccessible_tenant(ada:
 
 
 def test_revoking_one_token_keeps_the_others_valid(ada: RoleClient, tenant: Tenant) -> None:
-    first = CallerFactory.create(tenants=[tenant])
+    first = ApiTestClientFactory.create(tenants=[tenant])
     second = replace(first, token=read_token(fill(ada, get_url(first, "tokens/issue"), days="7")))
     assert [each.get().status_code for each in (first, second)] == [200, 200]
     revoke = get_url(first, f"tokens/{second.token[:8]}/revoke")
@@ -76,7 +83,7 @@ def test_revoking_one_token_keeps_the_others_valid(ada: RoleClient, tenant: Tena
 
 
 def test_submitting_the_token_form_twice_issues_one_token(ada: RoleClient, tenant: Tenant) -> None:
-    path = get_url(CallerFactory.create(tenants=[tenant]), "tokens/issue")
+    path = get_url(ApiTestClientFactory.create(tenants=[tenant]), "tokens/issue")
     sent = {**fields_of(ada.get(path)), "days": "7"}
 
     first, second = (ada.post(path, sent) for _ in range(2))
@@ -86,7 +93,7 @@ def test_submitting_the_token_form_twice_issues_one_token(ada: RoleClient, tenan
 
 
 def test_concurrent_identical_requests_issue_one_token(tenant: Tenant) -> None:
-    client = CallerFactory.create(tenants=[tenant]).client
+    client = ApiTestClientFactory.create(tenants=[tenant]).client
     request_id = uuid.uuid4()
     barrier = Barrier(2, timeout=10)
 
@@ -103,7 +110,9 @@ def test_concurrent_identical_requests_issue_one_token(tenant: Tenant) -> None:
 
 @pytest.mark.parametrize("days", ["0", "3651", "x", ""])
 def test_invalid_token_lifetime_is_rejected(ada: RoleClient, tenant: Tenant, days: str) -> None:
-    assert fill(ada, get_url(CallerFactory.create(tenants=[tenant]), "tokens/issue"), days=days).status_code == 400
+    assert (
+        fill(ada, get_url(ApiTestClientFactory.create(tenants=[tenant]), "tokens/issue"), days=days).status_code == 400
+    )
     assert ClientToken.objects.count() == 1
 
 
@@ -111,30 +120,30 @@ def test_issuing_a_token_requires_reauthentication(ada: RoleClient, tenant: Tena
     session = ada.session
     del session["account_authentication_methods"]
     session.save()
-    response = ada.post(get_url(CallerFactory.create(tenants=[tenant]), "tokens/issue"), {"days": "7"})
+    response = ada.post(get_url(ApiTestClientFactory.create(tenants=[tenant]), "tokens/issue"), {"days": "7"})
     assert response["Location"].startswith("/admin/account/reauthenticate/")
 
 
 def test_changes_to_an_api_client_take_effect_on_its_next_request(
     ada: RoleClient, tenant: Tenant, destination: Destination
 ) -> None:
-    caller = CallerFactory.create(tenants=[tenant])
+    api_client = ApiTestClientFactory.create(tenants=[tenant])
     job = ExportFactory.create(destination=destination)
     wanted = {"tenants": [str(tenant.id)], "is_active": "on"}
 
-    assert fill(ada, get_url(caller), scopes=["create"], **wanted).status_code == 302
-    assert caller.get(f"{job.id}/").status_code == 403
-    assert fill(ada, get_url(caller), scopes=["create"], **wanted | {"is_active": ""}).status_code == 302
-    assert caller.get(f"{job.id}/").status_code == 401
+    assert fill(ada, get_url(api_client), scopes=["create"], **wanted).status_code == 302
+    assert api_client.get(f"{job.id}/").status_code == 403
+    assert fill(ada, get_url(api_client), scopes=["create"], **wanted | {"is_active": ""}).status_code == 302
+    assert api_client.get(f"{job.id}/").status_code == 401
 
 
 def test_replacing_an_export_through_the_api_requires_a_token_linked_to_an_approver(
     ada: RoleClient, destination: Destination
 ) -> None:
-    caller = CallerFactory.create(tenants=[destination.tenant], scopes=["replace"])
+    api_client = ApiTestClientFactory.create(tenants=[destination.tenant], scopes=["replace"])
     ruth = UserFactory.create(tenants=[destination.tenant], role=APPROVERS, username="ruth")
     ruth.groups.add(Group.objects.get(name="Export administrators"))
-    issue = get_url(caller, "tokens/issue")
+    issue = get_url(api_client, "tokens/issue")
     path = f"{ExportFactory.create(destination=destination, failed=True).id}/replacements/"
     questions = ("original_may_still_upload", "reconciliation_was_tried", "partner_deduplicates")
     answers = {name: {"yes": False, "source": "ticket 7"} for name in questions}
@@ -145,55 +154,57 @@ def test_replacing_an_export_through_the_api_requires_a_token_linked_to_an_appro
     forged = read_token(fill(ada, issue, approver=ruth.id, person="ruth"))
 
     assert "You are not a replacement approver" in text_of(fill(ada, issue, may_replace="on"))
-    for token in (caller.token, unbound, forged):
-        assert replace(caller, token=token).post(body, path).json()["code"] == "PersonRequired"
-    replacement = replace(caller, token=bound).post(body, path).json()
+    for token in (api_client.token, unbound, forged):
+        assert replace(api_client, token=token).post(body, path).json()["code"] == "PersonRequired"
+    replacement = replace(api_client, token=bound).post(body, path).json()
     assert replacement["created_by"] == "user:ruth"
-    assert f"API client {caller.name}" in text_of(ada.get(f"/admin/exports/exportjob/{replacement['id']}/change/"))
+    assert f"API client {api_client.name}" in text_of(ada.get(f"/admin/exports/exportjob/{replacement['id']}/change/"))
 
 
 def test_administrator_can_revoke_but_not_issue_tokens_if_the_api_client_also_has_other_tenants(
     ada: RoleClient, tenant: Tenant
 ) -> None:
-    caller = CallerFactory.create(tenants=[tenant, TenantFactory.create()])
+    api_client = ApiTestClientFactory.create(tenants=[tenant, TenantFactory.create()])
 
-    assert ada.get(get_url(caller)).status_code == 200
-    assert ada.post(get_url(caller), {"scopes": ["view"]}).status_code == 403
-    assert ada.post(get_url(caller, "tokens/issue"), {"days": "7"}).status_code == 403
-    assert fill(ada, get_url(caller, f"tokens/{caller.token[:8]}/revoke")).status_code == 302
-    assert caller.get().status_code == 401
+    assert ada.get(get_url(api_client)).status_code == 200
+    assert ada.post(get_url(api_client), {"scopes": ["view"]}).status_code == 403
+    assert ada.post(get_url(api_client, "tokens/issue"), {"days": "7"}).status_code == 403
+    assert fill(ada, get_url(api_client, f"tokens/{api_client.token[:8]}/revoke")).status_code == 302
+    assert api_client.get().status_code == 401
 
 
 def test_revoking_token_of_another_client_returns_404(ada: RoleClient, tenant: Tenant) -> None:
-    mine = CallerFactory.create(tenants=[tenant])
-    theirs = CallerFactory.create(tenants=[TenantFactory.create()])
+    mine = ApiTestClientFactory.create(tenants=[tenant])
+    theirs = ApiTestClientFactory.create(tenants=[TenantFactory.create()])
 
-    for caller in (mine, theirs):
-        path = get_url(caller, f"tokens/{theirs.token[:8]}/revoke")
+    for api_client in (mine, theirs):
+        path = get_url(api_client, f"tokens/{theirs.token[:8]}/revoke")
         assert [ada.get(path).status_code, ada.post(path).status_code] == [404, 404]
     assert theirs.get().status_code == 200
 
 
 def test_client_page_shows_token_use_and_expiry(ada: RoleClient, tenant: Tenant) -> None:
-    caller = CallerFactory.create(tenants=[tenant], scopes=())
-    issue_token(caller.client, timedelta(seconds=-60))
-    page = text_of(ada.get(get_url(caller)))
+    api_client = ApiTestClientFactory.create(tenants=[tenant], scopes=())
+    issue_token(api_client.client, timedelta(seconds=-60))
+    page = text_of(ada.get(get_url(api_client)))
     assert page.count("Never") == 2
     assert page.count("Expired") == 1
 
-    assert caller.get().status_code == 403  # a denied request also counts as use
-    used_at = caller.client.tokens.exclude(used_at=None).get().used_at
-    caller.get()
-    assert caller.client.tokens.exclude(used_at=None).get().used_at == used_at, "use is recorded at most once a minute"
-    assert text_of(ada.get(get_url(caller))).count("Never") == 1
+    assert api_client.get().status_code == 403  # a denied request also counts as use
+    used_at = api_client.client.tokens.exclude(used_at=None).get().used_at
+    api_client.get()
+    assert api_client.client.tokens.exclude(used_at=None).get().used_at == used_at, (
+        "use is recorded at most once a minute"
+    )
+    assert text_of(ada.get(get_url(api_client))).count("Never") == 1
 
 
 @pytest.mark.parametrize("scope", sorted(set(ClientScope.values) - {"create", "view", "cancel", "terms", "replace"}))
 def test_user_without_contact_access_cannot_grant_contact_scopes(ada: RoleClient, tenant: Tenant, scope: str) -> None:
-    privileged = CallerFactory.create(tenants=[tenant], scopes=[scope])
+    privileged = ApiTestClientFactory.create(tenants=[tenant], scopes=[scope])
 
     assert fill(ada, f"{CLIENTS}add/", name="crm", scopes=[scope]).status_code == 400
-    assert fill(ada, get_url(CallerFactory.create(tenants=[tenant])), scopes=[scope]).status_code == 400
+    assert fill(ada, get_url(ApiTestClientFactory.create(tenants=[tenant])), scopes=[scope]).status_code == 400
     assert ada.get(get_url(privileged, "tokens/issue")).status_code == 403
 
 
@@ -203,21 +214,21 @@ def test_granting_an_api_client_more_access_revokes_its_tokens(
 ) -> None:
     tenants = [tenant, TenantFactory.create()][:tenant_count]
     administrator = sign_in_as("Export administrators", *tenants)
-    caller = CallerFactory.create(tenants=[tenant], scopes=["view"])
-    assert caller.get().status_code == 200
+    api_client = ApiTestClientFactory.create(tenants=[tenant], scopes=["view"])
+    assert api_client.get().status_code == 200
 
-    fill(administrator, get_url(caller), tenants=[str(each.id) for each in tenants], scopes=scopes, is_active="on")
+    fill(administrator, get_url(api_client), tenants=[str(each.id) for each in tenants], scopes=scopes, is_active="on")
 
-    assert caller.get().status_code == 401
+    assert api_client.get().status_code == 401
 
 
 def test_token_is_not_issued_if_the_client_gains_a_tenant_during_the_request(
     ada: RoleClient, tenant: Tenant, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    caller = CallerFactory.create(tenants=[tenant])
+    api_client = ApiTestClientFactory.create(tenants=[tenant])
     other = TenantFactory.create()
     # The form is validated between the permission check and the creation of the token.
-    monkeypatch.setattr(TokenForm, "clean", lambda _form: caller.client.tenants.add(other))
+    monkeypatch.setattr(TokenForm, "clean", lambda _form: api_client.client.tenants.add(other))
 
-    assert fill(ada, get_url(caller, "tokens/issue")).status_code == 403
-    assert caller.client.tokens.count() == 1
+    assert fill(ada, get_url(api_client, "tokens/issue")).status_code == 403
+    assert api_client.client.tokens.count() == 1

@@ -24,7 +24,7 @@ from tests.support.console.crawler import list_custom_urls
 from tests.support.console.pages import list_roles, sign_in_as, signed_in
 from tests.support.constants import ALIASES
 from tests.support.contracts import propose
-from tests.support.factories import CallerFactory, DestinationFactory, TenantFactory, UserFactory
+from tests.support.factories import ApiTestClientFactory, DestinationFactory, TenantFactory, UserFactory
 
 if TYPE_CHECKING:
     from exports.models import Tenant
@@ -47,7 +47,7 @@ def create_records(tenant: Tenant) -> Urls:
     propose(destination)
     keys: dict[tuple[str, str], list[Any]] = {
         **{("destination", name): [destination.id] for name in PARTNER_PAGES},
-        ("client", "issue"): [CallerFactory.create(tenants=[tenant]).client.id],
+        ("client", "issue"): [ApiTestClientFactory.create(tenants=[tenant]).client.id],
     }
     return {key: reverse(f"admin:exports_{'_'.join(key)}", args=args) for key, args in keys.items()}
 

@@ -6,13 +6,13 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.support.factories import Caller, CallerFactory
+from tests.support.factories import ApiTestClient, ApiTestClientFactory
 
 if TYPE_CHECKING:
     from exports.models import Tenant
 
 
 @pytest.fixture
-def caller(tenant: Tenant) -> Caller:
+def api_client(tenant: Tenant) -> ApiTestClient:
     """Return an API client that may create and view the test tenant's exports."""
-    return CallerFactory.create(tenants=[tenant])
+    return ApiTestClientFactory.create(tenants=[tenant])

@@ -12,7 +12,7 @@ from exports.models import CancellationRequest, Destination
 from exports.states import Status
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import session
-from tests.support.factories import Caller, CallerFactory, DestinationFactory, ExportFactory
+from tests.support.factories import ApiTestClient, ApiTestClientFactory, DestinationFactory, ExportFactory
 from tests.support.queries import reload
 from tests.support.transitions import authorize
 
@@ -29,88 +29,90 @@ def destination() -> Destination:
 
 
 @pytest.fixture
-def caller(destination: Destination) -> Caller:
+def api_client(destination: Destination) -> ApiTestClient:
     """Return an API client that may view and cancel the test tenant's exports."""
-    return CallerFactory.create(tenants=[destination.tenant], scopes=("view", "cancel"))
+    return ApiTestClientFactory.create(tenants=[destination.tenant], scopes=("view", "cancel"))
 
 
-def post_cancellation(caller: Caller, job_id: Any, **body: Any) -> Any:
+def post_cancellation(api_client: ApiTestClient, job_id: Any, **body: Any) -> Any:
     body.setdefault("request_id", str(uuid.uuid4()))
-    return caller.post(body, f"{job_id}/cancellation-requests/")
+    return api_client.post(body, f"{job_id}/cancellation-requests/")
 
 
-def test_cancellation_returns_201_with_the_recorded_request(destination: Destination, caller: Caller) -> None:
+def test_cancellation_returns_201_with_the_recorded_request(
+    destination: Destination, api_client: ApiTestClient
+) -> None:
     job = ExportFactory.create(destination=destination)
     request_id = str(uuid.uuid4())
 
-    response = post_cancellation(caller, job.id, request_id=request_id, reason="wrong list")
+    response = post_cancellation(api_client, job.id, request_id=request_id, reason="wrong list")
 
     body = response.json()
     assert response.status_code == 201
     assert (body["request_id"], body["outcome"], body["found_status"]) == (request_id, "CanceledWhileQueued", "Queued")
-    assert (body["requested_by"], body["reason"]) == (f"client:{caller.name}", "wrong list")
+    assert (body["requested_by"], body["reason"]) == (f"client:{api_client.name}", "wrong list")
     assert body["recorded_at"]
     assert reload(job).status == Status.CANCELED
 
 
 def test_repeated_cancellation_returns_200_with_the_original_response_body(
-    destination: Destination, caller: Caller
+    destination: Destination, api_client: ApiTestClient
 ) -> None:
     job = ExportFactory.create(destination=destination)
     request_id = str(uuid.uuid4())
-    first = post_cancellation(caller, job.id, request_id=request_id)
+    first = post_cancellation(api_client, job.id, request_id=request_id)
 
-    again = post_cancellation(caller, job.id, request_id=request_id, reason="another reason")
+    again = post_cancellation(api_client, job.id, request_id=request_id, reason="another reason")
 
     assert again.status_code == 200
     assert again.json() == first.json()
 
 
-def test_cancelling_running_export_records_stop_request(destination: Destination, caller: Caller) -> None:
+def test_cancelling_running_export_records_stop_request(destination: Destination, api_client: ApiTestClient) -> None:
     job = ExportFactory.create(destination=destination, running=True)
 
-    assert post_cancellation(caller, job.id).json()["outcome"] == "StopRequested"
-    assert post_cancellation(caller, job.id).json()["outcome"] == "StopAlreadyRequested"
+    assert post_cancellation(api_client, job.id).json()["outcome"] == "StopRequested"
+    assert post_cancellation(api_client, job.id).json()["outcome"] == "StopAlreadyRequested"
     assert authorize(job, destination) == "StopRecorded"
 
 
 def test_reusing_a_cancellation_request_id_for_another_export_returns_409(
-    destination: Destination, caller: Caller
+    destination: Destination, api_client: ApiTestClient
 ) -> None:
     request_id = str(uuid.uuid4())
-    post_cancellation(caller, ExportFactory.create(destination=destination).id, request_id=request_id)
+    post_cancellation(api_client, ExportFactory.create(destination=destination).id, request_id=request_id)
     other = ExportFactory.create(destination=destination)
 
-    response = post_cancellation(caller, other.id, request_id=request_id)
+    response = post_cancellation(api_client, other.id, request_id=request_id)
 
     assert (response.status_code, response.json()["code"]) == (409, "RequestIdReused")
     assert reload(other).status == Status.QUEUED
 
 
 @pytest.mark.parametrize("case", ["missing", "another tenant's", "malformed"])
-def test_inaccessible_export_returns_404(caller: Caller, case: str) -> None:
+def test_inaccessible_export_returns_404(api_client: ApiTestClient, case: str) -> None:
     inaccessible: ExportJob = ExportFactory.create()
     requested_id = {"missing": uuid.uuid4(), "another tenant's": inaccessible.id, "malformed": "x"}[case]
 
-    response = post_cancellation(caller, requested_id)
+    response = post_cancellation(api_client, requested_id)
 
     assert (response.status_code, response.json()["code"]) == (404, "NotFound")
     assert (CancellationRequest.objects.count(), reload(inaccessible).status) == (0, Status.QUEUED)
 
 
 def test_cancelling_a_locked_export_returns_503_and_a_retry_succeeds(
-    destination: Destination, caller: Caller, settings: Any
+    destination: Destination, api_client: ApiTestClient, settings: Any
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, cancel_lock_timeout_ms=100)
     job = ExportFactory.create(destination=destination)
     request_id = str(uuid.uuid4())
     with session("worker") as holder, holder.transaction():
         holder.execute("SELECT FROM export_jobs WHERE id = %s FOR NO KEY UPDATE", [job.id])
-        busy = post_cancellation(caller, job.id, request_id=request_id)
+        busy = post_cancellation(api_client, job.id, request_id=request_id)
 
     assert (busy.status_code, busy.json()["code"], busy["Retry-After"]) == (503, "Busy", "1")
     assert CancellationRequest.objects.count() == 0
-    assert post_cancellation(caller, job.id, request_id=request_id).status_code == 201
+    assert post_cancellation(api_client, job.id, request_id=request_id).status_code == 201
 
 
 @pytest.mark.parametrize(
@@ -124,11 +126,11 @@ def test_cancelling_a_locked_export_returns_503_and_a_retry_succeeds(
     ],
 )
 def test_cancellation_request_with_invalid_fields_returns_400(
-    destination: Destination, caller: Caller, body: dict[str, Any]
+    destination: Destination, api_client: ApiTestClient, body: dict[str, Any]
 ) -> None:
     job = ExportFactory.create(destination=destination)
 
-    response = caller.post(body, f"{job.id}/cancellation-requests/")
+    response = api_client.post(body, f"{job.id}/cancellation-requests/")
 
     assert (response.status_code, response.json()["code"]) == (400, "Invalid")
     assert set(response.json()["fields"]) <= {"request_id", "reason"}
@@ -136,24 +138,24 @@ def test_cancellation_request_with_invalid_fields_returns_400(
 
 
 def test_cancellation_requires_cancel_scope(destination: Destination) -> None:
-    viewer = CallerFactory.create(tenants=[destination.tenant], scopes=("view",))
+    viewer = ApiTestClientFactory.create(tenants=[destination.tenant], scopes=("view",))
     job = ExportFactory.create(destination=destination)
 
     assert post_cancellation(viewer, job.id).status_code == 403
     assert reload(job).status == Status.QUEUED
 
 
-def test_empty_cancellation_reason_is_stored_as_null(destination: Destination, caller: Caller) -> None:
-    post_cancellation(caller, ExportFactory.create(destination=destination).id, reason="")
+def test_empty_cancellation_reason_is_stored_as_null(destination: Destination, api_client: ApiTestClient) -> None:
+    post_cancellation(api_client, ExportFactory.create(destination=destination).id, reason="")
 
     assert CancellationRequest.objects.get().reason is None
 
 
-def test_cancellation_requests_are_listed_oldest_first(destination: Destination, caller: Caller) -> None:
+def test_cancellation_requests_are_listed_oldest_first(destination: Destination, api_client: ApiTestClient) -> None:
     job = ExportFactory.create(destination=destination)
-    request_ids = [post_cancellation(caller, job.id).json()["request_id"] for _ in range(3)]
+    request_ids = [post_cancellation(api_client, job.id).json()["request_id"] for _ in range(3)]
 
-    listed = caller.get(f"{job.id}/cancellation-requests/").json()["results"]
+    listed = api_client.get(f"{job.id}/cancellation-requests/").json()["results"]
 
     assert [row["request_id"] for row in listed] == request_ids
     assert [row["outcome"] for row in listed] == ["CanceledWhileQueued", "AlreadyCanceled", "AlreadyCanceled"]

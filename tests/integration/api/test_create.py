@@ -12,7 +12,7 @@ import pytest
 from exports.actions.request_cancellation import CancellationInput, request_cancellation
 from exports.models import CreationRequest, Delivery, ExportJob, OutboxMessage, TermsChange
 from tests.support.constants import EXPORTS_URL
-from tests.support.factories import Caller, CallerFactory, DestinationFactory, TenantFactory
+from tests.support.factories import ApiTestClient, ApiTestClientFactory, DestinationFactory, TenantFactory
 from tests.support.routing import RoleClient, run_as
 
 if TYPE_CHECKING:
@@ -31,14 +31,14 @@ def nothing_was_written() -> bool:
 
 
 def test_export_is_created_with_a_delivery_row_and_a_request_record_and_an_outbox_message(
-    caller: Caller, tenant: Tenant
+    api_client: ApiTestClient, tenant: Tenant
 ) -> None:
-    response = caller.post(build_body(DestinationFactory.create(approved=True, tenant=tenant)))
+    response = api_client.post(build_body(DestinationFactory.create(approved=True, tenant=tenant)))
 
     body = response.json()
     assert response.status_code == 201
     assert response["Location"].endswith(f"/api/v1/exports/{body['id']}/")
-    assert (body["status"], body["version"], body["created_by"]) == ("Queued", 1, f"client:{caller.name}")
+    assert (body["status"], body["version"], body["created_by"]) == ("Queued", 1, f"client:{api_client.name}")
     assert (body["cancellable"], body["held"]) == ("CanceledWhileQueued", None)
     assert Delivery.objects.get().delivery_key == body["delivery_key"]
     assert CreationRequest.objects.get().job_id == uuid.UUID(body["id"])
@@ -46,11 +46,11 @@ def test_export_is_created_with_a_delivery_row_and_a_request_record_and_an_outbo
 
 
 def test_client_supplied_id_is_used_as_the_export_id_but_not_in_the_delivery_key(
-    caller: Caller, destination: Destination
+    api_client: ApiTestClient, destination: Destination
 ) -> None:
     request_id = uuid.uuid4()
 
-    body = caller.post(build_body(destination, request_id)).json()
+    body = api_client.post(build_body(destination, request_id)).json()
 
     assert body["id"] == str(request_id)
     assert re.fullmatch("[A-Za-z0-9-]+", body["delivery_key"])
@@ -58,9 +58,9 @@ def test_client_supplied_id_is_used_as_the_export_id_but_not_in_the_delivery_key
 
 
 def test_export_creation_stores_the_http_request_id_from_the_server_and_not_from_the_client(
-    caller: Caller, destination: Destination, caplog: pytest.LogCaptureFixture
+    api_client: ApiTestClient, destination: Destination, caplog: pytest.LogCaptureFixture
 ) -> None:
-    headers = caller.headers | {"x-request-id": "mine"}
+    headers = api_client.headers | {"x-request-id": "mine"}
 
     with caplog.at_level(logging.INFO, "django_structlog"):
         RoleClient().post(EXPORTS_URL, build_body(destination), content_type="application/json", headers=headers)
@@ -71,11 +71,11 @@ def test_export_creation_stores_the_http_request_id_from_the_server_and_not_from
     assert {line.msg["request_id"] for line in caplog.records if isinstance(line.msg, dict)} == {stored}
 
 
-def test_repeated_creation_request_returns_the_same_export(caller: Caller, destination: Destination) -> None:
+def test_repeated_creation_request_returns_the_same_export(api_client: ApiTestClient, destination: Destination) -> None:
     request = build_body(destination, uuid.uuid4())
 
-    first = caller.post(request)
-    second = caller.post(request)
+    first = api_client.post(request)
+    second = api_client.post(request)
 
     assert (first.status_code, second.status_code) == (201, 200)
     assert second.json() == first.json()
@@ -83,10 +83,10 @@ def test_repeated_creation_request_returns_the_same_export(caller: Caller, desti
 
 
 def test_repeated_creation_request_returns_the_current_state_of_the_export(
-    caller: Caller, destination: Destination, tenant: Tenant
+    api_client: ApiTestClient, destination: Destination, tenant: Tenant
 ) -> None:
     request = build_body(destination, uuid.uuid4())
-    created = caller.post(request).json()
+    created = api_client.post(request).json()
     other = DestinationFactory.create(tenant=tenant)
     moved = ExportJob.objects.db_manager("api").change_terms(
         tenant_id=tenant.id,
@@ -97,7 +97,7 @@ def test_repeated_creation_request_returns_the_current_state_of_the_export(
         reason=None,
     )
 
-    again = caller.post(request)
+    again = api_client.post(request)
 
     assert moved == 2
     assert again.status_code == 200
@@ -106,11 +106,11 @@ def test_repeated_creation_request_returns_the_current_state_of_the_export(
 
 
 def test_repeated_creation_request_must_name_the_original_destination(
-    caller: Caller, destination: Destination, tenant: Tenant
+    api_client: ApiTestClient, destination: Destination, tenant: Tenant
 ) -> None:
     request_id = uuid.uuid4()
     other = DestinationFactory.create(tenant=tenant)
-    caller.post(build_body(destination, request_id))
+    api_client.post(build_body(destination, request_id))
     ExportJob.objects.db_manager("api").change_terms(
         tenant_id=tenant.id,
         job_id=request_id,
@@ -120,37 +120,39 @@ def test_repeated_creation_request_must_name_the_original_destination(
         reason=None,
     )
 
-    assert caller.post(build_body(other, request_id)).status_code == 409
+    assert api_client.post(build_body(other, request_id)).status_code == 409
 
 
 def test_repeated_creation_request_returns_the_export_even_if_it_was_cancelled(
-    caller: Caller, destination: Destination, tenant: Tenant
+    api_client: ApiTestClient, destination: Destination, tenant: Tenant
 ) -> None:
     request_id = uuid.uuid4()
-    caller.post(build_body(destination, request_id))
+    api_client.post(build_body(destination, request_id))
     run_as(
         "api",
         request_cancellation,
         CancellationInput(tenant_id=tenant.id, job_id=request_id, request_id=uuid.uuid4(), requested_by="user:ann"),
     )
 
-    again = caller.post(build_body(destination, request_id))
+    again = api_client.post(build_body(destination, request_id))
 
     assert (again.status_code, again.json()["status"]) == (200, "Canceled")
     assert again.json()["cancellable"] == "AlreadyCanceled"
 
 
 def test_every_kind_of_export_id_conflict_returns_the_same_409_response(
-    caller: Caller, destination: Destination, tenant: Tenant
+    api_client: ApiTestClient, destination: Destination, tenant: Tenant
 ) -> None:
     request_id = uuid.uuid4()
     other = TenantFactory.create()
-    caller.post(build_body(destination, request_id))
+    api_client.post(build_body(destination, request_id))
 
     responses = [
-        caller.post(build_body(DestinationFactory.create(tenant=tenant), request_id)),
-        CallerFactory.create(tenants=[tenant]).post(build_body(destination, request_id)),
-        CallerFactory.create(tenants=[other]).post(build_body(DestinationFactory.create(tenant=other), request_id)),
+        api_client.post(build_body(DestinationFactory.create(tenant=tenant), request_id)),
+        ApiTestClientFactory.create(tenants=[tenant]).post(build_body(destination, request_id)),
+        ApiTestClientFactory.create(tenants=[other]).post(
+            build_body(DestinationFactory.create(tenant=other), request_id)
+        ),
     ]
 
     assert {response.status_code for response in responses} == {409}
@@ -160,11 +162,11 @@ def test_every_kind_of_export_id_conflict_returns_the_same_409_response(
 
 
 def test_creating_an_export_for_a_destination_of_another_tenant_returns_404(
-    caller: Caller,
+    api_client: ApiTestClient,
 ) -> None:
     inaccessible = DestinationFactory.create()
 
-    responses = [caller.post({"destination_id": str(uuid.uuid4())}), caller.post(build_body(inaccessible))]
+    responses = [api_client.post({"destination_id": str(uuid.uuid4())}), api_client.post(build_body(inaccessible))]
 
     assert {response.status_code for response in responses} == {404}
     assert responses[0].content == responses[1].content
@@ -175,15 +177,17 @@ def test_creating_an_export_for_a_destination_of_another_tenant_returns_404(
 def test_new_export_belongs_to_the_tenant_of_its_destination() -> None:
     first = TenantFactory.create()
     second = TenantFactory.create()
-    caller = CallerFactory.create(tenants=[first, second])
+    api_client = ApiTestClientFactory.create(tenants=[first, second])
 
-    bodies = [caller.post(build_body(DestinationFactory.create(tenant=tenant))).json() for tenant in (first, second)]
+    bodies = [
+        api_client.post(build_body(DestinationFactory.create(tenant=tenant))).json() for tenant in (first, second)
+    ]
 
     assert [body["tenant"] for body in bodies] == [first.slug, second.slug]
 
 
 def test_creating_an_export_requires_the_create_scope(tenant: Tenant, destination: Destination) -> None:
-    response = CallerFactory.create(tenants=[tenant], scopes=("view",)).post(build_body(destination))
+    response = ApiTestClientFactory.create(tenants=[tenant], scopes=("view",)).post(build_body(destination))
 
     assert (response.status_code, response.json()["code"]) == (403, "Forbidden")
     assert nothing_was_written()

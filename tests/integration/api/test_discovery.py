@@ -8,15 +8,21 @@ import pytest
 
 from exports.models import AuthorizedFile, Destination, ExportAttemptEvent, ExportJob, ExportRejection, Tenant
 from tests.support.console.pages import text_of
-from tests.support.factories import Caller, CallerFactory, DestinationFactory, ExportFactory, TenantFactory
+from tests.support.factories import (
+    ApiTestClient,
+    ApiTestClientFactory,
+    DestinationFactory,
+    ExportFactory,
+    TenantFactory,
+)
 from tests.support.routing import RoleClient
 from tests.support.transitions import cancel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
 
-def list_destinations(caller: Caller, **query: str) -> Any:
-    return RoleClient().get("/api/v1/destinations/", query, headers=caller.headers)
+def list_destinations(api_client: ApiTestClient, **query: str) -> Any:
+    return RoleClient().get("/api/v1/destinations/", query, headers=api_client.headers)
 
 
 def test_destination_list_is_limited_to_client_tenants(tenant: Tenant) -> None:
@@ -24,17 +30,19 @@ def test_destination_list_is_limited_to_client_tenants(tenant: Tenant) -> None:
     hidden = DestinationFactory.create()
     approved = DestinationFactory.create(approved=True, tenant=tenant)
     draft = DestinationFactory.create(tenant=second)
-    caller = CallerFactory.create(tenants=[tenant, second])
+    api_client = ApiTestClientFactory.create(tenants=[tenant, second])
 
-    versions = {each["name"]: each["contract_version"] for each in list_destinations(caller).json()["results"]}
+    versions = {each["name"]: each["contract_version"] for each in list_destinations(api_client).json()["results"]}
 
     assert versions == {approved.name: 1, draft.name: None}
-    assert [each["id"] for each in list_destinations(caller, tenant=second.slug).json()["results"]] == [str(draft.id)]
-    assert list_destinations(caller, tenant=hidden.tenant.slug).json()["results"] == []
-    assert list_destinations(CallerFactory.create(tenants=[tenant], scopes=["cancel"])).status_code == 403
+    assert [each["id"] for each in list_destinations(api_client, tenant=second.slug).json()["results"]] == [
+        str(draft.id)
+    ]
+    assert list_destinations(api_client, tenant=hidden.tenant.slug).json()["results"] == []
+    assert list_destinations(ApiTestClientFactory.create(tenants=[tenant], scopes=["cancel"])).status_code == 403
 
 
-def test_export_response_includes_the_summary_fields(caller: Caller, destination: Destination) -> None:
+def test_export_response_includes_the_summary_fields(api_client: ApiTestClient, destination: Destination) -> None:
     done = ExportFactory.create(destination=destination, completed=True)
     canceled = ExportFactory.create(destination=destination)
     rejected = ExportFactory.create(destination=destination)
@@ -46,10 +54,10 @@ def test_export_response_includes_the_summary_fields(caller: Caller, destination
         ExportFactory.create(destination=destination, running=True): (None, None),
     }
 
-    listed = {each["id"]: each for each in caller.get().json()["results"]}
+    listed = {each["id"]: each for each in api_client.get().json()["results"]}
 
     for job, summary in expected.items():
-        for body in (listed[str(job.id)], caller.get(f"{job.id}/").json()):
+        for body in (listed[str(job.id)], api_client.get(f"{job.id}/").json()):
             assert (body["contact_count"], body["ended_at"] and datetime.fromisoformat(body["ended_at"])) == summary
             assert body["destination_name"] == destination.name
 

@@ -17,7 +17,7 @@ from exports.api import exports
 from exports.api.serializers import represent
 from exports.models import Client, ExportJob
 from tests.support.constants import EXPORTS_URL
-from tests.support.factories import Caller, CallerFactory, ExportFactory, issue_token
+from tests.support.factories import ApiTestClient, ApiTestClientFactory, ExportFactory, issue_token
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -38,8 +38,8 @@ def assert_error(response: Any, status: int, code: str) -> dict[str, Any]:
     return body
 
 
-def send(web_client: RoleClient, caller: Caller, body: Any, content_type: str = "application/json") -> Any:
-    return web_client.generic("POST", EXPORTS_URL, body, content_type=content_type, headers=caller.headers)
+def send(web_client: RoleClient, api_client: ApiTestClient, body: Any, content_type: str = "application/json") -> Any:
+    return web_client.generic("POST", EXPORTS_URL, body, content_type=content_type, headers=api_client.headers)
 
 
 @pytest.mark.parametrize(
@@ -55,29 +55,33 @@ def send(web_client: RoleClient, caller: Caller, body: Any, content_type: str = 
     ],
     ids=["cut", "text", "no-utf8", "nan", "deep", "long-number", "lone-surrogate"],
 )
-def test_invalid_json_is_reported_as_malformed(web_client: RoleClient, caller: Caller, body: bytes) -> None:
-    assert_error(send(web_client, caller, body), 400, "Malformed")
+def test_invalid_json_is_reported_as_malformed(web_client: RoleClient, api_client: ApiTestClient, body: bytes) -> None:
+    assert_error(send(web_client, api_client, body), 400, "Malformed")
 
 
 @pytest.mark.parametrize("depth", [800, 20_000])  # The depth that the JSON parser accepts varies by Python version.
 @pytest.mark.parametrize("field", ["id", "destination_id", "selection", "not_before"])
-def test_deeply_nested_value_is_rejected(web_client: RoleClient, caller: Caller, field: str, depth: int) -> None:
+def test_deeply_nested_value_is_rejected(
+    web_client: RoleClient, api_client: ApiTestClient, field: str, depth: int
+) -> None:
     body = f'{{"{field}": {"[" * depth}{"]" * depth}}}'
 
-    assert send(web_client, caller, body).status_code == 400
+    assert send(web_client, api_client, body).status_code == 400
 
 
-def test_response_to_an_empty_request_body_lists_the_required_fields(web_client: RoleClient, caller: Caller) -> None:
-    assert list(assert_error(send(web_client, caller, b""), 400, "Invalid")["fields"]) == ["destination_id"]
+def test_response_to_an_empty_request_body_lists_the_required_fields(
+    web_client: RoleClient, api_client: ApiTestClient
+) -> None:
+    assert list(assert_error(send(web_client, api_client, b""), 400, "Invalid")["fields"]) == ["destination_id"]
 
 
 @pytest.mark.parametrize("charset", ["utf-8", "utf-16", "hex", "nonsense"])
 def test_body_is_parsed_as_utf8_regardless_of_charset(
-    web_client: RoleClient, caller: Caller, destination: Destination, charset: str
+    web_client: RoleClient, api_client: ApiTestClient, destination: Destination, charset: str
 ) -> None:
     body = json.dumps({"destination_id": str(destination.id)}).encode()
 
-    response = send(web_client, caller, body, f"application/json; charset={charset}")
+    response = send(web_client, api_client, body, f"application/json; charset={charset}")
 
     assert response.status_code == 201
 
@@ -102,21 +106,23 @@ UNKNOWN_ID = "0b0d1e5c-0000-4000-8000-000000000000"
     ],
     ids=str,
 )
-def test_validation_error_names_invalid_field(caller: Caller, body: Any, field: str) -> None:
-    response = caller.post(json.dumps(body))
+def test_validation_error_names_invalid_field(api_client: ApiTestClient, body: Any, field: str) -> None:
+    response = api_client.post(json.dumps(body))
 
     found = assert_error(response, 400, "Invalid")
     assert list(found["fields"]) == [field]
     assert not ExportJob.objects.exists()
 
 
-def test_oversized_body_returns_413(web_client: RoleClient, caller: Caller) -> None:
-    assert_error(send(web_client, caller, b" " * 1_100_000), 413, "TooLarge")
+def test_oversized_body_returns_413(web_client: RoleClient, api_client: ApiTestClient) -> None:
+    assert_error(send(web_client, api_client, b" " * 1_100_000), 413, "TooLarge")
 
 
 @pytest.mark.parametrize("content_type", ["text/plain", "application/x-www-form-urlencoded", "multipart/form-data"])
-def test_unsupported_media_type_returns_415(web_client: RoleClient, caller: Caller, content_type: str) -> None:
-    assert_error(send(web_client, caller, b"{}", content_type), 415, "UnsupportedMediaType")
+def test_unsupported_media_type_returns_415(
+    web_client: RoleClient, api_client: ApiTestClient, content_type: str
+) -> None:
+    assert_error(send(web_client, api_client, b"{}", content_type), 415, "UnsupportedMediaType")
 
 
 @pytest.mark.parametrize(
@@ -140,30 +146,30 @@ def test_invalid_token_returns_401(web_client: RoleClient, header: str) -> None:
     assert response["WWW-Authenticate"] == "Token"
 
 
-def test_token_with_one_wrong_character_returns_401(web_client: RoleClient, caller: Caller) -> None:
-    token = caller.token[:-1] + ("0" if caller.token[-1] != "0" else "1")
+def test_token_with_one_wrong_character_returns_401(web_client: RoleClient, api_client: ApiTestClient) -> None:
+    token = api_client.token[:-1] + ("0" if api_client.token[-1] != "0" else "1")
 
     assert_error(web_client.get(EXPORTS_URL, headers={"authorization": f"Token {token}"}), 401, "NotAuthenticated")
 
 
-def test_expired_token_is_rejected_but_not_deleted(caller: Caller) -> None:
-    expired = replace(caller, token=issue_token(caller.client, timedelta(seconds=-1)))
+def test_expired_token_is_rejected_but_not_deleted(api_client: ApiTestClient) -> None:
+    expired = replace(api_client, token=issue_token(api_client.client, timedelta(seconds=-1)))
 
     assert_error(expired.get(), 401, "NotAuthenticated")
-    assert caller.client.tokens.count() == 2
+    assert api_client.client.tokens.count() == 2
 
 
-def test_inactive_client_returns_401(caller: Caller) -> None:
+def test_inactive_client_returns_401(api_client: ApiTestClient) -> None:
     Client.objects.update(is_active=False)
 
-    assert_error(caller.get(), 401, "NotAuthenticated")
+    assert_error(api_client.get(), 401, "NotAuthenticated")
 
 
 def test_api_returns_the_same_404_for_malformed_and_unknown_and_inaccessible_ids(
-    caller: Caller, destination: Destination
+    api_client: ApiTestClient, destination: Destination
 ) -> None:
     inaccessible = ExportFactory.create(destination=destination)
-    stranger = CallerFactory.create()
+    stranger = ApiTestClientFactory.create()
     paths = ["x/", f"{uuid.uuid4()}/", f"{inaccessible.id}/", "%00/", "-1/", "..%2f/"]
 
     responses = [stranger.get(path) for path in paths]
@@ -171,14 +177,14 @@ def test_api_returns_the_same_404_for_malformed_and_unknown_and_inaccessible_ids
     assert {response.status_code for response in responses} == {404}
     assert len({response.content for response in responses}) == 1
     assert_error(responses[0], 404, "NotFound")
-    assert caller.get(f"{inaccessible.id}/").status_code == 200
+    assert api_client.get(f"{inaccessible.id}/").status_code == 200
 
 
 def test_missing_and_inaccessible_exports_have_equal_query_counts(
     destination: Destination,
 ) -> None:
     inaccessible = ExportFactory.create(destination=destination)
-    stranger = CallerFactory.create()
+    stranger = ApiTestClientFactory.create()
     stranger.get()  # connects, and reads the client's permissions for the first time
     counts = []
     for job_id in (inaccessible.id, uuid.uuid4()):
@@ -193,7 +199,7 @@ def test_request_for_an_export_of_another_tenant_is_logged(
     destination: Destination, caplog: pytest.LogCaptureFixture
 ) -> None:
     inaccessible = ExportFactory.create(destination=destination)
-    stranger = CallerFactory.create()
+    stranger = ApiTestClientFactory.create()
     stranger.get(f"{inaccessible.id}/")
 
     (logged,) = (record.__dict__ for record in caplog.records if record.name == "exports.access")
@@ -203,8 +209,8 @@ def test_request_for_an_export_of_another_tenant_is_logged(
 
 
 @pytest.mark.parametrize("method", ["PUT", "PATCH", "DELETE"])
-def test_unsupported_method_returns_405(web_client: RoleClient, caller: Caller, method: str) -> None:
-    assert_error(web_client.generic(method, EXPORTS_URL, headers=caller.headers), 405, "MethodNotAllowed")
+def test_unsupported_method_returns_405(web_client: RoleClient, api_client: ApiTestClient, method: str) -> None:
+    assert_error(web_client.generic(method, EXPORTS_URL, headers=api_client.headers), 405, "MethodNotAllowed")
 
 
 @pytest.fixture
@@ -224,15 +230,15 @@ def unavailable_database(admin_url: str) -> Iterator[None]:
 
 
 @pytest.mark.usefixtures("unavailable_database")
-def test_unavailable_database_returns_503_with_retry_after(caller: Caller, destination: Destination) -> None:
-    for response in (caller.get(), caller.post({"destination_id": str(destination.id)})):
+def test_unavailable_database_returns_503_with_retry_after(api_client: ApiTestClient, destination: Destination) -> None:
+    for response in (api_client.get(), api_client.post({"destination_id": str(destination.id)})):
         assert_error(response, 503, "Unavailable")
         assert int(response["Retry-After"]) > 0
     assert not ExportJob.objects.exists()
 
 
 def test_error_response_is_truthful_if_the_change_was_already_committed(
-    caller: Caller, destination: Destination, monkeypatch: pytest.MonkeyPatch
+    api_client: ApiTestClient, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def lose_the_database(jobs: list[ExportJob]) -> Any:
         connections["api"].connection.close()
@@ -241,20 +247,22 @@ def test_error_response_is_truthful_if_the_change_was_already_committed(
     monkeypatch.setattr(exports, "represent", lose_the_database)
     body = {"id": str(uuid.uuid4()), "destination_id": str(destination.id)}
 
-    response = assert_error(caller.post(body), 503, "Unavailable")
+    response = assert_error(api_client.post(body), 503, "Unavailable")
 
     assert ExportJob.objects.filter(id=body["id"]).exists()
     assert "othing" not in response["detail"]
     connections["api"].close()
 
 
-def test_server_error_hides_internal_details(caller: Caller, destination: Destination, admin_url: str) -> None:
+def test_server_error_hides_internal_details(
+    api_client: ApiTestClient, destination: Destination, admin_url: str
+) -> None:
     job = ExportFactory.create(destination=destination)
     database = str(connections["default"].settings_dict["NAME"])
     with psycopg.connect(admin_url, autocommit=True, dbname=database) as admin:
         admin.execute("REVOKE SELECT ON holds FROM exports_api")
         try:
-            body = assert_error(caller.get(f"{job.id}/"), 500, "ServerError")
+            body = assert_error(api_client.get(f"{job.id}/"), 500, "ServerError")
         finally:
             admin.execute("GRANT SELECT ON holds TO exports_api")
 

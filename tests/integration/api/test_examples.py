@@ -15,7 +15,7 @@ from exports.models import ClientScope, ExportJob
 from exports.states import Status
 from tests.support.browser.live_server import run_live_server
 from tests.support.docs.pages import find_code_blocks
-from tests.support.factories import Caller, CallerFactory, DestinationFactory, ExportFactory, UserFactory
+from tests.support.factories import ApiTestClient, ApiTestClientFactory, DestinationFactory, ExportFactory, UserFactory
 
 if TYPE_CHECKING:
     from exports.models import Destination, Tenant
@@ -27,8 +27,8 @@ SHELL_SECONDS = 60
 
 
 @pytest.fixture
-def caller(tenant: Tenant) -> Caller:
-    return CallerFactory.create(
+def api_client(tenant: Tenant) -> ApiTestClient:
+    return ApiTestClientFactory.create(
         tenants=[tenant],
         scopes=ClientScope.values,
         approver=UserFactory.create(tenants=[tenant], role="Export replacement approvers"),
@@ -49,17 +49,21 @@ def get_example(web_client: RoleClient, path: str) -> dict[str, Any]:
     return value
 
 
-def test_creation_example_creates_export(web_client: RoleClient, caller: Caller, destination: Destination) -> None:
-    response = caller.post(get_example(web_client, ""))
+def test_creation_example_creates_export(
+    web_client: RoleClient, api_client: ApiTestClient, destination: Destination
+) -> None:
+    response = api_client.post(get_example(web_client, ""))
 
     assert (response.status_code, response.json()["destination_id"]) == (201, str(destination.id))
     assert response["Location"].endswith(f"/api/v1/exports/{EXPORT_ID}/")
 
 
-def test_cancellation_example_cancels_export(web_client: RoleClient, caller: Caller, destination: Destination) -> None:
+def test_cancellation_example_cancels_export(
+    web_client: RoleClient, api_client: ApiTestClient, destination: Destination
+) -> None:
     job = ExportFactory.create(destination=destination)
 
-    response = caller.post(
+    response = api_client.post(
         get_example(web_client, "{job_id}/cancellation-requests/"), f"{job.id}/cancellation-requests/"
     )
 
@@ -67,37 +71,37 @@ def test_cancellation_example_cancels_export(web_client: RoleClient, caller: Cal
 
 
 def test_openapi_example_for_editing_an_export_changes_its_destination(
-    web_client: RoleClient, caller: Caller, destination: Destination, tenant: Tenant
+    web_client: RoleClient, api_client: ApiTestClient, destination: Destination, tenant: Tenant
 ) -> None:
     example = get_example(web_client, "{job_id}/terms/")
     DestinationFactory.create(tenant=tenant, id=example["destination_id"])
     job = ExportFactory.create(destination=destination)
 
-    response = caller.post(example, f"{job.id}/terms/")
+    response = api_client.post(example, f"{job.id}/terms/")
 
     assert (response.status_code, response.json()["version"]) == (200, 2)
     assert response.json()["destination_id"] == example["destination_id"]
 
 
 def test_replacement_example_creates_replacement(
-    web_client: RoleClient, caller: Caller, destination: Destination
+    web_client: RoleClient, api_client: ApiTestClient, destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination, failed=True)
 
-    response = caller.post(get_example(web_client, "{job_id}/replacements/"), f"{job.id}/replacements/")
+    response = api_client.post(get_example(web_client, "{job_id}/replacements/"), f"{job.id}/replacements/")
 
     assert (response.status_code, response.json()["replaces_job_id"]) == (201, str(job.id))
 
 
 def test_shell_example_in_the_guide_creates_and_reads_an_export(
-    caller: Caller, destination: Destination, settings: Any
+    api_client: ApiTestClient, destination: Destination, settings: Any
 ) -> None:
     if shutil.which("curl") is None:
         pytest.skip("no curl is installed here")
     settings.MIDDLEWARE = ["tests.support.browser.live_server.ApiRoleMiddleware", *settings.MIDDLEWARE]
     (lines,) = find_code_blocks(PROJECT / "docs/integrating.md", "sh")
     with run_live_server() as address:
-        variables = {"ADDRESS": address, "TOKEN": caller.token, "DESTINATION": str(destination.id), "NO_PROXY": "*"}
+        variables = {"ADDRESS": address, "TOKEN": api_client.token, "DESTINATION": str(destination.id), "NO_PROXY": "*"}
         done = subprocess.run(
             ["/bin/sh", "-e", "-c", lines],
             env={**os.environ, **variables},

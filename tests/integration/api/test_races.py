@@ -13,7 +13,7 @@ from django.db import connections, transaction
 from exports import failpoints
 from exports.models import ExportJob, OutboxMessage
 from tests.support.database.sessions import wait_until_blocked_by
-from tests.support.factories import Caller, DestinationFactory
+from tests.support.factories import ApiTestClient, DestinationFactory
 from tests.support.faults.wire_proxy import Fault, WireProxy
 from tests.support.routing import role
 
@@ -23,24 +23,24 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "proxied_api"])
 
 
-def post_in_its_own_thread(caller: Caller, body: dict[str, str], ready: Barrier | None = None) -> Any:
+def post_in_its_own_thread(api_client: ApiTestClient, body: dict[str, str], ready: Barrier | None = None) -> Any:
     try:
         if ready is not None:
             ready.wait(timeout=20)
-        return caller.post(body)
+        return api_client.post(body)
     finally:
         connections.close_all()
 
 
 @pytest.mark.parametrize("_round", range(5))
 def test_concurrent_requests_with_same_id_create_one_export(
-    caller: Caller, destination: Destination, _round: int
+    api_client: ApiTestClient, destination: Destination, _round: int
 ) -> None:
     body = {"id": str(uuid.uuid4()), "destination_id": str(destination.id)}
     ready = Barrier(2)
 
     with ThreadPoolExecutor(2) as threads:
-        sent = [threads.submit(post_in_its_own_thread, caller, body, ready) for _ in range(2)]
+        sent = [threads.submit(post_in_its_own_thread, api_client, body, ready) for _ in range(2)]
         responses = [each.result(timeout=60) for each in sent]
 
     assert sorted(response.status_code for response in responses) == [200, 201]
@@ -49,7 +49,7 @@ def test_concurrent_requests_with_same_id_create_one_export(
 
 
 def test_response_to_creating_an_export_includes_a_concurrent_destination_change(
-    caller: Caller, destination: Destination
+    api_client: ApiTestClient, destination: Destination
 ) -> None:
     other_destination = DestinationFactory.create(tenant=destination.tenant)
     body = {"id": str(uuid.uuid4()), "destination_id": str(destination.id)}
@@ -66,20 +66,20 @@ def test_response_to_creating_an_export_includes_a_concurrent_destination_change
 
     failpoints.arm("create.after", move)
     try:
-        response = caller.post(body).json()
+        response = api_client.post(body).json()
     finally:
         failpoints.disarm("create.after")
     assert (response["version"], response["destination_id"]) == (2, str(other_destination.id))
 
 
-def create_uncommitted(caller: Caller, destination: Destination, request_id: uuid.UUID) -> int:
+def create_uncommitted(api_client: ApiTestClient, destination: Destination, request_id: uuid.UUID) -> int:
     """Create an export in this thread's open transaction, and return the PID of the PostgreSQL backend."""
     ExportJob.objects.db_manager("api").create_export(
         job_id=request_id,
         tenant_id=destination.tenant_id,
         destination_id=destination.id,
         delivery_key=str(uuid.uuid4()),
-        created_by=f"client:{caller.name}",
+        created_by=f"client:{api_client.name}",
     )
     with connections["api"].cursor() as cursor:
         cursor.execute("SELECT pg_backend_pid()")
@@ -88,15 +88,15 @@ def create_uncommitted(caller: Caller, destination: Destination, request_id: uui
 
 @pytest.mark.parametrize(("first_commits", "status"), [(True, 200), (False, 201)])
 def test_duplicate_creation_request_waits_until_the_first_request_commits_or_rolls_back(
-    caller: Caller, destination: Destination, *, first_commits: bool, status: int
+    api_client: ApiTestClient, destination: Destination, *, first_commits: bool, status: int
 ) -> None:
     request_id = uuid.uuid4()
     body = {"id": str(request_id), "destination_id": str(destination.id)}
 
     with ThreadPoolExecutor(1) as thread:
         with transaction.atomic(using="api"):
-            holder = create_uncommitted(caller, destination, request_id)
-            sent = thread.submit(post_in_its_own_thread, caller, body)
+            holder = create_uncommitted(api_client, destination, request_id)
+            sent = thread.submit(post_in_its_own_thread, api_client, body)
             wait_until_blocked_by(holder)
             transaction.set_rollback(not first_commits, using="api")
         response = sent.result(timeout=60)
@@ -106,38 +106,38 @@ def test_duplicate_creation_request_waits_until_the_first_request_commits_or_rol
 
 
 def test_export_creation_succeeds_if_the_database_response_is_lost_after_commit(
-    caller: Caller, destination: Destination, proxy: WireProxy, proxied_api: str
+    api_client: ApiTestClient, destination: Destination, proxy: WireProxy, proxied_api: str
 ) -> None:
     proxy.inject("create_export", Fault.CUT_REPLY)
 
-    response = caller.post({"destination_id": str(destination.id)}, alias=proxied_api)
+    response = api_client.post({"destination_id": str(destination.id)}, alias=proxied_api)
 
     assert response.status_code == 201
     assert response.json()["id"] == str(ExportJob.objects.get().id)
 
 
 def test_export_creation_can_be_retried_if_its_insert_never_reaches_the_database(
-    caller: Caller, destination: Destination, proxy: WireProxy, proxied_api: str
+    api_client: ApiTestClient, destination: Destination, proxy: WireProxy, proxied_api: str
 ) -> None:
     proxy.inject("create_export", Fault.DROP_REQUEST)
 
-    lost = caller.post({"destination_id": str(destination.id)}, alias=proxied_api)
+    lost = api_client.post({"destination_id": str(destination.id)}, alias=proxied_api)
 
     assert (lost.status_code, lost.json()["code"]) == (503, "Busy")
     assert int(lost["Retry-After"]) > 0
     assert not ExportJob.objects.exists()
-    again = [caller.post({"destination_id": str(destination.id), "id": lost.json()["id"]}) for _ in range(2)]
+    again = [api_client.post({"destination_id": str(destination.id), "id": lost.json()["id"]}) for _ in range(2)]
     assert [response.status_code for response in again] == [201, 200]
 
 
 def test_repeated_creation_request_returns_200_despite_a_lost_database_response(
-    caller: Caller, destination: Destination, proxy: WireProxy, proxied_api: str
+    api_client: ApiTestClient, destination: Destination, proxy: WireProxy, proxied_api: str
 ) -> None:
     body = {"id": str(uuid.uuid4()), "destination_id": str(destination.id)}
-    caller.post(body)
+    api_client.post(body)
     proxy.inject("create_export", Fault.CUT_REPLY)
 
-    assert caller.post(body, alias=proxied_api).status_code == 200
+    assert api_client.post(body, alias=proxied_api).status_code == 200
 
 
 def test_api_database_connection_uses_the_api_role() -> None:

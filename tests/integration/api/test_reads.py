@@ -18,8 +18,8 @@ from exports.states import Claim, FailureReason
 from tests.support import transitions
 from tests.support.console.query_plans import capture_queries, find_full_scans
 from tests.support.factories import (
-    Caller,
-    CallerFactory,
+    ApiTestClient,
+    ApiTestClientFactory,
     ContractFactory,
     DestinationFactory,
     ExportFactory,
@@ -62,64 +62,66 @@ def claim_export(job: ExportJob) -> uuid.UUID:
     return attempt_id
 
 
-def test_exports_are_listed_newest_first(caller: Caller, destination: Destination) -> None:
+def test_exports_are_listed_newest_first(api_client: ApiTestClient, destination: Destination) -> None:
     created = [str(ExportFactory.create(destination=destination).id) for _ in range(3)]
 
-    assert ids(caller.get()) == created[::-1]
+    assert ids(api_client.get()) == created[::-1]
 
 
 @pytest.mark.usefixtures("_short_pages")
-def test_pagination_is_stable_while_exports_are_created(caller: Caller, destination: Destination) -> None:
+def test_pagination_is_stable_while_exports_are_created(api_client: ApiTestClient, destination: Destination) -> None:
     created = [str(ExportFactory.create(destination=destination).id) for _ in range(7)]
 
     seen = []
-    page = caller.get()
+    page = api_client.get()
     while True:
         seen += ids(page)
         ExportFactory.create(destination=destination)
         if page.json()["next"] is None:
             break
-        page = caller.get("?" + page.json()["next"].partition("?")[2])
+        page = api_client.get("?" + page.json()["next"].partition("?")[2])
 
     assert seen == created[::-1]
 
 
 @pytest.mark.usefixtures("_short_pages")
-def test_previous_link_returns_preceding_page(caller: Caller, destination: Destination) -> None:
+def test_previous_link_returns_preceding_page(api_client: ApiTestClient, destination: Destination) -> None:
     for _ in range(5):
         ExportFactory.create(destination=destination)
-    first = caller.get()
-    second = caller.get("?" + first.json()["next"].partition("?")[2])
+    first = api_client.get()
+    second = api_client.get("?" + first.json()["next"].partition("?")[2])
 
-    back = caller.get("?" + second.json()["previous"].partition("?")[2])
+    back = api_client.get("?" + second.json()["previous"].partition("?")[2])
 
     assert first.json()["previous"] is None
     assert ids(back) == ids(first)
 
 
 @pytest.mark.usefixtures("_short_pages")
-def test_exports_with_equal_timestamps_are_ordered_by_id(caller: Caller, destination: Destination) -> None:
+def test_exports_with_equal_timestamps_are_ordered_by_id(api_client: ApiTestClient, destination: Destination) -> None:
     created = [ExportFactory.create(destination=destination) for _ in range(4)]
     ExportJob.objects.update(created_at=created[0].created_at)
 
-    first = caller.get()
-    second = caller.get("?" + first.json()["next"].partition("?")[2])
+    first = api_client.get()
+    second = api_client.get("?" + first.json()["next"].partition("?")[2])
 
     assert ids(first) + ids(second) == sorted((str(job.id) for job in created), reverse=True)
 
 
-def test_filters_return_only_matching_exports(caller: Caller, destination: Destination, tenant: Tenant) -> None:
+def test_filters_return_only_matching_exports(
+    api_client: ApiTestClient, destination: Destination, tenant: Tenant
+) -> None:
     mine = ExportFactory.create(destination=destination, created_by="client:crm")
     other = ExportFactory.create(destination=DestinationFactory.create(tenant=tenant), created_by="client:erp")
     claim_export(other)
 
-    assert ids(caller.get(status="Queued")) == [str(mine.id)]
-    assert ids(caller.get(destination=str(other.destination_id))) == [str(other.id)]
-    assert ids(caller.get(delivery_key=mine.delivery_key)) == [str(mine.id)]
-    assert ids(caller.get(created_by="client:erp")) == [str(other.id)]
-    assert ids(caller.get(since=other.created_at.isoformat())) == [str(other.id)]
-    assert ids(caller.get(since=(other.created_at + timedelta(seconds=1)).isoformat())) == []
-    assert ids(caller.get(status="Queued", created_by="client:erp")) == []
+    assert ids(api_client.get(status="Queued")) == [str(mine.id)]
+    assert ids(api_client.get(destination=str(other.destination_id))) == [str(other.id)]
+    assert ids(api_client.get(delivery_key=mine.delivery_key)) == [str(mine.id)]
+    assert ids(api_client.get(created_by="client:erp")) == [str(other.id)]
+    assert ids(api_client.get(since=other.created_at.isoformat())) == [str(other.id)]
+    assert ids(api_client.get(since=(other.created_at + timedelta(seconds=1)).isoformat())) == []
+    assert ids(api_client.get(status="Queued", created_by="client:erp")) == []
 
 
 @pytest.mark.parametrize(
@@ -135,68 +137,68 @@ def test_filters_return_only_matching_exports(caller: Caller, destination: Desti
         ({"cursor": "cD14"}, "cursor"),
     ],
 )
-def test_invalid_filter_returns_400(caller: Caller, query: dict[str, str], field: str) -> None:
-    response = caller.get(**query)
+def test_invalid_filter_returns_400(api_client: ApiTestClient, query: dict[str, str], field: str) -> None:
+    response = api_client.get(**query)
 
     assert (response.status_code, response.json()["code"]) == (400, "Invalid")
     assert list(response.json()["fields"]) == [field]
 
 
-def test_export_list_excludes_exports_of_other_tenants(caller: Caller) -> None:
+def test_export_list_excludes_exports_of_other_tenants(api_client: ApiTestClient) -> None:
     ExportFactory.create(destination=DestinationFactory.create())
 
-    assert ids(caller.get()) == []
+    assert ids(api_client.get()) == []
 
 
-def test_export_response_includes_every_database_column(caller: Caller, destination: Destination) -> None:
+def test_export_response_includes_every_database_column(api_client: ApiTestClient, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
 
-    body = caller.get(f"{job.id}/").json()
+    body = api_client.get(f"{job.id}/").json()
 
     columns = {field.attname for field in ExportJob._meta.concrete_fields}
     assert columns - set(body) == set()
 
 
-def test_export_id_is_case_insensitive(caller: Caller, destination: Destination) -> None:
+def test_export_id_is_case_insensitive(api_client: ApiTestClient, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
 
-    assert caller.get(f"{str(job.id).upper()}/").json()["id"] == str(job.id)
+    assert api_client.get(f"{str(job.id).upper()}/").json()["id"] == str(job.id)
 
 
 def test_api_reports_whether_an_export_is_cancellable_in_its_current_state(
-    caller: Caller, destination: Destination, tenant: Tenant
+    api_client: ApiTestClient, destination: Destination, tenant: Tenant
 ) -> None:
     job = ExportFactory.create(destination=destination)
-    before = caller.get(f"{job.id}/").json()["cancellable"]
+    before = api_client.get(f"{job.id}/").json()["cancellable"]
     claim_export(job)
-    running = caller.get(f"{job.id}/").json()["cancellable"]
+    running = api_client.get(f"{job.id}/").json()["cancellable"]
     run_as(
         "api",
         request_cancellation,
         CancellationInput(tenant_id=tenant.id, job_id=job.id, request_id=uuid.uuid4(), requested_by="user:ann"),
     )
 
-    stopping = caller.get(f"{job.id}/").json()["cancellable"]
+    stopping = api_client.get(f"{job.id}/").json()["cancellable"]
 
     assert (before, running, stopping) == ("CanceledWhileQueued", "StopRequested", "StopAlreadyRequested")
 
 
-def test_export_response_shows_the_hold_reason_until_the_hold_ends(caller: Caller, tenant: Tenant) -> None:
+def test_export_response_shows_the_hold_reason_until_the_hold_ends(api_client: ApiTestClient, tenant: Tenant) -> None:
     destination = DestinationFactory.create(approved=True, tenant=tenant)
     job = ExportFactory.create(destination=destination)
     hold = HoldFactory.create(destination=destination, reason="The partner moves.")
-    held = caller.get(f"{job.id}/").json()["held"]
+    held = api_client.get(f"{job.id}/").json()["held"]
     Hold.objects.filter(id=hold.id).update(ended_at=hold.created_at, ended_by="user:ann")
 
     assert (held["scope"], held["reason"]) == ("destination", "The partner moves.")
-    assert caller.get(f"{job.id}/").json()["held"] is None
+    assert api_client.get(f"{job.id}/").json()["held"] is None
 
 
-def test_api_hides_the_reason_for_a_global_hold(caller: Caller, destination: Destination) -> None:
+def test_api_hides_the_reason_for_a_global_hold(api_client: ApiTestClient, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     HoldFactory.create(reason="An incident at another tenant.")
 
-    assert caller.get(f"{job.id}/").json()["held"] | {"since": None} == {
+    assert api_client.get(f"{job.id}/").json()["held"] | {"since": None} == {
         "scope": "everything",
         "reason": None,
         "since": None,
@@ -204,22 +206,26 @@ def test_api_hides_the_reason_for_a_global_hold(caller: Caller, destination: Des
     }
 
 
-def test_export_without_approved_contract_is_reported_as_held(caller: Caller, destination: Destination) -> None:
+def test_export_without_approved_contract_is_reported_as_held(
+    api_client: ApiTestClient, destination: Destination
+) -> None:
     job = ExportFactory.create(destination=destination)
     held = {"scope": "destination", "reason": "The contract is not approved yet.", "since": None, "until": None}
 
-    assert caller.get(f"{job.id}/").json()["held"] == held
-    assert caller.get().json()["results"][0]["held"] == held
+    assert api_client.get(f"{job.id}/").json()["held"] == held
+    assert api_client.get().json()["results"][0]["held"] == held
 
 
-def test_export_response_omits_a_hold_of_another_tenant(caller: Caller, tenant: Tenant) -> None:
+def test_export_response_omits_a_hold_of_another_tenant(api_client: ApiTestClient, tenant: Tenant) -> None:
     job = ExportFactory.create(destination=DestinationFactory.create(approved=True, tenant=tenant))
     HoldFactory.create(tenant=TenantFactory.create(), reason="Theirs.")
 
-    assert caller.get(f"{job.id}/").json()["held"] is None
+    assert api_client.get(f"{job.id}/").json()["held"] is None
 
 
-def test_export_events_are_listed_oldest_first(caller: Caller, destination: Destination, tenant: Tenant) -> None:
+def test_export_events_are_listed_oldest_first(
+    api_client: ApiTestClient, destination: Destination, tenant: Tenant
+) -> None:
     job = ExportFactory.create(destination=destination)
     other = ExportFactory.create(destination=DestinationFactory.create(tenant=tenant))
     attempt_id = claim_export(job)
@@ -228,7 +234,7 @@ def test_export_events_are_listed_oldest_first(caller: Caller, destination: Dest
         job_id=job.id, attempt_id=attempt_id, observed_by="worker-1", detail='{"v": 1}'
     )
 
-    events = caller.get(f"{job.id}/events/").json()["results"]
+    events = api_client.get(f"{job.id}/events/").json()["results"]
 
     assert [(event["kind"], event["attempt_id"]) for event in events] == [
         ("Claimed", str(attempt_id)),
@@ -236,7 +242,9 @@ def test_export_events_are_listed_oldest_first(caller: Caller, destination: Dest
     ]
 
 
-def test_cancellation_list_includes_outcomes(caller: Caller, destination: Destination, tenant: Tenant) -> None:
+def test_cancellation_list_includes_outcomes(
+    api_client: ApiTestClient, destination: Destination, tenant: Tenant
+) -> None:
     job = ExportFactory.create(destination=destination)
     for _ in range(2):
         request = CancellationInput(
@@ -244,7 +252,7 @@ def test_cancellation_list_includes_outcomes(caller: Caller, destination: Destin
         )
         run_as("api", request_cancellation, request)
 
-    requests = caller.get(f"{job.id}/cancellation-requests/").json()["results"]
+    requests = api_client.get(f"{job.id}/cancellation-requests/").json()["results"]
 
     assert [request["outcome"] for request in requests] == ["CanceledWhileQueued", "AlreadyCanceled"]
     assert {request["job_id"] for request in requests} == {str(job.id)}
@@ -257,45 +265,45 @@ def count_queries(send: Callable[[], Any]) -> int:
     return len(captured)
 
 
-def test_requests_stay_within_query_budget(caller: Caller, tenant: Tenant) -> None:
+def test_requests_stay_within_query_budget(api_client: ApiTestClient, tenant: Tenant) -> None:
     destination = DestinationFactory.create(approved=True, tenant=tenant)
     waiting = ExportFactory.create(destination=destination)
     failed = ExportFactory.create(destination=destination, failed=True)
 
-    assert count_queries(lambda: caller.get(f"{waiting.id}/")) <= 6  # includes updating the token's last use
-    assert count_queries(lambda: caller.get(f"{failed.id}/")) <= 6
+    assert count_queries(lambda: api_client.get(f"{waiting.id}/")) <= 6  # includes updating the token's last use
+    assert count_queries(lambda: api_client.get(f"{failed.id}/")) <= 6
     ClientToken.objects.update(used_at=None)
-    assert count_queries(lambda: caller.post({"destination_id": str(destination.id)})) <= 7
+    assert count_queries(lambda: api_client.post({"destination_id": str(destination.id)})) <= 7
 
 
-def test_export_list_uses_a_constant_number_of_queries(caller: Caller, destination: Destination) -> None:
+def test_export_list_uses_a_constant_number_of_queries(api_client: ApiTestClient, destination: Destination) -> None:
     HoldFactory.create(destination=destination)
     ExportFactory.create(destination=destination)
-    caller.get()
-    short = count_queries(caller.get)
+    api_client.get()
+    short = count_queries(api_client.get)
     for _ in range(20):
         ExportFactory.create(destination=destination)
 
-    assert count_queries(caller.get) == short
+    assert count_queries(api_client.get) == short
 
 
-def test_failed_export_includes_failure_detail(caller: Caller, destination: Destination) -> None:
+def test_failed_export_includes_failure_detail(api_client: ApiTestClient, destination: Destination) -> None:
     failing = ExportFactory.create(destination=destination, running=True)
     waiting = ExportFactory.create(destination=destination)
     transitions.fail(failing, reason=FailureReason.BUILD_FAILED, detail="The disk is full.")
 
-    assert caller.get(f"{failing.id}/").json()["failure_detail"] == (
+    assert api_client.get(f"{failing.id}/").json()["failure_detail"] == (
         "The file could not be built: “The disk is full”. Nothing was sent."
     )
-    assert caller.get(f"{waiting.id}/").json()["failure_detail"] is None
+    assert api_client.get(f"{waiting.id}/").json()["failure_detail"] is None
 
 
-def test_delivery_key_filter_includes_replacements(caller: Caller, destination: Destination) -> None:
+def test_delivery_key_filter_includes_replacements(api_client: ApiTestClient, destination: Destination) -> None:
     original = ExportFactory.create(destination=destination, failed=True)
     replacement = ExportFactory.create(original=original)
 
     with capture_queries("api") as captured:
-        found = ids(caller.get(delivery_key=original.delivery_key))
+        found = ids(api_client.get(delivery_key=original.delivery_key))
 
     assert found == [str(replacement.id), str(original.id)]
     # The delivery keys of replacements are not indexed, so filtering on that column would scan the table.
@@ -303,11 +311,11 @@ def test_delivery_key_filter_includes_replacements(caller: Caller, destination: 
 
 
 @pytest.mark.usefixtures("_short_pages")
-def test_all_api_reads_use_indexes(caller: Caller, destination: Destination) -> None:
+def test_all_api_reads_use_indexes(api_client: ApiTestClient, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     for _ in range(3):
         cancel(ExportFactory.create(destination=destination))
-    following = caller.get().json()["next"].partition("?")[2]
+    following = api_client.get().json()["next"].partition("?")[2]
     reads = {
         "": ({}, {"status": "Queued"}, {"created_by": "client:crm"}, {"delivery_key": job.delivery_key}),
         f"?{following}": ({},),
@@ -324,13 +332,13 @@ def test_all_api_reads_use_indexes(caller: Caller, destination: Destination) -> 
     with capture_queries("api") as captured:
         for path, queries in reads.items():
             for query in (*queries, *(more if not path else ())):
-                assert caller.get(path, **query).status_code == 200
+                assert api_client.get(path, **query).status_code == 200
 
     assert find_full_scans(captured) == set()
 
 
 def test_reading_exports_requires_view_scope(tenant: Tenant, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
-    caller = CallerFactory.create(tenants=[tenant], scopes=("create",))
+    api_client = ApiTestClientFactory.create(tenants=[tenant], scopes=("create",))
 
-    assert caller.get().status_code == caller.get(f"{job.id}/").status_code == 403
+    assert api_client.get().status_code == api_client.get(f"{job.id}/").status_code == 403

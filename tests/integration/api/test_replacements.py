@@ -13,8 +13,8 @@ import pytest
 from exports.models import ExportJob, Membership
 from exports.states import FailureReason, Status
 from tests.support.factories import (
-    Caller,
-    CallerFactory,
+    ApiTestClient,
+    ApiTestClientFactory,
     ExportFactory,
     MembershipFactory,
     OverwriteAgreementFactory,
@@ -39,9 +39,9 @@ JUSTIFIED_ANSWERS = {**ANSWERS, "why_nevertheless": "the outcome cannot be recon
 BODY: dict[str, Any] = {"reason": "the partner lost it", "answers": ANSWERS}
 
 
-def bound_to(user: User | None, *tenants: Tenant, scopes: tuple[str, ...] = ("replace",)) -> Caller:
+def bound_to(user: User | None, *tenants: Tenant, scopes: tuple[str, ...] = ("replace",)) -> ApiTestClient:
     """Create an API client that can replace exports on behalf of `user`."""
-    return CallerFactory.create(tenants=tenants, scopes=scopes, approver=user)
+    return ApiTestClientFactory.create(tenants=tenants, scopes=scopes, approver=user)
 
 
 @pytest.fixture
@@ -50,7 +50,7 @@ def approver(tenant: Tenant) -> User:
 
 
 @pytest.fixture
-def caller(tenant: Tenant, approver: User) -> Caller:
+def api_client(tenant: Tenant, approver: User) -> ApiTestClient:
     return bound_to(approver, tenant)
 
 
@@ -59,9 +59,9 @@ def failed(destination: Destination) -> ExportJob:
     return ExportFactory.create(destination=destination, failed=True)
 
 
-def post_replacement(caller: Caller, job: ExportJob | uuid.UUID, **changes: Any) -> Any:
+def post_replacement(api_client: ApiTestClient, job: ExportJob | uuid.UUID, **changes: Any) -> Any:
     job_id = job.id if isinstance(job, ExportJob) else job
-    return caller.post({**BODY, **changes}, f"{job_id}/replacements/")
+    return api_client.post({**BODY, **changes}, f"{job_id}/replacements/")
 
 
 def assert_error(response: Any, status: int, code: str) -> dict[str, Any]:
@@ -75,8 +75,10 @@ def count_replacements() -> int:
     return ExportJob.objects.exclude(replaces_job_id=None).count()
 
 
-def test_replacement_is_attributed_to_the_approver_linked_to_the_token(caller: Caller, failed: ExportJob) -> None:
-    response = post_replacement(caller, failed)
+def test_replacement_is_attributed_to_the_approver_linked_to_the_token(
+    api_client: ApiTestClient, failed: ExportJob
+) -> None:
+    response = post_replacement(api_client, failed)
 
     assert response.status_code == 201
     created = response.json()
@@ -87,14 +89,14 @@ def test_replacement_is_attributed_to_the_approver_linked_to_the_token(caller: C
         str(failed.id),
     )
     assert created["delivery_key"] == failed.delivery_key
-    assert f"Requested through API client {caller.name}" in created["replacement_reason"]
+    assert f"Requested through API client {api_client.name}" in created["replacement_reason"]
     assert "the original may still upload: no (its access was revoked)" in created["replacement_reason"]
 
 
-def test_repeated_request_returns_same_replacement(caller: Caller, failed: ExportJob) -> None:
+def test_repeated_request_returns_same_replacement(api_client: ApiTestClient, failed: ExportJob) -> None:
     request_id = str(uuid.uuid4())
 
-    first, again = (post_replacement(caller, failed, id=request_id) for _ in range(2))
+    first, again = (post_replacement(api_client, failed, id=request_id) for _ in range(2))
 
     assert (first.status_code, again.status_code) == (201, 200)
     assert first.json()["id"] == again.json()["id"] == request_id
@@ -102,12 +104,12 @@ def test_repeated_request_returns_same_replacement(caller: Caller, failed: Expor
 
 
 def test_replacing_a_rejected_replacement_creates_a_replacement_of_the_original_export(
-    caller: Caller, failed: ExportJob
+    api_client: ApiTestClient, failed: ExportJob
 ) -> None:
-    first = post_replacement(caller, failed).json()["id"]
+    first = post_replacement(api_client, failed).json()["id"]
     ExportJob.objects.db_manager("worker").reject(job_id=uuid.UUID(first), checked_version=1, reasons=("no",))
 
-    assert post_replacement(caller, uuid.UUID(first)).json()["replaces_job_id"] == str(failed.id)
+    assert post_replacement(api_client, uuid.UUID(first)).json()["replaces_job_id"] == str(failed.id)
 
 
 def test_replacement_is_refused_if_the_api_token_is_not_linked_to_an_approver(
@@ -132,13 +134,13 @@ def test_replacement_requires_an_active_user_with_the_approver_role_in_the_tenan
 
 
 def test_replacement_is_refused_after_the_approver_loses_access(
-    caller: Caller, approver: User, tenant: Tenant, failed: ExportJob
+    api_client: ApiTestClient, approver: User, tenant: Tenant, failed: ExportJob
 ) -> None:
     Membership.objects.filter(user=approver, tenant=tenant).delete()
-    assert_error(post_replacement(caller, failed), 403, "PersonRequired")
+    assert_error(post_replacement(api_client, failed), 403, "PersonRequired")
     MembershipFactory.create(user=approver, tenant=tenant)
     approver.groups.clear()
-    assert_error(post_replacement(caller, failed), 403, "PersonRequired")
+    assert_error(post_replacement(api_client, failed), 403, "PersonRequired")
     assert count_replacements() == 0
 
 
@@ -148,60 +150,66 @@ def test_replacement_requires_replace_scope(tenant: Tenant, approver: User, fail
     )
 
 
-def test_replacing_an_export_of_another_tenant_returns_404(caller: Caller, approver: User, failed: ExportJob) -> None:
+def test_replacing_an_export_of_another_tenant_returns_404(
+    api_client: ApiTestClient, approver: User, failed: ExportJob
+) -> None:
     stranger = bound_to(approver, TenantFactory.create())
 
-    responses = [post_replacement(stranger, failed), post_replacement(caller, uuid.uuid4())]
+    responses = [post_replacement(stranger, failed), post_replacement(api_client, uuid.uuid4())]
 
     assert [response.status_code for response in responses] == [404, 404]
     assert responses[0].content == responses[1].content
 
 
 def test_error_for_an_export_that_cannot_be_replaced_includes_its_status(
-    caller: Caller, destination: Destination
+    api_client: ApiTestClient, destination: Destination
 ) -> None:
     body = assert_error(
-        post_replacement(caller, ExportFactory.create(destination=destination, completed=True)), 409, "NotReplaceable"
+        post_replacement(api_client, ExportFactory.create(destination=destination, completed=True)),
+        409,
+        "NotReplaceable",
     )
     assert (body["status"], body["failure_reason"]) == ("Completed", None)
 
     occupied = ExportFactory.create(
         destination=destination, failed=True, failure_reason=FailureReason.FINAL_NAME_OCCUPIED
     )
-    body = assert_error(post_replacement(caller, occupied), 409, "NotReplaceable")
+    body = assert_error(post_replacement(api_client, occupied), 409, "NotReplaceable")
     assert (body["status"], body["failure_reason"]) == ("Failed", "FinalNameOccupied")
 
 
 def test_second_replacement_request_returns_409_with_the_id_of_the_existing_replacement(
-    caller: Caller, failed: ExportJob
+    api_client: ApiTestClient, failed: ExportJob
 ) -> None:
-    first = post_replacement(caller, failed).json()["id"]
+    first = post_replacement(api_client, failed).json()["id"]
 
-    assert assert_error(post_replacement(caller, failed), 409, "ReplacementExists")["replacement_id"] == first
+    assert assert_error(post_replacement(api_client, failed), 409, "ReplacementExists")["replacement_id"] == first
 
 
 def test_replacement_request_that_reuses_the_id_of_another_export_returns_409(
-    caller: Caller, failed: ExportJob
+    api_client: ApiTestClient, failed: ExportJob
 ) -> None:
-    assert_error(post_replacement(caller, failed, id=str(failed.id)), 409, "IdReused")
+    assert_error(post_replacement(api_client, failed, id=str(failed.id)), 409, "IdReused")
 
 
-def test_risky_replacement_requires_justification(caller: Caller, destination: Destination) -> None:
+def test_risky_replacement_requires_justification(api_client: ApiTestClient, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, publish_timed_out=True)
 
-    body = assert_error(post_replacement(caller, job), 400, "Invalid")
+    body = assert_error(post_replacement(api_client, job), 400, "Invalid")
 
     (messages,) = body["fields"]["answers"].values()
     assert "The outcome of the original is not reconciled." in messages
-    assert post_replacement(caller, job, answers=JUSTIFIED_ANSWERS).status_code == 201
+    assert post_replacement(api_client, job, answers=JUSTIFIED_ANSWERS).status_code == 201
 
 
-def test_replacement_can_refer_only_to_a_recorded_overwrite_agreement(caller: Caller, failed: ExportJob) -> None:
-    body = assert_error(post_replacement(caller, failed, overwrite_agreement_ref="letter 12"), 400, "Invalid")
+def test_replacement_can_refer_only_to_a_recorded_overwrite_agreement(
+    api_client: ApiTestClient, failed: ExportJob
+) -> None:
+    body = assert_error(post_replacement(api_client, failed, overwrite_agreement_ref="letter 12"), 400, "Invalid")
     assert list(body["fields"]) == ["overwrite_agreement_ref"]
 
     OverwriteAgreementFactory.create(destination=failed.destination, ref="letter 12")
-    created = post_replacement(caller, failed, overwrite_agreement_ref="letter 12").json()
+    created = post_replacement(api_client, failed, overwrite_agreement_ref="letter 12").json()
     assert created["overwrite_agreement_ref"] == "letter 12"
 
 
@@ -220,27 +228,29 @@ def test_replacement_can_refer_only_to_a_recorded_overwrite_agreement(caller: Ca
     ],
 )
 def test_validation_error_names_invalid_field(
-    caller: Caller, failed: ExportJob, changes: dict[str, Any], field: str
+    api_client: ApiTestClient, failed: ExportJob, changes: dict[str, Any], field: str
 ) -> None:
-    assert list(assert_error(post_replacement(caller, failed, **changes), 400, "Invalid")["fields"]) == [field]
+    assert list(assert_error(post_replacement(api_client, failed, **changes), 400, "Invalid")["fields"]) == [field]
     assert count_replacements() == 0
 
 
-def test_get_request_to_the_replacement_endpoint_returns_405(caller: Caller, failed: ExportJob) -> None:
-    assert_error(caller.get(f"{failed.id}/replacements/"), 405, "MethodNotAllowed")
+def test_get_request_to_the_replacement_endpoint_returns_405(api_client: ApiTestClient, failed: ExportJob) -> None:
+    assert_error(api_client.get(f"{failed.id}/replacements/"), 405, "MethodNotAllowed")
 
 
-def test_replacement_leaves_original_status_unchanged(caller: Caller, failed: ExportJob) -> None:
-    post_replacement(caller, failed)
+def test_replacement_leaves_original_status_unchanged(api_client: ApiTestClient, failed: ExportJob) -> None:
+    post_replacement(api_client, failed)
 
     assert ExportJob.objects.get(id=failed.id).status == Status.FAILED
 
 
-def test_replacement_questionnaire_is_optional_only_if_no_file_was_sent(caller: Caller, failed: ExportJob) -> None:
+def test_replacement_questionnaire_is_optional_only_if_no_file_was_sent(
+    api_client: ApiTestClient, failed: ExportJob
+) -> None:
     unknown = ExportFactory.create(destination=failed.destination, publish_timed_out=True)
 
-    proven = caller.post({"reason": "Fixed."}, f"{failed.id}/replacements/")
-    unproven = caller.post({"reason": "Fixed."}, f"{unknown.id}/replacements/")
+    proven = api_client.post({"reason": "Fixed."}, f"{failed.id}/replacements/")
+    unproven = api_client.post({"reason": "Fixed."}, f"{unknown.id}/replacements/")
 
     assert "The records prove that nothing was sent." in proven.json()["replacement_reason"]
     assert "This field is required." in assert_error(unproven, 400, "Invalid")["fields"]["answers"]

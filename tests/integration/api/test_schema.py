@@ -21,8 +21,8 @@ from schemathesis.specs.openapi import checks
 from exports.api.imports import MEDIA_TYPES
 from exports.models import ClientScope
 from tests.support.factories import (
-    Caller,
-    CallerFactory,
+    ApiTestClient,
+    ApiTestClientFactory,
     ContactFactory,
     DestinationFactory,
     ExportFactory,
@@ -70,9 +70,9 @@ def document(live_server_url: str) -> OpenApiSchema:
 
 
 @pytest.fixture
-def client(tenant: Tenant) -> Caller:
+def client(tenant: Tenant) -> ApiTestClient:
     """Create an API client that has every scope. Its token is issued by a user who may approve replacements."""
-    return CallerFactory.create(
+    return ApiTestClientFactory.create(
         tenants=[tenant],
         scopes=ClientScope.values,
         approver=UserFactory.create(tenants=[tenant], role="Export replacement approvers"),
@@ -107,7 +107,7 @@ def known_ids(destination: Destination, tenant: Tenant) -> dict[str, list[str]]:
 
 @both_modes
 def test_responses_match_schema(
-    document: OpenApiSchema, client: Caller, known_ids: dict[str, list[str]], mode: GenerationMode
+    document: OpenApiSchema, client: ApiTestClient, known_ids: dict[str, list[str]], mode: GenerationMode
 ) -> None:
     assert ("/api/v1/exports/", "post") in OPERATIONS
     for path, method in OPERATIONS:
@@ -120,7 +120,7 @@ def test_responses_match_schema(
 def test_responses_match_the_schema_in_an_extended_fuzzing_run(
     document: OpenApiSchema,
     operation: tuple[str, str],
-    client: Caller,
+    client: ApiTestClient,
     known_ids: dict[str, list[str]],
     mode: GenerationMode,
 ) -> None:
@@ -130,7 +130,7 @@ def test_responses_match_the_schema_in_an_extended_fuzzing_run(
 
 def fuzz(
     operation: APIOperation[Any, Any, Any, Any],
-    client: Caller,
+    client: ApiTestClient,
     known_ids: dict[str, list[str]],
     mode: GenerationMode,
     count: int,

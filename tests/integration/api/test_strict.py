@@ -13,7 +13,7 @@ from drf_spectacular.generators import SchemaGenerator
 
 from exports.models import ClientScope, Destination, ExportJob, Tenant
 from tests.support.constants import EXPORTS_URL
-from tests.support.factories import Caller, CallerFactory, ContactFactory, ExportFactory, ImportFactory
+from tests.support.factories import ApiTestClient, ApiTestClientFactory, ContactFactory, ExportFactory, ImportFactory
 from tests.support.privacy import suppress
 from tests.support.routing import RoleClient
 
@@ -39,7 +39,7 @@ def object_schemas(node: Any, components: dict[str, Any]) -> Iterator[dict[str, 
 
 
 def test_unknown_query_parameter_is_rejected_by_every_operation(document: Any, tenant: Tenant) -> None:
-    headers = CallerFactory.create(tenants=[tenant], scopes=ClientScope.values).headers
+    headers = ApiTestClientFactory.create(tenants=[tenant], scopes=ClientScope.values).headers
     for path, operations in document["paths"].items():
         url = re.sub(r"\{\w+\}", str(uuid4()), path)
         for method in operations:
@@ -58,33 +58,35 @@ def test_every_request_body_rejects_unknown_fields_at_every_nesting_level(docume
     assert [schema for schema in schemas if schema.get("additionalProperties") is not False] == []
 
 
-def test_unknown_body_field_creates_no_export(caller: Caller, destination: Destination) -> None:
-    response = caller.post({"destination_id": str(destination.id), "contact_ids": ["1"]})
+def test_unknown_body_field_creates_no_export(api_client: ApiTestClient, destination: Destination) -> None:
+    response = api_client.post({"destination_id": str(destination.id), "contact_ids": ["1"]})
 
     assert (response.status_code, list(response.json()["fields"])) == (400, ["contact_ids"])
     assert not ExportJob.objects.exists()
 
 
-def test_misspelled_field_causes_errors_for_both_the_unknown_field_and_the_missing_field(caller: Caller) -> None:
-    assert set(caller.post({"destination": "x"}).json()["fields"]) == {"destination", "destination_id"}
+def test_misspelled_field_causes_errors_for_both_the_unknown_field_and_the_missing_field(
+    api_client: ApiTestClient,
+) -> None:
+    assert set(api_client.post({"destination": "x"}).json()["fields"]) == {"destination", "destination_id"}
 
 
-def test_duplicate_json_key_is_rejected(caller: Caller, destination: Destination) -> None:
-    response = caller.post(f'{{"destination_id": "{uuid4()}", "destination_id": "{destination.id}"}}')
+def test_duplicate_json_key_is_rejected(api_client: ApiTestClient, destination: Destination) -> None:
+    response = api_client.post(f'{{"destination_id": "{uuid4()}", "destination_id": "{destination.id}"}}')
 
     assert (response.status_code, response.json()["code"]) == (400, "Malformed")
 
 
 @pytest.mark.parametrize("query", [{"status": ["Queued", "Failed"]}, {"format": "csv"}, {"page_size": 5}])
-def test_export_list_rejects_unsupported_query_parameters(caller: Caller, query: dict[str, Any]) -> None:
-    response = caller.get(**query)
+def test_export_list_rejects_unsupported_query_parameters(api_client: ApiTestClient, query: dict[str, Any]) -> None:
+    response = api_client.get(**query)
 
     assert (response.status_code, list(response.json()["fields"])) == (400, list(query))
 
 
-def test_export_list_rejects_filters_in_the_request_body(caller: Caller, web_client: RoleClient) -> None:
+def test_export_list_rejects_filters_in_the_request_body(api_client: ApiTestClient, web_client: RoleClient) -> None:
     response = web_client.generic(
-        "GET", EXPORTS_URL, '{"status": "Failed"}', "application/json", headers=caller.headers
+        "GET", EXPORTS_URL, '{"status": "Failed"}', "application/json", headers=api_client.headers
     )
 
     assert response.status_code == 400
@@ -97,7 +99,7 @@ def test_schema_endpoint_accepts_only_format_parameter(web_client: RoleClient) -
 
 def test_unknown_body_field_is_rejected_by_every_operation(document: Any, destination: Destination) -> None:
     tenant = destination.tenant
-    headers = CallerFactory.create(tenants=[tenant], scopes=ClientScope.values).headers
+    headers = ApiTestClientFactory.create(tenants=[tenant], scopes=ClientScope.values).headers
     ids = {
         "exports": ExportFactory.create(destination=destination).id,
         "imports": ImportFactory.create(tenant=tenant).id,

@@ -8,7 +8,13 @@ from django.urls import reverse
 
 from exports.api.urls import urlpatterns
 from exports.models import CancellationRequest, ClientScope, ExportJob
-from tests.support.factories import Caller, CallerFactory, DestinationFactory, ExportFactory, TenantFactory
+from tests.support.factories import (
+    ApiTestClient,
+    ApiTestClientFactory,
+    DestinationFactory,
+    ExportFactory,
+    TenantFactory,
+)
 from tests.support.routing import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
@@ -23,7 +29,7 @@ ENDPOINTS = [
 """The URL name and method of every endpoint that takes an export ID."""
 
 
-def send(web_client: RoleClient, caller: Caller, name: str, method: str, job_id: uuid.UUID) -> Any:
+def send(web_client: RoleClient, api_client: ApiTestClient, name: str, method: str, job_id: uuid.UUID) -> Any:
     body = {
         "request_id": str(uuid.uuid4()),
         "destination_id": str(uuid.uuid4()),
@@ -33,8 +39,8 @@ def send(web_client: RoleClient, caller: Caller, name: str, method: str, job_id:
     }
     path = reverse(f"api:{name}", args=[job_id])
     if method == "get":
-        return web_client.get(path, headers=caller.headers)
-    return web_client.post(path, body, content_type="application/json", headers=caller.headers)
+        return web_client.get(path, headers=api_client.headers)
+    return web_client.post(path, body, content_type="application/json", headers=api_client.headers)
 
 
 def test_endpoint_discovery_finds_known_endpoints() -> None:
@@ -48,7 +54,7 @@ def test_export_of_another_tenant_returns_the_same_404_as_a_missing_export(
     web_client: RoleClient, name: str, method: str
 ) -> None:
     theirs = ExportFactory.create(destination=DestinationFactory.create())
-    stranger = CallerFactory.create(tenants=[TenantFactory.create()], scopes=ClientScope.values)
+    stranger = ApiTestClientFactory.create(tenants=[TenantFactory.create()], scopes=ClientScope.values)
 
     inaccessible = send(web_client, stranger, name, method, theirs.id)
     missing = send(web_client, stranger, name, method, uuid.uuid4())
@@ -64,5 +70,8 @@ def test_each_export_endpoint_requires_a_token_and_a_scope(web_client: RoleClien
     tenant = TenantFactory.create()
     job = ExportFactory.create(destination=DestinationFactory.create(tenant=tenant))
 
-    assert send(web_client, CallerFactory.create(tenants=[tenant], scopes=()), name, method, job.id).status_code == 403
+    assert (
+        send(web_client, ApiTestClientFactory.create(tenants=[tenant], scopes=()), name, method, job.id).status_code
+        == 403
+    )
     assert web_client.generic(method.upper(), reverse(f"api:{name}", args=[job.id])).status_code == 401

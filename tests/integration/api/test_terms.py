@@ -9,7 +9,7 @@ import pytest
 
 from exports.models import Destination
 from tests.support.constants import ALIASES
-from tests.support.factories import Caller, CallerFactory, DestinationFactory, ExportFactory
+from tests.support.factories import ApiTestClient, ApiTestClientFactory, DestinationFactory, ExportFactory
 from tests.support.queries import reload
 
 if TYPE_CHECKING:
@@ -31,22 +31,22 @@ def other_destination(destination: Destination) -> Destination:
 
 
 @pytest.fixture
-def caller(destination: Destination) -> Caller:
+def api_client(destination: Destination) -> ApiTestClient:
     """Return an API client that may view the test tenant's exports and change their destinations."""
-    return CallerFactory.create(tenants=[destination.tenant], scopes=("view", "terms"))
+    return ApiTestClientFactory.create(tenants=[destination.tenant], scopes=("view", "terms"))
 
 
-def edit(caller: Caller, job: ExportJob, to: Destination, **body: Any) -> Any:
+def edit(api_client: ApiTestClient, job: ExportJob, to: Destination, **body: Any) -> Any:
     body = {"destination_id": str(to.id), "expected_version": 1, **body}
-    return caller.post(body, f"{job.id}/terms/")
+    return api_client.post(body, f"{job.id}/terms/")
 
 
 def test_editing_an_export_returns_200_with_the_new_version(
-    destination: Destination, other_destination: Destination, caller: Caller
+    destination: Destination, other_destination: Destination, api_client: ApiTestClient
 ) -> None:
     job = ExportFactory.create(destination=destination)
 
-    response = edit(caller, job, other_destination, reason="wrong partner")
+    response = edit(api_client, job, other_destination, reason="wrong partner")
 
     assert response.status_code == 200
     assert (response.json()["version"], response.json()["destination_id"]) == (2, str(other_destination.id))
@@ -54,12 +54,12 @@ def test_editing_an_export_returns_200_with_the_new_version(
 
 
 def test_editing_an_outdated_export_version_returns_409_with_the_current_export(
-    destination: Destination, other_destination: Destination, caller: Caller
+    destination: Destination, other_destination: Destination, api_client: ApiTestClient
 ) -> None:
     job = ExportFactory.create(destination=destination)
-    edit(caller, job, other_destination)
+    edit(api_client, job, other_destination)
 
-    response = edit(caller, job, destination)
+    response = edit(api_client, job, destination)
 
     assert (response.status_code, response.json()["code"]) == (409, "NotChanged")
     assert response.json()["export"]["version"] == 2
@@ -67,13 +67,13 @@ def test_editing_an_outdated_export_version_returns_409_with_the_current_export(
 
 
 def test_repeating_an_export_edit_returns_the_original_result(
-    destination: Destination, other_destination: Destination, caller: Caller
+    destination: Destination, other_destination: Destination, api_client: ApiTestClient
 ) -> None:
     job = ExportFactory.create(destination=destination)
 
-    first = edit(caller, job, other_destination, reason="wrong partner")
-    edit(caller, job, destination, expected_version=2)
-    again = edit(caller, job, other_destination, reason="wrong partner")
+    first = edit(api_client, job, other_destination, reason="wrong partner")
+    edit(api_client, job, destination, expected_version=2)
+    again = edit(api_client, job, other_destination, reason="wrong partner")
 
     changed = [
         (response.status_code, response.json()["version"], response.json()["destination_id"])
@@ -84,34 +84,36 @@ def test_repeating_an_export_edit_returns_the_original_result(
 
 
 def test_edit_of_running_export_returns_409(
-    destination: Destination, other_destination: Destination, caller: Caller
+    destination: Destination, other_destination: Destination, api_client: ApiTestClient
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
 
-    response = edit(caller, job, other_destination)
+    response = edit(api_client, job, other_destination)
 
     assert (response.status_code, response.json()["export"]["status"]) == (409, "Running")
 
 
 def test_export_edit_returns_the_same_error_for_unknown_and_inaccessible_destinations(
-    destination: Destination, caller: Caller
+    destination: Destination, api_client: ApiTestClient
 ) -> None:
     job = ExportFactory.create(destination=destination)
     inaccessible = DestinationFactory.create(approved=True)
 
     responses = [
-        edit(caller, job, inaccessible),
-        edit(caller, job, inaccessible, destination_id=str(uuid.uuid4())),
+        edit(api_client, job, inaccessible),
+        edit(api_client, job, inaccessible, destination_id=str(uuid.uuid4())),
     ]
 
     assert [response.status_code for response in responses] == [409, 409]
     assert responses[0].json() == responses[1].json()
 
 
-def test_editing_an_export_of_another_tenant_returns_404(other_destination: Destination, caller: Caller) -> None:
+def test_editing_an_export_of_another_tenant_returns_404(
+    other_destination: Destination, api_client: ApiTestClient
+) -> None:
     inaccessible = ExportFactory.create()
 
-    assert edit(caller, inaccessible, other_destination).status_code == 404
+    assert edit(api_client, inaccessible, other_destination).status_code == 404
     assert reload(inaccessible).version == 1
 
 
@@ -120,14 +122,14 @@ def test_editing_an_export_of_another_tenant_returns_404(other_destination: Dest
     [{"destination_id": "x"}, {"expected_version": 0}, {"expected_version": 2**31}, {"expected_version": None}],
 )
 def test_export_edit_with_invalid_fields_returns_400(
-    destination: Destination, other_destination: Destination, caller: Caller, body: dict[str, Any]
+    destination: Destination, other_destination: Destination, api_client: ApiTestClient, body: dict[str, Any]
 ) -> None:
-    response = edit(caller, ExportFactory.create(destination=destination), other_destination, **body)
+    response = edit(api_client, ExportFactory.create(destination=destination), other_destination, **body)
 
     assert (response.status_code, set(response.json()["fields"])) == (400, set(body))
 
 
 def test_editing_an_export_requires_the_terms_scope(destination: Destination, other_destination: Destination) -> None:
-    viewer = CallerFactory.create(tenants=[destination.tenant], scopes=("view", "cancel"))
+    viewer = ApiTestClientFactory.create(tenants=[destination.tenant], scopes=("view", "cancel"))
 
     assert edit(viewer, ExportFactory.create(destination=destination), other_destination).status_code == 403

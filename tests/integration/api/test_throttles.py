@@ -8,7 +8,7 @@ import pytest
 from rest_framework.throttling import ScopedRateThrottle
 
 from exports.models import Destination, ExportJob, Tenant
-from tests.support.factories import Caller, CallerFactory, ExportFactory, issue_token
+from tests.support.factories import ApiTestClient, ApiTestClientFactory, ExportFactory, issue_token
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
@@ -19,20 +19,20 @@ def _low_rate_limits(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture
-def caller(tenant: Tenant) -> Caller:
-    return CallerFactory.create(tenants=[tenant], scopes=("create", "view", "cancel"))
+def api_client(tenant: Tenant) -> ApiTestClient:
+    return ApiTestClientFactory.create(tenants=[tenant], scopes=("create", "view", "cancel"))
 
 
-def create(caller: Caller, destination: Destination) -> Any:
-    return caller.post({"destination_id": str(destination.id)})
+def create(api_client: ApiTestClient, destination: Destination) -> Any:
+    return api_client.post({"destination_id": str(destination.id)})
 
 
-def cancel(caller: Caller, job: ExportJob) -> Any:
-    return caller.post({"request_id": str(uuid.uuid4())}, f"{job.id}/cancellation-requests/")
+def cancel(api_client: ApiTestClient, job: ExportJob) -> Any:
+    return api_client.post({"request_id": str(uuid.uuid4())}, f"{job.id}/cancellation-requests/")
 
 
-def test_throttled_request_returns_429_and_changes_nothing(caller: Caller, destination: Destination) -> None:
-    responses = [create(caller, destination) for _ in range(3)]
+def test_throttled_request_returns_429_and_changes_nothing(api_client: ApiTestClient, destination: Destination) -> None:
+    responses = [create(api_client, destination) for _ in range(3)]
 
     assert [response.status_code for response in responses] == [201, 201, 429]
     throttled = responses[-1]
@@ -44,19 +44,19 @@ def test_throttled_request_returns_429_and_changes_nothing(caller: Caller, desti
     assert ExportJob.objects.count() == 2
 
 
-def test_cancellations_have_separate_rate_limit(caller: Caller, destination: Destination) -> None:
+def test_cancellations_have_separate_rate_limit(api_client: ApiTestClient, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     for _ in range(5):
-        create(caller, destination)
-        throttled = caller.get()
+        create(api_client, destination)
+        throttled = api_client.get()
     assert throttled.status_code == 429
 
-    assert [cancel(caller, job).status_code for _ in range(3)] == [201, 201, 429]
+    assert [cancel(api_client, job).status_code for _ in range(3)] == [201, 201, 429]
 
 
-def test_rate_limit_applies_per_client_across_tokens(caller: Caller, tenant: Tenant) -> None:
-    stranger = replace(caller, token="f" * 64)
+def test_rate_limit_applies_per_client_across_tokens(api_client: ApiTestClient, tenant: Tenant) -> None:
+    stranger = replace(api_client, token="f" * 64)
     assert {stranger.get().status_code for _ in range(5)} == {401}
-    other = replace(caller, token=issue_token(caller.client))
-    assert [each.get().status_code for each in (caller, other, caller, other)] == [200, 200, 200, 429]
-    assert CallerFactory.create(tenants=[tenant]).get().status_code == 200
+    other = replace(api_client, token=issue_token(api_client.client))
+    assert [each.get().status_code for each in (api_client, other, api_client, other)] == [200, 200, 200, 429]
+    assert ApiTestClientFactory.create(tenants=[tenant]).get().status_code == 200

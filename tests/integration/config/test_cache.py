@@ -18,7 +18,7 @@ from config.dev.stack import Stack
 from exports.states import Status
 from tests.support.console.pages import EXPORTS, fill, sign_in_as
 from tests.support.constants import ALIASES
-from tests.support.factories import CallerFactory, DestinationFactory, ExportFactory
+from tests.support.factories import ApiTestClientFactory, DestinationFactory, ExportFactory
 from tests.support.queries import reload
 from tests.support.routing import RoleClient
 from tests.support.servers.sentinel import run_sentinel
@@ -73,7 +73,7 @@ def test_cancellation_and_rate_limits_keep_working_when_redis_fails(
 ) -> None:
     monkeypatch.setitem(ScopedRateThrottle.THROTTLE_RATES, "cancel", "1/min")
     destination = DestinationFactory.create(approved=True)
-    caller = CallerFactory.create(tenants=[destination.tenant], scopes=("view", "cancel"))
+    api_client = ApiTestClientFactory.create(tenants=[destination.tenant], scopes=("view", "cancel"))
     path = f"{ExportFactory.create(destination=destination).id}/cancellation-requests/"
     assert not is_locked_out()
     if fault == "down":
@@ -82,8 +82,8 @@ def test_cancellation_and_rate_limits_keep_working_when_redis_fails(
         with Redis.from_url(servers.broker.url()) as redis:
             redis.execute_command(*fault.split())
 
-    assert caller.post({"request_id": str(uuid.uuid4())}, path).json()["outcome"] == "CanceledWhileQueued"
-    assert caller.post({"request_id": str(uuid.uuid4())}, path).status_code == 429
+    assert api_client.post({"request_id": str(uuid.uuid4())}, path).json()["outcome"] == "CanceledWhileQueued"
+    assert api_client.post({"request_id": str(uuid.uuid4())}, path).status_code == 429
     assert any(is_locked_out() for _ in range(ALLOWED_FAILURES + 1))
     job = ExportFactory.create(destination=destination)
     fill(sign_in_as("Export operators", destination.tenant), f"{EXPORTS}{job.id}/cancel/")
@@ -121,9 +121,9 @@ def test_rate_limit_is_shared_through_redis_sentinel(
     servers: Stack, settings: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setitem(ScopedRateThrottle.THROTTLE_RATES, "read", "1/min")
-    caller = CallerFactory.create()
-    assert caller.get().status_code == 200
+    api_client = ApiTestClientFactory.create()
+    assert api_client.get().status_code == 200
 
     with run_sentinel(servers, tmp_path) as url:
         use_cache(settings, url)
-        assert caller.get().status_code == 429
+        assert api_client.get().status_code == 429

@@ -15,7 +15,7 @@ from exports.actions import bulk_action
 from exports.models import BulkAction, Tenant
 from exports.states import Status
 from tests.support.contacts import read_values
-from tests.support.factories import CallerFactory, ExportFactory, Recipient, UserFactory
+from tests.support.factories import ApiTestClientFactory, ExportFactory, Recipient, UserFactory
 from tests.support.installation import run_service, wait_for
 from tests.support.processes import worker_environment
 from tests.support.queries import reload
@@ -72,7 +72,7 @@ def test_process_memory_is_unreadable_by_the_same_system_user(stack: Stack, spoo
 
 
 def test_import_process_imports_a_file_uploaded_to_the_web_process(stack: Stack, spool: Path, tenant: Tenant) -> None:
-    headers = CallerFactory.create(tenants=[tenant], scopes=["import"]).headers
+    headers = ApiTestClientFactory.create(tenants=[tenant], scopes=["import"]).headers
     url = RoleClient().post("/api/v1/imports/", "id,city\n1,Bonn\n", "text/csv", headers=headers)["Location"]
     assert read_values(tenant, "city") == {}
 

@@ -16,7 +16,7 @@ from exports.contacts.store import changing_contacts
 from exports.models import ClientScope, Contact, ContactImport, ImportMode, Tenant
 from tests.support.contacts import read_values, run_imports
 from tests.support.docs.pages import find_code_blocks
-from tests.support.factories import Caller, CallerFactory, ContactFactory, ImportFactory, TenantFactory
+from tests.support.factories import ApiTestClient, ApiTestClientFactory, ContactFactory, ImportFactory, TenantFactory
 from tests.support.routing import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
@@ -25,114 +25,118 @@ JSON_LINES = "application/x-ndjson"
 
 
 @pytest.fixture
-def caller(tenant: Tenant) -> Caller:
-    return CallerFactory.create(tenants=[tenant], scopes=ClientScope.values)
+def api_client(tenant: Tenant) -> ApiTestClient:
+    return ApiTestClientFactory.create(tenants=[tenant], scopes=ClientScope.values)
 
 
-def call(caller: Caller, request: str, body: Any = "", media_type: str = "text/csv", **extra: Any) -> Any:
+def call(api_client: ApiTestClient, request: str, body: Any = "", media_type: str = "text/csv", **extra: Any) -> Any:
     method, path = request.split(" ", 1)
     if not isinstance(body, str):
         body = json.dumps(body)
         media_type = "application/json"
-    return RoleClient().generic(method, f"/api/v1/{path}", body, media_type, headers=caller.headers, **extra)
+    return RoleClient().generic(method, f"/api/v1/{path}", body, media_type, headers=api_client.headers, **extra)
 
 
-def import_body(caller: Caller, body: str, query: str = "", media_type: str = "text/csv") -> Any:
-    response = call(caller, f"POST imports/?{query}", body, media_type)
+def import_body(api_client: ApiTestClient, body: str, query: str = "", media_type: str = "text/csv") -> Any:
+    response = call(api_client, f"POST imports/?{query}", body, media_type)
     assert response.status_code == 201, response.content
     run_imports()
-    return RoleClient().get(response["Location"], headers=caller.headers).json()
+    return RoleClient().get(response["Location"], headers=api_client.headers).json()
 
 
-def test_import_is_idempotent(caller: Caller, tenant: Tenant) -> None:
+def test_import_is_idempotent(api_client: ApiTestClient, tenant: Tenant) -> None:
     query = f"id={uuid.uuid4()}"
-    result = import_body(caller, "id\n1\n", query)
+    result = import_body(api_client, "id\n1\n", query)
 
-    replay = call(caller, f"POST imports/?{query}", "id\n1\n")
+    replay = call(api_client, f"POST imports/?{query}", "id\n1\n")
 
     assert (result["status"], result["added"]) == ("Completed", 1)
     assert (replay.status_code, replay.json()) == (200, result)
-    assert call(caller, f"POST imports/?{query}", "id\n2\n").json()["code"] == "IdReused"
-    assert call(caller, f"POST imports/?{query}&mode=full", "id\n1\n").status_code == 409
+    assert call(api_client, f"POST imports/?{query}", "id\n2\n").json()["code"] == "IdReused"
+    assert call(api_client, f"POST imports/?{query}&mode=full", "id\n1\n").status_code == 409
     assert (
-        call(CallerFactory.create(tenants=[tenant], scopes=["import"]), f"POST imports/?{query}", "id\n1\n").status_code
+        call(
+            ApiTestClientFactory.create(tenants=[tenant], scopes=["import"]), f"POST imports/?{query}", "id\n1\n"
+        ).status_code
         == 409
     )
-    assert call(caller, "GET imports/").json()["results"] == [result]
+    assert call(api_client, "GET imports/").json()["results"] == [result]
 
 
-def test_field_omitted_from_a_json_record_is_cleared_only_by_a_full_import(caller: Caller, tenant: Tenant) -> None:
+def test_field_omitted_from_a_json_record_is_cleared_only_by_a_full_import(
+    api_client: ApiTestClient, tenant: Tenant
+) -> None:
     first = '{"id": 1, "consent": true}\n{"id": 2, "consent": true}\nnot json\n{"id": 3, "consent": []}\n'
     second = '{"id": 1}\n{"id": 2, "consent": null}\n'
-    result = import_body(caller, first, "unknown_columns=add", JSON_LINES)
+    result = import_body(api_client, first, "unknown_columns=add", JSON_LINES)
     assert [problem["line"] for problem in result["problems"]] == [3, 4]
 
-    import_body(caller, second, "", JSON_LINES)
+    import_body(api_client, second, "", JSON_LINES)
     assert read_values(tenant, "consent") == {"1": "true", "2": None}
-    import_body(caller, second, "mode=full", JSON_LINES)
+    import_body(api_client, second, "mode=full", JSON_LINES)
     assert read_values(tenant, "consent") == {"1": None, "2": None}
 
 
 def test_import_fails_on_an_unknown_column_unless_the_column_is_mapped_or_ignored(
-    caller: Caller, tenant: Tenant
+    api_client: ApiTestClient, tenant: Tenant
 ) -> None:
-    assert import_body(caller, "id,a,b\n1,x,y\n")["detail"].startswith("Unknown columns: a, b.")
+    assert import_body(api_client, "id,a,b\n1,x,y\n")["detail"].startswith("Unknown columns: a, b.")
 
-    assert import_body(caller, "id,a,b\n1,x,y\n", 'columns={"a":"city","b":""}')["ignored_columns"] == ["b"]
+    assert import_body(api_client, "id,a,b\n1,x,y\n", 'columns={"a":"city","b":""}')["ignored_columns"] == ["b"]
     assert read_values(tenant, "city") == {"1": "x"}
 
 
-def test_import_awaiting_confirmation_can_be_confirmed_or_canceled(caller: Caller) -> None:
-    import_body(caller, "id\n1\n2\n")
-    canceled, confirmed = (import_body(caller, body, "mode=full") for body in ("id\n1\n", "id\n2\n"))
+def test_import_awaiting_confirmation_can_be_confirmed_or_canceled(api_client: ApiTestClient) -> None:
+    import_body(api_client, "id\n1\n2\n")
+    canceled, confirmed = (import_body(api_client, body, "mode=full") for body in ("id\n1\n", "id\n2\n"))
     confirm = f"POST imports/{confirmed['id']}/confirmation/"
 
-    assert call(caller, f"POST imports/{canceled['id']}/cancellation/").json()["status"] == "Canceled"
-    assert call(caller, confirm, {"preview_digest": canceled["preview_digest"]}).status_code == 409
+    assert call(api_client, f"POST imports/{canceled['id']}/cancellation/").json()["status"] == "Canceled"
+    assert call(api_client, confirm, {"preview_digest": canceled["preview_digest"]}).status_code == 409
     for _ in range(2):
-        assert call(caller, confirm, {"preview_digest": confirmed["preview_digest"]}).status_code == 200
+        assert call(api_client, confirm, {"preview_digest": confirmed["preview_digest"]}).status_code == 200
         run_imports()
 
     assert Contact.objects.get().external_id == "2"
-    assert call(caller, f"POST imports/{confirmed['id']}/cancellation/").status_code == 409
+    assert call(api_client, f"POST imports/{confirmed['id']}/cancellation/").status_code == 409
 
 
-def test_malformed_request_creates_no_import(caller: Caller) -> None:
+def test_malformed_request_creates_no_import(api_client: ApiTestClient) -> None:
     for query in ("full=true", "mode=all", "columns=[]", "default_country=Atlantis"):
-        assert call(caller, f"POST imports/?{query}", "id\n1\n").status_code == 400
-    assert call(caller, "POST imports/", {"id": 1}).status_code == 415
-    assert call(caller, "POST imports/?delimiter=|", '{"id": 1}', JSON_LINES).status_code == 400
-    assert call(caller, "POST imports/", "id\n1\n", CONTENT_LENGTH=str(3 * 1024**3)).status_code == 413
+        assert call(api_client, f"POST imports/?{query}", "id\n1\n").status_code == 400
+    assert call(api_client, "POST imports/", {"id": 1}).status_code == 415
+    assert call(api_client, "POST imports/?delimiter=|", '{"id": 1}', JSON_LINES).status_code == 400
+    assert call(api_client, "POST imports/", "id\n1\n", CONTENT_LENGTH=str(3 * 1024**3)).status_code == 413
     truncated: dict[str, Any] = {"wsgi.input": io.BytesIO(b"id\n1\n")}
-    assert "shorter" in call(caller, "POST imports/?mode=full", "id\n1\n2\n", **truncated).json()["detail"]
+    assert "shorter" in call(api_client, "POST imports/?mode=full", "id\n1\n2\n", **truncated).json()["detail"]
 
     assert not ContactImport.objects.exists()
 
 
-def test_single_contact_supports_put_get_and_delete(caller: Caller) -> None:
+def test_single_contact_supports_put_get_and_delete(api_client: ApiTestClient) -> None:
     values = {"phone": "(202) 555-0102", "birthday": "05.06.07", "postal_code": 20500, "city": None}
 
-    assert call(caller, "PUT contacts/a/1/?default_country=US", {"values": values}).status_code == 201
+    assert call(api_client, "PUT contacts/a/1/?default_country=US", {"values": values}).status_code == 201
 
-    contact = call(caller, "GET contacts/a/1/").json()
+    contact = call(api_client, "GET contacts/a/1/").json()
     assert (contact["normalized"]["phone"], contact["values"]["postal_code"]) == ("+12025550102", "20500")
     assert contact["invalid"] == ["birthday"]
     for wrong in ({"shoe_size": "9"}, {"city": ["Bonn"]}, {"city": "\0"}):
-        assert call(caller, "PUT contacts/a/1/", {"values": wrong}).status_code == 400
-    replaced = call(caller, "PUT contacts/a/1/", {"values": {"city": "Bonn"}})
+        assert call(api_client, "PUT contacts/a/1/", {"values": wrong}).status_code == 400
+    replaced = call(api_client, "PUT contacts/a/1/", {"values": {"city": "Bonn"}})
     assert (replaced.status_code, replaced.json()["values"]["phone"]) == (200, None)
-    assert [call(caller, f"{method} contacts/a/1/").status_code for method in ("DELETE", "GET")] == [204, 404]
+    assert [call(api_client, f"{method} contacts/a/1/").status_code for method in ("DELETE", "GET")] == [204, 404]
 
 
-def test_contacts_can_be_edited_while_an_import_scans_its_file(caller: Caller, tenant: Tenant) -> None:
-    import_body(caller, "id,city\n1,Bonn\n2,Bonn\n3,Bonn\n")
+def test_contacts_can_be_edited_while_an_import_scans_its_file(api_client: ApiTestClient, tenant: Tenant) -> None:
+    import_body(api_client, "id,city\n1,Bonn\n2,Bonn\n3,Bonn\n")
     statuses: list[int] = []
 
     def write_once(_rows: int, _percent: int) -> None:
         if not statuses:
-            statuses.append(call(caller, "PUT contacts/1/", {"values": {"city": "Ulm"}}).status_code)
-            statuses.append(call(caller, "PUT contacts/4/", {"values": {"city": "Ulm"}}).status_code)
-            statuses.append(call(caller, "DELETE contacts/2/").status_code)
+            statuses.append(call(api_client, "PUT contacts/1/", {"values": {"city": "Ulm"}}).status_code)
+            statuses.append(call(api_client, "PUT contacts/4/", {"values": {"city": "Ulm"}}).status_code)
+            statuses.append(call(api_client, "DELETE contacts/2/").status_code)
 
     file = io.BytesIO(b"id,city\n1,Bonn\n2,Bonn\n3,Kiel\n")
     import_file(tenant.id, file, created_by="user:ann", mode=ImportMode.FULL, on_progress=write_once)
@@ -141,14 +145,14 @@ def test_contacts_can_be_edited_while_an_import_scans_its_file(caller: Caller, t
     assert read_values(tenant, "city") == {"1": "Ulm", "3": "Kiel", "4": "Ulm"}
 
 
-def test_updating_a_contact_returns_503_while_contacts_are_locked(caller: Caller, tenant: Tenant) -> None:
+def test_updating_a_contact_returns_503_while_contacts_are_locked(api_client: ApiTestClient, tenant: Tenant) -> None:
     with changing_contacts(tenant.id):
-        response = call(caller, "PUT contacts/1/", {"values": {}})
+        response = call(api_client, "PUT contacts/1/", {"values": {}})
 
     assert (response.status_code, response.json()["code"], response["Retry-After"]) == (503, "Busy", "5")
 
 
-def test_contact_endpoints_enforce_scope_and_tenant(caller: Caller, tenant: Tenant) -> None:
+def test_contact_endpoints_enforce_scope_and_tenant(api_client: ApiTestClient, tenant: Tenant) -> None:
     other = TenantFactory.create()
     ContactFactory.create(tenant=other, external_id="1")
     record = ImportFactory.create(tenant=other)
@@ -164,25 +168,27 @@ def test_contact_endpoints_enforce_scope_and_tenant(caller: Caller, tenant: Tena
     ]
 
     for scope, request, body in requests:
-        without_scope = CallerFactory.create(
+        without_scope = ApiTestClientFactory.create(
             tenants=[other], scopes=[each for each in ClientScope.values if each != scope]
         )
-        assert [call(each, request, body).status_code for each in (caller, without_scope)] == [404, 403], request
-    assert call(caller, "GET imports/").json()["results"] == []
+        assert [call(each, request, body).status_code for each in (api_client, without_scope)] == [404, 403], request
+    assert call(api_client, "GET imports/").json()["results"] == []
     assert (
         "tenant"
-        in call(CallerFactory.create(tenants=[tenant, other], scopes=["read_contacts"]), "GET contacts/1/").json()[
-            "fields"
-        ]
+        in call(
+            ApiTestClientFactory.create(tenants=[tenant, other], scopes=["read_contacts"]), "GET contacts/1/"
+        ).json()["fields"]
     )
 
 
-def test_shell_examples_in_the_contacts_guide_work(caller: Caller, live_server_url: str, tmp_path: Path) -> None:
+def test_shell_examples_in_the_contacts_guide_work(
+    api_client: ApiTestClient, live_server_url: str, tmp_path: Path
+) -> None:
     (tmp_path / "contacts.csv").write_text("id,email\n1,a@example.org\n")
     environment = {
         "PATH": os.environ["PATH"],
         "ADDRESS": live_server_url,
-        "TOKEN": caller.token,
+        "TOKEN": api_client.token,
         "IMPORT_ID": str(uuid.uuid4()),
     }
 

@@ -16,7 +16,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from exports.models import ClientScope, ContactImport, Tenant
 from tests.support.console.pages import sign_in_as, text_of
 from tests.support.contacts import run_imports
-from tests.support.factories import CallerFactory
+from tests.support.factories import ApiTestClientFactory
 from tests.support.routing import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
@@ -87,10 +87,12 @@ def test_long_value_is_stored_listed_and_searched_in_linear_time(
     manager: RoleClient, tenant: Tenant, key: str, text: str
 ) -> None:
     """If processing a long field value took quadratic time, each request would make the test time out."""
-    caller = CallerFactory.create(tenants=[tenant], scopes=[ClientScope.WRITE_CONTACTS])
+    api_client = ApiTestClientFactory.create(tenants=[tenant], scopes=[ClientScope.WRITE_CONTACTS])
     body = json.dumps({"values": {key: text}}, ensure_ascii=False)
 
-    assert RoleClient().put("/api/v1/contacts/1/", body, "application/json", headers=caller.headers).status_code == 201
+    assert (
+        RoleClient().put("/api/v1/contacts/1/", body, "application/json", headers=api_client.headers).status_code == 201
+    )
     assert manager.get("/admin/contacts/").status_code == 200
     assert manager.post("/admin/contacts/", {"q": text}).status_code == 200
 
@@ -115,9 +117,11 @@ def test_csv_with_millions_of_cells_is_rejected_early(
 
 
 def test_import_does_not_keep_json_lines_in_memory_while_scanning_for_column_names(tenant: Tenant) -> None:
-    caller = CallerFactory.create(tenants=[tenant], scopes=[ClientScope.IMPORT])
+    api_client = ApiTestClientFactory.create(tenants=[tenant], scopes=[ClientScope.IMPORT])
     body = "".join(json.dumps({f"key_{number}": [[]] * 50_000}) + "\n" for number in range(30))
-    assert RoleClient().post("/api/v1/imports/", body, "application/jsonl", headers=caller.headers).status_code == 201
+    assert (
+        RoleClient().post("/api/v1/imports/", body, "application/jsonl", headers=api_client.headers).status_code == 201
+    )
 
     with memory_below(40 * MIB):
         run_imports()

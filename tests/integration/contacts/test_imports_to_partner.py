@@ -15,7 +15,7 @@ from exports.privacy.disclosures import find_disclosures
 from tests.support.console.pages import sign_in_as, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text
-from tests.support.factories import CallerFactory, ContractFactory, Recipient, RecipientFactory
+from tests.support.factories import ApiTestClientFactory, ContractFactory, Recipient, RecipientFactory
 from tests.support.privacy import deliver, erase, suppress
 from tests.support.routing import RoleClient, role
 from tests.support.worker import LocalWorker
@@ -160,7 +160,7 @@ def test_api_finds_a_contact_by_a_mixed_case_email_address_used_as_its_id(
     terms = {"columns": ["email"], "filters": [consenting]}
     recipient = RecipientFactory.create(account=partner, contacts=0, terms=terms)
     import_text(recipient.tenant, "email\nAnn@Example.org\nbob@example.org\n", "--id-column=email")
-    headers = CallerFactory.create(tenants=[recipient.tenant], scopes=ClientScope.values).headers
+    headers = ApiTestClientFactory.create(tenants=[recipient.tenant], scopes=ClientScope.values).headers
     method, path, body = {
         "object": ("POST", "privacy-requests/", {"kind": "Objection", "external_id": "Ann@Example.org"}),
         "erase": ("POST", "privacy-requests/", {"kind": "Erasure", "external_id": "Ann@Example.org"}),

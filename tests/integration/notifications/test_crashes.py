@@ -25,8 +25,8 @@ from exports.states import TERMINAL, FeedKind
 from tests.support.audit import find_violations
 from tests.support.constants import ALIASES
 from tests.support.factories import (
-    Caller,
-    CallerFactory,
+    ApiTestClient,
+    ApiTestClientFactory,
     ContractFactory,
     DestinationFactory,
     RecipientFactory,
@@ -93,10 +93,10 @@ class Deployment:
             process.join(timeout=30)
 
 
-def read_new_events(caller: Caller, seen: list[dict[str, Any]]) -> None:
+def read_new_events(api_client: ApiTestClient, seen: list[dict[str, Any]]) -> None:
     """Fetch the next page of the event feed, and append its events to the list `seen`."""
     after = {"after": seen[-1]["id"]} if seen else {}
-    seen += RoleClient().get("/api/v1/events/", after, headers=caller.headers).json()["results"]
+    seen += RoleClient().get("/api/v1/events/", after, headers=api_client.headers).json()["results"]
 
 
 def list_outcomes(events: list[dict[str, Any]]) -> list[tuple[str, str]]:
@@ -124,7 +124,7 @@ def test_subscribers_receive_all_outcomes_despite_crashes(count: int, partner: P
     broken = DestinationFactory.create(tenant=recipient.tenant)
     ContractFactory.create(destination=broken, account=partner, active=True, terms={"columns": ("no such",)})
     destination_ids = [destination.id for destination in (recipient.destination, closed, broken, closed)]
-    caller = CallerFactory.create(tenants=[recipient.tenant])
+    api_client = ApiTestClientFactory.create(tenants=[recipient.tenant])
     seen: list[dict[str, Any]] = []
     with MailServer() as mails, WebhookReceiver(FlakyHandler) as receiver:
         receiver.secret = run_as(
@@ -142,13 +142,13 @@ def test_subscribers_receive_all_outcomes_despite_crashes(count: int, partner: P
             while len(+deployment.crashes) < len(deployment.roles) or not is_finished(count):
                 assert time.monotonic() < deadline, deployment.crashes
                 deployment.supervise()
-                read_new_events(caller, seen)
+                read_new_events(api_client, seen)
                 time.sleep(0.05)
         finally:
             deployment.stop()
         while len(list_outcomes(seen)) < count:
             assert time.monotonic() < deadline, "the feed is missing events"
-            read_new_events(caller, seen)
+            read_new_events(api_client, seen)
 
     ended = sorted(
         (str(job_id), f"export.{status}") for job_id, status in ExportJob.objects.values_list("id", "status")

@@ -19,8 +19,8 @@ from exports.states import FeedKind, HoldCause, Status
 from tests.support import valid_histories
 from tests.support.constants import ALIASES
 from tests.support.factories import (
-    Caller,
-    CallerFactory,
+    ApiTestClient,
+    ApiTestClientFactory,
     ContractFactory,
     DestinationFactory,
     ExportFactory,
@@ -37,8 +37,8 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 FEED = "/api/v1/events/"
 
 
-def read(caller: Caller, after: str = "") -> list[dict[str, Any]]:
-    response = RoleClient().get(FEED, {"after": after} if after else {}, headers=caller.headers)
+def read(api_client: ApiTestClient, after: str = "") -> list[dict[str, Any]]:
+    response = RoleClient().get(FEED, {"after": after} if after else {}, headers=api_client.headers)
     assert response.status_code == 200, response.content
     found: list[dict[str, Any]] = response.json()["results"]
     return found
@@ -92,7 +92,7 @@ def test_rolled_back_transition_emits_no_event(destination: Destination) -> None
 
 
 def test_event_feed_reader_receives_events_that_commit_out_of_order(destination: Destination) -> None:
-    caller = CallerFactory.create(tenants=[destination.tenant])
+    api_client = ApiTestClientFactory.create(tenants=[destination.tenant])
     early = ExportFactory.create(destination=destination)
     late = ExportFactory.create(destination=destination)
     parameters = connections["default"].get_connection_params()
@@ -102,17 +102,17 @@ def test_event_feed_reader_receives_events_that_commit_out_of_order(destination:
             [destination.tenant_id, early.id],
         )
         cancel(late)
-        assert read(caller) == [], "unnumbered events are hidden"
+        assert read(api_client) == [], "unnumbered events are hidden"
         run_as("worker", number_events)
-        (first,) = read(caller)
+        (first,) = read(api_client)
         assert first["data"]["job_id"] == str(late.id)
         slow.commit()
 
     run_as("worker", number_events)
-    (second,) = read(caller, after=first["id"])
+    (second,) = read(api_client, after=first["id"])
     assert second["data"]["job_id"] == str(early.id), "written earlier, committed later, and still found"
     assert FeedEvent.objects.get(job_id=early.id).id < FeedEvent.objects.get(job_id=late.id).id
-    assert read(caller, after=second["id"]) == []
+    assert read(api_client, after=second["id"]) == []
 
 
 def test_only_one_process_at_a_time_assigns_event_numbers(destination: Destination) -> None:
@@ -140,7 +140,7 @@ def test_feed_returns_tenant_events_in_standard_webhooks_format(tenant: Tenant, 
     cancel(ExportFactory.create(destination=DestinationFactory.create()))
     run_as("worker", number_events)
 
-    event = read(CallerFactory.create(tenants=[tenant]))[-1]
+    event = read(ApiTestClientFactory.create(tenants=[tenant]))[-1]
 
     recorded = FeedEvent.objects.get(job_id=job.id)
     data = {"tenant_id": str(tenant.id), "destination_id": str(destination.id), "job_id": str(job.id)}
@@ -150,14 +150,17 @@ def test_feed_returns_tenant_events_in_standard_webhooks_format(tenant: Tenant, 
         "timestamp": recorded.recorded_at.isoformat(),
         "data": {**data, "detail": "BuildFailed"},
     }
-    assert read(CallerFactory.create(tenants=[TenantFactory.create()])) == []
+    assert read(ApiTestClientFactory.create(tenants=[TenantFactory.create()])) == []
     assert RoleClient().get(FEED).status_code == 401
-    assert RoleClient().get(FEED, headers=CallerFactory.create(tenants=[tenant], scopes=()).headers).status_code == 403
+    assert (
+        RoleClient().get(FEED, headers=ApiTestClientFactory.create(tenants=[tenant], scopes=()).headers).status_code
+        == 403
+    )
 
 
 @pytest.mark.parametrize("after", ["x", "-1", str(2**63)])
 def test_invalid_cursor_returns_400(tenant: Tenant, after: str) -> None:
-    response = RoleClient().get(FEED, {"after": after}, headers=CallerFactory.create(tenants=[tenant]).headers)
+    response = RoleClient().get(FEED, {"after": after}, headers=ApiTestClientFactory.create(tenants=[tenant]).headers)
     assert response.status_code == 400
     assert list(response.json()["fields"]) == ["after"]
 

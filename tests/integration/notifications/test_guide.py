@@ -16,7 +16,7 @@ from exports.notifications import sending
 from exports.notifications.feed import number_events
 from exports.notifications.subscribe import issue_secret
 from tests.support.docs.pages import find_code_blocks, get_example
-from tests.support.factories import CallerFactory, ExportFactory, SubscriptionFactory
+from tests.support.factories import ApiTestClientFactory, ExportFactory, SubscriptionFactory
 from tests.support.routing import run_as
 from tests.support.subscriptions import send_all
 from tests.support.transitions import cancel
@@ -63,5 +63,5 @@ def test_curl_example_reads_feed(live_server_url: str, tenant: Tenant, destinati
     job = cancel(ExportFactory.create(destination=destination)).job_id
     run_as("worker", number_events)
     assert str(job) in run(
-        READ_FEED, ADDRESS=live_server_url, TOKEN=CallerFactory.create(tenants=[tenant]).token, LAST_ID="0"
+        READ_FEED, ADDRESS=live_server_url, TOKEN=ApiTestClientFactory.create(tenants=[tenant]).token, LAST_ID="0"
     )

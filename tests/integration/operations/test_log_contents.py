@@ -9,7 +9,7 @@ import pytest
 from config.logs import logging_config
 from exports.models import ClientScope, Tenant
 from tests.support.console.pages import fill, sign_in_as
-from tests.support.factories import CallerFactory, SyncFactory
+from tests.support.factories import ApiTestClientFactory, SyncFactory
 from tests.support.routing import RoleClient
 
 pytestmark = [
@@ -41,11 +41,11 @@ def test_traceback_omits_local_variables(
 def test_request_log_omits_contact_ids_and_unsubscribe_keys(
     tenant: Tenant, caplog: pytest.LogCaptureFixture, *, as_json: bool
 ) -> None:
-    caller = CallerFactory.create(tenants=[tenant], scopes=[ClientScope.READ_CONTACTS])
+    api_client = ApiTestClientFactory.create(tenants=[tenant], scopes=[ClientScope.READ_CONTACTS])
     key = str(uuid.uuid4())
 
     with caplog.at_level(logging.INFO):
-        RoleClient().get("/api/v1/contacts/zoë o'neil@private.example/", headers=caller.headers)
+        RoleClient().get("/api/v1/contacts/zoë o'neil@private.example/", headers=api_client.headers)
         RoleClient().get(f"/unsubscribe/{key}/")
 
     lines = format_records(caplog, as_json=as_json)

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from exports.models import Contact, PrivacyRequest
-from tests.support.factories import Caller, CallerFactory, ContactFactory, Recipient, TenantFactory
+from tests.support.factories import ApiTestClient, ApiTestClientFactory, ContactFactory, Recipient, TenantFactory
 from tests.support.privacy import (
     ALIASES,
     deliver,
@@ -24,21 +24,21 @@ URL = "/api/v1/privacy-requests/"
 
 
 @pytest.fixture
-def crm(recipient: Recipient) -> Caller:
-    return CallerFactory.create(tenants=[recipient.tenant], scopes=["privacy"])
+def crm(recipient: Recipient) -> ApiTestClient:
+    return ApiTestClientFactory.create(tenants=[recipient.tenant], scopes=["privacy"])
 
 
-def post(caller: Caller, path: str = "", **body: Any) -> Any:
-    return RoleClient().post(URL + path, body, content_type="application/json", headers=caller.headers)
+def post(api_client: ApiTestClient, path: str = "", **body: Any) -> Any:
+    return RoleClient().post(URL + path, body, content_type="application/json", headers=api_client.headers)
 
 
-def get(caller: Caller, path: str = "") -> Any:
-    return RoleClient().get(URL + path, headers=caller.headers)
+def get(api_client: ApiTestClient, path: str = "") -> Any:
+    return RoleClient().get(URL + path, headers=api_client.headers)
 
 
 @pytest.mark.parametrize("kind", ["Objection", "Erasure"])
 def test_privacy_request_suppresses_the_contact_and_returns_its_disclosures(
-    recipient: Recipient, local_worker: LocalWorker, crm: Caller, kind: str
+    recipient: Recipient, local_worker: LocalWorker, crm: ApiTestClient, kind: str
 ) -> None:
     job = deliver(recipient, local_worker)
     body = {"id": str(uuid.uuid4()), "kind": kind, "email": ADDRESS.upper()}
@@ -58,7 +58,7 @@ def test_privacy_request_suppresses_the_contact_and_returns_its_disclosures(
 
 
 def test_erasure_needs_confirmation_if_several_contacts_share_the_email_address(
-    recipient: Recipient, crm: Caller
+    recipient: Recipient, crm: ApiTestClient
 ) -> None:
     spouse = ContactFactory.create(tenant=recipient.tenant, email=ADDRESS)
     refused = post(crm, kind="Erasure", email=ADDRESS).json()
@@ -69,7 +69,7 @@ def test_erasure_needs_confirmation_if_several_contacts_share_the_email_address(
     assert list(Contact.all_objects.filter(external_id=None)) == [spouse]
 
 
-def test_invalid_privacy_requests_are_not_recorded(crm: Caller) -> None:
+def test_invalid_privacy_requests_are_not_recorded(crm: ApiTestClient) -> None:
     other = ContactFactory.create(email=ADDRESS)
     bodies: list[dict[str, Any]] = [
         {},
@@ -83,8 +83,8 @@ def test_invalid_privacy_requests_are_not_recorded(crm: Caller) -> None:
 
 def test_privacy_endpoints_enforce_token_scope_and_tenant_isolation(recipient: Recipient) -> None:
     request = suppress(recipient.tenant, external_id=ID)
-    unscoped = CallerFactory.create(tenants=[recipient.tenant])
-    outsider = CallerFactory.create(tenants=[TenantFactory.create()], scopes=["privacy"])
+    unscoped = ApiTestClientFactory.create(tenants=[recipient.tenant])
+    outsider = ApiTestClientFactory.create(tenants=[TenantFactory.create()], scopes=["privacy"])
     responses = get(unscoped), get(unscoped, f"{request.id}/"), post(unscoped), post(unscoped, "search/")
     assert {each.status_code for each in responses} == {403}
     assert get(outsider).json()["results"] == []

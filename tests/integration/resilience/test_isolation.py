@@ -17,7 +17,7 @@ from exports.queue import broker_loss, dispatcher, holds
 from exports.states import HoldCause, Status
 from tests.support import transitions
 from tests.support.console.pages import sign_in_as, text_of
-from tests.support.factories import CallerFactory, ExportFactory, Recipient, RecipientFactory
+from tests.support.factories import ApiTestClientFactory, ExportFactory, Recipient, RecipientFactory
 from tests.support.queries import reload
 from tests.support.routing import role, run_as
 from tests.support.services import Services
@@ -83,7 +83,7 @@ def test_full_disk_is_reported_and_does_not_block_other_partners(
     run_as("dispatcher", dispatcher.run_once, 10)
     wait_until(recipient.file_path(other).exists, 10)
 
-    crm = CallerFactory.create(tenants=[full_disk.recipient.tenant])
+    crm = ApiTestClientFactory.create(tenants=[full_disk.recipient.tenant])
     assert NO_SPACE in crm.get(f"{stalled[0].id}/").json()["held"]["reason"]
     assert [NO_SPACE in row["held"]["reason"] for row in crm.get().json()["results"]] == [True] * 4
     assert NO_SPACE in text_of(sign_in_as("Export viewers", full_disk.recipient.tenant).get("/admin/"))

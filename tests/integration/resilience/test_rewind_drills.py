@@ -19,7 +19,7 @@ from exports.states import Status
 from reconciliation import recovery
 from tests.support.console.pages import signed_in, text_of
 from tests.support.factories import (
-    CallerFactory,
+    ApiTestClientFactory,
     ContractFactory,
     ExportFactory,
     Recipient,
@@ -104,7 +104,7 @@ def test_database_rewind_freezes_exports_before_any_file_is_sent(
     delivered = ExportFactory.create(destination=recipient.destination)
     cancelled = ExportFactory.create(destination=recipient.destination)
     restore = back_up(cluster, tmp_path)
-    crm = CallerFactory.create(tenants=[recipient.tenant], scopes=["cancel"])
+    crm = ApiTestClientFactory.create(tenants=[recipient.tenant], scopes=["cancel"])
     assert crm.post({"request_id": uuid.uuid4()}, f"{cancelled.id}/cancellation-requests/").status_code == 201
     worker = services.start("worker", "dispatcher")
     worker.until(lambda: reload(delivered).status == Status.COMPLETED)

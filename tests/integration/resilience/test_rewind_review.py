@@ -26,7 +26,7 @@ from tests.support.console.pages import fields_of, sign_in_as, signed_in, text_o
 from tests.support.constants import ALIASES, CONTACT_COUNT
 from tests.support.contacts import import_text
 from tests.support.factories import (
-    CallerFactory,
+    ApiTestClientFactory,
     ContractFactory,
     ExportFactory,
     Recipient,
@@ -142,7 +142,7 @@ def test_retried_request_sends_no_duplicate_file_after_a_database_rewind(
     for export_id in (during_freeze, after_freeze):
         (recipient.inbox / f"contacts-{derive_delivery_key(export_id)}.csv").touch()
     rewind_and_scan()
-    crm = CallerFactory.create(tenants=[recipient.tenant])
+    crm = ApiTestClientFactory.create(tenants=[recipient.tenant])
 
     crm.post({"id": during_freeze, "destination_id": recipient.destination.id})
     assert finish(administrator).status_code == 400
@@ -279,7 +279,7 @@ def test_files_found_on_the_server_after_a_database_rewind_are_reported_as_possi
     assert f"Possibly disclosed {recipient.destination.name}: {name}" in text_of(administrator.get(url))
     assert f"{recipient.destination.name},Possibly disclosed" in administrator.post(url, {"download": "yes"}).text
     for tenant, expected in ((recipient.tenant, [[name]]), (TenantFactory.create(), [])):
-        headers = CallerFactory.create(tenants=[tenant], scopes=["privacy"]).headers
+        headers = ApiTestClientFactory.create(tenants=[tenant], scopes=["privacy"]).headers
         response = RoleClient().post(
             "/api/v1/privacy-requests/search/", {"external_id": "000003"}, "application/json", headers=headers
         )

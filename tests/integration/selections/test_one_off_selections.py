@@ -94,7 +94,7 @@ def test_replacement_export_inherits_the_contact_selection(german: GermanList) -
 
     assert isinstance(result, Created)
     assert german.receive(result.job) == ["bob"]
-    assert german.caller.get(f"{result.job.id}/receipt/").json()["selection"]["listed_count"] == 1
+    assert german.api_client.get(f"{result.job.id}/receipt/").json()["selection"]["listed_count"] == 1
 
 
 @pytest.mark.parametrize("terms", [{"file_name": "people.csv"}, {"only_changes": True, "key_column": "external_id"}])
@@ -109,7 +109,7 @@ def test_one_off_contact_selection_is_rejected_if_the_destination_is_sequential(
     partner_id = str(german.destination.id)
 
     german.change_contract(**terms)
-    german.caller.post({"destination_id": partner_id, "expected_version": 1}, f"{moved.id}/terms/")
+    german.api_client.post({"destination_id": partner_id, "expected_version": 1}, f"{moved.id}/terms/")
 
     assert german.post(selection=selection).json()["fields"] == {"selection": [SEQUENTIAL]}
     assert SEQUENTIAL in text_of(fill(operator, START, destination=partner_id, external_ids="ann"))

@@ -59,7 +59,7 @@ def test_export_is_re_enqueued_once_when_its_start_time_arrives(german: GermanLi
     job = german.run(german.create(not_before=TOMORROW.isoformat()))
 
     assert (job.status, job.attempt_count, german.recipient.list_files()) == (Status.QUEUED, 0, [])
-    assert datetime.fromisoformat(german.caller.get(f"{job.id}/").json()["held"]["until"]) == TOMORROW
+    assert datetime.fromisoformat(german.api_client.get(f"{job.id}/").json()["held"]["until"]) == TOMORROW
     assert (run_as("worker", run_once).woken, find_violations()) == (0, [])
 
     reach_start_time(job)
@@ -124,7 +124,7 @@ def test_export_keeps_its_start_time_when_it_is_moved_to_another_destination(ger
     ContractFactory.create(destination=other, account=german.account, active=True)
     settings.EXPORTS = replace(settings.EXPORTS, policy=f"{__name__}.AllowEverything")
 
-    edited = german.caller.post({"destination_id": str(other.id), "expected_version": 1}, f"{job.id}/terms/").json()
+    edited = german.api_client.post({"destination_id": str(other.id), "expected_version": 1}, f"{job.id}/terms/").json()
 
     assert (edited["version"], edited["held"]["scope"]) == (2, "export")
     assert german.run(job).status == Status.QUEUED

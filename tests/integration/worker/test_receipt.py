@@ -14,7 +14,7 @@ from exports.states import Status
 from tests.support.console.pages import EXPORTS, sign_in_as, signed_in, text_of
 from tests.support.constants import UNUSED_HOST_KEY
 from tests.support.factories import (
-    CallerFactory,
+    ApiTestClientFactory,
     ContractDecisionFactory,
     ContractFactory,
     ExportFactory,
@@ -50,9 +50,9 @@ def test_receipt_still_describes_the_delivered_file_after_a_contract_change(
     )
     ContractDecisionFactory.create(contract=version)
     job = ExportFactory.create(destination=recipient.destination)
-    caller = CallerFactory.create(tenants=[recipient.tenant])
+    api_client = ApiTestClientFactory.create(tenants=[recipient.tenant])
     viewer = sign_in_as("Export viewers", recipient.tenant)
-    assert caller.get(f"{job.id}/receipt/").json()["code"] == "NoReceipt"
+    assert api_client.get(f"{job.id}/receipt/").json()["code"] == "NoReceipt"
     local_worker.start(job).result()
     ContractFactory.create(
         destination=recipient.destination,
@@ -66,7 +66,7 @@ def test_receipt_still_describes_the_delivered_file_after_a_contract_change(
     sha256 = hashlib.sha256(content).hexdigest()
     host_key = asyncssh.import_public_key(partner.host_key)
 
-    receipt = caller.get(f"{job.id}/receipt/").json()
+    receipt = api_client.get(f"{job.id}/receipt/").json()
 
     assert (receipt["status"], receipt["contract"]["approved_by"]) == ("Completed", "user:bob")
     assert receipt["file"].items() >= {"name": file.name, "bytes": len(content), "sha256": sha256, "rows": 3}.items()
@@ -89,7 +89,7 @@ def test_receipt_still_describes_the_delivered_file_after_a_contract_change(
     assert viewer.get(contacts_url).status_code == 403
 
     outsider = sign_in_as("Export viewers", TenantFactory.create())
-    assert CallerFactory.create(tenants=[TenantFactory.create()]).get(f"{job.id}/receipt/").status_code == 404
+    assert ApiTestClientFactory.create(tenants=[TenantFactory.create()]).get(f"{job.id}/receipt/").status_code == 404
     assert {outsider.get(f"{EXPORTS}{job.id}/{page}/").status_code for page in ("receipt", "contacts")} == {404}
 
 

@@ -14,7 +14,7 @@ from exports.states import FailureReason, Status
 from tests.support import transitions
 from tests.support.contracts import propose
 from tests.support.factories import (
-    CallerFactory,
+    ApiTestClientFactory,
     ContactFactory,
     DestinationFactory,
     ExportFactory,
@@ -40,7 +40,7 @@ class PageData:
     def __init__(self) -> None:
         self.tenant = TenantFactory.create(name=self.TENANT_NAME)
         self.destination = DestinationFactory.create(tenant=self.tenant, name="a partner")
-        self.caller = CallerFactory.create(tenants=[self.tenant])
+        self.api_client = ApiTestClientFactory.create(tenants=[self.tenant])
 
     def grow(self, count: int) -> None:
         """Add `count` partners and `count` sets of exports, so that the console's pages have more rows to show.
@@ -64,8 +64,8 @@ class PageData:
     def _add_partner(self) -> None:
         propose(self.destination)
         HoldFactory.create(destination=DestinationFactory.create(tenant=self.tenant))
-        CallerFactory.create(tenants=[self.tenant])
-        issue_token(self.caller.client)
+        ApiTestClientFactory.create(tenants=[self.tenant])
+        issue_token(self.api_client.client)
         UserFactory.create(tenants=[self.tenant])
         TenantFactory.create()
         ScheduleFactory.create(destination=self.destination)

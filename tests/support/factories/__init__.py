@@ -1,9 +1,9 @@
 """Factories for test data. See tests/support/README.md for examples."""
 
 from tests.support.factories.accounts import (
+    ApiTestClient,
+    ApiTestClientFactory,
     AuthenticatorFactory,
-    Caller,
-    CallerFactory,
     ClientFactory,
     MembershipFactory,
     SessionFactory,
@@ -37,11 +37,11 @@ from tests.support.factories.notifications import (
 )
 
 __all__ = [
+    "ApiTestClient",
+    "ApiTestClientFactory",
     "AttemptProgressFactory",
     "AuthenticatorFactory",
     "BatchState",
-    "Caller",
-    "CallerFactory",
     "ClientFactory",
     "ConnectionTestFactory",
     "ContactFactory",

@@ -113,7 +113,7 @@ class UserSessionFactory(DjangoModelFactory[UserSession]):
 
 
 class ClientFactory(DjangoModelFactory[Client]):
-    """Creates an API client with access to `tenants`. Use `CallerFactory` to also get a token."""
+    """Creates an API client with access to `tenants`. Use `ApiTestClientFactory` to also get a token."""
 
     class Meta:
         model = Client
@@ -136,7 +136,7 @@ def issue_token(client: Client, lifetime: timedelta = timedelta(days=1), approve
 
 
 @dataclass(frozen=True)
-class Caller:
+class ApiTestClient:
     """Sends authenticated requests to the exports API. Paths are relative to `EXPORTS_URL`."""
 
     client: Client
@@ -159,16 +159,16 @@ class Caller:
         )
 
 
-class CallerFactory(Factory[Caller]):
+class ApiTestClientFactory(Factory[ApiTestClient]):
     """Creates an API client with a token.
 
     Accepts the arguments of `ClientFactory`, plus `approver`, which is passed to `issue_token()`.
     """
 
     class Meta:
-        model = Caller
+        model = ApiTestClient
 
     @classmethod
-    def _create(cls, *_: Any, approver: User | None = None, **values: Any) -> Caller:
+    def _create(cls, *_: Any, approver: User | None = None, **values: Any) -> ApiTestClient:
         client = ClientFactory.create(**values)
-        return Caller(client, issue_token(client, approver=approver))
+        return ApiTestClient(client, issue_token(client, approver=approver))

@@ -14,7 +14,7 @@ from urllib.request import Request, urlopen
 from exports.models import ExportJob, OutboxMessage
 from exports.states import FailureReason, Status
 from tests.support.audit import find_violations
-from tests.support.factories import Caller, Recipient
+from tests.support.factories import ApiTestClient, Recipient
 from tests.support.queries import get_evidence
 
 if TYPE_CHECKING:
@@ -26,17 +26,21 @@ TIMEOUT_SECONDS = 60.0
 MAX_ATTEMPTS = 20
 
 
-def create_exports(count: int, recipient: Recipient, caller: Caller, web_urls: Sequence[str]) -> set[uuid.UUID]:
+def create_exports(
+    count: int, recipient: Recipient, api_client: ApiTestClient, web_urls: Sequence[str]
+) -> set[uuid.UUID]:
     """Create `count` exports through the REST API, retrying failed requests, and return their IDs."""
     ids = [uuid.uuid4() for _ in range(count)]
     with ThreadPoolExecutor(CONCURRENCY) as pool:
-        list(pool.map(lambda index: _create(ids[index], recipient, caller, web_urls, index), range(count)))
+        list(pool.map(lambda index: _create(ids[index], recipient, api_client, web_urls, index), range(count)))
     return set(ids)
 
 
-def _create(job_id: uuid.UUID, recipient: Recipient, caller: Caller, web_urls: Sequence[str], index: int) -> None:
+def _create(
+    job_id: uuid.UUID, recipient: Recipient, api_client: ApiTestClient, web_urls: Sequence[str], index: int
+) -> None:
     body = json.dumps({"id": str(job_id), "destination_id": str(recipient.destination.id)}).encode()
-    headers = {"Content-Type": "application/json", "Authorization": caller.headers["authorization"]}
+    headers = {"Content-Type": "application/json", "Authorization": api_client.headers["authorization"]}
     for attempt in range(MAX_ATTEMPTS):
         web = web_urls[(index + attempt) % len(web_urls)]
         with suppress(URLError, TimeoutError, ConnectionError):
