@@ -14,7 +14,7 @@ from tests.bench.bench import Bench
 from tests.bench.crm_file import get_crm_file
 from tests.bench.results import measure_seconds
 from tests.support.factories import TenantFactory
-from tests.support.routing import role
+from tests.support.roles import role
 
 
 def get_tenant(count: int) -> Tenant:

@@ -7,7 +7,7 @@ from django.db import connection
 
 from exports import failpoints
 from exports.models import Tenant
-from tests.support.routing import role, run_as
+from tests.support.roles import role, run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 

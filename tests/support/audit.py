@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 
 from exports.operations.audit import RULES, Finding, Rule, audit
-from tests.support.routing import role
+from tests.support.roles import role
 
 
 def run_audit(alias: str = "auditor", rules: Sequence[Rule] = RULES) -> list[Finding]:

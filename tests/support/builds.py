@@ -15,7 +15,7 @@ from exports.models import Tenant
 from exports.stop_signal import StopReason, StopSignal
 from tests.support import samples
 from tests.support.contracts import make_contract
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.waiting import wait_until
 
 

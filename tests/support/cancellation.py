@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from exports.actions.request_cancellation import CancellationInput, CancellationResult, Recorded, request_cancellation
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 
 if TYPE_CHECKING:
     from exports.models import CancellationRequest, ExportJob

@@ -11,7 +11,7 @@ from exports.contacts.fields import get_fields
 from exports.contacts.store import delete_contacts
 from exports.models import Contact, Tenant
 from tests.support.console.pages import fill
-from tests.support.routing import RoleClient, role
+from tests.support.roles import RoleClient, role
 
 
 def delete(tenant: Tenant, *external_ids: str) -> None:

@@ -10,7 +10,7 @@ from exports.models import ConnectionTest, Destination, DestinationContract
 from exports.models.base import ClockTimestamp
 from exports.states import Approval
 from tests.support.constants import COLUMNS, UNUSED_HOST_KEY
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 
 ANN = "user:ann"
 BOB = "user:bob"

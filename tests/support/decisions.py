@@ -23,7 +23,7 @@ from reconciliation.actions import (
     reconcile_outcome,
 )
 from tests.support.queries import get_attempt_id, get_export, get_file_hash
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 
 RECONCILER = "user:rosa"
 CORRECTOR = "user:rudi"

@@ -18,7 +18,7 @@ from exports.privacy.suppressions import Subject, find_matches
 from exports.states import Status
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.queries import reload
-from tests.support.routing import role, run_as
+from tests.support.roles import role, run_as
 from tests.support.worker import LocalWorker
 
 ALIASES = ["default", "api", "worker", "reconciliation", "retention"]

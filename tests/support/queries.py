@@ -7,7 +7,7 @@ from exports.contracts.contract import Contract
 from exports.models import Destination, DestinationContract, ExportAttemptEvent, ExportJob, OutboxMessage
 from exports.models.base import ClockTimestamp
 from exports.queue.policy import Decision, PolicyHold, get_policy
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 
 
 def get_export(job_id: UUID) -> ExportJob:

@@ -7,7 +7,7 @@ from exports.models import ExportJob
 from exports.states import WriteResult
 from reconciliation import recovery
 from reconciliation.managers import outcomes
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 
 RUN_ID = "recovery:test"
 MAX_ATTEMPTS = 5

@@ -13,7 +13,7 @@ from django.db.models import F
 from exports.database.rewinds import check_for_rewind
 from exports.models import DatabaseIdentity, DatabaseRewind
 from tests.support.console.pages import fields_of
-from tests.support.routing import RoleClient, run_as
+from tests.support.roles import RoleClient, run_as
 
 REVIEW_URL = "/admin/rewind/"
 CONFIRMATIONS = ("cancellations", "privacy_requests", "imports", "contracts", "access", "deltas")

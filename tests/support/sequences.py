@@ -12,7 +12,7 @@ from reconciliation.managers import outcomes
 from reconciliation.polling import poll_destination
 from tests.support.factories import ContractFactory, ExportFactory, RecipientFactory
 from tests.support.queries import get_attempt_id, reload
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.transitions import expire_lease
 from tests.support.waiting import WAIT_TIMEOUT_SECONDS
 from tests.support.worker import LocalWorker, paused_at

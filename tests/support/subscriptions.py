@@ -8,7 +8,7 @@ from config.dev.demo.receivers import WebhookReceiver
 from exports.models import Subscription
 from exports.notifications.feed import number_events
 from exports.notifications.sending import send_next
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.servers.tls import make_certificate
 
 

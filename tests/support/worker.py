@@ -12,7 +12,7 @@ from django.db import connections
 from exports import failpoints
 from exports.worker.process import Drain, WorkerProcess
 from exports.worker.runner import run_wake_up
-from tests.support.routing import bind_role, run_as
+from tests.support.roles import bind_role, run_as
 from tests.support.waiting import WAIT_TIMEOUT_SECONDS
 
 if TYPE_CHECKING:

@@ -14,7 +14,7 @@ from tests.bench.crm_file import EXPORTED, FORMATTED, HEADER
 from tests.bench.programs import find_postgres_client, get_libpq_environment, run_program
 from tests.bench.results import Figure, compare, get_peak_memory, measure_seconds
 from tests.support.contracts import make_contract
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 
 MIN_SPEED_OF_PSQL = 0.9
 MAX_FORMATTING_RATIO = 1.3

@@ -27,7 +27,7 @@ from tests.support.console.crawler import Page, list_pages, resolve_url
 from tests.support.console.query_plans import CapturedQuery, capture_queries, find_full_scans
 from tests.support.contracts import make_contract
 from tests.support.factories import ApiTestClientFactory, ContactFactory, UserFactory
-from tests.support.routing import RoleClient, role, run_as
+from tests.support.roles import RoleClient, role, run_as
 
 MAX_P95_MS = 300.0
 MIN_ERROR_STATUS = 400

@@ -21,7 +21,7 @@ from tests.bench.crm_file import FORMATTED, HEADER, deliver_with_script, get_crm
 from tests.bench.results import Figure, compare, get_peak_memory, measure_seconds, percentile
 from tests.bench.workload import create_destination, deliver, run_partner
 from tests.support.factories import UserFactory
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 
 SAMPLED_CONTACTS = 20
 SAMPLED_PHONES = 10_000

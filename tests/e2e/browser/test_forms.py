@@ -11,7 +11,7 @@ from exports.states import Status
 from tests.support.browser.tab import BrowserTab
 from tests.support.constants import ALIASES
 from tests.support.factories import DestinationFactory, ExportFactory, UserFactory
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 

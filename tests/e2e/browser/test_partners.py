@@ -21,7 +21,7 @@ from tests.support.browser.contract_editor import set_up_partner
 from tests.support.browser.tab import BrowserTab
 from tests.support.constants import ALIASES
 from tests.support.factories import ContactFactory, ContactFieldFactory, UserFactory
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 

@@ -31,7 +31,7 @@ from tests.support.factories import (
     UserFactory,
 )
 from tests.support.machines.client import is_idle
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 from tests.support.waiting import wait_until
 
 pytestmark = [

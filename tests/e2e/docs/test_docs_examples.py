@@ -23,7 +23,7 @@ from tests.support.docs.pages import get_example
 from tests.support.factories import DestinationFactory, ExportFactory, Recipient
 from tests.support.processes import worker_environment
 from tests.support.queries import evaluate_policy, reload
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.worker import LocalWorker
 
 if TYPE_CHECKING:

@@ -13,7 +13,7 @@ from exports.models import AuditEntry
 from tests.support.console.pages import fill, signed_in, text_of
 from tests.support.constants import PASSWORD
 from tests.support.factories import AuthenticatorFactory
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 

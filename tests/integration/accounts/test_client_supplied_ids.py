@@ -15,7 +15,7 @@ from exports.privacy.requests import get_erasure_id
 from tests.support.console.pages import EXPORTS, fill, run_bulk_actions, sign_in_as, signed_in, text_of
 from tests.support.factories import ApiTestClientFactory, ContactFactory, ExportFactory, ScheduleFactory, TenantFactory
 from tests.support.privacy import suppress
-from tests.support.routing import RoleClient, run_as
+from tests.support.roles import RoleClient, run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 

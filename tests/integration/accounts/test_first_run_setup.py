@@ -20,7 +20,7 @@ from exports.actions import team
 from exports.admin.team.authentication import SIGNED_UP_AT, SIGNUP_GRACE_SECONDS
 from exports.models import AuditEntry, Tenant
 from tests.support.constants import PASSWORD
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 

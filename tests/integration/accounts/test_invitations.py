@@ -15,7 +15,7 @@ from exports.models import AuditEntry, Invitation, Tenant
 from tests.support.console.pages import fill, sign_in_as, signed_in, text_of
 from tests.support.constants import PASSWORD
 from tests.support.factories import TenantFactory, UserFactory
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 

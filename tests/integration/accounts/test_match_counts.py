@@ -15,7 +15,7 @@ from exports.credentials import Secret
 from exports.models import AuditEntry, ConnectionTest, Destination, Tenant
 from tests.support.console.pages import EXPORTS, fill, signed_in, text_of
 from tests.support.factories import ContactFactory, ContractFactory
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 

@@ -11,7 +11,7 @@ from django.contrib.auth.models import Group, User
 
 from tests.support.console.pages import fill, signed_in, text_of
 from tests.support.constants import PASSWORD
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 
 pytestmark = [
     pytest.mark.django_db(transaction=True, databases=["default", "api"]),

@@ -14,7 +14,7 @@ from exports.queue import holds
 from tests.support.console.pages import EXPORTS, fill, run_bulk_actions, sign_in_as
 from tests.support.factories import ApiTestClientFactory, DestinationFactory, ExportFactory, UserFactory
 from tests.support.queries import find_hold, get_export
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.transitions import cancel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])

@@ -32,7 +32,7 @@ from tests.support.database.capture import capture_statements
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import get_event_kinds, get_wake_up_ids, reload
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.transitions import claim_arguments, finish
 
 if TYPE_CHECKING:

@@ -13,7 +13,7 @@ from exports.actions import run_schedules
 from exports.actions.run_schedules import run
 from exports.models import ExportJob, FeedEvent, OutboxMessage, RunOutcome, Schedule, ScheduleRun
 from tests.support.factories import ScheduleFactory
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.transitions import cancel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])

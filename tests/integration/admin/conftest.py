@@ -9,7 +9,7 @@ import pytest
 from exports.queue.heartbeats import MAX_AGE_SECONDS
 from tests.support.console.pages import sign_in_as
 from tests.support.monitoring import set_heartbeats
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 
 if TYPE_CHECKING:
     from exports.models import Tenant

@@ -38,7 +38,7 @@ from tests.support.factories import (
     TenantFactory,
     UserFactory,
 )
-from tests.support.routing import RoleClient, run_as
+from tests.support.roles import RoleClient, run_as
 from tests.support.transitions import cancel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)

@@ -18,7 +18,7 @@ from tests.support.console.pages import EXPORTS, fill, list_export_ids, text_of
 from tests.support.constants import ALIASES
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import get_attempt_id
-from tests.support.routing import RoleClient, run_as
+from tests.support.roles import RoleClient, run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 

@@ -21,7 +21,7 @@ from tests.support.factories import (
     UserFactory,
 )
 from tests.support.queries import reload
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 from tests.support.transitions import cancel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)

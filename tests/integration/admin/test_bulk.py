@@ -21,7 +21,7 @@ from tests.support.console.pages import (
 )
 from tests.support.database.sessions import session
 from tests.support.factories import DestinationFactory, ExportFactory, TenantFactory
-from tests.support.routing import RoleClient, run_as
+from tests.support.roles import RoleClient, run_as
 from tests.support.transitions import cancel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])

@@ -13,7 +13,7 @@ from tests.support.console.pages import fields_of, run_bulk_actions, sign_in_as,
 from tests.support.constants import ALIASES, CONTENT, SHA256
 from tests.support.factories import BatchState, DestinationFactory, ExportBatchFactory, ExportFactory
 from tests.support.queries import reload
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 from tests.support.sequences import Series
 from tests.support.worker import LocalWorker
 

@@ -13,7 +13,7 @@ from exports.states import CancellationOutcome
 from tests.support.console.pages import fields_of, sign_in_as, text_of
 from tests.support.database.sessions import session
 from tests.support.factories import ExportFactory, TenantFactory
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 from tests.support.transitions import cancel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])

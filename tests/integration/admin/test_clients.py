@@ -24,7 +24,7 @@ from tests.support.factories import (
     UserFactory,
     issue_token,
 )
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 

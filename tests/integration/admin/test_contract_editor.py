@@ -29,7 +29,7 @@ from tests.support.constants import UNUSED_HOST_KEY
 from tests.support.contracts import CID, confirm, decline, finish_test, get_active_version_id, make_contract, propose
 from tests.support.factories import ContactFactory, ContactFieldFactory, DestinationFactory, UserFactory
 from tests.support.gnupg import run_gnupg
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 from tests.support.waiting import lock_contacts
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])

@@ -13,7 +13,7 @@ from tests.support import transitions
 from tests.support.console.pages import EXPORTS, fields_of, get_choices, list_export_ids, text_of
 from tests.support.constants import ALIASES, SHA256
 from tests.support.factories import DestinationFactory, ExportFactory, MembershipFactory, TenantFactory
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 from tests.support.transitions import cancel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)

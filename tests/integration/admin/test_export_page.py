@@ -23,7 +23,7 @@ from tests.support.constants import ALIASES, SHA256
 from tests.support.factories import DestinationFactory, ExportFactory, HoldFactory
 from tests.support.queries import reload
 from tests.support.recovery import recover
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 

@@ -19,7 +19,7 @@ from tests.support.factories import (
     UserFactory,
 )
 from tests.support.queries import find_hold
-from tests.support.routing import RoleClient, run_as
+from tests.support.roles import RoleClient, run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 

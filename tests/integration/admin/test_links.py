@@ -10,7 +10,7 @@ from tests.support.console.page_data import PageData
 from tests.support.console.pages import list_roles, signed_in
 from tests.support.constants import ALIASES
 from tests.support.factories import UserFactory
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 

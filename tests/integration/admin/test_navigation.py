@@ -8,7 +8,7 @@ from tests.support.console.pages import EXPORTS, fields_of, list_export_ids, sig
 from tests.support.constants import ALIASES
 from tests.support.contracts import propose
 from tests.support.factories import DestinationFactory, ExportFactory, HoldFactory, TenantFactory
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 

@@ -23,7 +23,7 @@ from tests.support.factories import (
     UserFactory,
 )
 from tests.support.gnupg import run_gnupg
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 from tests.support.transitions import backdate_creation, cancel
 
 pytestmark = [

@@ -18,7 +18,7 @@ from tests.support.constants import ALIASES
 from tests.support.factories import (
     UserFactory,
 )
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 

@@ -28,7 +28,7 @@ from tests.support.factories import ApiTestClientFactory, DestinationFactory, Te
 
 if TYPE_CHECKING:
     from exports.models import Tenant
-    from tests.support.routing import RoleClient
+    from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 

@@ -8,7 +8,7 @@ from tests.support.console.pages import confirm, fill, sign_in_as, text_of
 from tests.support.contracts import confirm as confirm_contract
 from tests.support.contracts import finish_test, get_active_version_id, propose, try_to_propose
 from tests.support.factories import DestinationFactory, ExportFactory
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 

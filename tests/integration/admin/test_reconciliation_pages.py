@@ -20,7 +20,7 @@ from tests.support.constants import ALIASES, CONTENT, SHA256
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory, UserFactory
 from tests.support.queries import reload
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 

@@ -16,7 +16,7 @@ from tests.support.console.pages import REPLACEMENT_ANSWERS, fields_of, fill, ge
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import session
 from tests.support.factories import ExportFactory, OverwriteAgreementFactory, TenantFactory
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 

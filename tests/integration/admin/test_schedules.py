@@ -10,7 +10,7 @@ from exports.actions.run_schedules import run
 from exports.models import Destination, ExportJob, Schedule, Tenant
 from tests.support.console.pages import fields_of, fill, get_choices, sign_in_as, text_of
 from tests.support.factories import DestinationFactory, ScheduleFactory
-from tests.support.routing import RoleClient, run_as
+from tests.support.roles import RoleClient, run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 

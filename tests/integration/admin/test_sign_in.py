@@ -17,7 +17,7 @@ from exports.models import Tenant
 from tests.support.console.pages import signed_in, text_of
 from tests.support.constants import PASSWORD
 from tests.support.factories import AuthenticatorFactory, UserFactory
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 from tests.support.totp import generate_totp_code
 
 pytestmark = pytest.mark.django_db(databases=["default", "api"], transaction=True)

@@ -10,7 +10,7 @@ from exports.models import Destination, DestinationContract, ExportJob
 from exports.queue.policy import NO_CONTRACT
 from tests.support.console.pages import fields_of, fill, get_choices, sign_in_as, text_of
 from tests.support.factories import ContactFactory, DestinationFactory, ExportFactory, HoldFactory
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 

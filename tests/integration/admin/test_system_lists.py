@@ -8,7 +8,7 @@ from exports.models import Destination, OutboxMessage
 from tests.support.console.pages import list_export_ids, signed_in, text_of
 from tests.support.constants import ALIASES
 from tests.support.factories import DestinationFactory, ExportFactory, UserFactory
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 from tests.support.transitions import cancel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)

@@ -10,7 +10,7 @@ from tests.support.console.pages import fields_of, fill, get_choices, text_of
 from tests.support.database.sessions import session
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory
 from tests.support.queries import reload
-from tests.support.routing import RoleClient, run_as
+from tests.support.roles import RoleClient, run_as
 from tests.support.transitions import cancel, claim
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])

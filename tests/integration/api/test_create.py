@@ -13,7 +13,7 @@ from exports.actions.request_cancellation import CancellationInput, request_canc
 from exports.models import CreationRequest, Delivery, ExportJob, OutboxMessage, TermsChange
 from tests.support.constants import EXPORTS_URL
 from tests.support.factories import ApiTestClient, ApiTestClientFactory, DestinationFactory, TenantFactory
-from tests.support.routing import RoleClient, run_as
+from tests.support.roles import RoleClient, run_as
 
 if TYPE_CHECKING:
     from exports.models import Destination, Tenant

@@ -15,7 +15,7 @@ from tests.support.factories import (
     ExportFactory,
     TenantFactory,
 )
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 from tests.support.transitions import cancel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from exports.models import Destination
-    from tests.support.routing import RoleClient
+    from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 

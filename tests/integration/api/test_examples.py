@@ -19,7 +19,7 @@ from tests.support.factories import ApiTestClient, ApiTestClientFactory, Destina
 
 if TYPE_CHECKING:
     from exports.models import Destination, Tenant
-    from tests.support.routing import RoleClient
+    from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 

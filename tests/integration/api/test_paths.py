@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 if TYPE_CHECKING:
-    from tests.support.routing import RoleClient
+    from tests.support.roles import RoleClient
 
 
 @pytest.mark.parametrize("path", ["nonsense/", "exports", "exports//", "exports/x", "exports/x/y/z/"])

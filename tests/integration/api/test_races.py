@@ -15,7 +15,7 @@ from exports.models import ExportJob, OutboxMessage
 from tests.support.database.sessions import wait_until_blocked_by
 from tests.support.factories import ApiTestClient, DestinationFactory
 from tests.support.faults.wire_proxy import Fault, WireProxy
-from tests.support.routing import role
+from tests.support.roles import role
 
 if TYPE_CHECKING:
     from exports.models import Destination

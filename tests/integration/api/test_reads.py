@@ -26,7 +26,7 @@ from tests.support.factories import (
     HoldFactory,
     TenantFactory,
 )
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.transitions import cancel
 
 if TYPE_CHECKING:

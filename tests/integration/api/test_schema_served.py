@@ -10,7 +10,7 @@ from django.core.management import call_command
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from tests.support.routing import RoleClient
+    from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 

@@ -15,7 +15,7 @@ from exports.models import ClientScope, Destination, ExportJob, Tenant
 from tests.support.constants import EXPORTS_URL
 from tests.support.factories import ApiTestClient, ApiTestClientFactory, ContactFactory, ExportFactory, ImportFactory
 from tests.support.privacy import suppress
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 

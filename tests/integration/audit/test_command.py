@@ -14,7 +14,7 @@ from exports.states import Status
 from tests.support.constants import ALIASES
 from tests.support.factories import BatchState, DestinationFactory, ExportBatchFactory, ExportFactory
 from tests.support.queries import get_export
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.valid_histories import correct, replaced
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)

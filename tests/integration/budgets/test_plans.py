@@ -14,7 +14,7 @@ from exports.sql import PARAMETER, STATEMENTS
 from exports.worker.file_checks import PREVIOUS_COUNTS
 from reconciliation.recovery import find_expired_attempts
 from tests.support.factories.export_history import fill_jobs
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "worker"])
 

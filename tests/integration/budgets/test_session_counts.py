@@ -12,7 +12,7 @@ from exports.queue import dispatcher
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.processes import running_worker, worker_environment
 from tests.support.queries import reload
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 
 pytestmark = [
     pytest.mark.processes,

@@ -20,7 +20,7 @@ from tests.support.console.pages import EXPORTS, fill, sign_in_as
 from tests.support.constants import ALIASES
 from tests.support.factories import ApiTestClientFactory, DestinationFactory, ExportFactory
 from tests.support.queries import reload
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 from tests.support.servers.sentinel import run_sentinel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)

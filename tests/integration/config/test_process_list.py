@@ -19,7 +19,7 @@ from tests.support.factories import ApiTestClientFactory, ExportFactory, Recipie
 from tests.support.installation import run_service, wait_for
 from tests.support.processes import worker_environment
 from tests.support.queries import reload
-from tests.support.routing import RoleClient, run_as
+from tests.support.roles import RoleClient, run_as
 from tests.support.servers.sentinel import MASTER_NAME, run_sentinel
 from tests.support.servers.tls import make_certificate, terminate_tls
 

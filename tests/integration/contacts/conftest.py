@@ -4,7 +4,7 @@ import pytest
 
 from exports.models import Tenant
 from tests.support.console.pages import sign_in_as
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 
 
 @pytest.fixture

@@ -12,7 +12,7 @@ from tests.support.console.pages import fields_of, fill, sign_in_as, text_of
 from tests.support.contacts import delete, import_text, preview_and_confirm, read_values, run_imports
 from tests.support.contracts import make_contract
 from tests.support.factories import ContactFactory, ContractFactory, ImportFactory, SyncFactory, TenantFactory
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 

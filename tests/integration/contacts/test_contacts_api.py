@@ -17,7 +17,7 @@ from exports.models import ClientScope, Contact, ContactImport, ImportMode, Tena
 from tests.support.contacts import read_values, run_imports
 from tests.support.docs.pages import find_code_blocks
 from tests.support.factories import ApiTestClient, ApiTestClientFactory, ContactFactory, ImportFactory, TenantFactory
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 

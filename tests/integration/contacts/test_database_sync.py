@@ -20,7 +20,7 @@ from tests.support.constants import PASSWORD
 from tests.support.contacts import preview_and_confirm, read_values, run_imports
 from tests.support.factories import SyncFactory
 from tests.support.faults.relay import Relay, Wire
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 from tests.support.servers.crm_databases import CrmDatabase, run_mariadb, run_postgresql
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])

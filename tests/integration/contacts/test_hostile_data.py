@@ -17,7 +17,7 @@ from exports.models import ClientScope, ContactImport, Tenant
 from tests.support.console.pages import sign_in_as, text_of
 from tests.support.contacts import run_imports
 from tests.support.factories import ApiTestClientFactory
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 

@@ -36,7 +36,7 @@ from exports.notifications.messages import summarize_events
 from tests.support.contacts import delete, import_text, read_values, run_imports
 from tests.support.factories import ContactFactory
 from tests.support.privacy import erase
-from tests.support.routing import role
+from tests.support.roles import role
 from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])

@@ -17,7 +17,7 @@ from tests.support.constants import ALIASES
 from tests.support.contacts import import_text
 from tests.support.factories import ApiTestClientFactory, ContractFactory, Recipient, RecipientFactory
 from tests.support.privacy import deliver, erase, suppress
-from tests.support.routing import RoleClient, role
+from tests.support.roles import RoleClient, role
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)

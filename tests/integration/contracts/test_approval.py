@@ -41,7 +41,7 @@ from tests.support.factories import (
     ExportFactory,
 )
 from tests.support.queries import evaluate_policy, find_hold
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 

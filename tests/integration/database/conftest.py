@@ -11,7 +11,7 @@ from django.db import connections
 from psycopg.conninfo import conninfo_to_dict, make_conninfo
 
 from tests.support.database.guards import Connect, Sandbox
-from tests.support.database.sessions import ALIAS_OF
+from tests.support.database.sessions import ALIAS_BY_ROLE
 
 HERE = Path(__file__).parent
 
@@ -54,7 +54,7 @@ def connect_as(database: str) -> Iterator[Connect]:
 def shared_connection(database: str) -> Iterator[Connect]:
     """Return a function that provides a database connection for a role. A module's tests share the connections."""
     with ExitStack() as opened:
-        sessions = {role: opened.enter_context(_session(role, database)) for role in ALIAS_OF}
+        sessions = {role: opened.enter_context(_session(role, database)) for role in ALIAS_BY_ROLE}
         sessions["exports_auditor"].execute("SET default_transaction_read_only = off")
         yield lambda role: sessions[role]
 
@@ -65,7 +65,7 @@ def _session(role: str, database: str) -> psycopg.Connection[Any]:
 
 
 def _get_credentials(role: str) -> dict[str, Any]:
-    settings = connections[ALIAS_OF[role]].settings_dict
+    settings = connections[ALIAS_BY_ROLE[role]].settings_dict
     return {
         "host": settings["HOST"],
         "port": settings["PORT"],

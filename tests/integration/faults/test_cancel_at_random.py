@@ -24,7 +24,7 @@ from tests.support.constants import ACTOR, ALIASES
 from tests.support.factories import ExportFactory, RecipientFactory
 from tests.support.faults.scenarios import AFTER_AUTHORIZATION, BEFORE_AUTHORIZATION
 from tests.support.queries import get_transitions
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 
 if TYPE_CHECKING:
     from config.dev.partner import PartnerAccount

@@ -21,7 +21,7 @@ from tests.support.faults.convergence import assert_invariants, converge
 from tests.support.faults.failpoint_list import all_points
 from tests.support.faults.scenarios import POINTS_WITHOUT_SCENARIO, SCENARIOS, Scenario
 from tests.support.faults.steps import run_in_child
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -19,7 +19,7 @@ from tests.support.factories import ExportFactory, Recipient, RecipientFactory
 from tests.support.faults.steps import run_in_child
 from tests.support.queries import get_evidence, get_transitions, reload
 from tests.support.recovery import recover
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.transitions import append_evidence, expire_lease
 from tests.support.worker import LocalWorker
 

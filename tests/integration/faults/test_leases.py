@@ -23,7 +23,7 @@ from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.wire_proxy import Fault
 from tests.support.queries import get_attempt_id, get_transitions, is_lease_expired, reload
 from tests.support.recovery import recover
-from tests.support.routing import bind_role, run_as
+from tests.support.roles import bind_role, run_as
 from tests.support.waiting import wait_until
 from tests.support.worker import LocalWorker, paused_at
 

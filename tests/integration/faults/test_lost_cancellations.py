@@ -21,7 +21,7 @@ from tests.support.faults.relay import AcceptMode
 from tests.support.faults.wire_proxy import Fault, containing
 from tests.support.faults.wire_proxy import statement as registered
 from tests.support.queries import reload
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 
 if TYPE_CHECKING:
     from collections.abc import Callable

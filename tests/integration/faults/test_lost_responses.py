@@ -17,7 +17,7 @@ from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.relay import AcceptMode
 from tests.support.faults.wire_proxy import Fault
 from tests.support.queries import get_evidence, get_transitions, reload
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.transitions import expire_lease
 from tests.support.worker import LocalWorker
 

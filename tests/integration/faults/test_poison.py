@@ -16,7 +16,7 @@ from tests.support.constants import ALIASES
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.processes import Process, running_worker, worker_environment
 from tests.support.queries import get_transitions, reload
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:

@@ -21,7 +21,7 @@ from tests.support.factories import ExportFactory, Recipient, RecipientFactory
 from tests.support.faults.scenarios import BY_NAME
 from tests.support.queries import get_transitions, reload
 from tests.support.recovery import recover
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.sftp.servers import run_openssh
 from tests.support.worker import LocalWorker, paused_at
 

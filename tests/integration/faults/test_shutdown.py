@@ -18,7 +18,7 @@ from tests.support.constants import ALIASES
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.processes import running_dispatcher, running_worker, worker_environment
 from tests.support.queries import get_lease_expiry, get_transitions, is_lease_expired, reload
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.waiting import lock_contacts, wait_until
 
 if TYPE_CHECKING:

@@ -30,7 +30,7 @@ from tests.support.contracts import confirm, get_active_version_id, make_contrac
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.gnupg import GnuPG, run_gnupg
 from tests.support.queries import evaluate_policy
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "worker", "api"])
 

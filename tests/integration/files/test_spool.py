@@ -34,7 +34,7 @@ from exports.worker import spool_clean_up
 from exports.worker.spool_clean_up import CleanUpResult
 from tests.support import transitions
 from tests.support.factories import ExportFactory
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.waiting import wait_until
 
 JOB = uuid.UUID(int=1)

@@ -11,7 +11,7 @@ from tests.support import transitions
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory, HoldFactory
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 

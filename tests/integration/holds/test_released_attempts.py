@@ -22,7 +22,7 @@ from tests.support.factories import (
 )
 from tests.support.queries import get_transitions, reload
 from tests.support.recovery import recover
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.worker import LocalWorker, paused_at
 
 pytestmark = [

@@ -15,7 +15,7 @@ from exports.states import Status
 from tests.support.factories import ContactFactory, ExportFactory, RecipientFactory
 from tests.support.queries import reload
 from tests.support.recovery import recover
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.worker import LocalWorker
 
 uses_database = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])

@@ -27,7 +27,7 @@ from tests.support.constants import ALIASES
 from tests.support.database.sessions import run, session
 from tests.support.factories import DestinationFactory, ExportBatchFactory, ExportFactory, HoldFactory
 from tests.support.queries import evaluate_policy, get_contract_version, get_wake_up_ids, reload
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 

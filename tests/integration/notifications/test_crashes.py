@@ -34,7 +34,7 @@ from tests.support.factories import (
 )
 from tests.support.faults.simulated_processes import list_failpoints, run_sender, run_web, run_worker
 from tests.support.faults.steps import start
-from tests.support.routing import RoleClient, run_as
+from tests.support.roles import RoleClient, run_as
 
 if TYPE_CHECKING:
     from collections.abc import Callable

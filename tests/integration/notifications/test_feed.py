@@ -27,7 +27,7 @@ from tests.support.factories import (
     HoldFactory,
     TenantFactory,
 )
-from tests.support.routing import RoleClient, run_as
+from tests.support.roles import RoleClient, run_as
 from tests.support.transitions import backdate_wake_up, cancel
 
 if TYPE_CHECKING:

@@ -17,7 +17,7 @@ from exports.notifications.feed import number_events
 from exports.notifications.subscribe import issue_secret
 from tests.support.docs.pages import find_code_blocks, get_example
 from tests.support.factories import ApiTestClientFactory, ExportFactory, SubscriptionFactory
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.subscriptions import send_all
 from tests.support.transitions import cancel
 

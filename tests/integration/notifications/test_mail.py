@@ -24,7 +24,7 @@ from exports.states import FeedKind, HoldCause
 from tests.support.console.pages import fill, sign_in_as
 from tests.support.contacts import import_text
 from tests.support.factories import ExportFactory, FeedEventFactory, SubscriptionFactory, UserFactory
-from tests.support.routing import role, run_as
+from tests.support.roles import role, run_as
 from tests.support.subscriptions import make_due, refresh, send_all
 from tests.support.transitions import cancel
 
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
     from exports.models import Destination, Tenant
-    from tests.support.routing import RoleClient
+    from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 CONSOLE = "https://exports.example.org"

@@ -26,7 +26,7 @@ from tests.support.transitions import cancel
 
 if TYPE_CHECKING:
     from exports.models import Destination, Tenant
-    from tests.support.routing import RoleClient
+    from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 PAGES = "/admin/exports/subscription/"

@@ -27,7 +27,7 @@ from exports.notifications.subscribe import issue_secret, redeliver
 from exports.states import FeedKind
 from tests.support.factories import DestinationFactory, ExportFactory, FeedEventFactory, SubscriptionFactory
 from tests.support.processes import worker_environment
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.subscriptions import enable_tls, make_due, refresh, send_all
 from tests.support.transitions import cancel
 

@@ -27,7 +27,7 @@ from tests.support.dependencies import skip_or_fail
 from tests.support.factories import DestinationFactory, ExportFactory, HoldFactory, TenantFactory
 from tests.support.monitoring import ALL_COMPONENTS, set_heartbeats
 from tests.support.rewinds import rewind_database
-from tests.support.routing import RoleClient, run_as
+from tests.support.roles import RoleClient, run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "acknowledger"])
 

@@ -14,7 +14,7 @@ from exports.states import FailureReason, Status
 from tests.support.console.pages import sign_in_as
 from tests.support.factories import ExportFactory, HoldFactory, Recipient, RecipientFactory
 from tests.support.queries import reload
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 from tests.support.transitions import cancel
 from tests.support.worker import LocalWorker
 

@@ -11,7 +11,7 @@ from reconciliation import recovery
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.monitoring import CounterSnapshot
 from tests.support.queries import reload
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.worker import LocalWorker
 
 pytestmark = [

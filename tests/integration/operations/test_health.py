@@ -9,7 +9,7 @@ from django.conf import settings as django_settings
 from exports.queue.heartbeats import MAX_AGE_SECONDS
 from tests.support.database.outage import database_unavailable
 from tests.support.monitoring import ALL_COMPONENTS, set_heartbeats
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 

@@ -10,7 +10,7 @@ from config.logs import logging_config
 from exports.models import ClientScope, Tenant
 from tests.support.console.pages import fill, sign_in_as
 from tests.support.factories import ApiTestClientFactory, SyncFactory
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 
 pytestmark = [
     pytest.mark.django_db(transaction=True, databases=["default", "api"]),

@@ -17,7 +17,7 @@ from exports.states import Status
 from tests.support.factories import Recipient
 from tests.support.processes import running_dispatcher, running_worker, worker_environment
 from tests.support.queries import reload
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.waiting import wait_until
 
 pytestmark = [

@@ -24,7 +24,7 @@ from tests.support.database.outage import database_unavailable
 from tests.support.factories import ExportFactory, HoldFactory, Recipient
 from tests.support.monitoring import set_heartbeats
 from tests.support.processes import running_celery_worker, running_dispatcher, worker_environment
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher"])

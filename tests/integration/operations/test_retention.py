@@ -13,7 +13,7 @@ from tests.support.audit import find_violations
 from tests.support.constants import ALIASES
 from tests.support.factories import DestinationFactory, ExportedContactsFactory, ExportFactory
 from tests.support.queries import get_attempt_id
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=[*ALIASES, "retention"])
 

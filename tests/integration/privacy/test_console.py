@@ -24,7 +24,7 @@ from tests.support.privacy import (
     process_requests,
     suppress,
 )
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)

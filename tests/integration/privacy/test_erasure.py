@@ -50,7 +50,7 @@ from tests.support.privacy import (
     process_requests,
     suppress,
 )
-from tests.support.routing import role, run_as
+from tests.support.roles import role, run_as
 from tests.support.waiting import WAIT_TIMEOUT_SECONDS
 from tests.support.worker import LocalWorker, paused_at
 

@@ -40,7 +40,7 @@ from tests.support.privacy import (
 )
 from tests.support.processes import worker_environment
 from tests.support.queries import reload
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.worker import LocalWorker, paused_at
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)

@@ -27,7 +27,7 @@ from tests.support.privacy import (
     suppress,
 )
 from tests.support.queries import reload
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.worker import LocalWorker, paused_at
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)

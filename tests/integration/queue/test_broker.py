@@ -20,7 +20,7 @@ from tests.support.faults.relay import AcceptMode, Relay
 from tests.support.faults.wire_proxy import WireProxy
 from tests.support.processes import Process, is_stopped, running_worker, through_relay, worker_environment
 from tests.support.queries import get_transitions, reload
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.waiting import lock_contacts, wait_until
 
 pytestmark = [

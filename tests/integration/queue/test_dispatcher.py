@@ -24,7 +24,7 @@ from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.relay import AcceptMode, Relay
 from tests.support.processes import through_relay
 from tests.support.queries import reload
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.worker import LocalWorker, paused_at
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher"])

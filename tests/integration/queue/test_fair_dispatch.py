@@ -15,7 +15,7 @@ from exports.queue import dispatcher
 from exports.sql import STATEMENTS
 from tests.support.broker.messages import get_queued_messages
 from tests.support.factories import ExportFactory, Recipient, RecipientFactory
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.worker import LocalWorker, paused_at
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher"])

@@ -18,7 +18,7 @@ from tests.support.factories import ExportFactory, Recipient
 from tests.support.monitoring import set_heartbeats
 from tests.support.processes import running_beat, running_celery_worker, running_dispatcher, worker_environment
 from tests.support.queries import reload
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.waiting import lock_contacts, wait_until
 
 pytestmark = pytest.mark.django_db(

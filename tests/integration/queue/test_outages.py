@@ -13,7 +13,7 @@ from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.relay import AcceptMode, Relay
 from tests.support.processes import running_worker, through_relay, worker_environment
 from tests.support.queries import reload
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.waiting import lock_contacts
 
 pytestmark = [

@@ -22,7 +22,7 @@ from tests.support.constants import ALIASES
 from tests.support.database.sessions import Background, run, session
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import get_wake_up_ids, reload
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.transitions import backdate_wake_up, claim_arguments
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)

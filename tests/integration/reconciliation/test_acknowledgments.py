@@ -21,7 +21,7 @@ from reconciliation.polling import poll_destination
 from tests.support.constants import ALIASES, CONTENT
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory
 from tests.support.queries import get_file_hash, reload
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.transitions import (
     INCONCLUSIVE_EVIDENCE,
     about_to_publish,

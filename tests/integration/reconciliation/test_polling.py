@@ -34,7 +34,7 @@ from tests.support.factories import (
 )
 from tests.support.queries import get_attempt_id, get_contract_version, get_terms
 from tests.support.recovery import recover
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.sftp.silent_server import SilentPartner
 from tests.support.transitions import expire_lease, finish
 

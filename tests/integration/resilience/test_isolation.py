@@ -19,7 +19,7 @@ from tests.support import transitions
 from tests.support.console.pages import sign_in_as, text_of
 from tests.support.factories import ApiTestClientFactory, ExportFactory, Recipient, RecipientFactory
 from tests.support.queries import reload
-from tests.support.routing import role, run_as
+from tests.support.roles import role, run_as
 from tests.support.services import Services
 from tests.support.sftp.flaky_server import PASSWORD, Behaviour, FlakyFiles, run_flaky_server
 from tests.support.waiting import wait_until

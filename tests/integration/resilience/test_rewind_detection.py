@@ -29,7 +29,7 @@ from tests.support.monitoring import ALL_COMPONENTS, set_heartbeats
 from tests.support.queries import reload
 from tests.support.recovery import recover
 from tests.support.rewinds import lose_an_hour, rewind_database
-from tests.support.routing import RoleClient, run_as
+from tests.support.roles import RoleClient, run_as
 from tests.support.servers.sentinel import MASTER_NAME, run_sentinel
 from tests.support.servers.tls import make_certificate, terminate_tls
 from tests.support.services import Services

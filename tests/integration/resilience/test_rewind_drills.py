@@ -28,7 +28,7 @@ from tests.support.factories import (
 )
 from tests.support.queries import reload
 from tests.support.rewinds import REVIEW_URL, decide, finish
-from tests.support.routing import RoleClient, run_as
+from tests.support.roles import RoleClient, run_as
 from tests.support.servers.clusters import Cluster, run_program, use_cluster
 from tests.support.services import Services
 from tests.support.waiting import wait_until

@@ -38,7 +38,7 @@ from tests.support.factories import (
 from tests.support.privacy import collect_notices, deliver, erase, process_requests, suppress
 from tests.support.queries import get_terms, reload
 from tests.support.rewinds import REVIEW_URL, decide, finish, rewind_database
-from tests.support.routing import RoleClient, run_as
+from tests.support.roles import RoleClient, run_as
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)

@@ -4,7 +4,7 @@ import pytest
 
 from config.dev.partner import PartnerAccount
 from tests.support.console.pages import sign_in_as
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 from tests.support.selections import GermanList
 from tests.support.worker import LocalWorker
 

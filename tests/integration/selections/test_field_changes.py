@@ -14,7 +14,7 @@ from tests.support.constants import ALIASES
 from tests.support.contacts import delete, import_text, read_values, run_imports
 from tests.support.factories import ContractDraftFactory, DestinationFactory
 from tests.support.privacy import erase, suppress
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 from tests.support.selections import GermanList
 from tests.support.transitions import cancel
 

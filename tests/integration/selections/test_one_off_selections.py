@@ -26,7 +26,7 @@ from tests.support.contacts import delete
 from tests.support.docs.pages import find_code_blocks
 from tests.support.factories import ContactFactory, ContractFactory, DestinationFactory, ScheduleFactory, TenantFactory
 from tests.support.privacy import erase
-from tests.support.routing import RoleClient, run_as
+from tests.support.roles import RoleClient, run_as
 from tests.support.selections import GermanList
 from tests.support.transitions import cancel
 

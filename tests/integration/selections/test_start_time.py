@@ -23,7 +23,7 @@ from tests.support.audit import find_violations
 from tests.support.console.pages import EXPORTS, fields_of, fill, text_of
 from tests.support.constants import ALIASES
 from tests.support.factories import ContractFactory, DestinationFactory, HoldFactory, ScheduleFactory
-from tests.support.routing import RoleClient, run_as
+from tests.support.roles import RoleClient, run_as
 from tests.support.selections import GermanList
 from tests.support.transitions import backdate_creation
 

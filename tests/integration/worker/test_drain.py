@@ -16,7 +16,7 @@ from tests.support import transitions
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.convergence import list_spool_files
 from tests.support.queries import get_evidence, get_transitions, is_lease_expired, reload
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.waiting import lock_contacts, wait_until
 from tests.support.worker import LocalWorker, paused_at
 

@@ -21,7 +21,7 @@ from tests.support import decisions
 from tests.support.constants import ALIASES
 from tests.support.factories import ContractFactory, ExportFactory, RecipientFactory
 from tests.support.queries import get_export
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.sequences import Series
 from tests.support.transitions import about_to_publish, append_evidence
 from tests.support.worker import LocalWorker

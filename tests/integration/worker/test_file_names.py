@@ -27,7 +27,7 @@ from tests.support.constants import ALIASES
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, ScheduleFactory
 from tests.support.queries import get_attempt_id, reload
 from tests.support.recovery import recover
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.sequences import Series
 from tests.support.transitions import expire_lease
 from tests.support.worker import LocalWorker, paused_at

@@ -15,7 +15,7 @@ from tests.support import transitions
 from tests.support.factories import ExportFactory, RecipientFactory
 from tests.support.faults.relay import AcceptMode, Relay
 from tests.support.queries import get_evidence, get_transitions, is_lease_expired, reload
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.waiting import wait_until
 from tests.support.worker import LocalWorker, paused_at
 

@@ -12,7 +12,7 @@ from exports.states import HoldCause, Status
 from tests.support.console.pages import sign_in_as, text_of
 from tests.support.constants import ALIASES
 from tests.support.recovery import recover
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.sequences import Series
 from tests.support.sftp.servers import make_key, public_line
 from tests.support.worker import LocalWorker

@@ -18,7 +18,7 @@ from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.relay import AcceptMode
 from tests.support.faults.wire_proxy import Fault
 from tests.support.queries import get_attempt_id, get_lease_expiry, is_lease_expired
-from tests.support.routing import bind_role, run_as
+from tests.support.roles import bind_role, run_as
 from tests.support.transitions import expire_lease
 from tests.support.waiting import lock_export_row, other_sessions, wait_until
 

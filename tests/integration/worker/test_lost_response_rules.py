@@ -17,7 +17,7 @@ from exports.models import Tenant
 from tests.support.factories import ExportFactory, Recipient, TenantFactory
 from tests.support.faults.relay import AcceptMode
 from tests.support.faults.wire_proxy import Fault, containing
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.waiting import is_alive, lock_export_row, wait_until
 from tests.support.worker import LocalWorker
 

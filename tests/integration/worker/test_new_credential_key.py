@@ -15,7 +15,7 @@ from exports.states import Status
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.processes import running_worker, worker_environment
 from tests.support.queries import reload
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -11,7 +11,7 @@ from exports.queries.delivery_case import load_case
 from tests.support.constants import ALIASES
 from tests.support.factories import ContactFactory, ContactFieldFactory, ExportFactory, RecipientFactory
 from tests.support.queries import reload
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)

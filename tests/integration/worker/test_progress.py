@@ -21,7 +21,7 @@ from exports.worker.stop_watcher import StopWatcher
 from tests.support.builds import build_file
 from tests.support.factories import ExportFactory, Recipient, UserFactory
 from tests.support.queries import get_attempt_id, reload
-from tests.support.routing import RoleClient, run_as
+from tests.support.roles import RoleClient, run_as
 from tests.support.waiting import wait_until
 from tests.support.worker import LocalWorker, paused_at
 

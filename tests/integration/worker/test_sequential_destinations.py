@@ -28,7 +28,7 @@ from tests.support.constants import ALIASES
 from tests.support.factories import ContactFactory, ExportFactory
 from tests.support.queries import get_file_hash, get_transitions, reload
 from tests.support.recovery import recover
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.sequences import Series
 from tests.support.transitions import cancel
 from tests.support.worker import LocalWorker, paused_at

@@ -14,7 +14,7 @@ from exports.worker.stop_watcher import StopWatcher
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.relay import AcceptMode
 from tests.support.queries import get_attempt_id, get_transitions, reload
-from tests.support.routing import bind_role
+from tests.support.roles import bind_role
 from tests.support.transitions import cancel
 from tests.support.waiting import lock_contacts, other_sessions, wait_until
 from tests.support.worker import LocalWorker

@@ -11,7 +11,7 @@ from django.core.handlers.wsgi import WSGIHandler
 from django.core.servers.basehttp import ThreadedWSGIServer, WSGIRequestHandler
 from django.http import HttpRequest, HttpResponse
 
-from tests.support.routing import role
+from tests.support.roles import role
 from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:

@@ -33,7 +33,7 @@ from exports.models import (
     Tenant,
 )
 from exports.states import EventKind, Status
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 
 LIST = "/admin/exports/exportjob/"
 EXPORT_PAGES = {

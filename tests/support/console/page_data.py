@@ -28,7 +28,7 @@ from tests.support.factories import (
     issue_token,
 )
 from tests.support.privacy import suppress
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.transitions import backdate_creation, cancel
 
 

@@ -12,7 +12,7 @@ import pytest
 from exports.access import GROUPS
 from exports.actions import bulk_action
 from tests.support.factories import UserFactory
-from tests.support.routing import RoleClient, run_as
+from tests.support.roles import RoleClient, run_as
 
 EXPORTS = "/admin/exports/exportjob/"
 REPLACEMENT_ANSWERS = {

@@ -17,7 +17,7 @@ from tests.support.waiting import WAIT_TIMEOUT_SECONDS
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-ALIAS_OF: dict[str, str] = {
+ALIAS_BY_ROLE: dict[str, str] = {
     Role.OWNER: "default",
     Role.API: "api",
     Role.WORKER: "worker",

@@ -20,7 +20,7 @@ from factory.django import DjangoModelFactory
 from exports.contacts.store import save_contacts
 from exports.models import Client, ClientToken, Membership, Tenant
 from tests.support.constants import EXPORTS_URL, PASSWORD, TOTP_SECRET
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 
 
 def unique_name(prefix: str) -> factory.LazyFunction:

@@ -12,7 +12,7 @@ from exports.models import Channel, FeedEvent, Interval, RefusedEvent, Subscript
 from exports.notifications.subscribe import subscribe
 from exports.states import FeedKind
 from tests.support.factories.accounts import TenantFactory, UserFactory
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 
 
 class SubscriptionFactory(DjangoModelFactory[Subscription]):

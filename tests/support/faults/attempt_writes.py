@@ -16,7 +16,7 @@ from exports.worker.writes import AttemptWrites, FinalWriteResult
 from tests.support.constants import WORKER_ID
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.queries import reload
-from tests.support.routing import bind_role
+from tests.support.roles import bind_role
 from tests.support.transitions import cancel
 
 if TYPE_CHECKING:

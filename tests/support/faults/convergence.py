@@ -13,7 +13,7 @@ from reconciliation import recovery
 from tests.support.audit import find_violations
 from tests.support.factories import Recipient
 from tests.support.faults.scenarios import wake
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.transitions import expire_lease
 
 if TYPE_CHECKING:

@@ -27,7 +27,7 @@ from reconciliation.polling import poll_destination
 from tests.support import transitions
 from tests.support.constants import ACTOR, CLOSED_PORT, CONTENT
 from tests.support.factories import ExportFactory, HoldFactory, Recipient, RecipientFactory
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 from tests.support.transitions import expire_lease
 
 if TYPE_CHECKING:

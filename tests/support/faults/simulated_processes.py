@@ -20,7 +20,7 @@ from reconciliation import recovery
 from tests.support.constants import ACTOR
 from tests.support.faults.failpoint_list import all_points
 from tests.support.faults.scenarios import wake
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping

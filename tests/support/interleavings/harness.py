@@ -10,7 +10,7 @@ from django.db import connections
 
 from exports.operations.audit import RULES
 from exports.states import Role
-from tests.support.database.sessions import ALIAS_OF
+from tests.support.database.sessions import ALIAS_BY_ROLE
 from tests.support.interleavings.exports import NAMES, Job, Lease, uid
 from tests.support.interleavings.loader import IN_BYSTANDERS, SCHEMA, UNDO, script
 from tests.support.interleavings.sessions import RESPONSE_TIMEOUT_SECONDS, Result, Session, wait_for_any
@@ -78,7 +78,7 @@ class Harness:
         self.owner.execute(SCHEMA + _PREPARE)
 
     def _connect(self, role: Role) -> Session:
-        parameters = connections[ALIAS_OF[role]].get_connection_params()
+        parameters = connections[ALIAS_BY_ROLE[role]].get_connection_params()
         return Session({name: parameters[name] for name in ("host", "port", "dbname", "user", "password")})
 
     def session(self, index: int, role: Role) -> Session:

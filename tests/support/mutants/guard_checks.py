@@ -17,7 +17,7 @@ from tests.support import transitions
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory
 from tests.support.queries import get_attempt_id, get_terms
 from tests.support.recovery import requeue
-from tests.support.routing import run_as
+from tests.support.roles import run_as
 
 FIXED = "people.csv"
 KEYED = "contacts-{key}.csv"

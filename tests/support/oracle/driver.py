@@ -50,7 +50,7 @@ from tests.support.factories import DestinationFactory, DestinationSecretFactory
 from tests.support.oracle.model import IDS, Terms, Values
 from tests.support.oracle.partner import PUBLIC_KEY
 from tests.support.queries import get_export
-from tests.support.routing import role, run_as
+from tests.support.roles import role, run_as
 from tests.support.worker import LocalWorker
 
 USER = "user:oracle"

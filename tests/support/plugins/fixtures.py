@@ -21,7 +21,7 @@ from tests.support.audit import find_violations
 from tests.support.factories import DestinationFactory, Recipient, RecipientFactory, TenantFactory
 from tests.support.faults.wire_proxy import WireProxy
 from tests.support.plugins.summary import SUMMARY_COUNTS
-from tests.support.routing import RoleClient
+from tests.support.roles import RoleClient
 from tests.support.waiting import other_sessions, wait_until
 from tests.support.worker import LocalWorker
 
