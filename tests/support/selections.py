@@ -6,8 +6,8 @@ from typing import Any
 from config.dev.partner import PartnerAccount
 from exports.contacts.store import save_contacts
 from exports.models import ClientScope, ExportJob
+from tests.support.export_series import ExportSeries
 from tests.support.factories import ApiTestClientFactory
-from tests.support.sequences import Series
 from tests.support.worker import LocalWorker
 
 CONTACTS = {
@@ -18,7 +18,7 @@ CONTACTS = {
 }
 
 
-class GermanList(Series):
+class GermanPartner(ExportSeries):
     """A test partner whose contract selects only contacts in Germany.
 
     The contacts `ann`, `bob` and `cy` are selected, and `dee` is excluded.

@@ -11,10 +11,10 @@ from exports.states import EventKind, Status
 from tests.support import decisions, transitions
 from tests.support.console.pages import fields_of, run_bulk_actions, sign_in_as, text_of
 from tests.support.constants import ALIASES, CONTENT, SHA256
+from tests.support.export_series import ExportSeries
 from tests.support.factories import BatchState, DestinationFactory, ExportBatchFactory, ExportFactory
 from tests.support.queries import reload
 from tests.support.roles import RoleClient
-from tests.support.sequences import Series
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -223,8 +223,8 @@ def test_bulk_reconciliation_is_denied_to_operators(operator: RoleClient, approv
 def test_file_of_a_replacement_does_not_prove_that_the_original_arrived(
     partner: PartnerAccount, local_worker: LocalWorker, *, has_hash: bool
 ) -> None:
-    series = Series(partner, local_worker)
-    lost = series.lose()
+    series = ExportSeries(partner, local_worker)
+    lost = series.run_and_lose_file()
     created = decisions.replacement(lost)
     assert isinstance(created, Created)
     delivered = series.deliver(created.job)

@@ -15,9 +15,9 @@ from exports.states import BaselineChoice
 from tests.support.console.pages import EXPORTS, get_choices, sign_in_as, text_of
 from tests.support.constants import ALIASES
 from tests.support.contracts import get_active_version_id, propose
+from tests.support.export_series import ExportSeries
 from tests.support.factories import TenantFactory
 from tests.support.recovery import recover
-from tests.support.sequences import Series
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -27,13 +27,15 @@ APPROVE = {"do": "approve", "reason": "As agreed."}
 
 
 @pytest.fixture
-def series(partner: PartnerAccount, local_worker: LocalWorker) -> Series:
-    series = Series(partner, local_worker, only_changes=True, key_column="external_id", columns=COLUMNS, header=False)
+def series(partner: PartnerAccount, local_worker: LocalWorker) -> ExportSeries:
+    series = ExportSeries(
+        partner, local_worker, only_changes=True, key_column="external_id", columns=COLUMNS, header=False
+    )
     series.deliver()
     return series
 
 
-def propose_change(series: Series, **changes: Any) -> str:
+def propose_change(series: ExportSeries, **changes: Any) -> str:
     contract = Contract.model_validate(series.recipient.contract.terms | changes)
     return version_url(propose(series.recipient.destination, contract=contract))
 
@@ -42,7 +44,7 @@ def propose_change(series: Series, **changes: Any) -> str:
     ("choice", "marker"), [(BaselineChoice.SAME_LIST, ",changed"), (BaselineChoice.NEW_LIST, ",new")]
 )
 def test_approver_must_choose_the_delta_baseline_when_the_delivery_folder_changes(
-    series: Series, choice: BaselineChoice, marker: str
+    series: ExportSeries, choice: BaselineChoice, marker: str
 ) -> None:
     (live := series.recipient.inbox / "live").mkdir()
     approver = sign_in_as("Export administrators", series.recipient.tenant)
@@ -56,7 +58,7 @@ def test_approver_must_choose_the_delta_baseline_when_the_delivery_folder_change
     assert [file.read_text().count(marker) for file in live.iterdir()] == [2]
 
 
-def test_changing_the_column_that_identifies_rows_requires_a_new_delta_baseline(series: Series) -> None:
+def test_changing_the_column_that_identifies_rows_requires_a_new_delta_baseline(series: ExportSeries) -> None:
     approver = sign_in_as("Export administrators", series.recipient.tenant)
     url = propose_change(series, key_column="email")
 
@@ -66,7 +68,7 @@ def test_changing_the_column_that_identifies_rows_requires_a_new_delta_baseline(
     assert series.path(series.deliver()).read_text() == ""
 
 
-def test_approval_page_warns_if_delivery_order_is_not_guaranteed(series: Series) -> None:
+def test_approval_page_warns_if_delivery_order_is_not_guaranteed(series: ExportSeries) -> None:
     approver = sign_in_as("Export administrators", series.recipient.tenant)
     warning = "order of files is not guaranteed"
 
@@ -75,7 +77,7 @@ def test_approval_page_warns_if_delivery_order_is_not_guaranteed(series: Series)
     assert warning in text_of(approver.get(propose_change(series, publishing="direct")))
 
 
-def test_operator_can_resend_all_contacts_to_a_partner_that_receives_deltas(series: Series) -> None:
+def test_operator_can_resend_all_contacts_to_a_partner_that_receives_deltas(series: ExportSeries) -> None:
     tenant = series.recipient.tenant
     destination = series.recipient.destination
     operator = sign_in_as("Export operators", tenant)
@@ -91,9 +93,9 @@ def test_operator_can_resend_all_contacts_to_a_partner_that_receives_deltas(seri
     assert AuditEntry.objects.filter(detail=data["reason"]).exists()
 
 
-def test_export_to_a_sequential_partner_can_be_run_again_but_not_replaced(series: Series) -> None:
+def test_export_to_a_sequential_partner_can_be_run_again_but_not_replaced(series: ExportSeries) -> None:
     user = sign_in_as("Export operators", series.recipient.tenant, is_superuser=True)
-    job = series.lose()
+    job = series.run_and_lose_file()
 
     page = user.get(f"{EXPORTS}{job.id}/change/")
 
@@ -102,7 +104,7 @@ def test_export_to_a_sequential_partner_can_be_run_again_but_not_replaced(series
     assert "cannot be replaced" in text_of(user.get(f"{EXPORTS}{job.id}/replace/"))
 
 
-def test_export_page_shows_that_the_partner_has_not_picked_up_the_previous_file(series: Series) -> None:
+def test_export_page_shows_that_the_partner_has_not_picked_up_the_previous_file(series: ExportSeries) -> None:
     series.change_contract(file_name="people.csv")
     series.deliver()
     job = series.run()

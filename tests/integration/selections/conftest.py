@@ -5,15 +5,15 @@ import pytest
 from config.dev.partner import PartnerAccount
 from tests.support.console.pages import sign_in_as
 from tests.support.roles import RoleClient
-from tests.support.selections import GermanList
+from tests.support.selections import GermanPartner
 from tests.support.worker import LocalWorker
 
 
 @pytest.fixture
-def german(partner: PartnerAccount, local_worker: LocalWorker) -> GermanList:
-    return GermanList(partner, local_worker)
+def german_partner(partner: PartnerAccount, local_worker: LocalWorker) -> GermanPartner:
+    return GermanPartner(partner, local_worker)
 
 
 @pytest.fixture
-def operator(german: GermanList) -> RoleClient:
-    return sign_in_as("Export operators", german.tenant, username="olga")
+def operator(german_partner: GermanPartner) -> RoleClient:
+    return sign_in_as("Export operators", german_partner.tenant, username="olga")

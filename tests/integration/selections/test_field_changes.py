@@ -15,7 +15,7 @@ from tests.support.contacts import delete, import_text, read_values, run_imports
 from tests.support.factories import ContractDraftFactory, DestinationFactory
 from tests.support.privacy import erase, suppress
 from tests.support.roles import RoleClient
-from tests.support.selections import GermanList
+from tests.support.selections import GermanPartner
 from tests.support.transitions import cancel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -24,12 +24,12 @@ BY_PHONE = {"field": "phone", "operator": "is", "values": ["+49 30 1234567"]}
 
 
 @pytest.fixture
-def manager(german: GermanList) -> RoleClient:
-    return sign_in_as("Contact managers", german.tenant)
+def manager(german_partner: GermanPartner) -> RoleClient:
+    return sign_in_as("Contact managers", german_partner.tenant)
 
 
-def get_field_url(german: GermanList, key: str, page: str = "") -> str:
-    return f"/admin/fields/{get_fields(german.tenant.id)[key].id}/{page}"
+def get_field_url(german_partner: GermanPartner, key: str, page: str = "") -> str:
+    return f"/admin/fields/{get_fields(german_partner.tenant.id)[key].id}/{page}"
 
 
 def confirm_change(manager: RoleClient, preview_url: str) -> ContactImport:
@@ -42,83 +42,87 @@ def confirm_change(manager: RoleClient, preview_url: str) -> ContactImport:
 
 @pytest.mark.parametrize("page", ["", "delete/"], ids=["conversion", "deletion"])
 def test_changing_the_email_field_is_refused_if_it_would_end_a_suppression(
-    german: GermanList, manager: RoleClient, page: str
+    german_partner: GermanPartner, manager: RoleClient, page: str
 ) -> None:
-    suppress(german.tenant, email="eve@example.org")
-    save_contacts(german.tenant.id, {"eve": {"email": "eve@example.org", "country": "DE"}})
-    url = get_field_url(german, "email", page)
+    suppress(german_partner.tenant, email="eve@example.org")
+    save_contacts(german_partner.tenant.id, {"eve": {"email": "eve@example.org", "country": "DE"}})
+    url = get_field_url(german_partner, "email", page)
 
     refused = confirm_change(manager, fill(manager, url, type="text").url)
 
-    assert german.receive(german.create()) == ["ann", "bob", "cy"]
+    assert german_partner.receive(german_partner.create()) == ["ann", "bob", "cy"]
     assert "suppressed only through an address in this field" in refused.detail
-    suppress(german.tenant, external_id="eve")
+    suppress(german_partner.tenant, external_id="eve")
     assert confirm_change(manager, fill(manager, url, type="text").url).status == ImportStatus.COMPLETED
 
 
-def test_suppression_applies_if_the_email_address_is_used_as_a_contact_id(german: GermanList) -> None:
-    suppress(german.tenant, email="eve@example.org")
-    erase(german.tenant, email="fay@example.org")
+def test_suppression_applies_if_the_email_address_is_used_as_a_contact_id(german_partner: GermanPartner) -> None:
+    suppress(german_partner.tenant, email="eve@example.org")
+    erase(german_partner.tenant, email="fay@example.org")
 
-    import_text(german.tenant, "id,country\nEve@example.org,DE\nfay@example.org,DE\ngus@example.org,DE\n")
+    import_text(german_partner.tenant, "id,country\nEve@example.org,DE\nfay@example.org,DE\ngus@example.org,DE\n")
 
-    assert german.receive(german.create()) == ["ann", "bob", "cy", "gus@example.org"]
-    assert "fay@example.org" not in read_values(german.tenant, "country")
+    assert german_partner.receive(german_partner.create()) == ["ann", "bob", "cy", "gus@example.org"]
+    assert "fay@example.org" not in read_values(german_partner.tenant, "country")
 
 
 def test_erasure_removes_personal_values_from_filters_on_a_renamed_field(
-    german: GermanList, manager: RoleClient
+    german_partner: GermanPartner, manager: RoleClient
 ) -> None:
-    cancel(german.create(selection={"conditions": [BY_PHONE]}))
-    ContractDraftFactory.create(destination=german.destination, base_version=1, changes={"filters": [BY_PHONE]})
-    assert fill(manager, get_field_url(german, "phone"), key="mobile").status_code == 302
+    cancel(german_partner.create(selection={"conditions": [BY_PHONE]}))
+    ContractDraftFactory.create(destination=german_partner.destination, base_version=1, changes={"filters": [BY_PHONE]})
+    assert fill(manager, get_field_url(german_partner, "phone"), key="mobile").status_code == 302
 
-    erase(german.tenant, external_id="cy")
+    erase(german_partner.tenant, external_id="cy")
 
     conditions = [*Selection.objects.get().conditions, *ContractDraft.objects.get().changes["filters"]]
     assert [(each["field"], each["values"]) for each in conditions] == [("mobile", [])] * 2
 
 
 def test_deleting_a_field_clears_the_values_of_filter_conditions_on_that_field(
-    german: GermanList, manager: RoleClient, operator: RoleClient
+    german_partner: GermanPartner, manager: RoleClient, operator: RoleClient
 ) -> None:
-    job = german.create(selection={"conditions": [BY_PHONE]})
+    job = german_partner.create(selection={"conditions": [BY_PHONE]})
     cancel(job)
 
-    confirm_change(manager, fill(manager, get_field_url(german, "phone", "delete/")).url)
+    confirm_change(manager, fill(manager, get_field_url(german_partner, "phone", "delete/")).url)
 
     assert Selection.objects.get().conditions[0]["values"] == []
     assert fill(operator, operator.get(f"{EXPORTS}{job.id}/again/")["Location"], confirmed="yes").status_code == 400
 
 
-def test_erasure_removes_personal_values_from_filters_even_if_the_contact_was_deleted(german: GermanList) -> None:
-    DestinationFactory.create(tenant=german.tenant, approved=True, terms={"columns": ["phone"]})
-    german.create(selection={"conditions": [BY_PHONE]})
-    delete(german.tenant, "cy")
+def test_erasure_removes_personal_values_from_filters_even_if_the_contact_was_deleted(
+    german_partner: GermanPartner,
+) -> None:
+    DestinationFactory.create(tenant=german_partner.tenant, approved=True, terms={"columns": ["phone"]})
+    german_partner.create(selection={"conditions": [BY_PHONE]})
+    delete(german_partner.tenant, "cy")
 
-    erase(german.tenant, external_id="cy")
+    erase(german_partner.tenant, external_id="cy")
 
     assert Selection.objects.get().conditions[0]["values"] == []
 
 
 def test_pending_field_deletion_fails_if_another_field_has_taken_over_the_field_key(
-    german: GermanList, manager: RoleClient
+    german_partner: GermanPartner, manager: RoleClient
 ) -> None:
-    preview_url = fill(manager, get_field_url(german, "city", "delete/")).url
+    preview_url = fill(manager, get_field_url(german_partner, "city", "delete/")).url
     run_imports()
-    fill(manager, get_field_url(german, "city"), key="town")
-    fill(manager, get_field_url(german, "email"), key="city")
+    fill(manager, get_field_url(german_partner, "city"), key="town")
+    fill(manager, get_field_url(german_partner, "email"), key="city")
 
     assert confirm_change(manager, preview_url).status == ImportStatus.FAILED
-    assert read_values(german.tenant, "city")["ann"] == "ann@example.org"
+    assert read_values(german_partner.tenant, "city")["ann"] == "ann@example.org"
 
 
-def test_erasure_keeps_a_filter_condition_on_an_email_address_that_many_contacts_share(german: GermanList) -> None:
+def test_erasure_keeps_a_filter_condition_on_an_email_address_that_many_contacts_share(
+    german_partner: GermanPartner,
+) -> None:
     placeholder = {"email": "none@example.org", "country": "DE"}
-    save_contacts(german.tenant.id, {f"P{number}": placeholder for number in range(MAX_MATCHES + 1)})
+    save_contacts(german_partner.tenant.id, {f"P{number}": placeholder for number in range(MAX_MATCHES + 1)})
     condition = {"field": "email", "operator": "is_not", "values": ["none@example.org"]}
-    job = german.create(selection={"conditions": [condition]})
+    job = german_partner.create(selection={"conditions": [condition]})
 
-    erase(german.tenant, external_id="P0")
+    erase(german_partner.tenant, external_id="P0")
 
-    assert german.receive(job) == ["ann", "bob", "cy"]
+    assert german_partner.receive(job) == ["ann", "bob", "cy"]

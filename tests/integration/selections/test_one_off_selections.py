@@ -27,7 +27,7 @@ from tests.support.docs.pages import find_code_blocks
 from tests.support.factories import ContactFactory, ContractFactory, DestinationFactory, ScheduleFactory, TenantFactory
 from tests.support.privacy import erase
 from tests.support.roles import RoleClient, run_as
-from tests.support.selections import GermanList
+from tests.support.selections import GermanPartner
 from tests.support.transitions import cancel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -44,84 +44,84 @@ def run_schedule() -> Any:
     return ExportJob.objects.latest("created_at")
 
 
-def test_contact_selection_narrows_the_contacts_that_the_contract_allows(german: GermanList) -> None:
+def test_contact_selection_narrows_the_contacts_that_the_contract_allows(german_partner: GermanPartner) -> None:
     both = {"conditions": [BERLIN], "external_ids": ["bob", "cy", "dee"]}
 
-    assert german.receive(german.create()) == ["ann", "bob", "cy"]
-    assert german.receive(german.create(selection={"external_ids": ["bob", "dee"]})) == ["bob"]
-    assert german.receive(german.create(selection={"conditions": [BERLIN]})) == ["ann", "cy"]
-    assert german.receive(german.create(selection=both)) == ["cy"]
-    assert german.receive(german.create()) == ["ann", "bob", "cy"]
+    assert german_partner.receive(german_partner.create()) == ["ann", "bob", "cy"]
+    assert german_partner.receive(german_partner.create(selection={"external_ids": ["bob", "dee"]})) == ["bob"]
+    assert german_partner.receive(german_partner.create(selection={"conditions": [BERLIN]})) == ["ann", "cy"]
+    assert german_partner.receive(german_partner.create(selection=both)) == ["cy"]
+    assert german_partner.receive(german_partner.create()) == ["ann", "bob", "cy"]
 
 
-def test_unknown_contact_ids_in_a_selection_are_reported_and_match_no_contacts(german: GermanList) -> None:
+def test_unknown_contact_ids_in_a_selection_are_reported_and_match_no_contacts(german_partner: GermanPartner) -> None:
     ContactFactory.create(external_id="of-another-tenant", country="DE")
-    german.change_contract(send_empty=True)
+    german_partner.change_contract(send_empty=True)
 
-    body = german.post(selection={"external_ids": ["typo", "of-another-tenant"]}).json()
+    body = german_partner.post(selection={"external_ids": ["typo", "of-another-tenant"]}).json()
 
     assert body["unknown_ids"] == ["of-another-tenant", "typo"]
     assert body["selection"] == {"conditions": [], "listed_count": 0, "unknown_count": 2, "erased_count": 0}
-    assert german.receive(ExportJob.objects.get()) == []
+    assert german_partner.receive(ExportJob.objects.get()) == []
 
 
-def test_empty_or_invalid_selection_creates_nothing(german: GermanList) -> None:
+def test_empty_or_invalid_selection_creates_nothing(german_partner: GermanPartner) -> None:
     changes: list[Any] = [{"field": "town"}, {"values": []}, {"operator": "before"}, {"negate": True}]
     selections: list[Any] = [None, {}, {"conditions": []}, {"external_ids": []}, {"ids": ["ann"]}]
     selections.append({"external_ids": ["ann"] * (MAX_LISTED_CONTACTS + 1)})
 
     for selection in [*selections, *({"conditions": [BERLIN | change]} for change in changes)]:
-        assert list(german.post(selection=selection).json()["fields"]) == ["selection"]
+        assert list(german_partner.post(selection=selection).json()["fields"]) == ["selection"]
 
     assert (ExportJob.objects.count(), Selection.objects.count()) == (0, 0)
 
 
-def test_idempotent_retry_must_repeat_the_original_selection(german: GermanList) -> None:
-    job_id = str(german.create(selection={"external_ids": ["ann", "bob"]}).id)
-    delete(german.tenant, "bob")
-    german.change_contract(file_name="people.csv")
+def test_idempotent_retry_must_repeat_the_original_selection(german_partner: GermanPartner) -> None:
+    job_id = str(german_partner.create(selection={"external_ids": ["ann", "bob"]}).id)
+    delete(german_partner.tenant, "bob")
+    german_partner.change_contract(file_name="people.csv")
 
-    assert german.post(id=job_id, selection={"external_ids": ["bob", "ann"]}).status_code == 200
-    assert german.post(id=job_id, selection={"external_ids": ["ann"]}).status_code == 409
-    assert german.post(id=job_id).status_code == 409
+    assert german_partner.post(id=job_id, selection={"external_ids": ["bob", "ann"]}).status_code == 200
+    assert german_partner.post(id=job_id, selection={"external_ids": ["ann"]}).status_code == 409
+    assert german_partner.post(id=job_id).status_code == 409
     assert Selection.objects.count() == 1
 
 
-def test_replacement_export_inherits_the_contact_selection(german: GermanList) -> None:
-    original = german.lose(german.create(selection={"external_ids": ["bob"]}))
+def test_replacement_export_inherits_the_contact_selection(german_partner: GermanPartner) -> None:
+    original = german_partner.run_and_lose_file(german_partner.create(selection={"external_ids": ["bob"]}))
 
     result = decisions.replacement(original)
 
     assert isinstance(result, Created)
-    assert german.receive(result.job) == ["bob"]
-    assert german.api_client.get(f"{result.job.id}/receipt/").json()["selection"]["listed_count"] == 1
+    assert german_partner.receive(result.job) == ["bob"]
+    assert german_partner.api_client.get(f"{result.job.id}/receipt/").json()["selection"]["listed_count"] == 1
 
 
 @pytest.mark.parametrize("terms", [{"file_name": "people.csv"}, {"only_changes": True, "key_column": "external_id"}])
 def test_one_off_contact_selection_is_rejected_if_the_destination_is_sequential(
-    german: GermanList, operator: RoleClient, terms: dict[str, Any]
+    german_partner: GermanPartner, operator: RoleClient, terms: dict[str, Any]
 ) -> None:
     selection = {"external_ids": ["ann"]}
-    other = DestinationFactory.create(tenant=german.tenant)
-    ContractFactory.create(destination=other, account=german.account, active=True)
-    queued = german.create(selection=selection)
-    moved = german.create(selection=selection, destination_id=str(other.id))
-    partner_id = str(german.destination.id)
+    other = DestinationFactory.create(tenant=german_partner.tenant)
+    ContractFactory.create(destination=other, account=german_partner.account, active=True)
+    queued = german_partner.create(selection=selection)
+    moved = german_partner.create(selection=selection, destination_id=str(other.id))
+    partner_id = str(german_partner.destination.id)
 
-    german.change_contract(**terms)
-    german.api_client.post({"destination_id": partner_id, "expected_version": 1}, f"{moved.id}/terms/")
+    german_partner.change_contract(**terms)
+    german_partner.api_client.post({"destination_id": partner_id, "expected_version": 1}, f"{moved.id}/terms/")
 
-    assert german.post(selection=selection).json()["fields"] == {"selection": [SEQUENTIAL]}
+    assert german_partner.post(selection=selection).json()["fields"] == {"selection": [SEQUENTIAL]}
     assert SEQUENTIAL in text_of(fill(operator, START, destination=partner_id, external_ids="ann"))
-    assert [german.run(job).status for job in (queued, moved)] == [Status.REJECTED] * 2
+    assert [german_partner.run(job).status for job in (queued, moved)] == [Status.REJECTED] * 2
     assert list(ExportRejection.objects.values_list("reasons", flat=True)) == [[SEQUENTIAL]] * 2
-    assert german.recipient.list_files() == []
+    assert german_partner.recipient.list_files() == []
 
 
 def test_operator_can_review_and_export_a_contact_selection_in_the_console(
-    german: GermanList, operator: RoleClient
+    german_partner: GermanPartner, operator: RoleClient
 ) -> None:
-    german.change_contract(console_cancellation_seconds=0)
+    german_partner.change_contract(console_cancellation_seconds=0)
     User.objects.get(username="olga").groups.add(Group.objects.get(name="Contact managers"))  # may see the count
     with_row = fill(operator, START, edit="filters-add", external_ids="ann\r\nbob\r\n\r\ntypo")
 
@@ -133,7 +133,7 @@ def test_operator_can_review_and_export_a_contact_selection_in_the_console(
     for _ in range(2):
         page = operator.post(START, fields_of(review) | {"confirmed": "yes"}, follow=True)
     assert "City is Berlin" in text_of(page)
-    assert german.receive(ExportJob.objects.get()) == ["ann"]
+    assert german_partner.receive(ExportJob.objects.get()) == ["ann"]
 
 
 def test_new_export_form_is_rejected_if_the_management_data_of_its_filter_formset_is_missing(
@@ -145,107 +145,111 @@ def test_new_export_form_is_rejected_if_the_management_data_of_its_filter_formse
     assert operator.post(START, fields).status_code == 400
 
 
-def test_rerunning_an_export_keeps_its_selection(german: GermanList, operator: RoleClient) -> None:
-    german.change_contract(console_cancellation_seconds=0)
-    first = german.create(selection={"conditions": [BERLIN], "external_ids": ["ann", "bob"]})
+def test_rerunning_an_export_keeps_its_selection(german_partner: GermanPartner, operator: RoleClient) -> None:
+    german_partner.change_contract(console_cancellation_seconds=0)
+    first = german_partner.create(selection={"conditions": [BERLIN], "external_ids": ["ann", "bob"]})
     cancel(first)
     url = operator.get(f"{EXPORTS}{first.id}/again/")["Location"]
 
     fill(operator, url, confirmed="yes")
 
-    assert german.receive(ExportJob.objects.exclude(id=first.id).get()) == ["ann"]
+    assert german_partner.receive(ExportJob.objects.exclude(id=first.id).get()) == ["ann"]
     assert sign_in_as("Export operators", TenantFactory.create()).get(url).status_code == 404
     assert operator.get(START, {"selection": str(uuid.uuid4())}).status_code == 404
 
 
-def test_schedule_edit_applies_to_later_runs_only(german: GermanList) -> None:
-    web_client = sign_in_as("Export administrators", german.tenant)
+def test_schedule_edit_applies_to_later_runs_only(german_partner: GermanPartner) -> None:
+    web_client = sign_in_as("Export administrators", german_partner.tenant)
     assert "Unknown IDs (1): typo" in text_of(fill(web_client, ADD_SCHEDULE, at="06:00", external_ids="ann\ntypo"))
     page = fill(web_client, ADD_SCHEDULE, at="06:00", external_ids="ann")["Location"]
     first = run_schedule()
 
     fill(web_client, page, external_ids="bob")
 
-    assert german.receive(first) == ["ann"]
-    assert german.receive(run_schedule()) == ["ann", "bob"]
+    assert german_partner.receive(first) == ["ann"]
+    assert german_partner.receive(run_schedule()) == ["ann", "bob"]
     fill(web_client, page, keep_list="")
-    assert german.receive(run_schedule()) == ["ann", "bob", "cy"]
+    assert german_partner.receive(run_schedule()) == ["ann", "bob", "cy"]
 
 
-def test_schedule_exports_no_contacts_once_all_of_its_selected_contacts_are_deleted(german: GermanList) -> None:
-    german.change_contract(send_empty=True)
-    web_client = sign_in_as("Export administrators", german.tenant)
+def test_schedule_exports_no_contacts_once_all_of_its_selected_contacts_are_deleted(
+    german_partner: GermanPartner,
+) -> None:
+    german_partner.change_contract(send_empty=True)
+    web_client = sign_in_as("Export administrators", german_partner.tenant)
     page = fill(web_client, ADD_SCHEDULE, at="06:00", external_ids="ann")["Location"]
-    delete(german.tenant, "ann")
+    delete(german_partner.tenant, "ann")
 
     assert fill(web_client, page, at="07:00").status_code == 302
 
-    assert german.receive(run_schedule()) == []
+    assert german_partner.receive(run_schedule()) == []
 
 
-def test_selection_example_in_the_integration_guide_works(german: GermanList) -> None:
+def test_selection_example_in_the_integration_guide_works(german_partner: GermanPartner) -> None:
     (example,) = (
         block for block in find_code_blocks(PROJECT / "docs/integrating.md", "json") if '"selection"' in block
     )
 
-    assert german.receive(german.create(**json.loads(example))) == ["ann"]
+    assert german_partner.receive(german_partner.create(**json.loads(example))) == ["ann"]
 
 
-def test_erasure_removes_only_the_erased_person_from_a_selection(german: GermanList) -> None:
+def test_erasure_removes_only_the_erased_person_from_a_selection(german_partner: GermanPartner) -> None:
     addresses = ["ann@example.org", "CY@Example.org", "stranger@example.org"]
     by_email = {"field": "email", "operator": "one_of", "values": addresses}
     by_id = {"field": "external_id", "operator": "one_of", "values": ["ann", "cy"]}
     requested = {"conditions": [BERLIN, by_email, by_id], "external_ids": ["ann", "cy"]}
-    job = german.create(selection=requested)
+    job = german_partner.create(selection=requested)
 
-    erase(german.tenant, external_id="cy")
-    erase(german.tenant, email="stranger@example.org")
+    erase(german_partner.tenant, external_id="cy")
+    erase(german_partner.tenant, email="stranger@example.org")
 
-    retry = german.post(id=str(job.id), selection=requested)
+    retry = german_partner.post(id=str(job.id), selection=requested)
     stored = retry.json()["selection"]
     assert [condition["values"] for condition in stored["conditions"]] == [["berlin"], ["ann@example.org"], ["ann"]]
     assert (retry.status_code, stored["listed_count"], stored["erased_count"]) == (200, 1, 4)
-    assert german.receive(job) == ["ann"]
+    assert german_partner.receive(job) == ["ann"]
 
 
 def test_export_is_rejected_if_an_erasure_removes_the_last_value_of_a_filter_condition(
-    german: GermanList, operator: RoleClient
+    german_partner: GermanPartner, operator: RoleClient
 ) -> None:
-    job = german.create(
+    job = german_partner.create(
         selection={"conditions": [{"field": "phone", "operator": "is", "values": ["+49 (30) 1234567"]}]}
     )
 
-    erase(german.tenant, external_id="cy")
+    erase(german_partner.tenant, external_id="cy")
 
     assert Selection.objects.get().conditions[0]["values"] == []
-    assert (german.run(job).status, german.recipient.list_files()) == (Status.REJECTED, [])
+    assert (german_partner.run(job).status, german_partner.recipient.list_files()) == (Status.REJECTED, [])
     assert ERASED in text_of(operator.get(f"{EXPORTS}{job.id}/change/"))
     assert fill(operator, operator.get(f"{EXPORTS}{job.id}/again/")["Location"], confirmed="yes").status_code == 400
 
 
 def test_field_cannot_be_deleted_while_the_selection_of_an_unfinished_export_or_a_schedule_uses_it(
-    german: GermanList,
+    german_partner: GermanPartner,
 ) -> None:
-    manager = sign_in_as("Contact managers", german.tenant)
-    url = f"/admin/fields/{get_fields(german.tenant.id)['city'].id}/delete/"
-    job = german.create(selection={"conditions": [BERLIN]})
+    manager = sign_in_as("Contact managers", german_partner.tenant)
+    url = f"/admin/fields/{get_fields(german_partner.tenant.id)['city'].id}/delete/"
+    job = german_partner.create(selection={"conditions": [BERLIN]})
     assert "is used by an unfinished export" in text_of(fill(manager, url))
 
-    german.deliver(job)
+    german_partner.deliver(job)
     assert fill(manager, url).status_code == 302
 
-    ScheduleFactory.create(destination=german.destination, selection=Selection.objects.get())
+    ScheduleFactory.create(destination=german_partner.destination, selection=Selection.objects.get())
     assert "is used by a schedule" in text_of(fill(manager, url))
 
 
-def test_schedule_can_have_filter_conditions_unless_the_destination_is_sequential(german: GermanList) -> None:
-    web_client = sign_in_as("Export administrators", german.tenant)
+def test_schedule_can_have_filter_conditions_unless_the_destination_is_sequential(
+    german_partner: GermanPartner,
+) -> None:
+    web_client = sign_in_as("Export administrators", german_partner.tenant)
     form = {"at": "06:00", "filters-TOTAL_FORMS": "1", **BERLIN_ROW}
     assert fill(web_client, ADD_SCHEDULE, **form).status_code == 302
-    assert german.receive(run_schedule()) == ["ann", "cy"]
+    assert german_partner.receive(run_schedule()) == ["ann", "cy"]
 
-    german.change_contract(file_name="people.csv")
+    german_partner.change_contract(file_name="people.csv")
 
     assert SEQUENTIAL in text_of(fill(web_client, ADD_SCHEDULE, **form))
-    assert german.run(run_schedule()).status == Status.REJECTED
-    assert "people.csv" not in german.recipient.list_files()
+    assert german_partner.run(run_schedule()).status == Status.REJECTED
+    assert "people.csv" not in german_partner.recipient.list_files()

@@ -24,7 +24,7 @@ from tests.support.console.pages import EXPORTS, fields_of, fill, text_of
 from tests.support.constants import ALIASES
 from tests.support.factories import ContractFactory, DestinationFactory, HoldFactory, ScheduleFactory
 from tests.support.roles import RoleClient, run_as
-from tests.support.selections import GermanList
+from tests.support.selections import GermanPartner
 from tests.support.transitions import backdate_creation
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -55,116 +55,122 @@ def reach_start_time(job: ExportJob) -> None:
     Hold.objects.filter(job_id=job.id).update(until=ClockTimestamp())
 
 
-def test_export_is_re_enqueued_once_when_its_start_time_arrives(german: GermanList) -> None:
-    job = german.run(german.create(not_before=TOMORROW.isoformat()))
+def test_export_is_re_enqueued_once_when_its_start_time_arrives(german_partner: GermanPartner) -> None:
+    job = german_partner.run(german_partner.create(not_before=TOMORROW.isoformat()))
 
-    assert (job.status, job.attempt_count, german.recipient.list_files()) == (Status.QUEUED, 0, [])
-    assert datetime.fromisoformat(german.api_client.get(f"{job.id}/").json()["held"]["until"]) == TOMORROW
+    assert (job.status, job.attempt_count, german_partner.recipient.list_files()) == (Status.QUEUED, 0, [])
+    assert datetime.fromisoformat(german_partner.api_client.get(f"{job.id}/").json()["held"]["until"]) == TOMORROW
     assert (run_as("worker", run_once).woken, find_violations()) == (0, [])
 
     reach_start_time(job)
 
     assert [run_as("worker", run_once).woken for _ in range(2)] == [1, 0]
     assert OutboxMessage.objects.filter(job_id=job.id).count() == 2
-    assert german.receive(job) == ["ann", "bob", "cy"]
+    assert german_partner.receive(job) == ["ann", "bob", "cy"]
 
 
 def test_cancellation_window_depends_on_the_contract_and_on_how_the_export_was_started(
-    german: GermanList, operator: RoleClient
+    german_partner: GermanPartner, operator: RoleClient
 ) -> None:
     def windows() -> list[float]:
-        schedule = ScheduleFactory.create(destination=german.destination)
+        schedule = ScheduleFactory.create(destination=german_partner.destination)
         run_as("api", run_schedules.run)
         scheduled = ExportJob.objects.get(created_by=schedule.actor)
-        through_api = german.create(not_before="2020-01-01T00:00:00Z")
+        through_api = german_partner.create(not_before="2020-01-01T00:00:00Z")
         return [wait_seconds(job) for job in (start(operator), through_api, scheduled)]
 
     assert windows() == [60, 0, 0]
-    german.change_contract(console_cancellation_seconds=0, cancellation_seconds=300)
+    german_partner.change_contract(console_cancellation_seconds=0, cancellation_seconds=300)
     assert windows() == [0, 300, 300]
 
 
 def test_no_file_is_sent_if_the_export_is_canceled_within_the_cancellation_window(
-    german: GermanList, operator: RoleClient
+    german_partner: GermanPartner, operator: RoleClient
 ) -> None:
-    job = german.run(start(operator))
+    job = german_partner.run(start(operator))
     assert b"data-seconds-left" in operator.get(f"{EXPORTS}{job.id}/change/").content
 
     fill(operator, f"{EXPORTS}{job.id}/cancel/")
 
     assert "no longer waiting" in text_of(operator.post(f"{EXPORTS}{job.id}/send_now/", follow=True))
     assert run_as("worker", run_once).woken == 0
-    assert (german.run(job).status, german.recipient.list_files()) == (Status.CANCELED, [])
+    assert (german_partner.run(job).status, german_partner.recipient.list_files()) == (Status.CANCELED, [])
     assert not Hold.objects.filter(released_at=None).exists()
 
 
-def test_sending_an_export_early_re_enqueues_it_and_records_the_user(german: GermanList, operator: RoleClient) -> None:
-    job = german.run(start(operator))
+def test_sending_an_export_early_re_enqueues_it_and_records_the_user(
+    german_partner: GermanPartner, operator: RoleClient
+) -> None:
+    job = german_partner.run(start(operator))
 
     operator.post(f"{EXPORTS}{job.id}/send_now/")
 
     assert run_as("worker", run_once).woken == 1
-    assert german.receive(job) == ["ann", "bob", "cy"]
+    assert german_partner.receive(job) == ["ann", "bob", "cy"]
     assert Hold.objects.get(job_id=job.id).ended_by == "user:olga"
     assert operator.get(f"{EXPORTS}{job.id}/change/").status_code == 200
 
 
-def test_send_now_action_does_not_override_a_pause(german: GermanList, operator: RoleClient) -> None:
+def test_send_now_action_does_not_override_a_pause(german_partner: GermanPartner, operator: RoleClient) -> None:
     job = start(operator)
-    HoldFactory.create(destination=german.destination, reason="Moving.")
+    HoldFactory.create(destination=german_partner.destination, reason="Moving.")
 
     operator.post(f"{EXPORTS}{job.id}/send_now/")
 
-    assert german.run(job).status == Status.QUEUED
+    assert german_partner.run(job).status == Status.QUEUED
 
 
-def test_export_keeps_its_start_time_when_it_is_moved_to_another_destination(german: GermanList, settings: Any) -> None:
-    job = german.create(not_before=TOMORROW.isoformat())
-    other = DestinationFactory.create(tenant=german.tenant)
-    ContractFactory.create(destination=other, account=german.account, active=True)
+def test_export_keeps_its_start_time_when_it_is_moved_to_another_destination(
+    german_partner: GermanPartner, settings: Any
+) -> None:
+    job = german_partner.create(not_before=TOMORROW.isoformat())
+    other = DestinationFactory.create(tenant=german_partner.tenant)
+    ContractFactory.create(destination=other, account=german_partner.account, active=True)
     settings.EXPORTS = replace(settings.EXPORTS, policy=f"{__name__}.AllowEverything")
 
-    edited = german.api_client.post({"destination_id": str(other.id), "expected_version": 1}, f"{job.id}/terms/").json()
+    edited = german_partner.api_client.post(
+        {"destination_id": str(other.id), "expected_version": 1}, f"{job.id}/terms/"
+    ).json()
 
     assert (edited["version"], edited["held"]["scope"]) == (2, "export")
-    assert german.run(job).status == Status.QUEUED
+    assert german_partner.run(job).status == Status.QUEUED
     reach_start_time(job)
     assert run_as("worker", run_once).woken == 1
-    german.deliver(job)
+    german_partner.deliver(job)
 
 
 def test_exports_waiting_for_their_start_time_do_not_count_toward_the_concurrency_limit(
-    german: GermanList, operator: RoleClient
+    german_partner: GermanPartner, operator: RoleClient
 ) -> None:
-    german.change_contract(max_running=1)
+    german_partner.change_contract(max_running=1)
     reach_start_time(start(operator))
     start(operator)
 
     assert run_as("worker", run_once).woken == 1
 
 
-def test_file_is_dated_with_the_start_time_of_the_export(german: GermanList) -> None:
-    german.change_contract(file_name="c_{yyyy}{mm}{dd}_{key}.csv")
-    job = german.create(not_before=TOMORROW.isoformat())
+def test_file_is_dated_with_the_start_time_of_the_export(german_partner: GermanPartner) -> None:
+    german_partner.change_contract(file_name="c_{yyyy}{mm}{dd}_{key}.csv")
+    job = german_partner.create(not_before=TOMORROW.isoformat())
     Hold.objects.update(until=datetime(2020, 3, 4, 12, tzinfo=UTC))
 
-    assert german.path(german.deliver(job)).name.startswith("c_20200304_")
-    contract = Contract.model_validate(german.recipient.contract.terms)
+    assert german_partner.path(german_partner.deliver(job)).name.startswith("c_20200304_")
+    contract = Contract.model_validate(german_partner.recipient.contract.terms)
     assert run_as("api", find_file_time, job, contract).day == 4, "also for an export that no worker has read"
 
 
-def test_idempotent_retry_must_repeat_the_start_time(german: GermanList) -> None:
+def test_idempotent_retry_must_repeat_the_start_time(german_partner: GermanPartner) -> None:
     job_id = str(uuid.uuid4())
     later = TOMORROW + timedelta(hours=1)
     bodies = [{"not_before": at.isoformat()} for at in (TOMORROW, TOMORROW, later)]
 
-    assert [german.post(id=job_id, **body).status_code for body in (*bodies, {})] == [201, 200, 409, 409]
+    assert [german_partner.post(id=job_id, **body).status_code for body in (*bodies, {})] == [201, 200, 409, 409]
     assert Hold.objects.filter(cause=HoldCause.DELAYED).count() == 1
 
 
-def test_ambiguous_or_implausible_start_time_is_rejected(german: GermanList, operator: RoleClient) -> None:
+def test_ambiguous_or_implausible_start_time_is_rejected(german_partner: GermanPartner, operator: RoleClient) -> None:
     for not_before in (f"{TOMORROW:%Y-%m-%dT%H:%M}", "2999-01-01T00:00:00Z", None):
-        assert list(german.post(not_before=not_before).json()["fields"]) == ["not_before"]
+        assert list(german_partner.post(not_before=not_before).json()["fields"]) == ["not_before"]
     assert "This time is in the past." in text_of(fill(operator, START, not_before="2020-01-01T09:00"))
 
 
@@ -177,8 +183,8 @@ def test_console_interprets_the_start_time_in_the_time_zone_of_the_user(operator
     assert Hold.objects.get().until == TOMORROW - timedelta(hours=9)
 
 
-def test_export_that_waits_for_its_start_time_is_not_reported_as_late(german: GermanList) -> None:
-    job = german.create(not_before=TOMORROW.isoformat())
+def test_export_that_waits_for_its_start_time_is_not_reported_as_late(german_partner: GermanPartner) -> None:
+    job = german_partner.create(not_before=TOMORROW.isoformat())
     backdate_creation(job, 86_400)
 
     assert find_waiting(TenantScope(None)) == []

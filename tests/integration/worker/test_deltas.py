@@ -26,12 +26,12 @@ from tests.support import decisions, transitions
 from tests.support.audit import find_violations
 from tests.support.constants import ALIASES
 from tests.support.contacts import delete
+from tests.support.export_series import ExportSeries
 from tests.support.factories import ContactFactory, ExportFactory
 from tests.support.privacy import suppress
 from tests.support.queries import reload
 from tests.support.recovery import recover
 from tests.support.roles import run_as
-from tests.support.sequences import Series
 from tests.support.transitions import cancel
 from tests.support.worker import LocalWorker, paused_at
 
@@ -53,18 +53,18 @@ TWO = "000002"
 
 
 @pytest.fixture
-def series(partner: PartnerAccount, local_worker: LocalWorker) -> Series:
-    """Return a `Series` helper for a partner that receives deltas and already has a first file of two contacts."""
-    series = Series(partner, local_worker, **TERMS)
+def series(partner: PartnerAccount, local_worker: LocalWorker) -> ExportSeries:
+    """Return an `ExportSeries` for a partner that receives deltas and already has a first file of two contacts."""
+    series = ExportSeries(partner, local_worker, **TERMS)
     assert export(series) == ["000000,person0@example.org,new", "000001,person1@example.org,new"]
     return series
 
 
-def export(series: Series) -> list[str]:
+def export(series: ExportSeries) -> list[str]:
     return series.path(series.deliver()).read_text().splitlines()
 
 
-def save(series: Series, external_id: str, **values: str) -> None:
+def save(series: ExportSeries, external_id: str, **values: str) -> None:
     ContactFactory.create(tenant=series.recipient.tenant, external_id=external_id, **values)
 
 
@@ -73,7 +73,7 @@ def last_job() -> ExportJob:
     return job
 
 
-def respond(series: Series, job: ExportJob, suffix: str) -> None:
+def respond(series: ExportSeries, job: ExportJob, suffix: str) -> None:
     series.path(job, suffix).touch()
     series.poll()
 
@@ -84,7 +84,7 @@ def erase_keys(number: int, *dismissed: UUID) -> list[UUID]:
         return [destination_id for (destination_id,) in cursor.fetchall()]
 
 
-def test_delta_lists_removed_changed_and_added_contacts(series: Series) -> None:
+def test_delta_lists_removed_changed_and_added_contacts(series: ExportSeries) -> None:
     assert export(series) == []
     save(series, ZERO, email="new@example.org")
     delete(series.recipient.tenant, ONE)
@@ -95,14 +95,14 @@ def test_delta_lists_removed_changed_and_added_contacts(series: Series) -> None:
     assert find_violations() == []
 
 
-def test_suppressed_contact_gets_one_removal_row_without_data(series: Series) -> None:
+def test_suppressed_contact_gets_one_removal_row_without_data(series: ExportSeries) -> None:
     suppress(series.recipient.tenant, external_id=ONE)
 
     assert export(series) == ["000001,,gone"]
     assert export(series) == []
 
 
-def test_delta_removal_row_contains_no_contact_data_outside_the_key_column(series: Series) -> None:
+def test_delta_removal_row_contains_no_contact_data_outside_the_key_column(series: ExportSeries) -> None:
     columns = (
         {"value": "acme", "header": "Source", "format": "constant"},
         {"field": "email", "format": "sha256"},
@@ -117,14 +117,16 @@ def test_delta_removal_row_contains_no_contact_data_outside_the_key_column(serie
     assert series.path(series.deliver()).read_bytes() == b'1\r\n"acme","","+49301234567","-%"\r\n'
 
 
-def test_delta_omits_removed_contacts_if_it_has_no_change_marker_column(series: Series) -> None:
+def test_delta_omits_removed_contacts_if_it_has_no_change_marker_column(series: ExportSeries) -> None:
     series.change_contract(columns=("external_id", "email"))
     delete(series.recipient.tenant, ONE)
 
     assert export(series) == ["000000,person0@example.org"]
 
 
-def test_delta_uses_the_lowest_numbered_contact_if_contacts_have_the_same_key_column_value(series: Series) -> None:
+def test_delta_uses_the_lowest_numbered_contact_if_contacts_have_the_same_key_column_value(
+    series: ExportSeries,
+) -> None:
     series.change_contract(key_column="email")
     save(series, ONE, email="person0@example.org")
     save(series, TWO, email="")
@@ -137,7 +139,7 @@ def test_delta_uses_the_lowest_numbered_contact_if_contacts_have_the_same_key_co
     assert export(series) == ["000001,person0@example.org,changed"]
 
 
-def test_delta_that_would_remove_all_contacts_is_held(series: Series) -> None:
+def test_delta_that_would_remove_all_contacts_is_held(series: ExportSeries) -> None:
     series.change_contract(send_empty=False, max_removed_percent=20)
     assert export(series) == []
     delete(series.recipient.tenant)
@@ -153,15 +155,15 @@ def test_delta_that_would_remove_all_contacts_is_held(series: Series) -> None:
     assert export(series) == []
 
 
-def test_rows_of_delta_with_unknown_outcome_are_sent_again(series: Series) -> None:
+def test_rows_of_delta_with_unknown_outcome_are_sent_again(series: ExportSeries) -> None:
     save(series, ONE, email="new@example.org")
     save(series, TWO, email="two@example.org")
-    series.lose()
+    series.run_and_lose_file()
     assert export(series) == ["000001,new@example.org,changed", "000002,two@example.org,new"]
 
     save(series, ONE, email="brief@example.org")
     save(series, "brief")
-    series.lose()
+    series.run_and_lose_file()
     save(series, ONE, email="new@example.org")
     delete(series.recipient.tenant, "brief")
 
@@ -170,7 +172,7 @@ def test_rows_of_delta_with_unknown_outcome_are_sent_again(series: Series) -> No
 
 @pytest.mark.parametrize("cause", ["rejection", "correction"])
 def test_rows_are_sent_again_if_the_partner_rejects_their_delta_or_its_outcome_is_corrected_to_failed(
-    series: Series, cause: str
+    series: ExportSeries, cause: str
 ) -> None:
     series.change_contract(rejection_name="{name}.nak")
     save(series, ZERO, email="new@example.org")
@@ -188,9 +190,9 @@ def test_rows_are_sent_again_if_the_partner_rejects_their_delta_or_its_outcome_i
     assert export(series) == []
 
 
-def test_failed_delta_counts_as_received_only_after_it_is_corrected_to_completed(series: Series) -> None:
+def test_failed_delta_counts_as_received_only_after_it_is_corrected_to_completed(series: ExportSeries) -> None:
     save(series, TWO)
-    failed = series.lose()
+    failed = series.run_and_lose_file()
     assert decisions.reconcile(failed, Status.FAILED) is DecisionResult.RECORDED
     delete(series.recipient.tenant, TWO)
     assert export(series) == []
@@ -201,7 +203,7 @@ def test_failed_delta_counts_as_received_only_after_it_is_corrected_to_completed
     assert export(series) == ["000002,,gone"]
 
 
-def test_delta_is_rebuilt_if_the_format_of_its_key_column_changes_during_the_build(series: Series) -> None:
+def test_delta_is_rebuilt_if_the_format_of_its_key_column_changes_during_the_build(series: ExportSeries) -> None:
     series.change_contract(columns=("email", MARKER), key_column="email")
     export(series)
     delete(series.recipient.tenant, ONE)
@@ -226,7 +228,7 @@ def test_delta_is_rebuilt_if_the_format_of_its_key_column_changes_during_the_bui
     ],
 )
 def test_first_delta_to_a_new_folder_contains_all_contacts(
-    series: Series, choice: BaselineChoice, expected: str
+    series: ExportSeries, choice: BaselineChoice, expected: str
 ) -> None:
     (live := series.recipient.inbox / "live").mkdir()
     series.change_contract(baseline=choice, folder="/live")
@@ -237,21 +239,21 @@ def test_first_delta_to_a_new_folder_contains_all_contacts(
     assert [file.read_text() for file in live.iterdir()] == [expected]
 
 
-def test_request_to_resend_all_contacts_stays_pending_until_a_delta_is_delivered(series: Series) -> None:
+def test_request_to_resend_all_contacts_stays_pending_until_a_delta_is_delivered(series: ExportSeries) -> None:
     run_as("api", resend_all, series.recipient.destination.id)
-    assert decisions.reconcile(series.lose(), Status.FAILED) is DecisionResult.RECORDED
+    assert decisions.reconcile(series.run_and_lose_file(), Status.FAILED) is DecisionResult.RECORDED
 
     assert len(export(series)) == 2
     assert export(series) == []
 
 
-def test_delta_contains_all_contacts_after_a_column_header_is_changed(series: Series) -> None:
+def test_delta_contains_all_contacts_after_a_column_header_is_changed(series: ExportSeries) -> None:
     series.change_contract(columns=({"field": "external_id", "header": "ID"}, "email", MARKER), key_column="ID")
 
     assert export(series) == ["000000,person0@example.org,changed", "000001,person1@example.org,changed"]
 
 
-def test_late_committed_change_appears_in_next_delta(series: Series) -> None:
+def test_late_committed_change_appears_in_next_delta(series: ExportSeries) -> None:
     with psycopg.connect(**connection.get_connection_params()) as late:
         late.execute("UPDATE contacts SET originals[1] = 'late@example.org' WHERE external_id = '000000'")
         save(series, ONE, email="soon@example.org")
@@ -259,7 +261,7 @@ def test_late_committed_change_appears_in_next_delta(series: Series) -> None:
     assert export(series) == ["000000,late@example.org,changed"]
 
 
-def test_retention_deletes_unneeded_delta_baseline_rows(series: Series) -> None:
+def test_retention_deletes_unneeded_delta_baseline_rows(series: ExportSeries) -> None:
     for number in range(4):
         save(series, ONE, email=f"{number}@example.org")
         export(series)
@@ -273,12 +275,14 @@ def test_retention_deletes_unneeded_delta_baseline_rows(series: Series) -> None:
     assert (DeltaRow.objects.count(), DeltaFile.objects.count()) == (0, 0)
 
 
-def test_delta_key_of_an_erased_contact_is_kept_until_the_partner_acknowledges_the_removal(series: Series) -> None:
+def test_delta_key_of_an_erased_contact_is_kept_until_the_partner_acknowledges_the_removal(
+    series: ExportSeries,
+) -> None:
     series.change_contract(acknowledgment_name="{name}.ack", rejection_name="{name}.nak")
     number = Contact.objects.get(external_id=ONE).id
     pending = [series.recipient.destination.id]
     delete(series.recipient.tenant, ONE)
-    series.lose()
+    series.run_and_lose_file()
     for response in (".nak", ".ack"):
         assert erase_keys(number) == pending
         assert export(series) == ["000001,,gone"]
@@ -291,14 +295,14 @@ def test_delta_key_of_an_erased_contact_is_kept_until_the_partner_acknowledges_t
 
 
 def test_delta_key_of_a_contact_is_erased_immediately_if_the_pending_removal_at_the_partner_is_dismissed(
-    series: Series,
+    series: ExportSeries,
 ) -> None:
     assert erase_keys(Contact.objects.get(external_id=ONE).id, series.recipient.destination.id) == []
     assert [row.key for row in DeltaRow.objects.all()] == [ZERO]
 
 
 @pytest.mark.parametrize("steps", [15, pytest.param(40, marks=pytest.mark.soak)])
-def test_partner_has_the_selected_contacts_after_a_random_series_of_deltas(series: Series, steps: int) -> None:
+def test_partner_has_the_selected_contacts_after_a_random_series_of_deltas(series: ExportSeries, steps: int) -> None:
     """Each delivery randomly succeeds, fails, or has an unknown outcome that is reconciled later."""
     rng = random.Random(15)  # noqa: S311 - reproducible test data
     at_partner = {ZERO: "person0@example.org", ONE: "person1@example.org"}
@@ -327,7 +331,9 @@ def test_partner_has_the_selected_contacts_after_a_random_series_of_deltas(serie
             assert decisions.reconcile(reload(job), status) is DecisionResult.RECORDED
 
 
-def test_delta_rows_are_resent_if_a_delayed_poll_finds_that_the_partner_rejected_the_delta(series: Series) -> None:
+def test_delta_rows_are_resent_if_a_delayed_poll_finds_that_the_partner_rejected_the_delta(
+    series: ExportSeries,
+) -> None:
     series.change_contract(rejection_name="{name}.nak", acknowledgment_hours=24)
     save(series, TWO)
     lines = export(series)

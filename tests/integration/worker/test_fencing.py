@@ -19,10 +19,10 @@ from exports.worker.fencing import begin_fencing
 from reconciliation.actions import DecisionResult
 from tests.support import decisions
 from tests.support.constants import ALIASES
+from tests.support.export_series import ExportSeries
 from tests.support.factories import ContractFactory, ExportFactory, RecipientFactory
 from tests.support.queries import get_export
 from tests.support.roles import run_as
-from tests.support.sequences import Series
 from tests.support.transitions import about_to_publish, append_evidence
 from tests.support.worker import LocalWorker
 
@@ -58,7 +58,7 @@ def test_fencing_an_earlier_attempt_uses_the_folder_and_deadline_from_the_contra
 def test_identical_file_of_a_replacement_does_not_prove_that_the_fenced_original_export_was_delivered(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
-    series = Series(partner, local_worker)
+    series = ExportSeries(partner, local_worker)
     with series.freeze() as original:
         created = decisions.replacement(original)
         assert isinstance(created, Created)

@@ -24,11 +24,11 @@ from exports.states import Status
 from tests.support import decisions
 from tests.support.audit import find_violations
 from tests.support.constants import ALIASES
+from tests.support.export_series import ExportSeries
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, ScheduleFactory
 from tests.support.queries import get_attempt_id, reload
 from tests.support.recovery import recover
 from tests.support.roles import run_as
-from tests.support.sequences import Series
 from tests.support.transitions import expire_lease
 from tests.support.worker import LocalWorker, paused_at
 
@@ -39,8 +39,8 @@ CREATED_AT = datetime(2026, 1, 31, 23, 30, 5, tzinfo=UTC)
 
 
 @pytest.fixture
-def series(partner: PartnerAccount, local_worker: LocalWorker) -> Series:
-    return Series(partner, local_worker, file_name="c_{nn}.csv")
+def series(partner: PartnerAccount, local_worker: LocalWorker) -> ExportSeries:
+    return ExportSeries(partner, local_worker, file_name="c_{nn}.csv")
 
 
 @pytest.fixture
@@ -48,7 +48,7 @@ def other_account(stack: Stack) -> PartnerAccount:
     return stack.partner.add_account(f"other-{secrets.token_hex(4)}")
 
 
-def deliver_created_at(series: Series, created_at: datetime = CREATED_AT) -> str:
+def deliver_created_at(series: ExportSeries, created_at: datetime = CREATED_AT) -> str:
     job = ExportFactory.create(destination=series.recipient.destination)
     ExportJob.objects.filter(id=job.id).update(created_at=created_at)
     path = series.path(series.deliver(job))
@@ -62,7 +62,7 @@ def replace_export(job: ExportJob) -> ExportJob:
     return result.job
 
 
-def test_file_name_follows_the_pattern_in_the_time_zone_of_the_contract(series: Series) -> None:
+def test_file_name_follows_the_pattern_in_the_time_zone_of_the_contract(series: ExportSeries) -> None:
     names = {
         "people.csv": "people.csv",
         "c_{yyyy}-{mm}-{dd}.csv": "c_2026-02-01.csv",
@@ -76,7 +76,7 @@ def test_file_name_follows_the_pattern_in_the_time_zone_of_the_contract(series: 
     assert find_violations() == []
 
 
-def test_file_numbering_restarts_daily_only_if_the_name_pattern_has_a_full_date(series: Series) -> None:
+def test_file_numbering_restarts_daily_only_if_the_name_pattern_has_a_full_date(series: ExportSeries) -> None:
     tomorrow = CREATED_AT + timedelta(days=1)
     assert [deliver_created_at(series, at) for at in (CREATED_AT, tomorrow)] == ["c_01.csv", "c_02.csv"]
 
@@ -86,7 +86,7 @@ def test_file_numbering_restarts_daily_only_if_the_name_pattern_has_a_full_date(
     assert names == ["c_20260131_001.csv", "c_20260201_001.csv", "c_20260131_002.csv"]
 
 
-def test_contract_change_does_not_restart_file_numbering(series: Series, other_account: PartnerAccount) -> None:
+def test_contract_change_does_not_restart_file_numbering(series: ExportSeries, other_account: PartnerAccount) -> None:
     series.change_contract(file_name=DAILY)
     assert deliver_created_at(series) == "c_20260131_001.csv"
     series.change_contract(other_account)
@@ -96,7 +96,7 @@ def test_contract_change_does_not_restart_file_numbering(series: Series, other_a
 
 
 def test_old_acknowledgment_does_not_complete_an_export_after_the_sftp_account_changes(
-    series: Series, other_account: PartnerAccount
+    series: ExportSeries, other_account: PartnerAccount
 ) -> None:
     series.change_contract(file_name=DAILY, acknowledgment_name="{name}.ack", acknowledgment_completes=True)
     collected = series.deliver()
@@ -105,14 +105,14 @@ def test_old_acknowledgment_does_not_complete_an_export_after_the_sftp_account_c
     series.change_contract(other_account)
     series.path(collected, ".ack").touch()  # as if both users had the same folder
 
-    lost = series.lose()
+    lost = series.run_and_lose_file()
     series.poll()
 
     assert lost.expected_file_name != collected.expected_file_name
     assert reload(lost).status == Status.OUTCOME_UNKNOWN
 
 
-def test_scheduled_export_uses_its_due_time_in_the_file_name(series: Series) -> None:
+def test_scheduled_export_uses_its_due_time_in_the_file_name(series: ExportSeries) -> None:
     series.change_contract(file_name="c_{unix}.csv")
     due_at = datetime.now(UTC) - timedelta(minutes=30)
     schedule = ScheduleFactory.create(
@@ -125,7 +125,7 @@ def test_scheduled_export_uses_its_due_time_in_the_file_name(series: Series) -> 
     assert series.recipient.list_files() == [f"c_{int(due_at.timestamp())}.csv"]
 
 
-def test_concurrent_exports_get_consecutive_sequence_numbers(series: Series) -> None:
+def test_concurrent_exports_get_consecutive_sequence_numbers(series: ExportSeries) -> None:
     jobs = [ExportFactory.create(destination=series.recipient.destination) for _ in range(4)]
     workers = [series.local_worker.start(job) for job in jobs]
 
@@ -134,7 +134,9 @@ def test_concurrent_exports_get_consecutive_sequence_numbers(series: Series) -> 
 
 
 @pytest.mark.parametrize("pattern", ["c_{nn}.csv", "c_0{n}.csv"])
-def test_destinations_that_share_a_remote_folder_never_use_the_same_file_name(series: Series, pattern: str) -> None:
+def test_destinations_that_share_a_remote_folder_never_use_the_same_file_name(
+    series: ExportSeries, pattern: str
+) -> None:
     other = DestinationFactory.create(tenant=series.recipient.tenant)
     ContractFactory.create(destination=other, account=series.account, active=True, terms={"file_name": pattern})
     series.path(series.deliver()).unlink()
@@ -144,7 +146,7 @@ def test_destinations_that_share_a_remote_folder_never_use_the_same_file_name(se
     assert series.recipient.list_files() == ["c_02.csv"]
 
 
-def test_database_refuses_to_free_or_reuse_the_name_of_a_delivered_file(series: Series) -> None:
+def test_database_refuses_to_free_or_reuse_the_name_of_a_delivered_file(series: ExportSeries) -> None:
     series.deliver()
     names = FileName.objects.using("worker")
     assert (names.update(is_consumed=False), names.all().delete()[0]) == (0, 0)
@@ -154,7 +156,7 @@ def test_database_refuses_to_free_or_reuse_the_name_of_a_delivered_file(series: 
             FileName.objects.create(**taken | change)
 
 
-def test_export_keeps_its_reserved_sequence_number_after_a_takeover(series: Series) -> None:
+def test_export_keeps_its_reserved_sequence_number_after_a_takeover(series: ExportSeries) -> None:
     job = ExportFactory.create(destination=series.recipient.destination, running=True)
     contract = Contract.model_validate(series.recipient.contract.terms)
     assert run_as("worker", reserve_name, job, get_attempt_id(job), contract, job.created_at) == "c_01.csv"
@@ -165,7 +167,7 @@ def test_export_keeps_its_reserved_sequence_number_after_a_takeover(series: Seri
     assert series.deliver(job).expected_file_name == "c_01.csv"
 
 
-def test_queued_export_takes_its_file_name_from_its_new_contract_or_destination(series: Series) -> None:
+def test_queued_export_takes_its_file_name_from_its_new_contract_or_destination(series: ExportSeries) -> None:
     stays = ExportFactory.create(destination=series.recipient.destination)
     moves = ExportFactory.create(destination=series.recipient.destination)
     series.change_contract(file_name="new_{n}.csv")
@@ -182,7 +184,7 @@ def test_queued_export_takes_its_file_name_from_its_new_contract_or_destination(
     assert series.recipient.list_files() == ["new_1.csv", "other_1.csv"]
 
 
-def test_sequence_number_never_decreases(series: Series) -> None:
+def test_sequence_number_never_decreases(series: ExportSeries) -> None:
     contract = Contract.model_validate(series.recipient.contract.terms)
     for next_number in (8, 8, 3):
         advance_sequence(series.recipient.destination.id, contract, date(2026, 1, 31), next_number)
@@ -190,7 +192,9 @@ def test_sequence_number_never_decreases(series: Series) -> None:
     assert series.deliver().expected_file_name == "c_08.csv"
 
 
-def test_replacement_keeps_the_file_name_on_a_new_sftp_account(series: Series, other_account: PartnerAccount) -> None:
+def test_replacement_keeps_the_file_name_on_a_new_sftp_account(
+    series: ExportSeries, other_account: PartnerAccount
+) -> None:
     with series.freeze() as original:
         series.change_contract(other_account, file_name="new_{nnn}.csv")
         series.deliver(replace_export(original))
@@ -210,9 +214,9 @@ def test_replacement_keeps_the_file_name_on_a_new_sftp_account(series: Series, o
     ],
 )
 def test_replacement_is_refused_after_an_incompatible_contract_change(
-    series: Series, change: dict[str, Any], reason: str
+    series: ExportSeries, change: dict[str, Any], reason: str
 ) -> None:
-    original = series.lose()
+    original = series.run_and_lose_file()
     replacement = replace_export(original)
     with paused_at("authorize.before") as pause:
         worker = series.local_worker.start(replacement)

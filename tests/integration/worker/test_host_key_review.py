@@ -11,9 +11,9 @@ from exports.queue.holds import hold_destination
 from exports.states import HoldCause, Status
 from tests.support.console.pages import sign_in_as, text_of
 from tests.support.constants import ALIASES
+from tests.support.export_series import ExportSeries
 from tests.support.recovery import recover
 from tests.support.roles import run_as
-from tests.support.sequences import Series
 from tests.support.sftp.servers import make_key, public_line
 from tests.support.worker import LocalWorker
 
@@ -21,12 +21,12 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 @pytest.fixture
-def series(partner: PartnerAccount, local_worker: LocalWorker) -> Series:
-    return Series(partner, local_worker, host_keys=[public_line(make_key())])
+def series(partner: PartnerAccount, local_worker: LocalWorker) -> ExportSeries:
+    return ExportSeries(partner, local_worker, host_keys=[public_line(make_key())])
 
 
 def test_export_is_delivered_after_the_new_host_key_is_approved(
-    series: Series, partner: PartnerAccount, monkeypatch: pytest.MonkeyPatch
+    series: ExportSeries, partner: PartnerAccount, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("exports.queries.attention.MIN_WAIT", timedelta(0))
     job = series.run()
@@ -46,7 +46,7 @@ def test_export_is_delivered_after_the_new_host_key_is_approved(
     assert b"person0@example.org" in series.path(series.deliver(job)).read_bytes()
 
 
-def test_hold_reports_a_host_key_that_changed_during_an_outage(series: Series) -> None:
+def test_hold_reports_a_host_key_that_changed_during_an_outage(series: ExportSeries) -> None:
     run_as(
         "worker",
         hold_destination,

@@ -25,11 +25,11 @@ from reconciliation.actions import DecisionResult
 from tests.support import decisions, transitions
 from tests.support.audit import find_violations
 from tests.support.constants import ALIASES
+from tests.support.export_series import ExportSeries
 from tests.support.factories import ContactFactory, ExportFactory
 from tests.support.queries import get_file_hash, get_transitions, reload
 from tests.support.recovery import recover
 from tests.support.roles import run_as
-from tests.support.sequences import Series
 from tests.support.transitions import cancel
 from tests.support.worker import LocalWorker, paused_at
 
@@ -42,8 +42,8 @@ ACKNOWLEDGED: dict[str, Any] = {"acknowledgment_name": "{name}.ack", "acknowledg
 
 
 @pytest.fixture
-def series(partner: PartnerAccount, local_worker: LocalWorker) -> Series:
-    return Series(partner, local_worker, file_name="people.csv")
+def series(partner: PartnerAccount, local_worker: LocalWorker) -> ExportSeries:
+    return ExportSeries(partner, local_worker, file_name="people.csv")
 
 
 def conclude(job: ExportJob) -> Conclusion:
@@ -57,7 +57,7 @@ def list_waiting() -> list[Any]:
     return list(holds.order_by("created_at").values_list("job_id", flat=True))
 
 
-def test_exports_wait_until_the_partner_picks_up_an_earlier_file_with_the_same_name(series: Series) -> None:
+def test_exports_wait_until_the_partner_picks_up_an_earlier_file_with_the_same_name(series: ExportSeries) -> None:
     file = series.path(series.deliver())
     waiting = []
     for _ in range(3):
@@ -79,7 +79,7 @@ def test_exports_wait_until_the_partner_picks_up_an_earlier_file_with_the_same_n
     assert find_violations() == []
 
 
-def test_export_is_held_if_a_file_name_conflict_arises_during_the_build(series: Series) -> None:
+def test_export_is_held_if_a_file_name_conflict_arises_during_the_build(series: ExportSeries) -> None:
     with paused_at("build.after") as pause:
         worker = series.local_worker.start(job := ExportFactory.create(destination=series.recipient.destination))
         pause.wait()
@@ -89,7 +89,7 @@ def test_export_is_held_if_a_file_name_conflict_arises_during_the_build(series: 
     assert (list_waiting(), series.recipient.list_files()) == ([job.id], ["people.csv"])
 
 
-def test_file_name_conflict_does_not_block_exports_with_other_names(series: Series) -> None:
+def test_file_name_conflict_does_not_block_exports_with_other_names(series: ExportSeries) -> None:
     series.change_contract(file_name="c_{yyyy}{mm}{dd}.csv")
     first = ExportFactory.create(destination=series.recipient.destination)
     second = ExportFactory.create(destination=series.recipient.destination)
@@ -103,7 +103,7 @@ def test_file_name_conflict_does_not_block_exports_with_other_names(series: Seri
     assert (list_waiting(), len(series.recipient.list_files())) == ([second.id], 2)
 
 
-def test_overwriting_removes_the_old_marker_file_first(series: Series) -> None:
+def test_overwriting_removes_the_old_marker_file_first(series: ExportSeries) -> None:
     series.change_contract(**OVERWRITE, **MARKER)
     marker = series.path(series.deliver(), ".ready")
     had_marker = []
@@ -120,7 +120,7 @@ def test_overwriting_removes_the_old_marker_file_first(series: Series) -> None:
 
 
 def test_worker_that_resumes_a_suspended_upload_does_not_remove_the_marker_file_of_a_newer_export(
-    series: Series,
+    series: ExportSeries,
 ) -> None:
     series.change_contract(**OVERWRITE, **MARKER)
     with series.freeze("delivery.before_write"):
@@ -131,7 +131,7 @@ def test_worker_that_resumes_a_suspended_upload_does_not_remove_the_marker_file_
 
 @pytest.mark.parametrize("is_fenced", [True, False], ids=["fenced", "negative control"])
 def test_fencing_stops_a_suspended_worker_from_removing_a_newer_marker_file(
-    series: Series, monkeypatch: pytest.MonkeyPatch, *, is_fenced: bool
+    series: ExportSeries, monkeypatch: pytest.MonkeyPatch, *, is_fenced: bool
 ) -> None:
     move_to_trash = SftpSession.move_to_trash
 
@@ -152,7 +152,7 @@ def test_fencing_stops_a_suspended_worker_from_removing_a_newer_marker_file(
     assert names == (["people.csv", "people.csv.ready"] if is_fenced else ["people.csv"])
 
 
-def test_earlier_attempt_is_fenced_even_if_the_destination_is_no_longer_sequential(series: Series) -> None:
+def test_earlier_attempt_is_fenced_even_if_the_destination_is_no_longer_sequential(series: ExportSeries) -> None:
     with series.freeze():
         series.change_contract(file_name="contacts-{key}.csv")
         later = series.deliver()
@@ -161,7 +161,7 @@ def test_earlier_attempt_is_fenced_even_if_the_destination_is_no_longer_sequenti
     assert find_violations() == []
 
 
-def test_non_sequential_exports_do_not_fence_each_other(series: Series) -> None:
+def test_non_sequential_exports_do_not_fence_each_other(series: ExportSeries) -> None:
     series.change_contract(file_name="contacts-{key}.csv")
     with series.freeze() as frozen:
         series.deliver()
@@ -169,7 +169,7 @@ def test_non_sequential_exports_do_not_fence_each_other(series: Series) -> None:
     assert series.path(frozen).exists()
 
 
-def test_sequence_numbers_follow_delivery_order_without_gaps(series: Series) -> None:
+def test_sequence_numbers_follow_delivery_order_without_gaps(series: ExportSeries) -> None:
     series.change_contract(**DELTAS)
     stopped, *jobs = (ExportFactory.create(destination=series.recipient.destination) for _ in range(9))
     with paused_at("authorize.before") as pause:
@@ -184,7 +184,7 @@ def test_sequence_numbers_follow_delivery_order_without_gaps(series: Series) -> 
     assert names == [f"d_{number}.csv" for number in range(1, 9)]
 
 
-def test_deltas_that_start_together_are_published_in_the_order_of_their_numbers(series: Series) -> None:
+def test_deltas_that_start_together_are_published_in_the_order_of_their_numbers(series: ExportSeries) -> None:
     series.change_contract(**DELTAS)
     jobs = [ExportFactory.create(destination=series.recipient.destination) for _ in range(8)]
     published: list[list[str]] = []
@@ -201,7 +201,7 @@ def test_deltas_that_start_together_are_published_in_the_order_of_their_numbers(
     assert find_violations() == []
 
 
-def test_delta_file_dates_follow_delivery_order(series: Series) -> None:
+def test_delta_file_dates_follow_delivery_order(series: ExportSeries) -> None:
     series.change_contract(**DELTAS | {"file_name": "d_{yyyy}{mm}{dd}_{n}.csv"})
     overtaken = ExportFactory.create(destination=series.recipient.destination)
     ExportJob.objects.update(created_at=F("created_at") - timedelta(days=1))
@@ -214,7 +214,7 @@ def test_delta_file_dates_follow_delivery_order(series: Series) -> None:
 @pytest.mark.parametrize("is_reconciled", [False, True])
 @pytest.mark.parametrize("terms", [{"immediate_pickup": True}, OVERWRITE, DELTAS], ids=["wait", "overwrite", "deltas"])
 def test_fencing_stops_a_suspended_worker_from_renaming_its_file(
-    series: Series, terms: dict[str, Any], *, is_reconciled: bool
+    series: ExportSeries, terms: dict[str, Any], *, is_reconciled: bool
 ) -> None:
     series.change_contract(**terms)
     with series.freeze() as frozen:
@@ -229,7 +229,7 @@ def test_fencing_stops_a_suspended_worker_from_renaming_its_file(
 
 @pytest.mark.parametrize("next_name", ["people.csv", "contacts-{key}.csv"])
 def test_suspended_worker_would_publish_late_if_fencing_were_disabled(
-    series: Series, next_name: str, monkeypatch: pytest.MonkeyPatch
+    series: ExportSeries, next_name: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Negative control: without fencing, a resumed worker publishes its file late, and the audit reports it."""
     monkeypatch.setattr("exports.worker.preparing.begin_fencing", lambda _: [])
@@ -241,7 +241,7 @@ def test_suspended_worker_would_publish_late_if_fencing_were_disabled(
     assert find_violations() == [f"I12 sequence_out_of_order: {later.id} did not fence {frozen.id}"]
 
 
-def test_earlier_attempt_is_fenced_after_folder_change(series: Series) -> None:
+def test_earlier_attempt_is_fenced_after_folder_change(series: ExportSeries) -> None:
     (series.recipient.inbox / "new").mkdir()
     with series.freeze():
         series.change_contract(folder="/new")
@@ -252,7 +252,7 @@ def test_earlier_attempt_is_fenced_after_folder_change(series: Series) -> None:
 
 @pytest.mark.parametrize("terms", [{"may_remove": False}, {"publishing": "direct"}], ids=["no removal", "direct"])
 def test_export_waits_until_the_delivery_deadline_of_an_earlier_attempt_that_cannot_be_fenced(
-    series: Series, terms: dict[str, Any]
+    series: ExportSeries, terms: dict[str, Any]
 ) -> None:
     series.change_contract(**DELTAS, **terms)
     with series.freeze() as frozen:
@@ -267,7 +267,9 @@ def test_export_waits_until_the_delivery_deadline_of_an_earlier_attempt_that_can
         series.deliver()
 
 
-def test_identical_file_from_a_later_export_does_not_prove_that_an_earlier_export_was_delivered(series: Series) -> None:
+def test_identical_file_from_a_later_export_does_not_prove_that_an_earlier_export_was_delivered(
+    series: ExportSeries,
+) -> None:
     with series.freeze() as frozen:
         later = series.deliver()
     run_as("worker", remote_file_checks.check_remote_files, [frozen], "test")
@@ -278,7 +280,7 @@ def test_identical_file_from_a_later_export_does_not_prove_that_an_earlier_expor
 
 
 def test_marker_file_is_never_published_after_its_attempt_has_been_fenced(
-    series: Series, monkeypatch: pytest.MonkeyPatch
+    series: ExportSeries, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     series.change_contract(**DELTAS, **MARKER)
     with series.freeze("delivery.after_publish") as frozen:
@@ -292,19 +294,21 @@ def test_marker_file_is_never_published_after_its_attempt_has_been_fenced(
     assert sorted(file.name for file in series.recipient.inbox.glob("d_*")) == ["d_1.csv", "d_2.csv", "d_2.csv.ready"]
 
 
-def test_export_to_a_sequential_destination_cannot_be_replaced_even_after_a_contract_change(series: Series) -> None:
+def test_export_to_a_sequential_destination_cannot_be_replaced_even_after_a_contract_change(
+    series: ExportSeries,
+) -> None:
     series.change_contract(**DELTAS)
-    lost = series.lose()
+    lost = series.run_and_lose_file()
     assert decisions.replacement(lost) == ReplacementRefused(SEQUENTIAL)
     series.change_contract(only_changes=False, key_column="")
     assert decisions.replacement(lost) == ReplacementRefused(SEQUENTIAL)
 
 
-def test_preexisting_acknowledgment_is_ignored_until_it_contains_file_hash(series: Series) -> None:
+def test_preexisting_acknowledgment_is_ignored_until_it_contains_file_hash(series: ExportSeries) -> None:
     series.change_contract(file_name="c_{n}.csv", **ACKNOWLEDGED)
     acknowledgment = series.recipient.inbox / "c_1.csv.ack"
     acknowledgment.write_text("received")
-    job = series.lose()
+    job = series.run_and_lose_file()
     series.poll()
     assert reload(job).status == Status.OUTCOME_UNKNOWN
 
@@ -316,12 +320,12 @@ def test_preexisting_acknowledgment_is_ignored_until_it_contains_file_hash(serie
 
 @pytest.mark.parametrize(("has_hash", "status"), [(False, Status.OUTCOME_UNKNOWN), (True, Status.COMPLETED)])
 def test_acknowledgment_of_a_reused_file_name_counts_only_if_it_contains_the_file_hash(
-    series: Series, status: Status, *, has_hash: bool
+    series: ExportSeries, status: Status, *, has_hash: bool
 ) -> None:
     series.change_contract(**ACKNOWLEDGED)
-    first = series.lose()
+    first = series.run_and_lose_file()
     ContactFactory.create(tenant=series.recipient.tenant)
-    second = series.lose()
+    second = series.run_and_lose_file()
 
     series.path(second, ".ack").write_text(get_file_hash(second) if has_hash else "received")
     series.poll()
@@ -329,7 +333,7 @@ def test_acknowledgment_of_a_reused_file_name_counts_only_if_it_contains_the_fil
     assert (reload(first).status, reload(second).status) == (Status.OUTCOME_UNKNOWN, status)
 
 
-def test_acknowledgment_resolves_the_unknown_outcome_of_an_overwrite(series: Series) -> None:
+def test_acknowledgment_resolves_the_unknown_outcome_of_an_overwrite(series: ExportSeries) -> None:
     series.change_contract(may_read=False, **OVERWRITE, **ACKNOWLEDGED)
     for status in (Status.COMPLETED, Status.OUTCOME_UNKNOWN, Status.OUTCOME_UNKNOWN):
         job = series.run()
@@ -339,9 +343,9 @@ def test_acknowledgment_resolves_the_unknown_outcome_of_an_overwrite(series: Ser
         assert (job.status, reload(job).status) == (status, Status.COMPLETED)
 
 
-def test_acknowledgment_in_a_new_folder_does_not_prove_delivery_to_the_old_folder(series: Series) -> None:
+def test_acknowledgment_in_a_new_folder_does_not_prove_delivery_to_the_old_folder(series: ExportSeries) -> None:
     series.change_contract(**ACKNOWLEDGED)
-    job = series.lose()
+    job = series.run_and_lose_file()
     (series.recipient.inbox / "new").mkdir()
     (series.recipient.inbox / "new/people.csv.ack").touch()
     series.change_contract(folder="/new")
@@ -351,7 +355,7 @@ def test_acknowledgment_in_a_new_folder_does_not_prove_delivery_to_the_old_folde
     assert reload(job).status == Status.OUTCOME_UNKNOWN
 
 
-def test_partner_rejection_of_an_already_acknowledged_file_is_reported_once(series: Series) -> None:
+def test_partner_rejection_of_an_already_acknowledged_file_is_reported_once(series: ExportSeries) -> None:
     series.change_contract(rejection_name="{name}.nak", **ACKNOWLEDGED)
     series.path(series.deliver()).unlink()
     job = series.deliver()

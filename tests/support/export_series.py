@@ -18,7 +18,7 @@ from tests.support.waiting import WAIT_TIMEOUT_SECONDS
 from tests.support.worker import LocalWorker, paused_at
 
 
-class Series:
+class ExportSeries:
     """A test helper that sends a series of exports to one destination.
 
     The tenant has two contacts. `terms` sets the fields of the destination's contract.
@@ -79,7 +79,7 @@ class Series:
             yield reload(job)
         assert worker.result(WAIT_TIMEOUT_SECONDS)
 
-    def lose(self, queued: ExportJob | None = None) -> ExportJob:
+    def run_and_lose_file(self, queued: ExportJob | None = None) -> ExportJob:
         """Run an export so that its file never reaches the partner and its outcome is unknown. Return the export."""
         with self.freeze(job=queued) as job:
             for file in self.account.directory.glob(f".*{job.attempt_id}*"):
