@@ -9,7 +9,7 @@ import pytest
 
 from exports.sql import STATEMENTS
 from exports.states import Role
-from tests.support.interleavings.action_generator import actions_on
+from tests.support.interleavings.action_generator import generate_actions
 from tests.support.interleavings.actions import Action, compose
 from tests.support.interleavings.explorer import Interleaving, expect_all, explore
 from tests.support.interleavings.exports import ORIGINAL, REPLACEMENT, uid
@@ -54,7 +54,7 @@ HOLDERS = [
 
 
 def _action(setup: Setup, name: str) -> Action:
-    return next(action for action in actions_on(setup) if action.name == name)
+    return next(action for action in generate_actions(setup) if action.name == name)
 
 
 def _race_with_authorization(state: str, holder: str, text: str | None = None) -> Interleaving:

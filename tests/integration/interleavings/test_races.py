@@ -5,7 +5,7 @@ Each race involves three or four transactions.
 
 import pytest
 
-from tests.support.interleavings.action_generator import actions_on
+from tests.support.interleavings.action_generator import generate_actions
 from tests.support.interleavings.explorer import Interleaving, expect_all
 from tests.support.interleavings.harness import Harness
 from tests.support.interleavings.setups import SETUPS
@@ -27,7 +27,7 @@ AUTHORIZE_STOP_RECOVERY_RENEW = [
 
 def _scenario(setup_name: str, *names: str, with_rollbacks: bool = True) -> Interleaving:
     setup = SETUPS[setup_name]
-    actions = {action.name: action for action in actions_on(setup)}
+    actions = {action.name: action for action in generate_actions(setup)}
     return Interleaving(setup, tuple(actions[name] for name in names), with_rollbacks=with_rollbacks)
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.interleavings.action_generator import actions_on
+from tests.support.interleavings.action_generator import generate_actions
 from tests.support.interleavings.explorer import Interleaving, expect_all
 from tests.support.interleavings.harness import Harness
 from tests.support.interleavings.setups import SETUPS
@@ -13,5 +13,5 @@ pytestmark = pytest.mark.django_db
 @pytest.mark.parametrize("name", SETUPS)
 def test_each_action_run_alone_behaves_as_the_model_predicts(harness: Harness, name: str) -> None:
     setup = SETUPS[name]
-    for action in actions_on(setup):
+    for action in generate_actions(setup):
         expect_all(harness, Interleaving(setup, (action,)), "alone")

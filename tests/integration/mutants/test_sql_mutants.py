@@ -9,7 +9,7 @@ import pytest
 
 from exports.sql import STATEMENTS
 from exports.states import Role
-from tests.support.interleavings.action_generator import actions_on
+from tests.support.interleavings.action_generator import generate_actions
 from tests.support.interleavings.explorer import Interleaving, explore
 from tests.support.interleavings.harness import Harness
 from tests.support.interleavings.pairs import all_pairs
@@ -41,7 +41,7 @@ def is_detected(harness: Harness, mutant: Mutant) -> bool:
 def find_scenarios(statement: str) -> Iterator[Interleaving]:
     """Yield the test scenarios that run a given SQL statement: first single actions, then pairs of actions."""
     for setup in SETUPS.values():
-        for action in actions_on(setup):
+        for action in generate_actions(setup):
             if statement in action.statements:
                 yield Interleaving(setup, (action,))
     yield from (pair for pair in all_pairs() if any(statement in action.statements for action in pair.actions))

@@ -13,17 +13,17 @@ from tests.support.interleavings.exports import (
     THEIRS,
     History,
     Job,
-    Woken,
+    WakeUpAge,
     message_of,
 )
 from tests.support.interleavings.rules import Call
 from tests.support.interleavings.setups import Setup
 
 _ENDS = {Status.COMPLETED: None, Status.FAILED: FailureReason.NOT_DELIVERED, Status.OUTCOME_UNKNOWN: None}
-_FOREIGN = "another tenant's "
+_OTHER_TENANT_PREFIX = "another tenant's "
 
 
-def actions_on(setup: Setup) -> list[Action]:
+def generate_actions(setup: Setup) -> list[Action]:
     """Return all transactions to test against an initial database state, in a fixed order and with unique names."""
     found = [action for history in setup.histories for action in _job_actions(setup, history)]
     names = [action.name for action in found]
@@ -50,7 +50,7 @@ def _without_attempt(job: Job, call: Call) -> Iterator[Action]:
     yield Action("reject", "reject", call)
     yield Action("reject of an older version", "reject", older, is_edge=True)
     yield Action("cancel", "cancel", call)
-    yield Action(f"{_FOREIGN}cancel", "cancel", replace(call, tenant=THEIRS), is_edge=True)
+    yield Action(f"{_OTHER_TENANT_PREFIX}cancel", "cancel", replace(call, tenant=THEIRS), is_edge=True)
     if job.original:
         yield Action(
             "cancel under the original's request", "cancel", replace(call, request=f"request on {job.original}")
@@ -65,7 +65,7 @@ def _edits(call: Call, older: Call) -> Iterator[Action]:
     yield Action("edit", "change_terms", call)
     yield Action("edit of an older version", "change_terms", older, is_edge=True)
     to_their_own = replace(call, tenant=THEIRS, destination="foreign")
-    yield Action(f"{_FOREIGN}edit", "change_terms", to_their_own, is_edge=True)
+    yield Action(f"{_OTHER_TENANT_PREFIX}edit", "change_terms", to_their_own, is_edge=True)
     for destination in ("disabled", "foreign"):
         moved = replace(call, destination=destination)
         yield Action(f"edit to a {destination} destination", "change_terms", moved, is_edge=True)
@@ -125,8 +125,8 @@ def _invalid_actions(call: Call) -> Iterator[Action]:
 
 def _decisions(job: Job, call: Call) -> Iterator[Action]:
     foreign = replace(call, tenant=THEIRS)
-    yield Action(f"{_FOREIGN}reconciliation", "reconcile", foreign, is_edge=True)
-    yield Action(f"{_FOREIGN}acknowledgment", "complete_acknowledged", foreign, is_edge=True)
+    yield Action(f"{_OTHER_TENANT_PREFIX}reconciliation", "reconcile", foreign, is_edge=True)
+    yield Action(f"{_OTHER_TENANT_PREFIX}acknowledgment", "complete_acknowledged", foreign, is_edge=True)
     for recorded, to in ((Status.COMPLETED, Status.FAILED), (Status.FAILED, Status.COMPLETED)):
         reason = FailureReason.NOT_DELIVERED if to is Status.FAILED else None
         correction = replace(call, recorded=recorded, to=to, reason=reason)
@@ -141,7 +141,7 @@ def _wrong_corrections(job: Job, call: Call) -> Iterator[Action]:
     right = replace(call, recorded=job.status, to=other, reason=reason)
     same_reason = job.reason if job.status is Status.FAILED else None
     calls = {
-        f"{_FOREIGN}correction": replace(right, tenant=THEIRS),
+        f"{_OTHER_TENANT_PREFIX}correction": replace(right, tenant=THEIRS),
         "correction of another attempt": replace(right, attempt=f"{job.name}.9"),
         "correction on other evidence": replace(right, evidence_count=right.evidence_count + 1),
         "correction by the reconciling user": replace(right, person=ANNA),
@@ -156,7 +156,7 @@ def _wrong_corrections(job: Job, call: Call) -> Iterator[Action]:
 
 def _sweeper_actions(setup: Setup, job: Job, call: Call) -> Iterator[Action]:
     """Yield a transaction that runs sweep.sql, or nothing if that statement would not select the export `job`."""
-    due = [each for each in setup.jobs.values() if each.woken is Woken.LONG_AGO] or [setup.subject.job]
+    due = [each for each in setup.jobs.values() if each.woken is WakeUpAge.LONG_AGO] or [setup.subject.job]
     if job == due[0]:
         yield Action("sweep", "sweep", call)
 
@@ -164,7 +164,9 @@ def _sweeper_actions(setup: Setup, job: Job, call: Call) -> Iterator[Action]:
 def _original_actions(setup: Setup, job: Job, call: Call) -> Iterator[Action]:
     again = replace(call, new=SUCCESSOR)
     yield Action("replace", "create_replacement", again, is_edge=job.original is not None)
-    yield Action(f"{_FOREIGN}replacement", "create_replacement", replace(again, tenant=THEIRS), is_edge=True)
+    yield Action(
+        f"{_OTHER_TENANT_PREFIX}replacement", "create_replacement", replace(again, tenant=THEIRS), is_edge=True
+    )
     if job.name == ORIGINAL and not setup.original.is_published:
         yield Action("dispatch", "dispatch", replace(call, message=message_of(ORIGINAL, 0)))
     if setup.other is None:

@@ -14,9 +14,9 @@ from exports.models import ExportJob
 from exports.sql import STATEMENTS
 from exports.states import CancellationOutcome, Role, Status
 from tests.support.interleavings.exports import ABOUT_TO_PUBLISH, MAX_ATTEMPTS, uid
-from tests.support.interleavings.other_rules import MODELS
 from tests.support.interleavings.rules import APPLIED, MISSING, REFUSED, SEEN, TAKEN, Call
 from tests.support.interleavings.sessions import Result, Session
+from tests.support.interleavings.statement_models import MODELS
 
 SWEEP_AFTER_SECONDS = 1800
 """The time after which the sweeper wakes a queued export again.

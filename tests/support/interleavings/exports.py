@@ -30,7 +30,7 @@ BERT = "user:bert"
 ABOUT_TO_PUBLISH = '{"v":1,"kind":"about_to_publish"}'
 """The JSON evidence that a worker records just before it publishes a file."""
 
-FREES_THE_SLOT = frozenset({Status.CANCELED, Status.REJECTED, Status.STOPPED, Status.FAILED})
+INACTIVE_STATUSES = frozenset({Status.CANCELED, Status.REJECTED, Status.STOPPED, Status.FAILED})
 _NAMES = UUID("6f1d3d0c-3c50-4cf5-9d0e-0d8d5d0f4b11")
 
 
@@ -91,7 +91,7 @@ class Hold(Enum):
     ENDED = ("Paused", "first", None, None, "ended", None)
 
 
-class Woken(Enum):
+class WakeUpAge(Enum):
     """How long ago a queued export's last wake-up message was created. Each value is SQL for that timestamp."""
 
     JUST_NOW = "clock_timestamp()"
@@ -115,7 +115,7 @@ class Job:
     destination: str = "first"
     reason: FailureReason | None = None
     authorized: bool = False
-    woken: Woken = Woken.LATELY
+    woken: WakeUpAge = WakeUpAge.LATELY
     sweeps: int = 0
     original: str | None = None
     reconciled_by: str | None = None
@@ -137,7 +137,7 @@ class Job:
     @property
     def blocks_replacement(self) -> bool:
         """Whether this export is an active replacement. An export can have only one active replacement."""
-        free = self.status in FREES_THE_SLOT and self.reason is not FailureReason.ORIGINAL_DELIVERED
+        free = self.status in INACTIVE_STATUSES and self.reason is not FailureReason.ORIGINAL_DELIVERED
         return self.original is not None and not free
 
 

@@ -12,7 +12,7 @@ from exports.operations.audit import RULES
 from exports.states import Role
 from tests.support.database.sessions import ALIAS_BY_ROLE
 from tests.support.interleavings.exports import NAMES, Job, Lease, uid
-from tests.support.interleavings.loader import IN_BYSTANDERS, SCHEMA, UNDO, script
+from tests.support.interleavings.loader import IN_BYSTANDERS, SCHEMA, UNDO, generate_load_script
 from tests.support.interleavings.sessions import RESPONSE_TIMEOUT_SECONDS, Result, Session, wait_for_any
 from tests.support.interleavings.setups import Setup
 
@@ -91,7 +91,7 @@ class Harness:
         """Reset the database to an initial state."""
         if setup not in self._layouts:
             self._layouts[setup] = f"interleavings.load_{len(self._layouts)}"
-            self.owner.execute(script(setup, self._layouts[setup]))
+            self.owner.execute(generate_load_script(setup, self._layouts[setup]))
         expires = Lease.EXPIRING in {job.lease for job in setup.jobs.values()}
         full_reload = setup != self._loaded or expires
         self.owner.execute(f"SELECT {self._layouts[setup]}({full_reload})")

@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from exports.states import EventKind, FailureReason, Status
-from tests.support.interleavings.exports import ORIGINAL, OURS, THEIRS, Event, History, Job, Woken, message_of, uid
+from tests.support.interleavings.exports import ORIGINAL, OURS, THEIRS, Event, History, Job, WakeUpAge, message_of, uid
 from tests.support.interleavings.setups import RUNNING_AFTER_RELEASE, Setup
 
 DESTINATIONS = {"elsewhere": OURS, "first": OURS, "second": OURS, "disabled": OURS, "foreign": THEIRS}
@@ -64,7 +64,7 @@ def request_of(job: Job, outcome: str) -> str:
     return f"{job.name} {outcome}"
 
 
-def script(setup: Setup, function: str) -> str:
+def generate_load_script(setup: Setup, function: str) -> str:
     """Return SQL that creates a database function for loading the initial state `setup`.
 
     Using a function lets PostgreSQL cache the query plans. The function reloads the unrelated (bystander) exports only
@@ -79,10 +79,10 @@ def script(setup: Setup, function: str) -> str:
 
 def _bystanders(setup: Setup) -> list[History]:
     changes = {"original": None, "destination": "elsewhere", "version": 1}
-    alike = replace(setup.subject, edits=0).changed(woken=Woken.LATELY, **changes)
+    alike = replace(setup.subject, edits=0).changed(woken=WakeUpAge.LATELY, **changes)
     if alike.job.reason is FailureReason.ORIGINAL_DELIVERED:  # valid only for replacements
         alike = alike.changed(reason=FailureReason.BUILD_FAILED)
-    other = RUNNING_AFTER_RELEASE.authorized().finished(Status.OUTCOME_UNKNOWN).changed(woken=Woken.LONGEST_AGO)
+    other = RUNNING_AFTER_RELEASE.authorized().finished(Status.OUTCOME_UNKNOWN).changed(woken=WakeUpAge.LONGEST_AGO)
     return [_renamed(history, name) for history, name in zip((alike, other), BYSTANDERS, strict=True)]
 
 

@@ -8,8 +8,8 @@ from typing import Any
 
 from tests.support.interleavings.actions import StatementCall
 from tests.support.interleavings.exports import Job, Lease
-from tests.support.interleavings.other_rules import MODELS, slot_of
 from tests.support.interleavings.rules import TAKEN, Change, Lock, Mode, View, conflict
+from tests.support.interleavings.statement_models import MODELS, slot_of
 
 
 @dataclass

@@ -6,13 +6,13 @@ from functools import cache
 from itertools import combinations_with_replacement
 from typing import Any
 
-from tests.support.interleavings.action_generator import actions_on, by_second_caller
+from tests.support.interleavings.action_generator import by_second_caller, generate_actions
 from tests.support.interleavings.actions import Action
 from tests.support.interleavings.explorer import Interleaving
 from tests.support.interleavings.exports import Job
-from tests.support.interleavings.other_rules import MODELS, READS, slot_of
 from tests.support.interleavings.rules import Call, View
 from tests.support.interleavings.setups import SETUPS, Setup
+from tests.support.interleavings.statement_models import MODELS, READS, slot_of
 
 Rows = Mapping[str, Any]
 _OTHER_RESOURCES: dict[str, Callable[[Call], set[str]]] = {
@@ -45,7 +45,7 @@ def all_pairs() -> list[Interleaving]:
 
 def _find_conflicts(setup: Setup, rows: Rows) -> Iterator[tuple[Action, Action]]:
     """Yield the pairs of transactions in which one transaction can block the other or change its effect."""
-    actions = [action for action in actions_on(setup) if not action.is_edge]
+    actions = [action for action in generate_actions(setup) if not action.is_edge]
     after = {action.name: _apply(rows, action) for action in actions}
     touched = {action.name: _touches(setup.jobs, action) for action in actions}
     acts = {action.name for action in actions if after[action.name] != rows or _waits(rows, action)}

@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from exports.states import TRANSITIONS, FailureReason, Role, Status
-from tests.support.interleavings.exports import OURS, Job, Lease, Woken
+from tests.support.interleavings.exports import OURS, Job, Lease, WakeUpAge
 from tests.support.interleavings.rules import Call, Rule, View, evidence_of, publishing_of
 
 
@@ -101,11 +101,11 @@ def _claimed(job: Job, call: Call) -> Job:
 
 def _requeued(job: Job, _: Call) -> Job:
     released = job.released + (job.lease is Lease.RELEASED)
-    return replace(job, attempt=None, lease=Lease.NONE, released=released, woken=Woken.JUST_NOW)
+    return replace(job, attempt=None, lease=Lease.NONE, released=released, woken=WakeUpAge.JUST_NOW)
 
 
 def _edited(job: Job, call: Call) -> Job:
-    return replace(job, version=job.version + 1, destination=call.destination, woken=Woken.JUST_NOW)
+    return replace(job, version=job.version + 1, destination=call.destination, woken=WakeUpAge.JUST_NOW)
 
 
 def _reconciled(job: Job, call: Call) -> Job:

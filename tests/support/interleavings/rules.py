@@ -161,7 +161,11 @@ class Rule:
         to = self.target(job, call)
         assert to is not None
         moved = self.sets(replace(job, status=to), call)
-        if moved.blocks_replacement and not job.blocks_replacement and slot_holder(view, moved.original) is not None:
+        if (
+            moved.blocks_replacement
+            and not job.blocks_replacement
+            and find_active_replacement(view, moved.original) is not None
+        ):
             return TAKEN, {}
         return APPLIED, {job.name: moved}
 
@@ -176,7 +180,7 @@ def publishing_of(attempt: str) -> str:
     return f"publishing of {attempt}"
 
 
-def slot_holder(view: View, original: str | None) -> str | None:
+def find_active_replacement(view: View, original: str | None) -> str | None:
     """Return the name of the active replacement of `original`, if there is one."""
     jobs = (row for row in view.rows.values() if isinstance(row, Job))
     return next((job.name for job in jobs if job.original == original and job.blocks_replacement), None)

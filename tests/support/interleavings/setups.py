@@ -15,7 +15,7 @@ from tests.support.interleavings.exports import (
     Hold,
     Job,
     Lease,
-    Woken,
+    WakeUpAge,
     message_of,
 )
 from tests.support.interleavings.rules import publishing_of
@@ -73,7 +73,7 @@ def _after_many(history: History, attempts: int) -> History:
 
 
 QUEUED = History()
-OVERDUE = QUEUED.changed(woken=Woken.LONG_AGO)
+OVERDUE = QUEUED.changed(woken=WakeUpAge.LONG_AGO)
 RUNNING = QUEUED.claimed()
 SECOND_ATTEMPT = RUNNING.requeued().claimed()
 RUNNING_AFTER_RELEASE = RUNNING.requeued(released=True).claimed()
@@ -88,9 +88,9 @@ _SINGLE = {
     "queued, not woken for long": OVERDUE,
     "queued, edited": QUEUED.edited(),
     "queued again": RUNNING.requeued(),
-    "queued again, not woken for long": RUNNING.requeued().changed(woken=Woken.LONG_AGO),
+    "queued again, not woken for long": RUNNING.requeued().changed(woken=WakeUpAge.LONG_AGO),
     "running": RUNNING,
-    "running, not woken for long": RUNNING.changed(woken=Woken.LONG_AGO),
+    "running, not woken for long": RUNNING.changed(woken=WakeUpAge.LONG_AGO),
     "running, expired": RUNNING.expired(),
     "running, released": RUNNING.changed(lease=Lease.RELEASED),
     "running, asked to stop": RUNNING.stop_requested(),
@@ -138,7 +138,7 @@ _REPLACEMENT_RUNNING = _REPLACEMENT.claimed()
 _REPLACEMENT_DELIVERING = _REPLACEMENT_RUNNING.authorized()
 _REPLACEMENT_DONE = {
     "queued": _REPLACEMENT.changed(),
-    "queued, not woken for long": _REPLACEMENT.changed(woken=Woken.LONG_AGO),
+    "queued, not woken for long": _REPLACEMENT.changed(woken=WakeUpAge.LONG_AGO),
     "running": _REPLACEMENT_RUNNING,
     "running, expired": _REPLACEMENT_RUNNING.expired(),
     "running, asked to stop": _REPLACEMENT_RUNNING.stop_requested(),
@@ -184,7 +184,7 @@ _HELD = {
     "running, everything frozen": (RUNNING, Hold.FROZEN),
     "running, expired, everything frozen": (RUNNING.expired(), Hold.FROZEN),
 }
-_SIBLING = History(job=Job(name=SIBLING, woken=Woken.LONG_AGO))
+_SIBLING = History(job=Job(name=SIBLING, woken=WakeUpAge.LONG_AGO))
 SETUPS = {
     setup.name: setup
     for setup in (

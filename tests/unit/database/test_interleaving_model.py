@@ -2,12 +2,12 @@
 
 from exports.sql import STATEMENTS
 from exports.states import TRANSITIONS, Status
-from tests.support.interleavings.action_generator import actions_on
+from tests.support.interleavings.action_generator import generate_actions
 from tests.support.interleavings.actions import parameters
-from tests.support.interleavings.other_rules import MODELS, READS
 from tests.support.interleavings.row_rules import RULES
 from tests.support.interleavings.rules import Call
 from tests.support.interleavings.setups import SETUPS
+from tests.support.interleavings.statement_models import MODELS, READS
 
 
 def test_interleaving_model_has_exactly_one_rule_per_sql_statement() -> None:
@@ -15,7 +15,7 @@ def test_interleaving_model_has_exactly_one_rule_per_sql_statement() -> None:
 
 
 def test_interleaving_tests_run_every_sql_statement() -> None:
-    run = {name for setup in SETUPS.values() for action in actions_on(setup) for name in action.statements}
+    run = {name for setup in SETUPS.values() for action in generate_actions(setup) for name in action.statements}
     assert run == STATEMENTS.keys()
 
 

@@ -4,7 +4,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 
 from exports.states import REPLACEABLE_FAILURES, Authorization, PublishingResult, Role, Status
-from tests.support.interleavings.exports import HOLD, OURS, Hold, Job, Woken
+from tests.support.interleavings.exports import HOLD, OURS, Hold, Job, WakeUpAge
 from tests.support.interleavings.row_rules import RULES
 from tests.support.interleavings.rules import (
     APPLIED,
@@ -19,8 +19,8 @@ from tests.support.interleavings.rules import (
     Rule,
     StatementModel,
     View,
+    find_active_replacement,
     publishing_of,
-    slot_holder,
 )
 
 
@@ -234,7 +234,7 @@ class CreateReplacement:
         """Add a replacement export to the model if the original export is replaceable and has no active replacement."""
         if not self._may_be_replaced(view, call):
             return REFUSED, {}
-        if slot_holder(view, call.target) is not None:
+        if find_active_replacement(view, call.target) is not None:
             return TAKEN, {}
         destination = view.job(call.target).destination
         return APPLIED, {call.new: Job(name=call.new, original=call.target, destination=destination)}
@@ -275,10 +275,10 @@ class Sweep:
         Skip the export if it is on hold or its row is locked.
         """
         job = view.job(call.target)
-        due = job.status is Status.QUEUED and job.woken is Woken.LONG_AGO and view.rows[HOLD] in _INAPPLICABLE_HOLDS
+        due = job.status is Status.QUEUED and job.woken is WakeUpAge.LONG_AGO and view.rows[HOLD] in _INAPPLICABLE_HOLDS
         if not due or job.name in view.held:
             return REFUSED, {}
-        return APPLIED, {job.name: replace(job, woken=Woken.JUST_NOW, sweeps=job.sweeps + 1)}
+        return APPLIED, {job.name: replace(job, woken=WakeUpAge.JUST_NOW, sweeps=job.sweeps + 1)}
 
 
 @dataclass(frozen=True)
@@ -297,11 +297,13 @@ class WakeWaiting:
         Skip an export that is on hold, unless the hold's cause is the concurrency limit (`Full`).
         """
         job = view.job(call.target)
-        waits = job.status is Status.QUEUED and job.woken is not Woken.JUST_NOW and job.destination == call.destination
+        waits = (
+            job.status is Status.QUEUED and job.woken is not WakeUpAge.JUST_NOW and job.destination == call.destination
+        )
         free = view.rows[HOLD] in _INAPPLICABLE_HOLDS | {Hold.FULL}
         if not waits or not free or job.name in view.held:
             return REFUSED, {}
-        return APPLIED, {job.name: replace(job, woken=Woken.JUST_NOW)}
+        return APPLIED, {job.name: replace(job, woken=WakeUpAge.JUST_NOW)}
 
 
 @dataclass(frozen=True)
