@@ -10,7 +10,7 @@ import secrets
 import pytest
 
 from tests.support.oracle.driver import Outcome, Servers
-from tests.support.oracle.machine import run_oracle
+from tests.support.oracle.state_machine import run_oracle
 
 pytestmark = pytest.mark.django_db(transaction=True, databases="__all__")
 

@@ -15,7 +15,7 @@ from django.db import connection
 from exports.contacts.fields import original_sql
 from exports.files.baseline import apply_contract_change
 from tests.support.oracle.driver import Servers
-from tests.support.oracle.machine import run_oracle
+from tests.support.oracle.state_machine import run_oracle
 
 pytestmark = [pytest.mark.mutants, pytest.mark.django_db(transaction=True, databases="__all__")]
 

@@ -113,7 +113,7 @@ class Result:
     content: bytes | None = None
 
 
-class Product:
+class ApplicationDriver:
     """Drives the real application for one tenant in a randomized test.
 
     Methods identify a partner by its index and a person by their contact ID.

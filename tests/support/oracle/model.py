@@ -107,7 +107,7 @@ class Request:
     is_erasure: bool
 
 
-class Company:
+class TenantModel:
     """An in-memory model of one tenant's contacts and privacy requests."""
 
     def __init__(self) -> None:

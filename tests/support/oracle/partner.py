@@ -21,7 +21,7 @@ PUBLIC_KEY = str(PRIVATE_KEY.extract_certificate())
 
 
 @dataclass(eq=False)
-class Export:
+class ExportModel:
     """The model's record of one export: its content, its actual outcome and its recorded status."""
 
     id: UUID
@@ -100,7 +100,7 @@ class Partner:
 
     def __init__(self, terms: Terms) -> None:
         self.terms = terms
-        self.exports: list[Export] = []
+        self.exports: list[ExportModel] = []
         self.held: dict[str, tuple[str, Row]] = {}
         """The partner's contact list, as (person, row) pairs.
 
@@ -126,7 +126,7 @@ class Partner:
             self.held = {}
         self.terms = terms
 
-    def check_name(self, export: Export, name: str) -> bool:
+    def check_name(self, export: ExportModel, name: str) -> bool:
         """Check a received file's name, and return whether the file repeats an earlier delivery.
 
         The partner must be able to recognize a repeated delivery by its file name (invariant I8).
@@ -161,7 +161,7 @@ class Partner:
         assert not removed & {row[self.terms.key] for row in selection.values()}, "I12: a selected key was removed"
         return rows, removed
 
-    def apply(self, export: Export) -> None:
+    def apply(self, export: ExportModel) -> None:
         """Update the simulated partner's contact list from a received file.
 
         A full file replaces the list. A delta, or a file limited to certain contacts, is merged into the list.

@@ -19,7 +19,7 @@ from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, rule, run_state_machine_as_test
 
 from tests.support.audit import find_violations
-from tests.support.oracle.driver import Outcome, Product, Servers
+from tests.support.oracle.driver import ApplicationDriver, Outcome, Servers
 from tests.support.oracle.model import (
     COUNTRIES,
     EMAILS,
@@ -27,12 +27,12 @@ from tests.support.oracle.model import (
     IDS,
     NOTES,
     PHONES,
-    Company,
     Request,
+    TenantModel,
     Terms,
     Values,
 )
-from tests.support.oracle.partner import Export, Partner
+from tests.support.oracle.partner import ExportModel, Partner
 from tests.support.privacy import pass_retention_period
 
 Option = TypeVar("Option")
@@ -98,8 +98,8 @@ class Oracle(RuleBasedStateMachine):
     def __init__(self, servers: Servers, counts: Counter[str]) -> None:
         super().__init__()
         self.counts = counts
-        self.product = Product(servers)
-        self.company = Company()
+        self.product = ApplicationDriver(servers)
+        self.company = TenantModel()
         self.partners: list[Partner] = []
         self.request_ids: dict[Request, UUID] = {}
         self.confirmed: dict[Request, set[str]] = {}
@@ -280,7 +280,7 @@ class Oracle(RuleBasedStateMachine):
         export.status = self.product.correct(export.id, is_delivered=export.has_arrived)
         export.is_corrected = True
 
-    def _find_exports(self, condition: Callable[[Export], bool]) -> list[tuple[int, Export]]:
+    def _find_exports(self, condition: Callable[[ExportModel], bool]) -> list[tuple[int, ExportModel]]:
         """Return a (partner index, export) pair for each export that meets `condition`.
 
         Exports whose retention period has ended are omitted.
@@ -304,7 +304,7 @@ class Oracle(RuleBasedStateMachine):
             selection = {person: row for person, row in selection.items() if person in only}
             matching = len(selection)
         result = self.product.run_export(index, job_id, outcome)
-        export = Export(job_id, result.delivery_key, partner.terms, result.status, only=only)
+        export = ExportModel(job_id, result.delivery_key, partner.terms, result.status, only=only)
         is_replacement = any(each.delivery_key == export.delivery_key for each in partner.exports)
         if result.content is None:
             assert result.status == "Failed", f"I14: nothing was sent, but the export is {result.status}"
