@@ -12,8 +12,8 @@ from config.dev.stack import Stack
 from tests.support.factories import ApiTestClientFactory, RecipientFactory
 from tests.support.machines.client import claimed_by, create_exports, is_idle, verify_deliveries
 from tests.support.machines.deployment import DEFAULT_VARIABLES, deployed
+from tests.support.machines.inotify import watching
 from tests.support.machines.network import one_machine, require_root, skewed_clocks, three_machines
-from tests.support.machines.watcher import watching
 from tests.support.plugins.fixtures import IncrementCounter
 from tests.support.waiting import wait_until
 

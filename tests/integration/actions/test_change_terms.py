@@ -29,7 +29,7 @@ from tests.support import valid_histories
 from tests.support.cancellation import build_cancellation, submit
 from tests.support.constants import ALIASES
 from tests.support.database.capture import capture_statements
-from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
+from tests.support.database.sessions import BackgroundCall, run, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import get_event_kinds, get_wake_up_ids, reload
 from tests.support.roles import run_as
@@ -190,7 +190,7 @@ def test_editing_an_export_fails_if_a_worker_claims_it_first(
     with session("worker") as worker:
         with worker.transaction():
             run(worker, "claim", **claim_arguments(job, destination))
-            editing = Background(lambda: submit_edit(build_edit(job, other_destination)))
+            editing = BackgroundCall(lambda: submit_edit(build_edit(job, other_destination)))
             wait_until_blocked_by(worker)
         result = editing.result()
 
@@ -205,7 +205,7 @@ def test_worker_cannot_claim_an_export_if_a_concurrent_edit_commits_first(
     with session("api") as api:
         with api.transaction():
             _edit_in(api, job, other_destination)
-            claiming = Background(lambda: claim_version(job, destination, version=1))
+            claiming = BackgroundCall(lambda: claim_version(job, destination, version=1))
             wait_until_blocked_by(api)
         assert claiming.result() is Claim.LOST
 
@@ -261,7 +261,7 @@ def test_export_edit_detects_a_competing_edit_after_losing_its_database_connecti
 
     def edit_concurrently_and_disconnect() -> None:
         failpoints.disarm()
-        other = Background(lambda: submit_edit(build_edit(job, other_destination, **differs)))
+        other = BackgroundCall(lambda: submit_edit(build_edit(job, other_destination, **differs)))
         assert other.result() == Changed(2)
         end_session(admin_url)
 

@@ -18,7 +18,7 @@ from exports.sql import STATEMENTS
 from exports.states import CancellationOutcome, Claim, Status, WriteResult
 from tests.support.cancellation import build_cancellation, get_record_parameters, recorded, submit
 from tests.support.constants import ALIASES
-from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
+from tests.support.database.sessions import BackgroundCall, run, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import reload
 from tests.support.transitions import claim_arguments
@@ -57,7 +57,7 @@ def test_concurrent_duplicate_cancellation_requests_are_recorded_once(
     cancellation = build_cancellation(job)
     lock_export(holder, job)
 
-    submissions = [Background(lambda: submit(cancellation)) for _ in range(2)]
+    submissions = [BackgroundCall(lambda: submit(cancellation)) for _ in range(2)]
     for _ in submissions:
         wait_until_blocked_by(holder)
     holder.commit()
@@ -80,7 +80,7 @@ def test_concurrent_use_of_request_id_for_another_export_is_a_conflict(
     run(holder, "cancel_queued", tenant_id=other.tenant_id, job_id=other.id, request_id=cancellation.request_id)
     run(holder, "record_cancellation", **get_record_parameters(theirs, found, other))
 
-    second = Background(lambda: submit(cancellation))
+    second = BackgroundCall(lambda: submit(cancellation))
     wait_until_blocked_by(holder)
     holder.commit()
 
@@ -164,7 +164,7 @@ def test_claim_waits_while_a_cancellation_holds_the_row_lock(
     job = ExportFactory.create(destination=destination)
     lock_export(holder, job)
 
-    claiming = Background(lambda: try_claim(job, destination))
+    claiming = BackgroundCall(lambda: try_claim(job, destination))
     wait_until_blocked_by(holder)
     assert claiming.is_running
     holder.commit()
@@ -212,7 +212,7 @@ def test_for_update_lock_on_an_export_would_block_evidence_inserts(
     holder.execute(read.encode(), {"tenant_id": job.tenant_id, "job_id": job.id})
 
     with session("worker") as worker:
-        inserting = Background(lambda: run(worker, "append_evidence", **_evidence(job)))
+        inserting = BackgroundCall(lambda: run(worker, "append_evidence", **_evidence(job)))
         wait_until_blocked_by(holder)
         holder.rollback()
         assert len(inserting.result()) == 1
@@ -263,7 +263,7 @@ def test_cancellation_returns_busy_and_records_nothing_if_its_query_is_aborted(
     cancellation = build_cancellation(job)
     lock_export(holder, job)
 
-    submission = Background(lambda: submit(cancellation))
+    submission = BackgroundCall(lambda: submit(cancellation))
     waiting = wait_until_blocked_by(holder)
     if failure == "statement cancelled":
         with psycopg.connect(admin_url, autocommit=True) as admin:

@@ -18,7 +18,7 @@ from exports.models import CancellationRequest
 from exports.states import CancellationOutcome, Status
 from tests.support.cancellation import build_cancellation, recorded, submit
 from tests.support.constants import ALIASES
-from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
+from tests.support.database.sessions import BackgroundCall, run, session, wait_until_blocked_by
 from tests.support.factories import ExportFactory
 from tests.support.queries import reload
 
@@ -78,7 +78,7 @@ def test_cancellation_returns_busy_if_the_connection_is_lost_while_waiting_for_t
     cancellation = build_cancellation(job)
     with session("api") as holder, holder.transaction():
         run(holder, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
-        submission = Background(lambda: submit(cancellation))
+        submission = BackgroundCall(lambda: submit(cancellation))
         waiting = wait_until_blocked_by(holder)
         with psycopg.connect(admin_url, autocommit=True) as admin:
             admin.execute("SELECT pg_terminate_backend(%s, 5000)", [waiting])

@@ -10,7 +10,7 @@ from exports.models import Destination, ExportJob
 from exports.states import Authorization, CancellationOutcome, Claim, Status
 from tests.support.cancellation import build_cancellation, get_record_parameters, recorded, submit
 from tests.support.constants import ALIASES
-from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
+from tests.support.database.sessions import BackgroundCall, run, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import get_event_kinds, get_terms, reload
 from tests.support.transitions import authorize, claim, claim_arguments
@@ -86,7 +86,7 @@ def test_cancellation_becomes_a_stop_request_if_a_worker_claims_the_export_first
     job = ExportFactory.create(destination=destination)
     run(worker, "claim", **claim_arguments(job, destination))
 
-    cancelling = Background(lambda: submit(build_cancellation(job)))
+    cancelling = BackgroundCall(lambda: submit(build_cancellation(job)))
     wait_until_blocked_by(worker)
     worker.commit()
     request = recorded(cancelling.result())
@@ -101,7 +101,7 @@ def test_cancellation_succeeds_if_a_workers_concurrent_claim_rolls_back(
     job = ExportFactory.create(destination=destination)
     run(worker, "claim", **claim_arguments(job, destination))
 
-    cancelling = Background(lambda: submit(build_cancellation(job)))
+    cancelling = BackgroundCall(lambda: submit(build_cancellation(job)))
     wait_until_blocked_by(worker)
     worker.rollback()
 
@@ -123,7 +123,7 @@ def test_worker_cannot_claim_an_export_if_its_cancellation_commits_first(
                 "record_cancellation",
                 **get_record_parameters(cancellation, CancellationOutcome.CANCELED_WHILE_QUEUED, job),
             )
-            claiming = Background(lambda: _claimed(job, destination))
+            claiming = BackgroundCall(lambda: _claimed(job, destination))
             wait_until_blocked_by(api)
         claimed = claiming.result()
 
@@ -161,7 +161,7 @@ def test_delivery_authorization_fails_if_stop_request_commits_first(
                 "record_cancellation",
                 **get_record_parameters(cancellation, CancellationOutcome.STOP_REQUESTED, job),
             )
-            authorizing = Background(lambda: authorize(job, destination))
+            authorizing = BackgroundCall(lambda: authorize(job, destination))
             wait_until_blocked_by(api)
         result = authorizing.result()
 
@@ -176,7 +176,7 @@ def test_cancellation_is_too_late_if_delivery_authorization_commits_first(
     attempt_id = claim(job, destination)
     assert run(worker, "authorize_delivery", **authorize_params(job, attempt_id, destination)) == [("Authorized",)]
 
-    cancelling = Background(lambda: submit(build_cancellation(job)))
+    cancelling = BackgroundCall(lambda: submit(build_cancellation(job)))
     wait_until_blocked_by(worker)
     worker.commit()
     request = recorded(cancelling.result())

@@ -17,7 +17,7 @@ from exports.states import EventKind, FailureReason, Status
 from tests.support import decisions, transitions
 from tests.support.console.pages import fields_of, fill, signed_in, text_of
 from tests.support.constants import ALIASES, CONTENT, SHA256
-from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
+from tests.support.database.sessions import BackgroundCall, run, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory, UserFactory
 from tests.support.queries import reload
 from tests.support.roles import RoleClient
@@ -239,7 +239,7 @@ def test_new_evidence_must_be_reviewed_before_an_outcome_is_recorded(
         with session("api") as holder:
             holder.execute("BEGIN")
             run(holder, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
-            submission = Background(lambda: submit(staff, get_url(job, action), opened, **NOT_ARRIVED[action]))
+            submission = BackgroundCall(lambda: submit(staff, get_url(job, action), opened, **NOT_ARRIVED[action]))
             wait_until_blocked_by(holder)
             transitions.append_evidence(job, decisions.proof(job))
             holder.execute("COMMIT")

@@ -19,7 +19,7 @@ from tests.support.console.pages import fields_of, fill, text_of
 from tests.support.constants import PASSWORD
 from tests.support.contacts import preview_and_confirm, read_values, run_imports
 from tests.support.factories import SyncFactory
-from tests.support.faults.relay import Relay, Wire
+from tests.support.faults.relay import Relay, TrafficHandler
 from tests.support.roles import RoleClient
 from tests.support.servers.crm_databases import CrmDatabase, run_mariadb, run_postgresql
 
@@ -90,7 +90,7 @@ def test_scheduled_contact_sync_reuses_the_saved_column_mapping(
 def test_no_contacts_are_deleted_if_the_connection_is_lost_during_a_contact_sync(
     manager: RoleClient, crm: CrmDatabase
 ) -> None:
-    class CutNearTheEnd(Wire):
+    class CutNearTheEnd(TrafficHandler):
         """A proxy handler that drops the database connection near the end of a query result.
 
         Only a few contacts are lost, so the safety check for mass deletions is not triggered.
@@ -134,7 +134,7 @@ def test_cancelling_a_contact_sync_frees_the_worker_even_if_the_source_database_
 ) -> None:
     is_waiting = Event()
 
-    class IgnoreQuery(Wire):
+    class IgnoreQuery(TrafficHandler):
         def from_client(self, data: bytes) -> None:
             if b"FROM people" in data:
                 is_waiting.set()
@@ -190,7 +190,7 @@ def test_contact_sync_errors_are_explained_without_revealing_contact_data(
 
 
 def test_database_sync_cannot_be_downgraded_from_tls(manager: RoleClient, crm: CrmDatabase) -> None:
-    class StripTls(Wire):
+    class StripTls(TrafficHandler):
         def from_server(self, data: bytes) -> None:
             if crm.engine == "postgresql":
                 self.link.to_client(b"N")
@@ -214,7 +214,7 @@ def test_mysql_server_cannot_request_a_local_file_during_a_contact_sync(
     (secret := tmp_path / "secret").write_text("top secret")
     sent = []
 
-    class RequestFile(Wire):
+    class RequestFile(TrafficHandler):
         def from_client(self, data: bytes) -> None:
             sent.append(data)
             if b"FROM people" in data:

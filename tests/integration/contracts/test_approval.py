@@ -32,7 +32,7 @@ from tests.support.contracts import (
     propose,
     try_to_propose,
 )
-from tests.support.database.sessions import Background, session, wait_until_blocked_by
+from tests.support.database.sessions import BackgroundCall, session, wait_until_blocked_by
 from tests.support.factories import (
     ConnectionTestFactory,
     ContractFactory,
@@ -228,7 +228,7 @@ def test_second_of_two_concurrent_contract_decisions_is_refused(
     with session("api") as connection:
         connection.autocommit = False
         connection.execute("SELECT 1 FROM destinations WHERE id = %s FOR NO KEY UPDATE", [destination.id])
-        waiting = Background(lambda: second(version, CID))
+        waiting = BackgroundCall(lambda: second(version, CID))
         wait_until_blocked_by(connection)
         connection.execute(
             "INSERT INTO contract_decisions (contract_id, decision, proposed_by, decided_by, is_self_approved, reason)"
@@ -245,7 +245,7 @@ def test_second_of_two_concurrent_contract_proposals_is_refused(destination: Des
     with session("api") as connection:
         connection.autocommit = False
         connection.execute("SELECT 1 FROM destinations WHERE id = %s FOR NO KEY UPDATE", [destination.id])
-        waiting = Background(lambda: try_to_propose(destination, BOB, expected_version=0))
+        waiting = BackgroundCall(lambda: try_to_propose(destination, BOB, expected_version=0))
         wait_until_blocked_by(connection)
         connection.execute(
             "INSERT INTO destination_contracts (id, destination_id, version, terms, reason, created_by)"

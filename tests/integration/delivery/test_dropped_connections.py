@@ -11,7 +11,7 @@ from exports.delivery import delivery_connection, final_names, publishing
 from exports.delivery.verdicts.proof_rules import Conclusion
 from exports.errors import ExportError
 from tests.support.sftp.flaky_server import Behaviour, collect_files_immediately, run_flaky_server
-from tests.support.sftp.partner import Export, TestPartner
+from tests.support.sftp.partner import DeliveryAttempt, TestPartner
 
 
 @pytest.fixture(autouse=True)
@@ -33,7 +33,7 @@ def deliver_many(partner: TestPartner, count: int) -> dict[str, Conclusion]:
     def deliver(_: int) -> tuple[str, Conclusion]:
         for _try in range(20):  # Retry released attempts, as the queue does.
             with suppress(ExportError):
-                export = Export(partner, content=b"contact" * 3_000)
+                export = DeliveryAttempt(partner, content=b"contact" * 3_000)
                 return export.file.name, export.deliver().conclusion
         pytest.fail("The server never let a delivery begin.")
 

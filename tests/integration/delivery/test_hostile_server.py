@@ -10,7 +10,7 @@ from exports.delivery.verdicts.evidence import Found, Reply, ServerResponse
 from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.sftp.upload import MAX_WRITE_BYTES, WRITE_BYTES
 from tests.support.sftp.hostile_server import MAX_WRITE_FILE, Quirk, run_hostile_server
-from tests.support.sftp.partner import Export, TestPartner
+from tests.support.sftp.partner import DeliveryAttempt, TestPartner
 
 MakePartner = Callable[[Quirk], TestPartner]
 MANY_WRITES = 200 * 32_256
@@ -31,7 +31,7 @@ def test_content_arrives_intact_despite_server_quirks(make_partner: MakePartner,
 
     The uploaded file still has the correct size, so only the response to that request reveals the missing data.
     """
-    export = Export(make_partner(quirk), content=bytes(range(252)) * (MANY_WRITES // 252))
+    export = DeliveryAttempt(make_partner(quirk), content=bytes(range(252)) * (MANY_WRITES // 252))
     export.deliver_completely()
     assert (export.partner.root / export.file.name).read_bytes() == export.content
 
@@ -51,7 +51,7 @@ def test_content_arrives_intact_despite_server_quirks(make_partner: MakePartner,
 def test_sftp_write_size_follows_the_server_limit_up_to_the_maximum(
     make_partner: MakePartner, quirk: Quirk, max_bytes: int
 ) -> None:
-    export = Export(make_partner(quirk), content=bytes(range(250)) * 8_000)
+    export = DeliveryAttempt(make_partner(quirk), content=bytes(range(250)) * 8_000)
     export.deliver_completely()
     assert int((export.partner.root / MAX_WRITE_FILE).read_text()) == max_bytes
 

@@ -18,7 +18,7 @@ from exports.notifications.connections import NotificationError, post
 from exports.proxy import parse_proxy
 from exports.sftp.connection import ConnectError
 from tests.support.dependencies import require_program
-from tests.support.sftp.partner import Export, TestPartner
+from tests.support.sftp.partner import DeliveryAttempt, TestPartner
 from tests.support.sftp.servers import run_openssh
 from tests.support.subscriptions import enable_tls
 
@@ -62,7 +62,7 @@ def proxy_url(request: pytest.FixtureRequest, tmp_path: Path, settings: Any) -> 
 @pytest.mark.usefixtures("proxy_url")
 def test_file_is_delivered_to_a_server_that_accepts_connections_only_from_the_proxy(tmp_path: Path) -> None:
     with run_openssh(tmp_path, f"AllowUsers *@{PROXY_ADDRESS}") as partner:
-        export = Export(partner)
+        export = DeliveryAttempt(partner)
         export.deliver_completely()
     assert (partner.root / export.file.name).read_bytes() == export.content
 
@@ -81,7 +81,7 @@ def test_proxy_failure_never_falls_back_to_a_direct_connection(
     for url in (proxy_url.replace("s3cret", "wrong"), f"http://127.0.0.1:{find_free_port()}"):
         settings.EXPORTS = replace(settings.EXPORTS, outbound_proxy=url)
         with pytest.raises(ConnectError, match="outbound proxy"):
-            Export(openssh).deliver()
+            DeliveryAttempt(openssh).deliver()
 
 
 @pytest.mark.usefixtures("proxy_url")

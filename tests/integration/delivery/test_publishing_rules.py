@@ -19,7 +19,7 @@ from exports.delivery.verdicts.proof_rules import Conclusion, Proof
 from exports.states import HoldCause
 from exports.stop_signal import StopSignal
 from tests.support.sftp.flaky_server import Behaviour, FlakyFiles, collect_files_immediately, run_flaky_server
-from tests.support.sftp.partner import Export, MemoryRecorder, TestPartner
+from tests.support.sftp.partner import DeliveryAttempt, MemoryRecorder, TestPartner
 
 
 @pytest.fixture(autouse=True)
@@ -47,7 +47,7 @@ def test_frozen_worker_cannot_publish_after_its_export_is_replaced(partner: Test
 
     During the pause, a replacement export is delivered, and the partner picks up the replacement's file.
     """
-    original = Export(partner)
+    original = DeliveryAttempt(partner)
     replacement = original.replace()
     temporary: list[str] = []
 
@@ -70,7 +70,7 @@ def test_replacement_waits_if_an_earlier_temporary_file_cannot_be_removed(
     may_remove: bool,
     folder: str | None,
 ) -> None:
-    export = Export(partner.with_terms(may_remove=may_remove)).replace()
+    export = DeliveryAttempt(partner.with_terms(may_remove=may_remove)).replace()
     stop = StopSignal()
     earlier = EarlierFile(".contacts.part", folder, harmless_at=time.monotonic() + 3_600)
     with closing(export.plan()) as delivery, patch.object(stop, "wait", return_value=False) as wait:
@@ -79,7 +79,7 @@ def test_replacement_waits_if_an_earlier_temporary_file_cannot_be_removed(
 
 
 def test_data_file_is_not_published_if_a_control_file_upload_fails(partner: TestPartner, behaviour: Behaviour) -> None:
-    delivery = Export(partner.with_terms(control_files=[{"suffix": ".ready"}])).plan()
+    delivery = DeliveryAttempt(partner.with_terms(control_files=[{"suffix": ".ready"}])).plan()
     opened = itertools.count()
 
     async def refuse_second(request: str, _files: FlakyFiles) -> None:
@@ -108,14 +108,14 @@ def test_retrying_a_control_file_upload_does_not_upload_the_data_file_again(
             raise asyncssh.SFTPFailure("Try again")
 
     behaviour.before = refuse_second
-    Export(partner.with_terms(control_files=[{"suffix": ".ready"}]), content=b"short").deliver_completely()
+    DeliveryAttempt(partner.with_terms(control_files=[{"suffix": ".ready"}]), content=b"short").deliver_completely()
     assert seen.count("write") == 1
 
 
 def test_uploaded_file_is_renamed_only_after_the_intent_to_publish_is_recorded(
     partner: TestPartner, behaviour: Behaviour
 ) -> None:
-    export = Export(partner, recorder=MemoryRecorder(may_publish=lambda _: False))
+    export = DeliveryAttempt(partner, recorder=MemoryRecorder(may_publish=lambda _: False))
     assert export.deliver().conclusion is Conclusion.NOT_DELIVERED
     assert not behaviour.published
     assert partner.names() == []
@@ -141,7 +141,7 @@ def test_rename_is_not_repeated_if_the_connection_drops_partway_through_it(
         raise asyncssh.SFTPConnectionLost("its client is gone")
 
     behaviour.before = link_and_disconnect
-    export = Export(partner)
+    export = DeliveryAttempt(partner)
     assert export.deliver().conclusion is Conclusion.COMPLETED
     assert behaviour.requests.count("rename") == 1
     assert export.delivered == export.content
@@ -162,7 +162,7 @@ def test_delayed_rename_is_awaited_and_not_repeated(
             await asyncio.sleep(0.15)
 
     behaviour.before = delay
-    Export(partner).deliver_completely()
+    DeliveryAttempt(partner).deliver_completely()
     assert behaviour.requests.count("rename") == 1
 
 
@@ -186,7 +186,7 @@ def test_rename_between_two_existence_checks_is_not_mistaken_for_a_lost_file(
 
     behaviour.before = drop
     behaviour.after = rename
-    Export(partner).deliver_completely()
+    DeliveryAttempt(partner).deliver_completely()
     assert behaviour.requests.count("rename") == 1
 
 
@@ -198,7 +198,7 @@ def test_retried_rename_records_a_new_publish_intent(partner: TestPartner, behav
             await files.drop()
 
     behaviour.before = drop_first
-    export = Export(partner)
+    export = DeliveryAttempt(partner)
     export.deliver_completely()
     announced = [each for each in export.recorder.evidence if isinstance(each, AboutToPublish)]
     assert len(announced) == behaviour.requests.count("rename") == 2
@@ -218,7 +218,7 @@ def test_accepted_rename_is_not_repeated_after_a_reconnect(partner: TestPartner,
                 await files.drop()
 
     behaviour.before = take_and_drop
-    export = Export(partner)
+    export = DeliveryAttempt(partner)
     assert export.deliver().proof is Proof.TAKEN
     assert behaviour.requests.count("rename") == 1
 
@@ -230,7 +230,7 @@ def test_accepted_rename_is_not_repeated_if_the_temporary_name_remains(
 
     The folder then looks as if the rename had never happened.
     """
-    export = Export(partner)
+    export = DeliveryAttempt(partner)
 
     async def leave_old_name(request: str, _files: FlakyFiles) -> None:
         if request == "rename":
@@ -256,7 +256,7 @@ def test_only_atomic_renames_are_retried_if_the_partner_picks_up_files_immediate
             await files.drop()
 
     behaviour.before = drop_first
-    export = Export(partner.with_terms(immediate_pickup=True))
+    export = DeliveryAttempt(partner.with_terms(immediate_pickup=True))
     with collect_files_immediately(partner.root) as taken:
         verdict = export.deliver()
     assert verdict.conclusion is (Conclusion.COMPLETED if offered else Conclusion.OUTCOME_UNKNOWN)
@@ -274,7 +274,7 @@ def test_full_disk_on_the_partner_server_causes_a_hold_until_a_delivery_succeeds
             raise asyncssh.SFTPFailure("No space left on device")
 
     behaviour.before = refuse_some
-    export = Export(partner)
+    export = DeliveryAttempt(partner)
     export.deliver_completely()
     assert {cause for cause, _ in export.recorder.holds} == {HoldCause.REFUSED}
     assert "No space left on device" in export.recorder.holds[0][1]
@@ -288,7 +288,7 @@ def test_partner_is_paused_if_it_picks_up_temporary_files(partner: TestPartner, 
                 path.unlink()
 
     behaviour.after = take
-    export = Export(partner)
+    export = DeliveryAttempt(partner)
     assert export.deliver().conclusion is Conclusion.OUTCOME_UNKNOWN
     (hold,) = export.recorder.holds
     assert hold[0] is HoldCause.PAUSED
@@ -309,7 +309,7 @@ def test_hold_reason_suggests_a_quota_problem_if_the_server_discards_the_upload(
                     path.unlink()
 
     behaviour.after = delete_long
-    export = Export(partner)
+    export = DeliveryAttempt(partner)
     export.deliver_completely()
     assert "Our quota may be exceeded" in export.recorder.holds[0][1]
 
@@ -323,7 +323,7 @@ def test_direct_upload_creates_the_file_only_after_recording_the_intent_to_publi
         opened_before.append(behaviour.requests.count("open"))
         return True
 
-    export = Export(partner.with_terms(publishing="direct"), recorder=MemoryRecorder(may_publish=count_opens))
+    export = DeliveryAttempt(partner.with_terms(publishing="direct"), recorder=MemoryRecorder(may_publish=count_opens))
     export.deliver_completely()
     assert opened_before == [0]
     assert export.delivered == export.content
@@ -335,7 +335,7 @@ def test_interrupted_direct_write_is_not_repeated(partner: TestPartner, behaviou
             await files.drop()
 
     behaviour.before = drop
-    export = Export(partner.with_terms(publishing="direct"))
+    export = DeliveryAttempt(partner.with_terms(publishing="direct"))
     assert export.deliver().conclusion is Conclusion.OUTCOME_UNKNOWN
     assert behaviour.requests.count("open") == 1
 
@@ -348,8 +348,8 @@ def test_delivery_completes_if_the_server_omits_file_sizes(
         return asyncssh.SFTPAttrs(permissions=found.st_mode)
 
     monkeypatch.setattr(FlakyFiles, "lstat", lstat)
-    Export(partner).deliver_completely()
-    Export(partner.with_terms(may_read=True)).deliver_completely()
+    DeliveryAttempt(partner).deliver_completely()
+    DeliveryAttempt(partner.with_terms(may_read=True)).deliver_completely()
 
 
 def test_refused_rename_is_recorded_as_not_delivered(partner: TestPartner, behaviour: Behaviour) -> None:
@@ -358,7 +358,7 @@ def test_refused_rename_is_recorded_as_not_delivered(partner: TestPartner, behav
             raise asyncssh.SFTPOpUnsupported("renaming is switched off")
 
     behaviour.before = refuse
-    export = Export(partner)
+    export = DeliveryAttempt(partner)
     verdict = export.deliver()
     assert verdict.conclusion is Conclusion.NOT_DELIVERED
     (published,) = [each for each in export.recorder.evidence if isinstance(each, Published)]

@@ -11,7 +11,7 @@ from exports.delivery import temporary_files
 from exports.delivery.verdicts.evidence import Reply
 from exports.delivery.verdicts.proof_rules import Conclusion
 from tests.support.dependencies import require_program
-from tests.support.sftp.partner import Export, TestPartner
+from tests.support.sftp.partner import DeliveryAttempt, TestPartner
 from tests.support.sftp.servers import run_openssh, run_proftpd
 
 MAX_REQUESTS = 10
@@ -26,7 +26,7 @@ OVERWRITE_WITH_MARKER = {
 
 
 def test_delivery_leaves_no_temporary_files(partner: TestPartner) -> None:
-    export = Export(partner)
+    export = DeliveryAttempt(partner)
     export.deliver_completely()
     assert export.delivered == export.content
     assert not [name for name in partner.names() if name.endswith(".part")]
@@ -34,7 +34,7 @@ def test_delivery_leaves_no_temporary_files(partner: TestPartner) -> None:
 
 def test_control_files_are_delivered_with_the_data_file(partner: TestPartner) -> None:
     controls = [{"suffix": ".sha256", "content": ControlContent.CHECKSUM}, {"suffix": ".ready"}]
-    export = Export(partner.with_terms(control_files=controls))
+    export = DeliveryAttempt(partner.with_terms(control_files=controls))
     export.deliver_completely()
     assert partner.read(export.file.name + ".sha256") == f"{export.file.sha256}  {export.file.name}\n".encode()
     assert partner.read(export.file.name + ".ready") == b""
@@ -42,7 +42,7 @@ def test_control_files_are_delivered_with_the_data_file(partner: TestPartner) ->
 
 @pytest.mark.parametrize("may_read", [False, True])
 def test_existing_file_is_not_overwritten(partner: TestPartner, *, may_read: bool) -> None:
-    export = Export(partner.with_terms(may_read=may_read))
+    export = DeliveryAttempt(partner.with_terms(may_read=may_read))
     partner.put(export.file.name, b"unrelated")
     assert export.deliver().conclusion is Conclusion.FINAL_NAME_OCCUPIED
     assert export.delivered == b"unrelated"
@@ -51,14 +51,14 @@ def test_existing_file_is_not_overwritten(partner: TestPartner, *, may_read: boo
 
 
 def test_replacement_detects_that_the_original_file_was_delivered(partner: TestPartner) -> None:
-    original = Export(partner.with_terms(may_read=True))
+    original = DeliveryAttempt(partner.with_terms(may_read=True))
     original.deliver_completely()
     assert original.replace().deliver().conclusion is Conclusion.ORIGINAL_DELIVERED
     assert original.delivered == original.content
 
 
 def test_replacement_overwrites_the_existing_file_if_the_partner_has_agreed(partner: TestPartner) -> None:
-    original = Export(partner.with_terms(may_read=True))
+    original = DeliveryAttempt(partner.with_terms(may_read=True))
     partner.put(original.file.name, b"damaged")
     replacement = original.replace(may_overwrite=True)
     replacement.deliver_completely()
@@ -66,7 +66,7 @@ def test_replacement_overwrites_the_existing_file_if_the_partner_has_agreed(part
 
 
 def test_outcome_of_an_overwrite_is_unknown_unless_the_file_is_read_back_for_verification(partner: TestPartner) -> None:
-    original = Export(partner)
+    original = DeliveryAttempt(partner)
     partner.put(original.file.name, b"damaged")
     assert original.replace(may_overwrite=True).deliver().conclusion is Conclusion.OUTCOME_UNKNOWN
 
@@ -76,7 +76,7 @@ def test_delivery_does_not_exceed_the_maximum_number_of_sftp_requests(shared_dir
     log = shared_directory / "requests.log"
     logging = f"ForceCommand /usr/lib/openssh/sftp-server -e -l DEBUG3 2>>{log}"
     with run_openssh(shared_directory / "counting", logging) as partner:
-        Export(partner, content=b"contact" * 4_000).deliver_completely()
+        DeliveryAttempt(partner, content=b"contact" * 4_000).deliver_completely()
     requests = dict(re.findall(r"request (\d+): (?!sent)(\S+)", log.read_text()))
     assert "rename" in requests.values()
     assert len(requests) <= MAX_REQUESTS, requests
@@ -87,7 +87,7 @@ def test_failed_upload_closes_all_handles(shared_directory: Path) -> None:
     log = shared_directory / "requests.log"
     logging = f"ForceCommand /usr/lib/openssh/sftp-server -e -l DEBUG3 -P write 2>>{log}"
     with run_openssh(shared_directory / "refusing", logging) as partner:
-        export = Export(partner.with_terms(may_read=True))
+        export = DeliveryAttempt(partner.with_terms(may_read=True))
         assert export.deliver_until_held().conclusion is Conclusion.NOT_DELIVERED
     handles = re.findall(r"request \d+: (open|close)\b", log.read_text())
     assert handles.count("open") == handles.count("close") >= len(["to write", "to read"])
@@ -108,8 +108,8 @@ def test_file_over_the_proftpd_quota_is_not_delivered(shared_directory: Path, mo
     configuration = ("QuotaEngine on", f"QuotaLimitTable file:{limits}", f"QuotaTallyTable file:{used}")
     modules = ("mod_quotatab.c", "mod_quotatab_file.c")
     with run_proftpd(shared_directory / "quota", *configuration, modules=modules) as partner:
-        Export(partner, content=b"short").deliver_completely()
-        export = Export(partner)
+        DeliveryAttempt(partner, content=b"short").deliver_completely()
+        export = DeliveryAttempt(partner)
         assert export.deliver_until_held().conclusion is Conclusion.NOT_DELIVERED
         assert "Our quota may be exceeded" in export.recorder.holds[0][1]
         assert export.file.name not in partner.names()
@@ -118,7 +118,7 @@ def test_file_over_the_proftpd_quota_is_not_delivered(shared_directory: Path, mo
 def test_overwriting_a_file_also_replaces_its_marker_file_and_leaves_no_temporary_folder(partner: TestPartner) -> None:
     partner.put("people.csv.ready", b"old")
 
-    Export(partner.with_terms(**OVERWRITE_WITH_MARKER), may_overwrite=True).deliver_completely()
+    DeliveryAttempt(partner.with_terms(**OVERWRITE_WITH_MARKER), may_overwrite=True).deliver_completely()
 
     assert partner.read("people.csv.ready") == b""
     assert list(partner.root.glob(".trash.*")) == []
@@ -137,7 +137,7 @@ def test_sftp_session_cannot_move_a_file_to_a_removed_trash_folder(partner: Test
 def test_export_that_must_overwrite_a_marker_file_is_held_if_the_server_forbids_mkdir(tmp_path: Path) -> None:
     with run_openssh(tmp_path, "ForceCommand internal-sftp -P mkdir") as partner:
         partner.put("people.csv.ready", b"old")
-        export = Export(partner.with_terms(**OVERWRITE_WITH_MARKER), may_overwrite=True)
+        export = DeliveryAttempt(partner.with_terms(**OVERWRITE_WITH_MARKER), may_overwrite=True)
         assert export.deliver_until_held().conclusion is Conclusion.NOT_DELIVERED
         assert partner.names() == ["people.csv.ready"]
     assert "allow creating folders" in export.recorder.holds[0][1]

@@ -20,7 +20,7 @@ from exports.sftp.keys import InvalidCredentialError, KeyType, generate_private_
 from exports.states import HoldCause
 from tests.support.dependencies import require_program
 from tests.support.sftp.flaky_server import Behaviour, FlakyFiles, run_flaky_server
-from tests.support.sftp.partner import Export, TestPartner
+from tests.support.sftp.partner import DeliveryAttempt, TestPartner
 from tests.support.sftp.servers import make_key, run_erlang, run_openssh
 
 HIDES_FILES = "ForceCommand internal-sftp -P stat,lstat,opendir"
@@ -37,7 +37,7 @@ def read_folder(partner: TestPartner) -> dict[str, bytes]:
 def test_erlang_server_passes_the_connection_test_and_receives_a_file(tmp_path: Path) -> None:
     with run_erlang(tmp_path) as partner:
         assert run_test(partner).problem == ""
-        export = Export(partner.with_terms(may_read=True))
+        export = DeliveryAttempt(partner.with_terms(may_read=True))
         export.deliver_completely()
     assert read_folder(partner) == {export.file.name: export.content}
 
@@ -55,7 +55,7 @@ def test_existing_file_is_preserved_even_if_the_server_requires_the_truncate_fla
 
     monkeypatch.setattr(FlakyFiles, "open", require_trunc)
     with run_flaky_server(tmp_path, Behaviour()) as partner:
-        export = Export(partner.with_terms(publishing=publishing))
+        export = DeliveryAttempt(partner.with_terms(publishing=publishing))
         export.deliver_completely()
         with partner.session() as session:
             assert isinstance(session.create(export.file.name), ServerResponse)
@@ -67,7 +67,7 @@ def test_downloading_the_uploaded_file_proves_delivery_if_the_server_hides_files
     tmp_path: Path, existence_check: str
 ) -> None:
     with run_openssh(tmp_path, HIDES_FILES) as partner:
-        export = Export(partner.with_terms(may_read=True, existence_check=existence_check))
+        export = DeliveryAttempt(partner.with_terms(may_read=True, existence_check=existence_check))
         assert export.deliver_completely().proof is Proof.CONTENT
         assert export.replace().deliver().conclusion is Conclusion.ORIGINAL_DELIVERED
     assert read_folder(partner) == {export.file.name: export.content}
@@ -76,7 +76,7 @@ def test_downloading_the_uploaded_file_proves_delivery_if_the_server_hides_files
 def test_file_is_not_sent_if_delivery_would_be_unverifiable(tmp_path: Path) -> None:
     with run_openssh(tmp_path, HIDES_FILES) as partner:
         with pytest.raises(PartnerRefusedError, match="could not be proved"):
-            Export(partner).deliver()
+            DeliveryAttempt(partner).deliver()
         assert read_folder(partner) == {}
         assert run_test(partner).suggest_changes(partner.contract) == {
             "existence_check": "not_allowed",
@@ -97,7 +97,7 @@ def test_refused_posix_rename_falls_back_to_one_plain_rename(
 
     behaviour = Behaviour(before=refuse)
     with run_flaky_server(tmp_path, behaviour) as partner:
-        verdict = Export(partner.with_terms(immediate_pickup=True)).deliver()
+        verdict = DeliveryAttempt(partner.with_terms(immediate_pickup=True)).deliver()
     assert verdict.conclusion is (Conclusion.OUTCOME_UNKNOWN if loses_response else Conclusion.COMPLETED)
     assert behaviour.requests.count("rename") == 1
 
@@ -108,7 +108,7 @@ def test_partner_is_put_on_hold_if_its_server_cannot_rename_files(tmp_path: Path
             raise asyncssh.SFTPOpUnsupported("Not here")
 
     with run_flaky_server(tmp_path, Behaviour(before=refuse)) as partner:
-        export = Export(partner.with_terms(immediate_pickup=True))
+        export = DeliveryAttempt(partner.with_terms(immediate_pickup=True))
         assert export.deliver().conclusion is Conclusion.NOT_DELIVERED
     assert [cause for cause, _ in export.recorder.holds] == [HoldCause.PAUSED]
 
@@ -139,7 +139,7 @@ def test_generated_ssh_key_is_accepted_by_openssh(tmp_path: Path, key_type: KeyT
     secret = Secret(private_key=generate_private_key(key_type))
     with run_openssh(tmp_path) as partner:
         (tmp_path / "authorized_keys").write_text(get_public_key(secret))
-        Export(replace(partner, secret=secret)).deliver_completely()
+        DeliveryAttempt(replace(partner, secret=secret)).deliver_completely()
 
 
 @pytest.mark.parametrize("key_format", ["openssh", "rfc4716", "pkcs8-pem"])

@@ -17,10 +17,10 @@ from exports import failpoints
 from exports.worker import spool_clean_up
 from tests.support.constants import ALIASES
 from tests.support.factories import Recipient
+from tests.support.faults.child_processes import run_in_child
 from tests.support.faults.convergence import assert_invariants, converge
 from tests.support.faults.failpoint_list import all_points
 from tests.support.faults.scenarios import POINTS_WITHOUT_SCENARIO, SCENARIOS, Scenario
-from tests.support.faults.steps import run_in_child
 from tests.support.roles import run_as
 
 if TYPE_CHECKING:

@@ -16,7 +16,7 @@ from reconciliation.polling import poll_destination
 from tests.support.constants import ALIASES
 from tests.support.decisions import reconcile
 from tests.support.factories import ExportFactory, Recipient, RecipientFactory
-from tests.support.faults.steps import run_in_child
+from tests.support.faults.child_processes import run_in_child
 from tests.support.queries import get_evidence, get_transitions, reload
 from tests.support.recovery import recover
 from tests.support.roles import run_as

@@ -8,7 +8,7 @@ from exports.sql import STATEMENTS
 from exports.states import Claim, Status
 from tests.support import transitions
 from tests.support.constants import ALIASES
-from tests.support.database.sessions import Background, session, wait_until_blocked_by
+from tests.support.database.sessions import BackgroundCall, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import get_event_kinds, reload
 from tests.support.transitions import claim_arguments
@@ -29,7 +29,7 @@ def claim_concurrently(text: str) -> list[str]:
     with session("worker") as first_session, session("worker") as second_session:
         first_session.execute("BEGIN")
         results = first_session.execute(text.encode(), claim_arguments(first, destination, max_running=1)).fetchall()
-        waiting = Background(
+        waiting = BackgroundCall(
             lambda: second_session.execute(
                 text.encode(), claim_arguments(second, destination, max_running=1)
             ).fetchall()

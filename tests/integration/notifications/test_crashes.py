@@ -32,8 +32,8 @@ from tests.support.factories import (
     RecipientFactory,
     SubscriptionFactory,
 )
+from tests.support.faults.child_processes import start
 from tests.support.faults.simulated_processes import list_failpoints, run_sender, run_web, run_worker
-from tests.support.faults.steps import start
 from tests.support.roles import RoleClient, run_as
 
 if TYPE_CHECKING:

@@ -8,7 +8,7 @@ from django.db import transaction
 from exports.leases import lease_next, lock_next
 from exports.models import Subscription, Tenant
 from exports.models.base import ClockTimestamp
-from tests.support.database.sessions import Background
+from tests.support.database.sessions import BackgroundCall
 from tests.support.factories import SubscriptionFactory
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
@@ -36,4 +36,4 @@ def test_row_leased_by_a_background_job_is_unavailable_until_its_lease_expires(s
 def test_background_job_skips_a_locked_row_when_it_acquires_a_lease(subscription: Subscription) -> None:
     with transaction.atomic():
         assert lock_next(Subscription.objects.all()) == subscription
-        assert Background(lease).result() is None
+        assert BackgroundCall(lease).result() is None

@@ -19,7 +19,7 @@ from exports.models import Destination, ExportJob, OutboxMessage
 from exports.queue import policy, sweeper
 from exports.states import Claim, Status
 from tests.support.constants import ALIASES
-from tests.support.database.sessions import Background, run, session
+from tests.support.database.sessions import BackgroundCall, run, session
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import get_wake_up_ids, reload
 from tests.support.roles import run_as
@@ -99,7 +99,7 @@ def test_locked_export_is_left_to_the_next_sweep(destination: Destination) -> No
     backdate_wake_up(held, free, seconds=31 * MINUTE)
     with session("api") as api, api.transaction():
         run(api, "lock_for_cancellation", tenant_id=held.tenant_id, job_id=held.id)
-        first = Background(sweep).result()
+        first = BackgroundCall(sweep).result()
 
     assert (first.woken, len(get_wake_up_ids(held)), len(get_wake_up_ids(free))) == (1, 1, 2)
     assert sweep().woken == 1
@@ -232,7 +232,7 @@ def test_concurrent_sweeps_re_enqueue_each_export_once(destination: Destination)
     jobs = [ExportFactory.create(destination=destination) for _ in range(40)]
     backdate_wake_up(*jobs, seconds=31 * MINUTE)
 
-    sweeps = [Background(lambda: sweep(batch=5)) for _ in range(2)]
+    sweeps = [BackgroundCall(lambda: sweep(batch=5)) for _ in range(2)]
 
     assert sum(each.result().woken for each in sweeps) == len(jobs)
     assert {len(get_wake_up_ids(job)) for job in jobs} == {2}

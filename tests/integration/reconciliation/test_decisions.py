@@ -13,7 +13,7 @@ from exports.states import EventKind, Status
 from reconciliation.actions import DecisionResult, add_evidence, correct_outcome, reconcile_outcome
 from tests.support import decisions, transitions
 from tests.support.constants import ALIASES
-from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
+from tests.support.database.sessions import BackgroundCall, run, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import get_attempt_id, get_event_kinds, reload
 from tests.support.recovery import recover
@@ -129,7 +129,7 @@ def test_second_of_two_concurrent_reconciliations_reports_that_the_outcome_is_al
             evidence_ref="ticket 7",
             reason="it never came",
         )
-        second = Background(lambda: decisions.reconcile(job, decided_by=decisions.CORRECTOR))
+        second = BackgroundCall(lambda: decisions.reconcile(job, decided_by=decisions.CORRECTOR))
         wait_until_blocked_by(first)
         first.execute("COMMIT")
     assert second.result() is DecisionResult.ALREADY_DECIDED
@@ -164,7 +164,7 @@ def test_outcome_decision_is_refused_if_evidence_arrives_while_waiting_for_the_l
     with session("api") as cancellation:
         cancellation.execute("BEGIN")
         run(cancellation, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
-        waiting = Background(decide)
+        waiting = BackgroundCall(decide)
         wait_until_blocked_by(cancellation)
         transitions.append_evidence(job, decisions.proof(job))
         cancellation.execute("COMMIT")

@@ -23,7 +23,7 @@ from reconciliation.connection_tests import end_interrupted_tests
 from reconciliation.polling import find_due_destinations, poll_destination
 from tests.support.constants import ALIASES
 from tests.support.contracts import confirm, propose
-from tests.support.database.sessions import Background
+from tests.support.database.sessions import BackgroundCall
 from tests.support.factories import (
     ConnectionTestFactory,
     ContractDecisionFactory,
@@ -35,7 +35,7 @@ from tests.support.factories import (
 from tests.support.queries import get_attempt_id, get_contract_version, get_terms
 from tests.support.recovery import recover
 from tests.support.roles import run_as
-from tests.support.sftp.silent_server import SilentPartner
+from tests.support.sftp.silent_server import SilentServer
 from tests.support.transitions import expire_lease, finish
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -90,7 +90,7 @@ def test_enabled_destinations_are_polled_in_order_of_their_last_poll(partner: Pa
 
 @pytest.mark.parametrize("scope", ["destination", "tenant", "everything"])
 def test_paused_destination_is_not_polled(scope: str) -> None:
-    with SilentPartner() as silent:
+    with SilentServer() as silent:
         destination = DestinationFactory.create(
             approved=True, contract__password="unused", terms={"port": silent.port, "timeout_seconds": 1}
         )
@@ -169,11 +169,11 @@ def test_outage_hold_ends_without_a_probe_file_if_the_contract_uses_direct_publi
 
 
 def test_concurrent_polls_open_one_connection() -> None:
-    with SilentPartner(hangs_up=True) as silent:
+    with SilentServer(hangs_up=True) as silent:
         destination = DestinationFactory.create(approved=True, contract__password="unused", terms={"port": silent.port})
         start_outage(destination)
         pass_time(destination, seconds=12)
-        for each in [Background(lambda: poll(destination)) for _ in range(3)]:
+        for each in [BackgroundCall(lambda: poll(destination)) for _ in range(3)]:
             each.result()
         assert len(silent.connections) == 1
 
@@ -256,7 +256,7 @@ def test_connection_test_runs_without_an_active_contract(reachable: Destination)
 def test_connection_test_does_not_send_credential_to_unapproved_server(reachable: Destination) -> None:
     """A user must not be able to steal a stored password by testing a contract that names the user's own server."""
     ContractDecisionFactory.create(contract=get_contract_version(reachable))
-    with SilentPartner() as silent:
+    with SilentServer() as silent:
         test = request_test(reachable, port=silent.port)
         poll(reachable)
         assert silent.connections == []

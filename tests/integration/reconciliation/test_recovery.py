@@ -26,11 +26,11 @@ from exports.states import Authorization, EventKind, Status
 from reconciliation import recovery, remote_file_checks
 from reconciliation.managers import OutcomeManager
 from tests.support.constants import ALIASES, CONTENT
-from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
+from tests.support.database.sessions import BackgroundCall, run, session, wait_until_blocked_by
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory
 from tests.support.queries import get_contract_version, get_event_kinds, get_wake_up_ids, reload
 from tests.support.recovery import recover
-from tests.support.sftp.silent_server import SilentPartner
+from tests.support.sftp.silent_server import SilentServer
 from tests.support.transitions import (
     about_to_publish,
     append_evidence,
@@ -195,15 +195,15 @@ def test_recovery_uses_evidence_that_arrives_while_it_checks_the_partner_server(
 
 
 @pytest.fixture
-def silent() -> Iterator[SilentPartner]:
-    with SilentPartner() as partner:
+def silent() -> Iterator[SilentServer]:
+    with SilentServer() as partner:
         yield partner
     for thread in remote_file_checks._threads.values():
         thread.join(10)  # The thread uses the database, which is emptied next.
 
 
 @pytest.fixture
-def hanging(silent: SilentPartner, monkeypatch: pytest.MonkeyPatch) -> Destination:
+def hanging(silent: SilentServer, monkeypatch: pytest.MonkeyPatch) -> Destination:
     """Return a destination whose server never responds, and shorten the time that recovery waits for it."""
     monkeypatch.setattr(remote_file_checks, "MAX_WAIT_SECONDS", 1.0)
     return DestinationFactory.create(
@@ -212,7 +212,7 @@ def hanging(silent: SilentPartner, monkeypatch: pytest.MonkeyPatch) -> Destinati
 
 
 def test_unresponsive_server_does_not_block_recovery_of_other_exports(
-    reachable: Destination, partner: PartnerAccount, hanging: Destination, silent: SilentPartner
+    reachable: Destination, partner: PartnerAccount, hanging: Destination, silent: SilentServer
 ) -> None:
     stuck = crash_before_publish(hanging)
     delivered = crash_before_publish(reachable)
@@ -229,10 +229,10 @@ def test_unresponsive_server_does_not_block_recovery_of_other_exports(
 
 
 def test_no_transaction_is_open_while_recovery_checks_the_partner_server(
-    hanging: Destination, silent: SilentPartner
+    hanging: Destination, silent: SilentServer
 ) -> None:
     expire_lease(crash_before_publish(hanging))
-    recovering = Background(recover)
+    recovering = BackgroundCall(recover)
     assert silent.called.wait(10)
 
     with session("default") as owner:
@@ -264,7 +264,7 @@ def test_concurrent_recovery_runs_take_over_each_attempt_once(destination: Desti
     jobs = ExportFactory.create_batch(20, destination=destination, running=True)
     expire_lease(*jobs)
 
-    recovered = [each.result() for each in [Background(recover) for _ in range(2)]]
+    recovered = [each.result() for each in [BackgroundCall(recover) for _ in range(2)]]
 
     assert sum(each.requeued for each in recovered) == len(jobs)
     assert {tuple(get_event_kinds(job)) for job in jobs} == {("Claimed", "RequeuedByRecovery")}
@@ -299,7 +299,7 @@ def test_recovery_skips_only_the_attempt_that_causes_a_transient_error(
     with session("worker") as worker:
         worker.autocommit = False
         run(worker, "renew_lease", job_id=stuck.id, attempt_id=stuck.attempt_id, lease_seconds=60.0)
-        recovering = Background(recover)
+        recovering = BackgroundCall(recover)
         waiting = wait_until_blocked_by(worker)
         if error == "statement cancelled":
             with psycopg.connect(admin_url, autocommit=True) as admin:

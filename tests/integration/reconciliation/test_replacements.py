@@ -22,7 +22,7 @@ from exports.states import Authorization, FailureReason, Status
 from reconciliation.actions import DecisionResult, count_evidence
 from tests.support import decisions, transitions
 from tests.support.constants import ALIASES
-from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
+from tests.support.database.sessions import BackgroundCall, run, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory, OverwriteAgreementFactory
 from tests.support.queries import get_terms, reload
 from tests.support.roles import run_as
@@ -94,7 +94,7 @@ def test_concurrent_requests_create_one_replacement() -> None:
     with session("api") as first:
         first.execute("BEGIN")
         run(first, "create_replacement", **_parameters(original))
-        second = Background(lambda: decisions.replacement(original))
+        second = BackgroundCall(lambda: decisions.replacement(original))
         wait_until_blocked_by(first)
         first.execute("COMMIT")
     assert isinstance(second.result(), ReplacementExists)
@@ -145,7 +145,7 @@ def test_replacement_is_refused_after_concurrent_correction_to_completed() -> No
     with session("reconciliation") as correcting:
         correcting.execute("BEGIN")
         run(correcting, "correct", **_correction(original))
-        creating = Background(lambda: decisions.replacement(original))
+        creating = BackgroundCall(lambda: decisions.replacement(original))
         wait_until_blocked_by(correcting)
         correcting.execute("COMMIT")
     assert creating.result() == NotReplaceable(Status.COMPLETED, None)
@@ -273,7 +273,7 @@ def test_delivery_authorization_is_refused_after_waiting_for_a_concurrent_correc
     with session("reconciliation") as correcting:
         correcting.execute("BEGIN")
         run(correcting, "correct", **_correction(original))
-        authorizing = Background(lambda: transitions.authorize(job, destination))
+        authorizing = BackgroundCall(lambda: transitions.authorize(job, destination))
         wait_until_blocked_by(correcting)
         correcting.execute("COMMIT")
     assert authorizing.result() is Authorization.ORIGINAL_COMPLETED
@@ -300,7 +300,7 @@ def test_correction_succeeds_after_waiting_for_a_concurrent_delivery_authorizati
             revision=0,
         )
         assert rows == [("Authorized",)]
-        correcting = Background(lambda: _complete_directly(original))
+        correcting = BackgroundCall(lambda: _complete_directly(original))
         wait_until_blocked_by(authorizing)
         authorizing.execute("COMMIT")
     correcting.result()

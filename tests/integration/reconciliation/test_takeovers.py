@@ -17,7 +17,7 @@ from exports.states import Authorization, CancellationOutcome, EventKind, Failur
 from reconciliation import recovery
 from tests.support.cancellation import build_cancellation, recorded, submit
 from tests.support.constants import ALIASES, CONTENT, LEASE_SECONDS, SHA256
-from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
+from tests.support.database.sessions import BackgroundCall, run, session, wait_until_blocked_by
 from tests.support.factories import ExportFactory
 from tests.support.queries import get_attempt_id, get_event_kinds, get_terms, get_wake_up_ids, reload
 from tests.support.recovery import RUN_ID, recover, requeue
@@ -76,7 +76,7 @@ def test_delivery_authorization_is_refused_after_a_concurrent_requeue(destinatio
     with session("worker") as taking_over:
         with taking_over.transaction():
             assert run(taking_over, "requeue", **requeue_params(job)) == [(job.id,)]
-            authorizing = Background(lambda: authorize(job, destination))
+            authorizing = BackgroundCall(lambda: authorize(job, destination))
             wait_until_blocked_by(taking_over)
         result = authorizing.result()
 
@@ -92,7 +92,7 @@ def test_delivery_authorization_reports_an_expired_lease_after_a_concurrent_requ
     with session("worker") as taking_over:
         taking_over.autocommit = False
         run(taking_over, "requeue", **requeue_params(job))
-        authorizing = Background(lambda: authorize(job, destination))
+        authorizing = BackgroundCall(lambda: authorize(job, destination))
         wait_until_blocked_by(taking_over)
         taking_over.rollback()
         result = authorizing.result()
@@ -111,7 +111,7 @@ def test_export_is_requeued_only_if_a_concurrent_delivery_authorization_rolls_ba
         worker.autocommit = False
         assert run(worker, "authorize_delivery", **authorize_params(job, destination)) == [("Authorized",)]
         wait_for_expiry(job)
-        requeuing = Background(lambda: requeue(job))
+        requeuing = BackgroundCall(lambda: requeue(job))
         wait_until_blocked_by(worker)
         worker.commit() if commits else worker.rollback()
         written = requeuing.result()
@@ -153,7 +153,7 @@ def test_recovery_skips_an_attempt_whose_lease_is_renewed_just_before_the_takeov
     job = ExportFactory.create(destination=destination, status=status)
     expire_lease(job, seconds=10_000)
     point = "recover.requeued.before" if job.status == Status.RUNNING else "recover.resolved.before"
-    run_once_at(point, lambda: Background(lambda: renew(job)).result())
+    run_once_at(point, lambda: BackgroundCall(lambda: renew(job)).result())
     before = get_event_kinds(job)
 
     recovered = recover()
@@ -169,7 +169,7 @@ def test_export_is_not_requeued_if_its_lease_is_renewed_concurrently(destination
     with session("worker") as worker:
         with worker.transaction():
             run(worker, "renew_lease", job_id=job.id, attempt_id=job.attempt_id, lease_seconds=LEASE_SECONDS)
-            requeuing = Background(lambda: requeue(job))
+            requeuing = BackgroundCall(lambda: requeue(job))
             wait_until_blocked_by(worker)
         assert requeuing.result() is WriteResult.REFUSED
 
@@ -203,7 +203,7 @@ def test_recovery_does_not_mark_an_export_as_failed_if_its_worker_concurrently_r
             "deadline_seconds": 3_600,
         }
         assert run(worker, "record_publishing", **announced)
-        recovering = Background(lambda: without_lock_timeout(recover))
+        recovering = BackgroundCall(lambda: without_lock_timeout(recover))
         wait_until_blocked_by(worker)
         worker.commit()
         recovered = recovering.result()

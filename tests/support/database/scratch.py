@@ -24,7 +24,7 @@ _COMMAND_SECONDS = 120
 
 
 @dataclass(frozen=True)
-class Scratch:
+class ScratchDatabase:
     """The name and connection settings for a temporary database. The test must create the database itself."""
 
     name: str
@@ -33,14 +33,14 @@ class Scratch:
 
 
 @contextmanager
-def scratch_database(admin_url: str) -> Iterator[Scratch]:
+def scratch_database(admin_url: str) -> Iterator[ScratchDatabase]:
     """Yield the settings for a temporary database, and drop the database afterwards."""
     name = f"scratch_{secrets.token_hex(4)}"
     urls = {key: _renamed(url, name) for key, url in os.environ.items() if key.endswith("_DATABASE_URL")}
     settings = {"DJANGO_SETTINGS_MODULE": "config.settings.local", "PATH": os.environ["PATH"]}
     kept = {key: os.environ[key] for key in ("SECRET_KEY", "BROKER_URL", "CREDENTIAL_KEYS", "EXPORT_SPOOL_DIR")}
     try:
-        yield Scratch(name, make_conninfo(admin_url, dbname=name), urls | settings | kept)
+        yield ScratchDatabase(name, make_conninfo(admin_url, dbname=name), urls | settings | kept)
     finally:
         with psycopg.connect(admin_url, autocommit=True) as admin:
             admin.execute(sql.SQL("DROP DATABASE IF EXISTS {} WITH (FORCE)").format(sql.Identifier(name)))
@@ -50,7 +50,7 @@ def _renamed(url: str, name: str) -> str:
     return urlsplit(url)._replace(path=f"/{name}").geturl()
 
 
-def manage(scratch: Scratch, *command: str, **changes: str) -> str:
+def manage(scratch: ScratchDatabase, *command: str, **changes: str) -> str:
     """Run a management command against a temporary database, assert that it succeeds, and return its output."""
     done = subprocess.run(
         [sys.executable, "manage.py", *command],

@@ -44,7 +44,7 @@ def run(connection: psycopg.Connection[Any], name: str, **params: Any) -> list[t
     return connection.execute(STATEMENTS[name].text.encode(), params).fetchall()
 
 
-class Background:
+class BackgroundCall:
     """Runs a function in a thread. `result()` waits for the function, and returns its value or raises its error."""
 
     def __init__(self, call: Callable[[], Any]) -> None:

@@ -1,6 +1,6 @@
 """A TCP relay that simulates network faults between a client and a real server.
 
-Each connection uses one thread per direction. A `Wire` subclass can parse the traffic to time a fault
+Each connection uses one thread per direction. A `TrafficHandler` subclass can parse the traffic to time a fault
 precisely.
 """
 
@@ -63,7 +63,7 @@ class Link:
         _reset(self.server)
 
 
-class Wire:
+class TrafficHandler:
     """The relay's default traffic handler, which forwards data unchanged. Subclasses inject faults."""
 
     def __init__(self, link: Link) -> None:
@@ -81,7 +81,7 @@ class Wire:
 class Relay:
     """A context manager that listens on a loopback port and forwards each connection to a server."""
 
-    def __init__(self, host: str, port: int, wire: Callable[[Link], Wire] = Wire) -> None:
+    def __init__(self, host: str, port: int, wire: Callable[[Link], TrafficHandler] = TrafficHandler) -> None:
         self._target = (host, port)
         self._wire = wire
         self._links: list[Link] = []

@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING
 from django.db import connections
 
 from exports.sql import STATEMENTS
-from tests.support.faults.relay import Link, Relay, Wire
+from tests.support.faults.relay import Link, Relay, TrafficHandler
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -91,7 +91,7 @@ class WireProxy(Relay):
     """A relay in front of PostgreSQL that records statements and injects faults."""
 
     def __init__(self, host: str, port: int) -> None:
-        super().__init__(host, port, self._new_wire)
+        super().__init__(host, port, self._create_handler)
         self._faults: list[InjectedFault] = []
         self._faults_lock = threading.Lock()
         self.statements: list[str] = []
@@ -139,11 +139,11 @@ class WireProxy(Relay):
                     return injected
         return None
 
-    def _new_wire(self, link: Link) -> Wire:
-        return _PostgresWire(link, self)
+    def _create_handler(self, link: Link) -> TrafficHandler:
+        return _PostgresHandler(link, self)
 
 
-class _PostgresWire(Wire):
+class _PostgresHandler(TrafficHandler):
     """Splits a connection's traffic into PostgreSQL protocol messages."""
 
     def __init__(self, link: Link, proxy: WireProxy) -> None:

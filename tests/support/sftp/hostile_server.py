@@ -82,7 +82,7 @@ STATED_LIMITS = {
 """The limits that the test SFTP server announces: packet size, read size, write size and open handles."""
 
 
-def text(raw: bytes) -> bytes:
+def encode_string(raw: bytes) -> bytes:
     return struct.pack(">I", len(raw)) + raw
 
 
@@ -175,7 +175,7 @@ class _Session(asyncssh.SSHServerSession[bytes]):
         if self._quirk is Quirk.NO_VERSION:
             await asyncio.sleep(3600)
         version = 2 if self._quirk is Quirk.OLD_VERSION else 3
-        extensions = text(LIMITS) + text(b"1") if self._quirk in STATED_LIMITS else b""
+        extensions = encode_string(LIMITS) + encode_string(b"1") if self._quirk in STATED_LIMITS else b""
         await self._send(bytes([VERSION]) + struct.pack(">I", version) + extensions, hold=False)
 
     def _build_response(self, kind: int, number: int, response: bytes) -> bytes:
@@ -183,7 +183,7 @@ class _Session(asyncssh.SSHServerSession[bytes]):
         if kind == LSTAT and self._quirk is Quirk.WRONG_REQUEST_ID:
             number += 1_000
         if kind == LSTAT and self._quirk is Quirk.WRONG_PACKET_TYPE:
-            response = bytes([DATA]) + text(b"here you are")
+            response = bytes([DATA]) + encode_string(b"here you are")
         return response[:1] + struct.pack(">I", number) + response[1:]
 
     async def _send(self, packet: bytes, *, hold: bool) -> None:
@@ -212,7 +212,7 @@ class _Session(asyncssh.SSHServerSession[bytes]):
             self._channel.write(b"".join(reversed(held)))
 
     def _status(self, code: int, message: bytes = b"") -> bytes:
-        return bytes([STATUS]) + struct.pack(">I", code) + text(message) + text(b"")
+        return bytes([STATUS]) + struct.pack(">I", code) + encode_string(message) + encode_string(b"")
 
     def _path(self, raw: bytes) -> Path:
         return self._root / os.fsdecode(raw).lstrip("/")
@@ -221,7 +221,7 @@ class _Session(asyncssh.SSHServerSession[bytes]):
         path = self._path(fields.text())
         flags = fields.number()
         if self._quirk is Quirk.ENDLESS_HANDLE:
-            return bytes([HANDLE]) + text(b"h" * 100_000)
+            return bytes([HANDLE]) + encode_string(b"h" * 100_000)
         try:
             how = os.O_RDONLY if flags == 1 else os.O_WRONLY | os.O_CREAT | os.O_EXCL
             descriptor = os.open(path, how, 0o600)
@@ -229,7 +229,7 @@ class _Session(asyncssh.SSHServerSession[bytes]):
             return self._refused(error)
         handle = str(descriptor).encode()
         self._handles[handle] = descriptor
-        return bytes([HANDLE]) + text(handle)
+        return bytes([HANDLE]) + encode_string(handle)
 
     def _close(self, fields: _Fields) -> bytes:
         descriptor = self._handles.pop(fields.text(), None)
@@ -243,7 +243,7 @@ class _Session(asyncssh.SSHServerSession[bytes]):
         offset = fields.long_number()
         count = fields.number()
         data = os.pread(self._handles[handle], count, offset)
-        return bytes([DATA]) + text(data) if data else self._status(1)
+        return bytes([DATA]) + encode_string(data) if data else self._status(1)
 
     def _write(self, fields: _Fields) -> bytes:
         handle = fields.text()
@@ -271,7 +271,7 @@ class _Session(asyncssh.SSHServerSession[bytes]):
     def _opendir(self, fields: _Fields) -> bytes:
         del fields
         self._listed = iter([[os.fsencode(each.name) for each in self._root.iterdir()], []])
-        return bytes([HANDLE]) + text(b"listing")
+        return bytes([HANDLE]) + encode_string(b"listing")
 
     def _readdir(self, fields: _Fields) -> bytes:
         del fields
@@ -282,7 +282,9 @@ class _Session(asyncssh.SSHServerSession[bytes]):
         if self._quirk is Quirk.LATIN1_NAMES:
             names = [b"caf\xe9.csv", *names]
         size = [struct.pack(">IQ", 0x01, 7)] * len(names)
-        entries = b"".join(text(name) + text(b"long") + each for name, each in zip(names, size, strict=True))
+        entries = b"".join(
+            encode_string(name) + encode_string(b"long") + each for name, each in zip(names, size, strict=True)
+        )
         return bytes([NAME]) + struct.pack(">I", len(names)) + entries
 
     def _remove(self, fields: _Fields) -> bytes:

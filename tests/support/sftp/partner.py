@@ -121,7 +121,7 @@ class MemoryRecorder:
 
 
 @dataclass
-class Export:
+class DeliveryAttempt:
     """A test export that makes one attempt to deliver `content` over SFTP.
 
     A new export gets a random delivery key. A replacement reuses the delivery key of the original export.
@@ -132,7 +132,7 @@ class Export:
     key: str = field(default_factory=lambda: uuid.uuid4().hex)
     attempt_id: UUID = field(default_factory=uuid.uuid4)
     recorder: MemoryRecorder = field(default_factory=MemoryRecorder)
-    original: "Export | None" = None
+    original: "DeliveryAttempt | None" = None
     may_overwrite: bool = False
 
     @property
@@ -146,9 +146,9 @@ class Export:
         """The content of the delivered file on the SFTP server."""
         return self.partner.read(self.file.name)
 
-    def replace(self, content: bytes | None = None, **changes: Any) -> "Export":
+    def replace(self, content: bytes | None = None, **changes: Any) -> "DeliveryAttempt":
         """Return a replacement of this export."""
-        return Export(self.partner, content or os.urandom(100_000), self.key, original=self, **changes)
+        return DeliveryAttempt(self.partner, content or os.urandom(100_000), self.key, original=self, **changes)
 
     def plan(self) -> PartnerDelivery:
         """Return a `PartnerDelivery` for this export's file, like the one that a worker creates after a build."""

@@ -7,7 +7,7 @@ import threading
 from typing import Self
 
 
-class SilentPartner:
+class SilentServer:
     """A TCP server that accepts connections but never responds. With `hangs_up`, it closes each connection at once."""
 
     def __init__(self, *, hangs_up: bool = False) -> None:
