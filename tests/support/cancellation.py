@@ -30,7 +30,7 @@ def submit(cancellation: CancellationInput) -> CancellationResult:
     return run_as("api", request_cancellation, cancellation)
 
 
-def recorded(result: CancellationResult) -> CancellationRequest:
+def assert_recorded(result: CancellationResult) -> CancellationRequest:
     """Assert that a cancellation request was recorded, and return the record."""
     assert isinstance(result, Recorded), result
     return result.request

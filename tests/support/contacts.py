@@ -10,7 +10,7 @@ from exports.contacts import background
 from exports.contacts.fields import get_fields
 from exports.contacts.store import delete_contacts
 from exports.models import Contact, Tenant
-from tests.support.console.pages import fill
+from tests.support.console.pages import submit_form
 from tests.support.roles import RoleClient, role
 
 
@@ -48,7 +48,7 @@ def import_text(tenant: Tenant, content: str | bytes, *arguments: str, name: str
 
 def preview_and_confirm(web_client: RoleClient, import_url: str, **mapping: str) -> None:
     """Submit an import's column mapping in the console, confirm the preview, and run the import."""
-    assert fill(web_client, f"{import_url}mapping/", **mapping).status_code == 302
+    assert submit_form(web_client, f"{import_url}mapping/", **mapping).status_code == 302
     run_imports()
-    assert fill(web_client, import_url, action="confirm").status_code == 302
+    assert submit_form(web_client, import_url, action="confirm").status_code == 302
     run_imports()

@@ -57,7 +57,7 @@ def finish_test(version: DestinationContract, problem: str = "") -> None:
     assert tests.update(finished_at=ClockTimestamp(), report={"problem": problem}) == 1
 
 
-def confirm(version: DestinationContract, by: str = BOB, **changes: Any) -> ApprovalResult:
+def approve(version: DestinationContract, by: str = BOB, **changes: Any) -> ApprovalResult:
     return _decide(version, Approval.CONFIRMED, by, changes)
 
 

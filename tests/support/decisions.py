@@ -35,7 +35,7 @@ SAFE_ANSWERS = Answers(
 )
 
 
-def proof(job: ExportJob) -> PartnerStatement:
+def build_partner_statement(job: ExportJob) -> PartnerStatement:
     """Build a statement in which the partner confirms receiving the export's file, with the correct size and hash."""
     return PartnerStatement(
         received=True,
@@ -47,7 +47,7 @@ def proof(job: ExportJob) -> PartnerStatement:
     )
 
 
-def decision(job: ExportJob, status: Status = Status.COMPLETED, **changes: Any) -> Decision:
+def build_decision(job: ExportJob, status: Status = Status.COMPLETED, **changes: Any) -> Decision:
     """Build a `Decision` that sets an export's outcome to `status`.
 
     The decision refers to the export's current status and evidence. Keyword arguments override the decision's fields.
@@ -74,17 +74,17 @@ def reconcile(
     **changes: Any,
 ) -> DecisionResult:
     """Reconcile an export's unknown outcome as the user `RECONCILER`."""
-    return run_as("api", reconcile_outcome, decision(job, status, **changes), justification)
+    return run_as("api", reconcile_outcome, build_decision(job, status, **changes), justification)
 
 
 def correct(job: ExportJob, status: Status = Status.FAILED, **changes: Any) -> DecisionResult:
     """Correct an export's outcome as the user `CORRECTOR`."""
-    return run_as("api", correct_outcome, decision(job, status, **{"decided_by": CORRECTOR} | changes))
+    return run_as("api", correct_outcome, build_decision(job, status, **{"decided_by": CORRECTOR} | changes))
 
 
 def correct_to_delivered(job: ExportJob) -> DecisionResult:
     """Record the partner's confirmation of receipt, and correct the failed export to `Completed`."""
-    assert add_evidence(job.tenant_id, job.id, get_attempt_id(job), proof(job))
+    assert add_evidence(job.tenant_id, job.id, get_attempt_id(job), build_partner_statement(job))
     return correct(job, Status.COMPLETED)
 
 
@@ -101,7 +101,7 @@ def build_replacement_request(job: ExportJob, **changes: Any) -> ReplacementRequ
     return replace(defaults, **changes)
 
 
-def replacement(job: ExportJob, **changes: Any) -> ReplacementResult:
+def request_replacement(job: ExportJob, **changes: Any) -> ReplacementResult:
     """Request a replacement export as the user `APPROVER`, and return the result."""
     return run_as("api", create_replacement, build_replacement_request(job, **changes))
 

@@ -85,7 +85,7 @@ def deliver_unknown(recipient: Recipient, local_worker: LocalWorker) -> ExportJo
     return reload(job)
 
 
-def pass_retention_period() -> None:
+def expire_retention_period() -> None:
     """Backdate all export attempts and former contact identifiers by 31 days, then run the daily retention job."""
     older = "SET recorded_at = recorded_at - interval '31 days'"
     with connection.cursor() as cursor:

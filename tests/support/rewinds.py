@@ -19,7 +19,7 @@ REVIEW_URL = "/admin/rewind/"
 CONFIRMATIONS = ("cancellations", "privacy_requests", "imports", "contracts", "access", "deltas")
 
 
-def lose_an_hour() -> None:
+def simulate_lost_commits() -> None:
     """Make the database appear to have lost its last hour of commits.
 
     The next call to `check_for_rewind()` will detect a database rewind.
@@ -30,18 +30,18 @@ def lose_an_hour() -> None:
 
 def rewind_database() -> DatabaseRewind:
     """Simulate a database restore that loses an hour of commits, and return the rewind that the application detects."""
-    lose_an_hour()
+    simulate_lost_commits()
     run_as("worker", check_for_rewind)
     return DatabaseRewind.objects.get(hold__ended_at=None)
 
 
-def decide(user: RoleClient, choices: dict[UUID | str, str]) -> Any:
+def submit_decisions(user: RoleClient, choices: dict[UUID | str, str]) -> Any:
     """Submit the review form for a database rewind with the given choice for each export. Return the response."""
     form = fields_of(user.get(REVIEW_URL), "decide-form")
     return user.post(REVIEW_URL, form | {str(name): choice for name, choice in choices.items()})
 
 
-def finish(user: RoleClient, **overrides: str) -> Any:
+def finish_review(user: RoleClient, **overrides: str) -> Any:
     """Finish the review of a database rewind by submitting its form with every box ticked. Return the response."""
     form = fields_of(user.get(REVIEW_URL), "finish-form") | dict.fromkeys(CONFIRMATIONS, "on")
     return user.post(REVIEW_URL, form | {"reason": "Failover drill"} | overrides)

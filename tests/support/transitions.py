@@ -23,7 +23,7 @@ from exports.delivery.verdicts.evidence import (
 )
 from exports.models import CancellationRequest, Destination, ExportAttemptEvent, ExportJob
 from exports.states import Authorization, Claim, FailureReason, Status, WriteResult
-from tests.support.cancellation import build_cancellation, recorded, submit
+from tests.support.cancellation import assert_recorded, build_cancellation, submit
 from tests.support.constants import CONTENT, LEASE_SECONDS, SHA256, WORKER_ID
 from tests.support.queries import get_attempt_id, get_contract_version, get_file_hash, get_terms, reload
 
@@ -128,7 +128,7 @@ def reject(job: ExportJob, *reasons: str) -> ExportJob:
 
 def cancel(job: ExportJob, requested_by: str = "user:ann", reason: str | None = "wrong list") -> CancellationRequest:
     """Request cancellation of an export, and return the recorded request."""
-    return recorded(submit(build_cancellation(job, requested_by=requested_by, reason=reason)))
+    return assert_recorded(submit(build_cancellation(job, requested_by=requested_by, reason=reason)))
 
 
 def append_evidence(job: ExportJob, *records: Evidence | str) -> None:

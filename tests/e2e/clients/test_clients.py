@@ -19,7 +19,7 @@ from config.dev.stack import Stack
 from exports.models import ClientScope
 from tests.support.audit import find_violations
 from tests.support.clients.checker import NO_RESPONSE, find_contradictions
-from tests.support.clients.deployment import deployed
+from tests.support.clients.deployment import run_deployment
 from tests.support.clients.http import Client, Endpoint, call_api, call_console
 from tests.support.clients.workload import make_plan, run_plan, take_snapshot
 from tests.support.factories import (
@@ -68,7 +68,7 @@ def test_responses_stay_consistent_under_random_faults(
     seed: int, count: int, stack: Stack, partner: PartnerAccount, tmp_path: Path
 ) -> None:
     print(f"EXPORT_TEST_SEED={seed} EXPORT_TEST_EXPORTS={count}")  # noqa: T201 - so that a failure can be repeated
-    with deployed(stack, tmp_path, seed) as deployment:
+    with run_deployment(stack, tmp_path, seed) as deployment:
         port = deployment.relays["partner"].port
         recipient = RecipientFactory.create(account=partner, terms={"port": port, "console_cancellation_seconds": 0})
         account = stack.partner.add_account(f"{partner.username}-2")

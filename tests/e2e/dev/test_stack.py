@@ -17,7 +17,7 @@ import pytest
 from config.dev import postgres
 from config.dev.directory import StackDirectory, is_listening
 from config.dev.postgres import Postgres, can_run, find_postgres_programs
-from tests.support.servers.stack_process import SERVERS, RunningCommand, find_processes, get_database_url, serving
+from tests.support.servers.stack_process import SERVERS, RunningCommand, find_processes, get_database_url, run_stack
 
 
 def write_row(directory: Path) -> None:
@@ -32,7 +32,7 @@ def read_row(directory: Path) -> object:
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGHUP])
 def test_devstack_shuts_down_cleanly_on_a_stop_signal(directory: Path, number: signal.Signals) -> None:
-    with serving(directory) as run:
+    with run_stack(directory) as run:
         connections = [found for each in find_processes(directory) for found in each.net_connections("tcp")]
         listening = {each.laddr for each in connections if each.status == psutil.CONN_LISTEN}
         assert {address.ip for address in listening} == {"127.0.0.1"}
@@ -43,13 +43,13 @@ def test_devstack_shuts_down_cleanly_on_a_stop_signal(directory: Path, number: s
 
 
 def test_devstack_restarts_cleanly_after_sigkill(directory: Path) -> None:
-    with serving(directory) as run:
+    with run_stack(directory) as run:
         write_row(directory)
         url = get_database_url(directory)
         run.stop(signal.SIGKILL)
     left = find_processes(directory)
     assert left, "this test requires orphaned servers"
-    with serving(directory):
+    with run_stack(directory):
         assert not set(left) & set(find_processes(directory))
         assert read_row(directory) == (42,)
         assert get_database_url(directory) == url
@@ -57,13 +57,13 @@ def test_devstack_restarts_cleanly_after_sigkill(directory: Path) -> None:
 
 
 def test_devstack_reports_killed_servers_and_preserves_their_data(directory: Path) -> None:
-    with serving(directory) as run:
+    with run_stack(directory) as run:
         write_row(directory)
         for process in psutil.Process(run.process.pid).children(recursive=True):
             process.kill()
         assert run.wait() == 1
     assert "exited unexpectedly" in run.output
-    with serving(directory):
+    with run_stack(directory):
         assert read_row(directory) == (42,)
 
 
@@ -79,13 +79,13 @@ def test_devstack_can_start_again_after_an_interrupted_startup(
     run.stop(number)
     if number == signal.SIGTERM:
         assert find_processes(directory) == []
-    with serving(directory):
+    with run_stack(directory):
         write_row(directory)
     assert find_processes(directory) == []
 
 
 def test_second_devstack_in_same_directory_is_rejected(directory: Path) -> None:
-    with serving(directory):
+    with run_stack(directory):
         second = RunningCommand(*SERVERS, directory)
         assert second.wait() == 1
         assert second.output.startswith(f"{directory} is in use by another devstack")
@@ -95,10 +95,10 @@ def test_second_devstack_in_same_directory_is_rejected(directory: Path) -> None:
 def test_root_user_can_start_a_devstack_created_by_an_ordinary_user(directory: Path, nobody: dict[str, Any]) -> None:
     directory.mkdir(mode=0o700)
     os.chown(directory, nobody["user"], nobody["group"])
-    with serving(directory, nobody):
+    with run_stack(directory, nobody):
         write_row(directory)
         assert {process.uids().real for process in find_processes(directory)} == {nobody["user"]}
-    with serving(directory):
+    with run_stack(directory):
         assert read_row(directory) == (42,)
 
 
@@ -108,16 +108,16 @@ def test_devstack_does_not_change_the_permissions_of_private_parent_directories(
         return [(stat.st_mode, stat.st_uid, stat.st_gid) for stat in found]
 
     before = get_modes()
-    with serving(private_directory):
+    with run_stack(private_directory):
         write_row(private_directory)
-    with serving(private_directory):
+    with run_stack(private_directory):
         assert read_row(private_directory) == (42,)
     assert get_modes() == before
 
 
 def test_devstack_reports_a_missing_database_directory(private_directory: Path, nobody: dict[str, Any]) -> None:
     assert nobody
-    with serving(private_directory):
+    with run_stack(private_directory):
         database = (private_directory / "postgres").resolve()
         assert private_directory not in database.parents
     shutil.rmtree(database)

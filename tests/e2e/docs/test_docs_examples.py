@@ -18,7 +18,7 @@ from exports.models import DestinationContract
 from exports.queue.policy import Allow, PolicyHold, Reject
 from exports.states import Status
 from reconciliation.polling import poll_destination
-from tests.support.contracts import ANN, BOB, confirm
+from tests.support.contracts import ANN, BOB, approve
 from tests.support.docs.pages import get_example
 from tests.support.factories import DestinationFactory, ExportFactory, Recipient
 from tests.support.processes import worker_environment
@@ -80,8 +80,8 @@ print(propose(tenant, "agency", secret, "{ANN}", **{terms!r}).id)""",
     job = ExportFactory.create(destination=proposed.destination)
 
     run_as("acknowledger", poll_destination, proposed.destination_id)
-    assert confirm(proposed, ANN) is ApprovalResult.SAME_USER
-    assert confirm(proposed, BOB) is ApprovalResult.RECORDED
+    assert approve(proposed, ANN) is ApprovalResult.SAME_USER
+    assert approve(proposed, BOB) is ApprovalResult.RECORDED
     local_worker.run(job)
 
     assert reload(job).status == Status.COMPLETED

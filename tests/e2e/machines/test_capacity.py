@@ -15,7 +15,7 @@ from django.db.models import Max, Min
 from exports.models import ExportAttemptEvent
 from tests.support.factories import ExportFactory, RecipientFactory
 from tests.support.machines.client import is_idle
-from tests.support.machines.deployment import deployed
+from tests.support.machines.deployment import run_deployment
 from tests.support.machines.network import three_machines
 from tests.support.waiting import wait_until
 
@@ -75,7 +75,7 @@ def test_throughput_by_number_of_worker_machines(
             account=partner, contacts=100, terms={"host": network.servers, "max_running": 50}
         )
         subset = replace(network, machines=network.machines[:count])
-        with deployed(subset, stack.broker.url(), tmp_path) as deployment:
+        with run_deployment(subset, stack.broker.url(), tmp_path) as deployment:
             dispatchers = [process for process in deployment.processes if process.log.name.startswith("dispatcher")]
             for (
                 process

@@ -11,7 +11,7 @@ from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
 from tests.support.factories import ApiTestClientFactory, RecipientFactory
 from tests.support.machines.client import claimed_by, create_exports, is_idle, verify_deliveries
-from tests.support.machines.deployment import DEFAULT_VARIABLES, deployed
+from tests.support.machines.deployment import DEFAULT_VARIABLES, run_deployment
 from tests.support.machines.inotify import watching
 from tests.support.machines.network import one_machine, require_root, skewed_clocks, three_machines
 from tests.support.plugins.fixtures import IncrementCounter
@@ -44,7 +44,7 @@ def test_redundant_processes_deliver_every_export_once(
     count, seconds = size
     network = one_machine()
     recipient = RecipientFactory.create(account=partner, contacts=200, terms={"host": network.servers})
-    with watching(partner.directory) as log, deployed(network, stack.broker.url(), tmp_path) as deployment:
+    with watching(partner.directory) as log, run_deployment(network, stack.broker.url(), tmp_path) as deployment:
         requested = create_exports(
             count, recipient, ApiTestClientFactory.create(tenants=[recipient.tenant]), deployment.web
         )
@@ -67,7 +67,7 @@ def test_no_export_is_lost_or_duplicated_in_a_network_partition_with_clock_skew(
     with three_machines(ports, tmp_path, skewed_clocks(minutes=10)) as network, watching(partner.directory) as log:
         recipient = RecipientFactory.create(account=partner, contacts=200, terms={"host": network.servers})
         api_client = ApiTestClientFactory.create(tenants=[recipient.tenant])
-        with deployed(network, stack.broker.url(), tmp_path) as deployment:
+        with run_deployment(network, stack.broker.url(), tmp_path) as deployment:
             worker = deployment.workers[-1]
             machine = network.machines[-1]
             requested = create_exports(exports // 2, recipient, api_client, deployment.web)

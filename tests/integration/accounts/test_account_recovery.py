@@ -10,7 +10,7 @@ from django.contrib.auth.models import User
 
 from config.dev.demo.receivers import MailServer
 from exports.models import AuditEntry
-from tests.support.console.pages import fill, signed_in, text_of
+from tests.support.console.pages import signed_in, submit_form, text_of
 from tests.support.constants import PASSWORD
 from tests.support.factories import AuthenticatorFactory
 from tests.support.roles import RoleClient
@@ -36,7 +36,7 @@ def test_emailed_link_resets_the_password_once(administrator: User, mail_server:
     AuthenticatorFactory.create(user=administrator)
     old_session = signed_in(administrator)
     assert RESET in RoleClient().get("/admin/account/login/").content.decode()
-    fill(RoleClient(), RESET, email="ADA@example.com")
+    submit_form(RoleClient(), RESET, email="ADA@example.com")
     (link,) = re.findall(r"https://exports\.example\.org/\S+", mail_server.mails[0].get_content())
 
     assert "Your password has been changed" in set_password(link)
@@ -81,8 +81,8 @@ def test_owner_can_change_user_email_to_unused_address(administrator: User, owne
     web_client = signed_in(owner)
     path = f"/admin/team/{administrator.id}/email/"
 
-    assert fill(web_client, path, email=owner.email).status_code == 400
-    assert fill(web_client, path, email="new@example.com").status_code == 302
+    assert submit_form(web_client, path, email=owner.email).status_code == 400
+    assert submit_form(web_client, path, email="new@example.com").status_code == 302
 
     assert User.objects.get(email="new@example.com") == administrator
 

@@ -12,7 +12,7 @@ from django.contrib.auth.models import User
 from exports.actions import run_schedules
 from exports.models import CancellationRequest, ClientScope, Contact, Destination, ExportJob, PrivacyRequest, Tenant
 from exports.privacy.requests import get_erasure_id
-from tests.support.console.pages import EXPORTS, fill, run_bulk_actions, sign_in_as, signed_in, text_of
+from tests.support.console.pages import EXPORTS, run_bulk_actions, sign_in_as, signed_in, submit_form, text_of
 from tests.support.factories import ApiTestClientFactory, ContactFactory, ExportFactory, ScheduleFactory, TenantFactory
 from tests.support.privacy import suppress
 from tests.support.roles import RoleClient, run_as
@@ -31,7 +31,7 @@ def test_api_and_console_reject_the_id_reserved_for_a_scheduled_export(destinati
     response = ApiTestClientFactory.create(tenants=[destination.tenant]).post(
         {"id": job_id, "destination_id": destination.id}
     )
-    page = fill(signed_in(owner), f"{EXPORTS}{failed.id}/replace/", request_id=job_id, reason="Fixed.")
+    page = submit_form(signed_in(owner), f"{EXPORTS}{failed.id}/replace/", request_id=job_id, reason="Fixed.")
     run_as("api", run_schedules.run)
 
     assert list(response.json()["fields"]) == ["id"]
@@ -42,7 +42,9 @@ def test_api_and_console_reject_the_id_reserved_for_a_scheduled_export(destinati
 def test_api_client_cannot_use_a_request_id_reserved_for_a_bulk_action(destination: Destination, owner: User) -> None:
     job = ExportFactory.create(destination=destination)
     web_client = signed_in(owner)
-    fill(web_client, web_client.post(f"{EXPORTS}many/?kind=cancel", {"job": job.id})["Location"], reason="Wrong list.")
+    submit_form(
+        web_client, web_client.post(f"{EXPORTS}many/?kind=cancel", {"job": job.id})["Location"], reason="Wrong list."
+    )
     run_bulk_actions()
     api_client = ApiTestClientFactory.create(tenants=[destination.tenant], scopes=[ClientScope.CANCEL])
 
@@ -63,7 +65,7 @@ def test_another_tenant_cannot_use_the_id_reserved_for_an_erasure_request(tenant
         "/api/v1/privacy-requests/", body | {"id": erasure_id}, "application/json", headers=headers
     )
     page = sign_in_as("Privacy officers", other).post(SEARCH, body | {"request_id": erasure_id})
-    fill(sign_in_as("Privacy officers", tenant), f"/admin/privacy-requests/{objection.id}/erase/")
+    submit_form(sign_in_as("Privacy officers", tenant), f"/admin/privacy-requests/{objection.id}/erase/")
 
     assert (response.status_code, page.status_code) == (400, 400)
     assert not Contact.objects.exists()

@@ -12,7 +12,7 @@ from django.utils import timezone
 
 from config.dev.demo.receivers import MailServer
 from exports.models import AuditEntry, Invitation, Tenant
-from tests.support.console.pages import fill, sign_in_as, signed_in, text_of
+from tests.support.console.pages import sign_in_as, signed_in, submit_form, text_of
 from tests.support.constants import PASSWORD
 from tests.support.factories import TenantFactory, UserFactory
 from tests.support.roles import RoleClient
@@ -153,11 +153,11 @@ def test_unconfirmed_account_cannot_get_more_access_than_its_inviter(
     assert "Unconfirmed" in text_of(web_client.get("/admin/team/"))
 
     for escalation in escalations:
-        assert "An owner must confirm its email address" in text_of(fill(web_client, path, **escalation))
-    assert fill(web_client, path, roles=roles["Export administrators"]).status_code == 302
+        assert "An owner must confirm its email address" in text_of(submit_form(web_client, path, **escalation))
+    assert submit_form(web_client, path, roles=roles["Export administrators"]).status_code == 302
 
-    assert fill(web_client, f"{path}email/").status_code == 302
-    assert fill(web_client, path, tenants=other.id).status_code == 302
+    assert submit_form(web_client, f"{path}email/").status_code == 302
+    assert submit_form(web_client, path, tenants=other.id).status_code == 302
     assert User.objects.get(email="vera@example.com").memberships.get().tenant == other
 
 
@@ -167,7 +167,7 @@ def test_unconfirmed_account_can_be_deactivated_after_its_inviter_loses_access(
     accept(invite(administrator, tenant).context["link"])
     administrator.groups.clear()
 
-    fill(signed_in(owner), f"/admin/team/{User.objects.get(username='vera').id}/", is_active="")
+    submit_form(signed_in(owner), f"/admin/team/{User.objects.get(username='vera').id}/", is_active="")
 
     assert not User.objects.get(username="vera").is_active
 

@@ -13,7 +13,7 @@ from exports.actions.change_contract import store_credential
 from exports.admin import match_counts
 from exports.credentials import Secret
 from exports.models import AuditEntry, ConnectionTest, Destination, Tenant
-from tests.support.console.pages import EXPORTS, fill, signed_in, text_of
+from tests.support.console.pages import EXPORTS, signed_in, submit_form, text_of
 from tests.support.factories import ContactFactory, ContractFactory
 from tests.support.roles import RoleClient
 
@@ -50,7 +50,9 @@ def test_contract_editor_hides_the_number_of_matching_contacts_if_a_filter_ident
 ) -> None:
     for field, value in ANNA.items():
         for columns in ({}, {"columns-TOTAL_FORMS": "0"}):
-            page = fill(web_client, f"{editor_url}selection/", preview="yes", **condition(field, value), **columns)
+            page = submit_form(
+                web_client, f"{editor_url}selection/", preview="yes", **condition(field, value), **columns
+            )
 
             assert WITHHELD in text_of(page)
             assert page.context["live"]["count"] is None
@@ -59,10 +61,10 @@ def test_contract_editor_hides_the_number_of_matching_contacts_if_a_filter_ident
 def test_draft_contract_that_filters_by_email_address_does_not_show_a_contact_count(
     web_client: RoleClient, editor_url: str
 ) -> None:
-    fill(web_client, f"{editor_url}selection/", **condition("email", ANNA["email"]))
+    submit_form(web_client, f"{editor_url}selection/", **condition("email", ANNA["email"]))
     assert web_client.get(f"{editor_url}review/").context["effect"] == "Counted once submitted"
 
-    submitted = fill(web_client, f"{editor_url}review/", reason="Only Anna.")
+    submitted = submit_form(web_client, f"{editor_url}review/", reason="Only Anna.")
     ConnectionTest.objects.all().delete()  # the page shows the effect only when no test is in progress
 
     assert "2 → 1 contact" in text_of(web_client.get(submitted["Location"]))
@@ -74,13 +76,13 @@ def test_match_count_for_specific_people_requires_permission_to_view_contacts(
 ) -> None:
     probes = [condition("email", ANNA["email"]), condition("city", "Berlin") | {"external_ids": "C-1\nC-2"}]
     for probe in probes:
-        page = fill(web_client, START, **probe)
+        page = submit_form(web_client, START, **probe)
         assert WITHHELD in text_of(page)
         assert (page.context["preview"].count, page.context["left_out"]) == (None, 0)
 
     administrator.groups.add(Group.objects.get(name="Contact managers"))
 
-    assert [fill(web_client, START, **probe).context["preview"].count for probe in probes] == [1, 1]
+    assert [submit_form(web_client, START, **probe).context["preview"].count for probe in probes] == [1, 1]
     assert not AuditEntry.objects.exists()
 
 
@@ -91,10 +93,10 @@ def test_counting_the_contacts_that_match_a_filter_is_subject_to_a_daily_limit(
     monkeypatch.setattr(match_counts, "MAX_SELECTIONS_PER_DAY", 2)
 
     def count(city: str) -> object:
-        return fill(web_client, START, **condition("city", city)).context["preview"].count
+        return submit_form(web_client, START, **condition("city", city)).context["preview"].count
 
     assert [count(city) for city in ("Berlin", "Ulm", "Bonn", "Berlin")] == [1, 0, None, 1]
-    assert fill(web_client, START).context["preview"].count == 2
+    assert submit_form(web_client, START).context["preview"].count == 2
     entries = AuditEntry.objects.filter(actor="user:ada", detail__regex=r"^By city \(selection \w{12}\)\.$")
     assert entries.count() == 2
 

@@ -9,7 +9,7 @@ import requests
 from allauth.socialaccount.models import SocialAccount
 from django.contrib.auth.models import Group, User
 
-from tests.support.console.pages import fill, signed_in, text_of
+from tests.support.console.pages import signed_in, submit_form, text_of
 from tests.support.constants import PASSWORD
 from tests.support.roles import RoleClient
 
@@ -61,7 +61,7 @@ def test_second_oidc_identity_is_rejected_until_owner_unlinks_the_first(administ
     assert "linked to a different company account" in text_of(rejected)
     assert "_auth_user_id" not in rejected.client.session
     assert sign_in("first")["Location"] == "/admin/"
-    fill(signed_in(owner), f"/admin/team/{administrator.id}/recover/", credentials="single-sign-on")
+    submit_form(signed_in(owner), f"/admin/team/{administrator.id}/recover/", credentials="single-sign-on")
     assert sign_in("second")["Location"] == "/admin/"
     assert SocialAccount.objects.get().uid == "second"
 
@@ -76,9 +76,9 @@ def test_sso_rejects_an_unverified_or_unknown_email_address(subject: str) -> Non
 def test_sso_is_refused_for_an_account_whose_invitation_link_was_not_emailed(administrator: User) -> None:
     web_client = signed_in(administrator)
     role = Group.objects.get(name="Export viewers")
-    invited = fill(web_client, "/admin/team/invite/", email="eve@example.com", roles=role.id, send_email="")
+    invited = submit_form(web_client, "/admin/team/invite/", email="eve@example.com", roles=role.id, send_email="")
     link = web_client.get(invited["Location"]).context["link"]
-    assert fill(RoleClient(), link, password1=PASSWORD, password2=PASSWORD).status_code == 302
+    assert submit_form(RoleClient(), link, password1=PASSWORD, password2=PASSWORD).status_code == 302
 
     assert sign_in("stranger").status_code == 403
     assert not SocialAccount.objects.exists()

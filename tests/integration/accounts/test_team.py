@@ -9,7 +9,7 @@ from django.core.exceptions import PermissionDenied
 from exports.access import GROUPS
 from exports.actions.team import Access, change_access
 from exports.models import AuditEntry, Client, Destination, Tenant
-from tests.support.console.pages import fill, sign_in_as, signed_in, text_of
+from tests.support.console.pages import sign_in_as, signed_in, submit_form, text_of
 from tests.support.factories import ClientFactory, ExportFactory, TenantFactory, UserFactory
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
@@ -71,7 +71,7 @@ def test_administrator_cannot_remove_a_user_from_other_tenants(administrator: Us
     other = TenantFactory.create()
     olga = UserFactory.create(tenants=[tenant, other], role=OPERATORS)
 
-    assert fill(signed_in(administrator), f"/admin/team/{olga.id}/remove/").status_code == 302
+    assert submit_form(signed_in(administrator), f"/admin/team/{olga.id}/remove/").status_code == 302
 
     assert olga.memberships.get().tenant == other
 
@@ -117,11 +117,11 @@ def test_team_pages_reject_unauthorized_roles(role: str, tenant: Tenant) -> None
 
 def test_owner_adds_and_edits_a_tenant(owner: User) -> None:
     web_client = signed_in(owner)
-    assert fill(web_client, "/admin/exports/tenant/new/", name="Acme", slug="acme").status_code == 302
-    assert fill(web_client, "/admin/exports/tenant/new/", name="Other", slug="acme").status_code == 400
+    assert submit_form(web_client, "/admin/exports/tenant/new/", name="Acme", slug="acme").status_code == 302
+    assert submit_form(web_client, "/admin/exports/tenant/new/", name="Other", slug="acme").status_code == 400
     path = f"/admin/exports/tenant/{Tenant.objects.get(slug='acme').id}/edit/"
 
-    assert fill(web_client, path, name="Acme Ltd", slug="renamed", allows_self_approval="on").status_code == 302
+    assert submit_form(web_client, path, name="Acme Ltd", slug="renamed", allows_self_approval="on").status_code == 302
 
     tenant = Tenant.objects.get(slug="acme", name="Acme Ltd", is_active=True, allows_self_approval=True)
     assert [entry.detail for entry in AuditEntry.objects.about(tenant)] == [

@@ -11,7 +11,7 @@ from django.utils import timezone
 from exports.access import APPROVERS
 from exports.models import Destination, ExportJob, Hold
 from exports.queue import holds
-from tests.support.console.pages import EXPORTS, fill, run_bulk_actions, sign_in_as
+from tests.support.console.pages import EXPORTS, run_bulk_actions, sign_in_as, submit_form
 from tests.support.factories import ApiTestClientFactory, DestinationFactory, ExportFactory, UserFactory
 from tests.support.queries import find_hold, get_export
 from tests.support.roles import run_as
@@ -29,7 +29,7 @@ def test_replacement_from_the_console_waits_until_the_cancellation_window_ends(*
         path = web_client.post(f"{EXPORTS}many/?kind=replace", {"job": original.id})["Location"]
     before = timezone.now()
 
-    fill(web_client, path, reason="Fixed.")
+    submit_form(web_client, path, reason="Fixed.")
     run_bulk_actions()
 
     replacement = ExportJob.objects.get(replaces_job_id=original.id)

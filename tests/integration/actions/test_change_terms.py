@@ -29,7 +29,7 @@ from tests.support import valid_histories
 from tests.support.cancellation import build_cancellation, submit
 from tests.support.constants import ALIASES
 from tests.support.database.capture import capture_statements
-from tests.support.database.sessions import BackgroundCall, run, session, wait_until_blocked_by
+from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import get_event_kinds, get_wake_up_ids, reload
 from tests.support.roles import run_as
@@ -189,7 +189,7 @@ def test_editing_an_export_fails_if_a_worker_claims_it_first(
     job = ExportFactory.create(destination=destination)
     with session("worker") as worker:
         with worker.transaction():
-            run(worker, "claim", **claim_arguments(job, destination))
+            run_statement(worker, "claim", **claim_arguments(job, destination))
             editing = BackgroundCall(lambda: submit_edit(build_edit(job, other_destination)))
             wait_until_blocked_by(worker)
         result = editing.result()
@@ -215,7 +215,7 @@ def test_worker_cannot_claim_an_export_if_a_concurrent_edit_commits_first(
 def _edit_in(api: psycopg.Connection[Any], job: ExportJob, to: Destination) -> None:
     edit = build_edit(job, to)
     names = ("tenant_id", "job_id", "destination_id", "expected_version", "changed_by", "reason")
-    run(api, "change_terms", **{name: getattr(edit, name) for name in names})
+    run_statement(api, "change_terms", **{name: getattr(edit, name) for name in names})
 
 
 def end_session(admin_url: str) -> None:

@@ -16,9 +16,9 @@ from exports.actions.request_cancellation import Busy, BusyCause, ChangedUnderLo
 from exports.models import CancellationRequest, Destination, ExportJob
 from exports.sql import STATEMENTS
 from exports.states import CancellationOutcome, Claim, Status, WriteResult
-from tests.support.cancellation import build_cancellation, get_record_parameters, recorded, submit
+from tests.support.cancellation import assert_recorded, build_cancellation, get_record_parameters, submit
 from tests.support.constants import ALIASES
-from tests.support.database.sessions import BackgroundCall, run, session, wait_until_blocked_by
+from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import reload
 from tests.support.transitions import claim_arguments
@@ -47,7 +47,7 @@ def holder() -> Iterator[psycopg.Connection[Any]]:
 
 
 def lock_export(connection: psycopg.Connection[Any], job: ExportJob) -> None:
-    assert run(connection, LOCK, tenant_id=job.tenant_id, job_id=job.id)
+    assert run_statement(connection, LOCK, tenant_id=job.tenant_id, job_id=job.id)
 
 
 def test_concurrent_duplicate_cancellation_requests_are_recorded_once(
@@ -64,7 +64,7 @@ def test_concurrent_duplicate_cancellation_requests_are_recorded_once(
     results = [submission.result() for submission in submissions]
 
     assert CancellationRequest.objects.count() == 1
-    assert [recorded(result).outcome for result in results] == [CancellationOutcome.CANCELED_WHILE_QUEUED] * 2
+    assert [assert_recorded(result).outcome for result in results] == [CancellationOutcome.CANCELED_WHILE_QUEUED] * 2
     assert sorted(result.repeated for result in results) == [False, True]
 
 
@@ -77,8 +77,10 @@ def test_concurrent_use_of_request_id_for_another_export_is_a_conflict(
     lock_export(holder, other)
     theirs = replace(cancellation, job_id=other.id)
     found = CancellationOutcome.CANCELED_WHILE_QUEUED
-    run(holder, "cancel_queued", tenant_id=other.tenant_id, job_id=other.id, request_id=cancellation.request_id)
-    run(holder, "record_cancellation", **get_record_parameters(theirs, found, other))
+    run_statement(
+        holder, "cancel_queued", tenant_id=other.tenant_id, job_id=other.id, request_id=cancellation.request_id
+    )
+    run_statement(holder, "record_cancellation", **get_record_parameters(theirs, found, other))
 
     second = BackgroundCall(lambda: submit(cancellation))
     wait_until_blocked_by(holder)
@@ -103,7 +105,7 @@ def test_duplicate_cancellation_returns_the_recorded_outcome_after_a_unique_viol
 
     assert isinstance(again, Recorded)
     assert again.repeated
-    assert again.request.recorded_at == recorded(first).recorded_at
+    assert again.request.recorded_at == assert_recorded(first).recorded_at
 
 
 def test_cancellation_returns_busy_on_a_lock_timeout_and_succeeds_when_retried(
@@ -121,7 +123,7 @@ def test_cancellation_returns_busy_on_a_lock_timeout_and_succeeds_when_retried(
 
     assert busy == Busy(cancellation.request_id, BusyCause.REFUSED)
     assert found_while_busy == (0, Status.QUEUED)
-    assert recorded(later).outcome == CancellationOutcome.CANCELED_WHILE_QUEUED
+    assert assert_recorded(later).outcome == CancellationOutcome.CANCELED_WHILE_QUEUED
     assert isinstance(later, Recorded)
     assert not later.repeated
 
@@ -198,7 +200,7 @@ def test_cancellation_lock_does_not_block_evidence_inserts(
 
     with session("worker") as worker:
         worker.execute("SET lock_timeout = 1")
-        appended = run(worker, "append_evidence", **_evidence(job))
+        appended = run_statement(worker, "append_evidence", **_evidence(job))
 
     assert len(appended) == 1
 
@@ -212,7 +214,7 @@ def test_for_update_lock_on_an_export_would_block_evidence_inserts(
     holder.execute(read.encode(), {"tenant_id": job.tenant_id, "job_id": job.id})
 
     with session("worker") as worker:
-        inserting = BackgroundCall(lambda: run(worker, "append_evidence", **_evidence(job)))
+        inserting = BackgroundCall(lambda: run_statement(worker, "append_evidence", **_evidence(job)))
         wait_until_blocked_by(holder)
         holder.rollback()
         assert len(inserting.result()) == 1

@@ -16,9 +16,9 @@ from exports.actions.request_cancellation import Busy, BusyCause, Recorded
 from exports.database import lost_response
 from exports.models import CancellationRequest
 from exports.states import CancellationOutcome, Status
-from tests.support.cancellation import build_cancellation, recorded, submit
+from tests.support.cancellation import assert_recorded, build_cancellation, submit
 from tests.support.constants import ALIASES
-from tests.support.database.sessions import BackgroundCall, run, session, wait_until_blocked_by
+from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by
 from tests.support.factories import ExportFactory
 from tests.support.queries import reload
 
@@ -46,7 +46,7 @@ def test_cancellation_returns_busy_if_the_connection_is_lost_before_commit(admin
     assert result == Busy(cancellation.request_id, BusyCause.UNKNOWN)
     assert (CancellationRequest.objects.count(), reload(job).status) == (0, Status.QUEUED)
     failpoints.disarm()
-    assert recorded(submit(cancellation)).outcome == CancellationOutcome.CANCELED_WHILE_QUEUED
+    assert assert_recorded(submit(cancellation)).outcome == CancellationOutcome.CANCELED_WHILE_QUEUED
 
 
 def test_cancellation_returns_its_outcome_if_the_connection_is_lost_after_commit(
@@ -77,7 +77,7 @@ def test_cancellation_returns_busy_if_the_connection_is_lost_while_waiting_for_t
     job = ExportFactory.create()
     cancellation = build_cancellation(job)
     with session("api") as holder, holder.transaction():
-        run(holder, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
+        run_statement(holder, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
         submission = BackgroundCall(lambda: submit(cancellation))
         waiting = wait_until_blocked_by(holder)
         with psycopg.connect(admin_url, autocommit=True) as admin:

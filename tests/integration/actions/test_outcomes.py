@@ -11,7 +11,7 @@ import pytest
 from exports.actions.request_cancellation import NotFound, Recorded, RequestIdReused
 from exports.models import CancellationRequest
 from exports.states import CancellationOutcome, Status
-from tests.support.cancellation import build_cancellation, recorded, submit
+from tests.support.cancellation import assert_recorded, build_cancellation, submit
 from tests.support.constants import ALIASES
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import get_event_kinds, reload
@@ -31,7 +31,7 @@ def test_cancelling_a_queued_export_links_it_to_the_cancellation_request() -> No
     job = ExportFactory.create()
     cancellation = build_cancellation(job)
 
-    request = recorded(submit(cancellation))
+    request = assert_recorded(submit(cancellation))
 
     assert (request.outcome, request.found_status) == ("CanceledWhileQueued", "Queued")
     assert (reload(job).status, reload(job).cancellation_request_id) == ("Canceled", cancellation.request_id)
@@ -43,8 +43,8 @@ def test_second_stop_request_does_not_replace_the_first() -> None:
     first = build_cancellation(job)
     second = build_cancellation(job, requested_by="user:bob")
 
-    assert recorded(submit(first)).outcome == CancellationOutcome.STOP_REQUESTED
-    assert recorded(submit(second)).outcome == CancellationOutcome.STOP_ALREADY_REQUESTED
+    assert assert_recorded(submit(first)).outcome == CancellationOutcome.STOP_REQUESTED
+    assert assert_recorded(submit(second)).outcome == CancellationOutcome.STOP_ALREADY_REQUESTED
     assert (reload(job).status, reload(job).stop_request_id) == ("Running", first.request_id)
 
 
@@ -54,7 +54,7 @@ def test_cancellation_after_delivery_authorization_is_too_late(outcome: Status |
     job = finish(job, outcome) if outcome else job
     before = columns_of(job)
 
-    request = recorded(submit(build_cancellation(job)))
+    request = assert_recorded(submit(build_cancellation(job)))
 
     assert request.outcome == CancellationOutcome.TOO_LATE
     assert request.found_delivery_authorized_at == job.delivery_authorized_at
@@ -66,7 +66,7 @@ def test_second_cancellation_is_recorded_as_already_canceled() -> None:
     first = build_cancellation(job)
     submit(first)
 
-    request = recorded(submit(build_cancellation(job)))
+    request = assert_recorded(submit(build_cancellation(job)))
 
     assert request.outcome == CancellationOutcome.ALREADY_CANCELED
     assert reload(job).cancellation_request_id == first.request_id
@@ -76,7 +76,7 @@ def test_second_cancellation_is_recorded_as_already_canceled() -> None:
 def test_cancellation_request_records_the_current_attempt_of_the_export() -> None:
     job = ExportFactory.create(running=True)
 
-    request = recorded(submit(build_cancellation(job)))
+    request = assert_recorded(submit(build_cancellation(job)))
 
     assert (request.found_attempt_id, request.found_attempt_count) == (job.attempt_id, 1)
     assert request.found_delivery_authorized_at is None
@@ -92,7 +92,7 @@ def test_repeated_cancellation_request_returns_the_recorded_outcome() -> None:
 
     assert isinstance(again, Recorded)
     assert again.repeated
-    assert recorded(again).recorded_at == recorded(first).recorded_at
+    assert assert_recorded(again).recorded_at == assert_recorded(first).recorded_at
     assert authorize(job, destination) == "StopRecorded"
 
 
@@ -101,7 +101,7 @@ def test_repeated_cancellation_request_keeps_the_original_reason() -> None:
     cancellation = build_cancellation(job, reason="first")
     submit(cancellation)
 
-    again = recorded(submit(build_cancellation(job, request_id=cancellation.request_id, reason="second")))
+    again = assert_recorded(submit(build_cancellation(job, request_id=cancellation.request_id, reason="second")))
 
     assert again.reason == "first"
     assert CancellationRequest.objects.get().reason == "first"
@@ -137,7 +137,7 @@ def test_cancellation_request_ids_are_independent_across_tenants() -> None:
     cancellation = build_cancellation(job)
     submit(cancellation)
 
-    request = recorded(submit(build_cancellation(other_job, request_id=cancellation.request_id)))
+    request = assert_recorded(submit(build_cancellation(other_job, request_id=cancellation.request_id)))
 
     assert request.outcome == CancellationOutcome.CANCELED_WHILE_QUEUED
     assert reload(other_job).status == Status.CANCELED
@@ -165,4 +165,4 @@ def test_cancellation_records_attempt_count() -> None:
     job = ExportFactory.create(destination=destination)
     claim(job, destination)
 
-    assert recorded(submit(build_cancellation(job))).found_attempt_count == 1
+    assert assert_recorded(submit(build_cancellation(job))).found_attempt_count == 1

@@ -8,9 +8,9 @@ import pytest
 
 from exports.models import Destination, ExportJob
 from exports.states import Authorization, CancellationOutcome, Claim, Status
-from tests.support.cancellation import build_cancellation, get_record_parameters, recorded, submit
+from tests.support.cancellation import assert_recorded, build_cancellation, get_record_parameters, submit
 from tests.support.constants import ALIASES
-from tests.support.database.sessions import BackgroundCall, run, session, wait_until_blocked_by
+from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import get_event_kinds, get_terms, reload
 from tests.support.transitions import authorize, claim, claim_arguments
@@ -60,7 +60,7 @@ def test_claim_fails_if_the_export_is_cancelled_after_the_worker_reads_it(
     job = ExportFactory.create(destination=destination)
     read = ExportJob.objects.using("worker").get(id=job.id)
 
-    request = recorded(submit(build_cancellation(job)))
+    request = assert_recorded(submit(build_cancellation(job)))
     claimed = ExportJob.objects.db_manager("worker").claim(**claim_arguments(read, destination))
 
     assert read.status == Status.QUEUED
@@ -84,12 +84,12 @@ def test_cancellation_becomes_a_stop_request_if_a_worker_claims_the_export_first
     destination: Destination, worker: psycopg.Connection[Any]
 ) -> None:
     job = ExportFactory.create(destination=destination)
-    run(worker, "claim", **claim_arguments(job, destination))
+    run_statement(worker, "claim", **claim_arguments(job, destination))
 
     cancelling = BackgroundCall(lambda: submit(build_cancellation(job)))
     wait_until_blocked_by(worker)
     worker.commit()
-    request = recorded(cancelling.result())
+    request = assert_recorded(cancelling.result())
 
     assert (request.outcome, request.found_status) == ("StopRequested", "Running")
     assert (reload(job).status, reload(job).stop_request_id) == (Status.RUNNING, request.id)
@@ -99,13 +99,13 @@ def test_cancellation_succeeds_if_a_workers_concurrent_claim_rolls_back(
     destination: Destination, worker: psycopg.Connection[Any]
 ) -> None:
     job = ExportFactory.create(destination=destination)
-    run(worker, "claim", **claim_arguments(job, destination))
+    run_statement(worker, "claim", **claim_arguments(job, destination))
 
     cancelling = BackgroundCall(lambda: submit(build_cancellation(job)))
     wait_until_blocked_by(worker)
     worker.rollback()
 
-    assert recorded(cancelling.result()).outcome == CancellationOutcome.CANCELED_WHILE_QUEUED
+    assert assert_recorded(cancelling.result()).outcome == CancellationOutcome.CANCELED_WHILE_QUEUED
     assert (reload(job).status, get_event_kinds(job)) == (Status.CANCELED, [])
 
 
@@ -116,9 +116,11 @@ def test_worker_cannot_claim_an_export_if_its_cancellation_commits_first(
     cancellation = build_cancellation(job)
     with session("api") as api:
         with api.transaction():
-            run(api, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
-            run(api, "cancel_queued", tenant_id=job.tenant_id, job_id=job.id, request_id=cancellation.request_id)
-            run(
+            run_statement(api, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
+            run_statement(
+                api, "cancel_queued", tenant_id=job.tenant_id, job_id=job.id, request_id=cancellation.request_id
+            )
+            run_statement(
                 api,
                 "record_cancellation",
                 **get_record_parameters(cancellation, CancellationOutcome.CANCELED_WHILE_QUEUED, job),
@@ -133,13 +135,13 @@ def test_worker_cannot_claim_an_export_if_its_cancellation_commits_first(
 
 def _claimed(job: ExportJob, destination: Destination) -> list[tuple[Any, ...]]:
     with session("worker") as connection:
-        return run(connection, "claim", **claim_arguments(job, destination))
+        return run_statement(connection, "claim", **claim_arguments(job, destination))
 
 
 def test_stop_request_prevents_delivery_authorization(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
 
-    request = recorded(submit(build_cancellation(job)))
+    request = assert_recorded(submit(build_cancellation(job)))
     result = authorize(job, destination)
 
     assert request.outcome == CancellationOutcome.STOP_REQUESTED
@@ -154,9 +156,11 @@ def test_delivery_authorization_fails_if_stop_request_commits_first(
     cancellation = build_cancellation(job)
     with session("api") as api:
         with api.transaction():
-            run(api, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
-            run(api, "request_stop", tenant_id=job.tenant_id, job_id=job.id, request_id=cancellation.request_id)
-            run(
+            run_statement(api, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
+            run_statement(
+                api, "request_stop", tenant_id=job.tenant_id, job_id=job.id, request_id=cancellation.request_id
+            )
+            run_statement(
                 api,
                 "record_cancellation",
                 **get_record_parameters(cancellation, CancellationOutcome.STOP_REQUESTED, job),
@@ -174,12 +178,14 @@ def test_cancellation_is_too_late_if_delivery_authorization_commits_first(
 ) -> None:
     job = ExportFactory.create(destination=destination)
     attempt_id = claim(job, destination)
-    assert run(worker, "authorize_delivery", **authorize_params(job, attempt_id, destination)) == [("Authorized",)]
+    assert run_statement(worker, "authorize_delivery", **authorize_params(job, attempt_id, destination)) == [
+        ("Authorized",)
+    ]
 
     cancelling = BackgroundCall(lambda: submit(build_cancellation(job)))
     wait_until_blocked_by(worker)
     worker.commit()
-    request = recorded(cancelling.result())
+    request = assert_recorded(cancelling.result())
 
     assert (request.outcome, request.found_status) == ("TooLate", "Delivering")
     assert request.found_delivery_authorized_at == reload(job).delivery_authorized_at

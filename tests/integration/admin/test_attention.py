@@ -14,7 +14,7 @@ from exports.queue.holds import hold_for_review
 from exports.states import Status
 from reconciliation.actions import add_evidence
 from tests.support import decisions, transitions
-from tests.support.console.pages import EXPORTS, fill, list_export_ids, text_of
+from tests.support.console.pages import EXPORTS, list_export_ids, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import get_attempt_id
@@ -51,7 +51,7 @@ def test_attention_list_shows_the_oldest_export_first(operator: RoleClient, appr
     assert list_export_ids(operator, ATTENTION) == [str(job.id) for job in waiting]
     assert list(dict.fromkeys(list_export_ids(operator, "/admin/attention/"))) == [str(job.id) for job in waiting]
     assert "Needs attention 3 Schedules" in text_of(operator.get("/admin/exports/hold/"))
-    fill(operator, f"{EXPORTS}{waiting[1].id}/dismiss/", reason="Not needed.")
+    submit_form(operator, f"{EXPORTS}{waiting[1].id}/dismiss/", reason="Not needed.")
     assert "Needs attention 2 Schedules" in text_of(operator.get("/admin/"))
 
 
@@ -63,14 +63,14 @@ def test_attention_list_omits_dismissed_exports_and_exports_with_an_active_repla
     replacement = ExportFactory.create(original=replaced)
     page = f"{EXPORTS}{dismissed.id}/dismiss/"
 
-    assert fill(operator, page, reason="The partner needs it no longer.").status_code == 302
+    assert submit_form(operator, page, reason="The partner needs it no longer.").status_code == 302
     assert list_export_ids(operator, ATTENTION) == []
     assert "Dismissed by olga: The partner needs it no longer." in text_of(
         operator.get(f"{EXPORTS}{dismissed.id}/change/")
     )
 
-    assert fill(operator, page, reason="They need it after all.", undo="yes").status_code == 302
-    response = fill(operator, f"{EXPORTS}{replacement.id}/cancel/")
+    assert submit_form(operator, page, reason="They need it after all.", undo="yes").status_code == 302
+    response = submit_form(operator, f"{EXPORTS}{replacement.id}/cancel/")
     assert response.status_code == 302
     assert set(list_export_ids(operator, ATTENTION)) == {str(replaced.id), str(dismissed.id)}
 

@@ -9,9 +9,9 @@ from django.utils import timezone
 from exports.models import AuditEntry, Destination, Hold, Tenant
 from exports.states import Status
 from tests.support import decisions
-from tests.support.console.pages import EXPORTS, fill, sign_in_as, signed_in, text_of
+from tests.support.console.pages import EXPORTS, sign_in_as, signed_in, submit_form, text_of
 from tests.support.constants import ALIASES
-from tests.support.contracts import confirm, propose
+from tests.support.contracts import approve, propose
 from tests.support.factories import (
     ApiTestClientFactory,
     DestinationFactory,
@@ -37,16 +37,16 @@ def test_audit_log_lists_actions_in_the_users_tenants_newest_first(
     approved_destination: Destination, operator: RoleClient
 ) -> None:
     admin = sign_in_as("Export administrators", approved_destination.tenant, username="ada")
-    confirm(propose(DestinationFactory.create(tenant=approved_destination.tenant)))
+    approve(propose(DestinationFactory.create(tenant=approved_destination.tenant)))
     cancel(
         ExportFactory.create(destination=approved_destination, created_by="user:olga"), "client:crm", "wrong campaign"
     )
     job = ExportFactory.create(destination=approved_destination, unknown=True)
     decisions.reconcile(job, Status.FAILED)
-    fill(operator, f"{EXPORTS}{job.id}/dismiss/", reason="not needed")
-    decisions.replacement(reload(job))
-    fill(admin, f"/admin/exports/hold/pause/?destination={approved_destination.id}", reason="server move")
-    fill(admin, f"/admin/exports/hold/{Hold.objects.get(reason='server move').id}/end/", reason="moved")
+    submit_form(operator, f"{EXPORTS}{job.id}/dismiss/", reason="not needed")
+    decisions.request_replacement(reload(job))
+    submit_form(admin, f"/admin/exports/hold/pause/?destination={approved_destination.id}", reason="server move")
+    submit_form(admin, f"/admin/exports/hold/{Hold.objects.get(reason='server move').id}/end/", reason="moved")
     AuditEntry.objects.record("user:ada", "Renamed partner", approved_destination)
 
     actions = list_actions(admin)

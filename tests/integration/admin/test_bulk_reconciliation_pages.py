@@ -225,7 +225,7 @@ def test_file_of_a_replacement_does_not_prove_that_the_original_arrived(
 ) -> None:
     series = ExportSeries(partner, local_worker)
     lost = series.run_and_lose_file()
-    created = decisions.replacement(lost)
+    created = decisions.request_replacement(lost)
     assert isinstance(created, Created)
     delivered = series.deliver(created.job)
     listed = f"name,size,sha256\n{line(delivered)}" if has_hash else str(delivered.expected_file_name)

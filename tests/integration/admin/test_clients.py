@@ -15,7 +15,7 @@ from django.utils import timezone
 from exports.access import APPROVERS
 from exports.admin.team.clients import TokenForm
 from exports.models import Client, ClientScope, ClientToken, Destination, Tenant
-from tests.support.console.pages import fields_of, fill, sign_in_as, signed_in, text_of
+from tests.support.console.pages import fields_of, sign_in_as, signed_in, submit_form, text_of
 from tests.support.factories import (
     ApiTestClient,
     ApiTestClientFactory,
@@ -46,8 +46,8 @@ def read_token(page: Any) -> str:
 
 def test_new_client_token_works_and_is_shown_once(ada: RoleClient, tenant: Tenant, destination: Destination) -> None:
     values = {"name": "crm", "tenants": [str(tenant.id)], "scopes": ["create", "view"]}
-    created = fill(ada, f"{CLIENTS}add/", **values)
-    page = fill(ada, created["Location"], days="30")
+    created = submit_form(ada, f"{CLIENTS}add/", **values)
+    page = submit_form(ada, created["Location"], days="30")
 
     token = read_token(page)
     client = Client.objects.get(name="crm")
@@ -64,18 +64,18 @@ def test_new_client_token_works_and_is_shown_once(ada: RoleClient, tenant: Tenan
 def test_api_client_form_rejects_a_duplicate_name_or_an_inaccessible_tenant(ada: RoleClient, tenant: Tenant) -> None:
     taken = ApiTestClientFactory.create(tenants=[tenant]).name
     for name, client_tenant in ((taken, tenant), ("crm", TenantFactory.create())):
-        page = fill(ada, f"{CLIENTS}add/", name=name, tenants=[str(client_tenant.id)], scopes=["view"])
+        page = submit_form(ada, f"{CLIENTS}add/", name=name, tenants=[str(client_tenant.id)], scopes=["view"])
         assert page.status_code == 400, "the form is shown again"
     assert Client.objects.count() == 1
 
 
 def test_revoking_one_token_keeps_the_others_valid(ada: RoleClient, tenant: Tenant) -> None:
     first = ApiTestClientFactory.create(tenants=[tenant])
-    second = replace(first, token=read_token(fill(ada, get_url(first, "tokens/issue"), days="7")))
+    second = replace(first, token=read_token(submit_form(ada, get_url(first, "tokens/issue"), days="7")))
     assert [each.get().status_code for each in (first, second)] == [200, 200]
     revoke = get_url(first, f"tokens/{second.token[:8]}/revoke")
 
-    assert fill(ada, revoke)["Location"] == get_url(first)
+    assert submit_form(ada, revoke)["Location"] == get_url(first)
 
     assert [each.get().status_code for each in (first, second)] == [200, 401]
     assert f"Revoked token by ada, now {second.token[:8]}…" in text_of(ada.get(get_url(first)))
@@ -111,7 +111,8 @@ def test_concurrent_identical_requests_issue_one_token(tenant: Tenant) -> None:
 @pytest.mark.parametrize("days", ["0", "3651", "x", ""])
 def test_invalid_token_lifetime_is_rejected(ada: RoleClient, tenant: Tenant, days: str) -> None:
     assert (
-        fill(ada, get_url(ApiTestClientFactory.create(tenants=[tenant]), "tokens/issue"), days=days).status_code == 400
+        submit_form(ada, get_url(ApiTestClientFactory.create(tenants=[tenant]), "tokens/issue"), days=days).status_code
+        == 400
     )
     assert ClientToken.objects.count() == 1
 
@@ -131,9 +132,9 @@ def test_changes_to_an_api_client_take_effect_on_its_next_request(
     job = ExportFactory.create(destination=destination)
     wanted = {"tenants": [str(tenant.id)], "is_active": "on"}
 
-    assert fill(ada, get_url(api_client), scopes=["create"], **wanted).status_code == 302
+    assert submit_form(ada, get_url(api_client), scopes=["create"], **wanted).status_code == 302
     assert api_client.get(f"{job.id}/").status_code == 403
-    assert fill(ada, get_url(api_client), scopes=["create"], **wanted | {"is_active": ""}).status_code == 302
+    assert submit_form(ada, get_url(api_client), scopes=["create"], **wanted | {"is_active": ""}).status_code == 302
     assert api_client.get(f"{job.id}/").status_code == 401
 
 
@@ -149,11 +150,11 @@ def test_replacing_an_export_through_the_api_requires_a_token_linked_to_an_appro
     answers = {name: {"yes": False, "source": "ticket 7"} for name in questions}
     body = {"reason": "Lost.", "answers": {**answers, "why_nevertheless": "Nothing was sent."}}
 
-    bound = read_token(fill(signed_in(ruth), issue, may_replace="on"))
-    unbound = read_token(fill(signed_in(ruth), issue))
-    forged = read_token(fill(ada, issue, approver=ruth.id, person="ruth"))
+    bound = read_token(submit_form(signed_in(ruth), issue, may_replace="on"))
+    unbound = read_token(submit_form(signed_in(ruth), issue))
+    forged = read_token(submit_form(ada, issue, approver=ruth.id, person="ruth"))
 
-    assert "You are not a replacement approver" in text_of(fill(ada, issue, may_replace="on"))
+    assert "You are not a replacement approver" in text_of(submit_form(ada, issue, may_replace="on"))
     for token in (api_client.token, unbound, forged):
         assert replace(api_client, token=token).post(body, path).json()["code"] == "PersonRequired"
     replacement = replace(api_client, token=bound).post(body, path).json()
@@ -169,7 +170,7 @@ def test_administrator_can_revoke_but_not_issue_tokens_if_the_api_client_also_ha
     assert ada.get(get_url(api_client)).status_code == 200
     assert ada.post(get_url(api_client), {"scopes": ["view"]}).status_code == 403
     assert ada.post(get_url(api_client, "tokens/issue"), {"days": "7"}).status_code == 403
-    assert fill(ada, get_url(api_client, f"tokens/{api_client.token[:8]}/revoke")).status_code == 302
+    assert submit_form(ada, get_url(api_client, f"tokens/{api_client.token[:8]}/revoke")).status_code == 302
     assert api_client.get().status_code == 401
 
 
@@ -203,8 +204,8 @@ def test_client_page_shows_token_use_and_expiry(ada: RoleClient, tenant: Tenant)
 def test_user_without_contact_access_cannot_grant_contact_scopes(ada: RoleClient, tenant: Tenant, scope: str) -> None:
     privileged = ApiTestClientFactory.create(tenants=[tenant], scopes=[scope])
 
-    assert fill(ada, f"{CLIENTS}add/", name="crm", scopes=[scope]).status_code == 400
-    assert fill(ada, get_url(ApiTestClientFactory.create(tenants=[tenant])), scopes=[scope]).status_code == 400
+    assert submit_form(ada, f"{CLIENTS}add/", name="crm", scopes=[scope]).status_code == 400
+    assert submit_form(ada, get_url(ApiTestClientFactory.create(tenants=[tenant])), scopes=[scope]).status_code == 400
     assert ada.get(get_url(privileged, "tokens/issue")).status_code == 403
 
 
@@ -217,7 +218,9 @@ def test_granting_an_api_client_more_access_revokes_its_tokens(
     api_client = ApiTestClientFactory.create(tenants=[tenant], scopes=["view"])
     assert api_client.get().status_code == 200
 
-    fill(administrator, get_url(api_client), tenants=[str(each.id) for each in tenants], scopes=scopes, is_active="on")
+    submit_form(
+        administrator, get_url(api_client), tenants=[str(each.id) for each in tenants], scopes=scopes, is_active="on"
+    )
 
     assert api_client.get().status_code == 401
 
@@ -230,5 +233,5 @@ def test_token_is_not_issued_if_the_client_gains_a_tenant_during_the_request(
     # The form is validated between the permission check and the creation of the token.
     monkeypatch.setattr(TokenForm, "clean", lambda _form: api_client.client.tenants.add(other))
 
-    assert fill(ada, get_url(api_client, "tokens/issue")).status_code == 403
+    assert submit_form(ada, get_url(api_client, "tokens/issue")).status_code == 403
     assert api_client.client.tokens.count() == 1

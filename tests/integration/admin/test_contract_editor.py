@@ -24,9 +24,9 @@ from exports.models import (
 )
 from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.sftp.keys import get_public_key
-from tests.support.console.pages import fields_of, fill, sign_in_as, signed_in, text_of
+from tests.support.console.pages import fields_of, sign_in_as, signed_in, submit_form, text_of
 from tests.support.constants import UNUSED_HOST_KEY
-from tests.support.contracts import CID, confirm, decline, finish_test, get_active_version_id, make_contract, propose
+from tests.support.contracts import CID, approve, decline, finish_test, get_active_version_id, make_contract, propose
 from tests.support.factories import ContactFactory, ContactFieldFactory, DestinationFactory, UserFactory
 from tests.support.gnupg import run_gnupg
 from tests.support.roles import RoleClient
@@ -70,7 +70,7 @@ def version_url(version: DestinationContract) -> str:
 def activate(destination: Destination, **terms: Any) -> Contract:
     credential = store_credential(destination, Secret(password="stored"), CID)
     contract = make_contract(credential_id=credential.id, **terms)
-    confirm(propose(destination, CID, contract=contract))
+    approve(propose(destination, CID, contract=contract))
     return contract
 
 
@@ -89,7 +89,7 @@ def list_linked_contacts(page: Any) -> list[str]:
 
 
 def submit(web_client: RoleClient, destination: Destination) -> DestinationContract:
-    response = fill(web_client, url(destination, "review"), reason="As agreed.")
+    response = submit_form(web_client, url(destination, "review"), reason="As agreed.")
     assert response.status_code == 302, text_of(response)
     return destination.contracts.latest("version")
 
@@ -102,32 +102,32 @@ def test_submitting_the_partner_form_twice_adds_one_partner(ann: RoleClient) -> 
     page = ann.get(url(Destination.objects.get()))
     assert "SHA256:" in text_of(page)
     assert (fields_of(page)["port"], fields_of(page).get("host_keys")) == ("2222", None)
-    assert "Another partner already has this name" in text_of(fill(ann, ADD, name="Post", host="b.example"))
+    assert "Another partner already has this name" in text_of(submit_form(ann, ADD, name="Post", host="b.example"))
 
 
 def test_add_partner_rejects_the_id_of_another_partner(ann: RoleClient, destination: Destination) -> None:
     other = DestinationFactory.create(name="Post")
 
     for target in (other, destination):
-        assert fill(ann, ADD, destination_id=str(target.id), name="Post", host="evil.example").status_code == 400
-    assert fill(ann, ADD, _tenant=str(other.tenant_id), name="New", host="evil.example").status_code == 404
+        assert submit_form(ann, ADD, destination_id=str(target.id), name="Post", host="evil.example").status_code == 400
+    assert submit_form(ann, ADD, _tenant=str(other.tenant_id), name="New", host="evil.example").status_code == 404
     assert (Destination.objects.count(), ContractDraft.objects.count()) == (2, 0)
 
 
 def test_host_key_of_an_unreachable_server_can_be_pasted(ann: RoleClient) -> None:
-    fill(ann, ADD, name="Post", host="away.example")
+    submit_form(ann, ADD, name="Post", host="away.example")
     destination = Destination.objects.get()
     assert "away.example did not respond." in text_of(ann.get(url(destination)))
 
     scanned = f"# away.example:22 SSH-2.0\r\naway.example {OTHER_KEY}\r\n"
-    fill(ann, url(destination), user="us", password="x", folder="/Import/", pasted_host_keys=scanned)
-    fill(ann, url(destination, "selection"), **columns("email"))
+    submit_form(ann, url(destination), user="us", password="x", folder="/Import/", pasted_host_keys=scanned)
+    submit_form(ann, url(destination, "selection"), **columns("email"))
 
     assert submit(ann, destination).terms["host_keys"] == [OTHER_KEY]
 
 
 def test_invalid_contract_draft_is_saved_but_cannot_be_submitted(ann: RoleClient, destination: Destination) -> None:
-    response = fill(ann, url(destination), folder="../x", port="many", password="hunter2")
+    response = submit_form(ann, url(destination), folder="../x", port="many", password="hunter2")
 
     assert response.status_code == 400
     for message in ("Folder: Enter a path without", "Port: Enter a whole number.", "Select the server's host key"):
@@ -138,7 +138,7 @@ def test_invalid_contract_draft_is_saved_but_cannot_be_submitted(ann: RoleClient
         decrypt(bytes(DestinationSecret.objects.get().ciphertext), get_settings().credential_keys).password == "hunter2"
     )
     assert fields_of(ann.get(url(destination)))["folder"] == "../x"
-    assert fill(ann, url(destination, "review"), reason="x").status_code == 400
+    assert submit_form(ann, url(destination, "review"), reason="x").status_code == 400
     assert not DestinationContract.objects.exists()
 
 
@@ -150,7 +150,7 @@ def test_contract_filters_and_columns_are_validated_against_the_field_types(
     )
     data |= rows("columns", {"field": "email", "format": "e164"}, {"field": "shoe_size", "format": "as_stored"})
 
-    text = text_of(fill(ann, url(destination, "selection"), **data))
+    text = text_of(submit_form(ann, url(destination, "selection"), **data))
 
     for message in ("enter a valid country", "Fill in this field", "cannot be written as e164", "no field shoe_size"):
         assert message in text
@@ -184,7 +184,7 @@ def test_contract_editor_preserves_unedited_terms(ann: RoleClient, destination: 
     html = ""
     for step in ("", "selection", "file"):
         html += ann.get(url(destination, step)).content.decode()
-        response = fill(ann, url(destination, step), keep_days="70")
+        response = submit_form(ann, url(destination, step), keep_days="70")
         assert response.status_code == 302, text_of(response)
 
     assert [name for name in Contract.model_fields if f'name="{name}' not in html] == ["credential_id"]
@@ -245,7 +245,7 @@ def test_previews_list_contacts_with_characters_that_the_file_encoding_cannot_re
 
     for page in (
         owner.get(url(destination, "file")),
-        fill(owner, "/admin/exports/exportjob/start/", destination=str(destination.id)),
+        submit_form(owner, "/admin/exports/exportjob/start/", destination=str(destination.id)),
     ):
         assert list_linked_contacts(page) == expected
         assert ("An export that includes them fails." in text_of(page)) == bool(expected)
@@ -257,12 +257,12 @@ def test_previews_list_contacts_with_characters_that_the_file_encoding_cannot_re
 def test_columns_can_be_filled_from_a_pasted_header_row_or_a_preset(ann: RoleClient, destination: Destination) -> None:
     activate(destination, filters=GERMAN)
 
-    fill(ann, url(destination, "selection"), header_row='"EMAIL";PLZ;Shoe;Customer ID')
+    submit_form(ann, url(destination, "selection"), header_row='"EMAIL";PLZ;Shoe;Customer ID')
     shown = fields_of(ann.get(url(destination, "selection")))
     assert [shown[f"columns-{index}-field"] for index in range(4)] == ["email", "postal_code", "", "external_id"]
     assert fields_of(ann.get(url(destination, "file")))["delimiter"] == ";"
 
-    fill(ann, url(destination, "selection"), preset="google-customer-match")
+    submit_form(ann, url(destination, "selection"), preset="google-customer-match")
     contract = Contract.model_validate(submit(ann, destination).terms)
     assert (contract.columns[0].format, contract.delimiter, len(contract.filters)) == ("sha256", ",", 1)
 
@@ -275,7 +275,9 @@ def test_contract_preview_shows_matching_contacts_only_with_permission(destinati
     german = rows("filters", {"field": "country", "operator": "one_of", "value": "DE, AT"})
 
     def preview(*keys: str) -> str:
-        return text_of(fill(signed_in(user), url(destination, "selection"), preview="yes", **german, **columns(*keys)))
+        return text_of(
+            submit_form(signed_in(user), url(destination, "selection"), preview="yes", **german, **columns(*keys))
+        )
 
     assert "1 of 2 match" in preview()
     assert "email zoe@example.org This contact is fictitious" in preview("email")
@@ -292,7 +294,7 @@ def test_preview_without_matches_explains_how_filters_treat_empty_values(
 
     def preview(**changes: str) -> str:
         filters = rows("filters", condition | changes)
-        return text_of(fill(ann, url(destination, "selection"), preview="yes", **filters))
+        return text_of(submit_form(ann, url(destination, "selection"), preview="yes", **filters))
 
     assert "0 of 1 match. Empty values match only with “or empty”" in preview()
     assert "Empty values" not in preview(include_empty="on")
@@ -302,10 +304,10 @@ def test_contract_draft_is_private_and_can_be_discarded(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
     contract = activate(destination, filters=GERMAN)
-    fill(ann, url(destination, "selection"), **rows("filters"))
+    submit_form(ann, url(destination, "selection"), **rows("filters"))
 
     bob.post(url(destination, "discard"))
-    fill(bob, url(destination), folder="/bob")
+    submit_form(bob, url(destination), folder="/bob")
 
     assert Contract.model_validate(submit(bob, destination).terms) == contract.model_copy(update={"folder": "/bob"})
     assert "filters-0-field" not in fields_of(ann.get(url(destination, "selection")))
@@ -317,9 +319,9 @@ def test_contract_draft_must_be_reviewed_again_if_another_user_proposes_a_versio
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
     activate(destination)
-    fill(ann, url(destination, "file"), delimiter=";")
+    submit_form(ann, url(destination, "file"), delimiter=";")
     reviewed = fields_of(ann.get(url(destination, "review"))) | {"reason": "Mine."}
-    fill(bob, url(destination), folder="/bob")
+    submit_form(bob, url(destination), folder="/bob")
     submit(bob, destination)
 
     conflict = ann.post(url(destination, "review"), reviewed)
@@ -341,9 +343,9 @@ def test_stored_credential_is_not_sent_to_new_server_before_approval(
 ) -> None:
     activate(destination)
     open_tests = ConnectionTest.objects.filter(finished_at=None)
-    fill(ann, url(destination), **change)
+    submit_form(ann, url(destination), **change)
     first = submit(ann, destination)
-    fill(ann, url(destination), folder="/second-try")
+    submit_form(ann, url(destination), folder="/second-try")
     second = submit(ann, destination)
 
     for version in (first, second):
@@ -352,7 +354,7 @@ def test_stored_credential_is_not_sent_to_new_server_before_approval(
     assert not open_tests.exists()
 
     assert "Approval sends the stored credential to a changed server" in text_of(bob.get(version_url(second)))
-    fill(bob, version_url(second), do="approve", reason="Confirmed by phone.")
+    submit_form(bob, version_url(second), do="approve", reason="Confirmed by phone.")
     assert get_active_version_id(destination) == open_tests.get().contract_id == second.id
 
 
@@ -360,20 +362,20 @@ def test_new_credential_is_tested_only_at_its_intended_server(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
     contract = activate(destination)
-    fill(ann, url(destination), password="ann's")
-    fill(bob, url(destination), host="bob.example", password="bob's")
+    submit_form(ann, url(destination), password="ann's")
+    submit_form(bob, url(destination), host="bob.example", password="bob's")
     assert submit(bob, destination).connection_tests.exists()
 
     assert submit(ann, destination).terms["host"] == contract.host
-    fill(bob, url(destination), host="bob.example")
+    submit_form(bob, url(destination), host="bob.example")
     assert not submit(bob, destination).connection_tests.exists()
 
 
 def test_generated_ssh_key_becomes_active_only_after_approval(ann: RoleClient, destination: Destination) -> None:
     contract = activate(destination)
-    assert "This is a public key" in text_of(fill(ann, url(destination), private_key=OTHER_KEY))
+    assert "This is a public key" in text_of(submit_form(ann, url(destination), private_key=OTHER_KEY))
 
-    fill(ann, url(destination), generate_key="ed25519")
+    submit_form(ann, url(destination), generate_key="ed25519")
 
     stored = DestinationSecret.objects.exclude(id=str(contract.credential_id)).get()
     public_key = get_public_key(decrypt(bytes(stored.ciphertext), get_settings().credential_keys))
@@ -382,12 +384,14 @@ def test_generated_ssh_key_becomes_active_only_after_approval(ann: RoleClient, d
     partner_page = f"/admin/exports/destination/{destination.id}/change/"
     assert public_key not in text_of(ann.get(partner_page))
     finish_test(version)
-    confirm(version)
+    approve(version)
     assert public_key in text_of(ann.get(partner_page))
 
 
 def test_putty_key_is_rejected_with_conversion_instructions(ann: RoleClient, destination: Destination) -> None:
-    response = fill(ann, url(destination), private_key="PuTTY-User-Key-File-3: ssh-ed25519\r\nEncryption: none\r\n")
+    response = submit_form(
+        ann, url(destination), private_key="PuTTY-User-Key-File-3: ssh-ed25519\r\nEncryption: none\r\n"
+    )
 
     assert "This is a PuTTY key. Convert it with “puttygen key.ppk" in text_of(response)
     assert not DestinationSecret.objects.exists()
@@ -400,7 +404,7 @@ def test_revoked_pgp_key_is_rejected_with_the_reason(ann: RoleClient, destinatio
         gnupg.run("--command-fd", "0", "--edit-key", "partner", stdin=b"revkey\ny\n0\n\ny\nsave\n")
         key = gnupg.run("--armor", "--export", "partner").decode()
 
-    response = fill(ann, url(destination, "file"), pgp_keys=key)
+    response = submit_form(ann, url(destination, "file"), pgp_keys=key)
 
     assert response.status_code == 400
     assert "has been revoked. Ask the partner for its current encryption key." in text_of(response)
@@ -411,7 +415,7 @@ def test_expired_pgp_key_is_rejected_with_the_reason(ann: RoleClient, destinatio
     with run_gnupg() as gnupg:
         key = gnupg.make_key("partner", "1d", "--faked-system-time", "20200101T000000")
 
-    response = fill(ann, url(destination, "file"), pgp_keys=key)
+    response = submit_form(ann, url(destination, "file"), pgp_keys=key)
 
     assert response.status_code == 400
     assert "The PGP key has expired. Ask the partner for its current encryption key." in text_of(response)
@@ -430,20 +434,22 @@ def test_ssh_private_key_is_rejected_if_decrypting_it_takes_too_long(ann: RoleCl
     blob[rounds_at : rounds_at + 4] = b"\x7f\xff\xff\xff"
     endless = f"{begin}\n{base64.b64encode(blob).decode()}\n{end}\n"
 
-    assert "takes too long to load" in text_of(fill(ann, url(destination), private_key=endless, passphrase="secret"))
+    assert "takes too long to load" in text_of(
+        submit_form(ann, url(destination), private_key=endless, passphrase="secret")
+    )
     assert not DestinationSecret.objects.exists()
 
-    fill(ann, url(destination), private_key=key, passphrase="secret")
+    submit_form(ann, url(destination), private_key=key, passphrase="secret")
     assert DestinationSecret.objects.get().public_key.startswith("ssh-ed25519 ")
 
 
 def test_url_for_privacy_notices_cannot_contain_a_password(ann: RoleClient, destination: Destination) -> None:
     activate(destination)
 
-    rejected = fill(ann, url(destination, "file"), notices_to="https://us:secret@partner.example/notices")
+    rejected = submit_form(ann, url(destination, "file"), notices_to="https://us:secret@partner.example/notices")
 
     assert "Remove the user name and password" in text_of(rejected)
-    assert fill(ann, url(destination, "file"), notices_to="https://partner.example/to/dpo@us").status_code == 302
+    assert submit_form(ann, url(destination, "file"), notices_to="https://partner.example/to/dpo@us").status_code == 302
 
 
 def test_approval_page_summarizes_contact_and_column_changes(bob: RoleClient, destination: Destination) -> None:
@@ -469,11 +475,11 @@ def test_contract_editor_reports_a_filter_on_a_renamed_field_instead_of_dropping
     ann: RoleClient, destination: Destination
 ) -> None:
     activate(destination)
-    fill(ann, url(destination, "selection"), **rows("filters", {"field": "city", "operator": "not_empty"}))
+    submit_form(ann, url(destination, "selection"), **rows("filters", {"field": "city", "operator": "not_empty"}))
     destination.tenant.contact_fields.filter(key="city").update(key="town")
 
     for step in ("selection", "review"):
-        assert "no field city" in text_of(fill(ann, url(destination, step), reason="x"))
+        assert "no field city" in text_of(submit_form(ann, url(destination, step), reason="x"))
 
 
 def test_contract_editor_restores_a_declined_first_proposal_only_for_the_user_who_proposed_it(

@@ -9,7 +9,7 @@ from exports.queue.holds import hold_destination, hold_for_review, run_once
 from exports.queue.policy import NO_CONTRACT
 from exports.states import HoldCause
 from tests.support import transitions
-from tests.support.console.pages import fields_of, fill, sign_in_as, signed_in, text_of
+from tests.support.console.pages import fields_of, sign_in_as, signed_in, submit_form, text_of
 from tests.support.factories import (
     DestinationFactory,
     ExportFactory,
@@ -52,7 +52,7 @@ def test_paused_exports_wait_until_they_are_resumed(
     other_destination = ExportFactory.create(destination=DestinationFactory.create())
     assert "Waiting now: 1." in text_of(administrator.get(pause_url(target)))
 
-    paused = fill(administrator, pause_url(target), reason="The partner moves.")
+    paused = submit_form(administrator, pause_url(target), reason="The partner moves.")
 
     hold = Hold.objects.get()
     assert paused["Location"] == f"/admin/exports/{kind}/{target.id}/change/"
@@ -62,8 +62,8 @@ def test_paused_exports_wait_until_they_are_resumed(
     assert "The partner moves. Nothing has been sent." in text_of(administrator.get(get_url(job)))
 
     transitions.backdate_wake_up(job, seconds=60)
-    assert fill(administrator, end_url(hold)).status_code == 400
-    fill(administrator, end_url(hold), reason="It has moved.")
+    assert submit_form(administrator, end_url(hold)).status_code == 400
+    submit_form(administrator, end_url(hold), reason="It has moved.")
 
     hold.refresh_from_db()
     assert (hold.ended_by, hold.ended_reason) == ("user:ada", "It has moved.")
@@ -76,9 +76,9 @@ def test_submitting_the_pause_form_twice_creates_one_hold(administrator: RoleCli
     for _ in range(2):
         assert administrator.post(pause_url(destination), form).status_code == 302
     assert "Already on hold: The partner moves." in text_of(administrator.get(pause_url(destination)))
-    fill(administrator, end_url(Hold.objects.get()), reason="It has moved.")
+    submit_form(administrator, end_url(Hold.objects.get()), reason="It has moved.")
 
-    fill(administrator, pause_url(destination), reason="It moves again.")
+    submit_form(administrator, pause_url(destination), reason="It moves again.")
 
     assert Hold.objects.count() == 2
     assert Hold.objects.get(ended_at=None).reason == "It moves again."
@@ -92,7 +92,7 @@ def test_freezing_all_exports_affects_every_tenant(
     MembershipFactory.create(user=User.objects.get(username="ada"), tenant=inaccessible.tenant)
     assert f"{HOLDS}freeze/" in administrator.get(HOLDS).content.decode()
 
-    fill(administrator, f"{HOLDS}freeze/", reason="A wrong list went out.")
+    submit_form(administrator, f"{HOLDS}freeze/", reason="A wrong list went out.")
 
     hold = Hold.objects.get()
     assert [find_hold(each) for each in (job, inaccessible)] == [hold.reason, hold.reason]
@@ -100,7 +100,7 @@ def test_freezing_all_exports_affects_every_tenant(
         assert "by ada: A wrong list went out." in text_of(web_client.get("/admin/exports/exportjob/"))
     assert end_url(hold) in administrator.get("/admin/").content.decode()
     assert end_url(hold) not in viewer.get("/admin/").content.decode()
-    fill(administrator, end_url(hold), reason="The list is right.")
+    submit_form(administrator, end_url(hold), reason="The list is right.")
     assert "All exports are stopped" not in text_of(viewer.get("/admin/"))
 
 
@@ -117,7 +117,8 @@ def test_freezing_all_exports_requires_membership_of_all_active_tenants(administ
     assert end_url(frozen) not in administrator.get(HOLDS).content.decode()
     assert Hold.objects.get().ended_at is None
     assert (
-        fill(signed_in(UserFactory.create(is_superuser=True)), end_url(frozen), reason="It is over.").status_code == 302
+        submit_form(signed_in(UserFactory.create(is_superuser=True)), end_url(frozen), reason="It is over.").status_code
+        == 302
     )
 
 
@@ -128,7 +129,7 @@ def test_timeline_shows_the_release_of_a_safety_hold(operator: RoleClient, tenan
     for page in (get_url(job), "/admin/exports/exportjob/?attention=yes"):
         assert end_url(hold) in operator.get(page).content.decode()
 
-    response = fill(operator, end_url(hold), reason="There are none this week.")
+    response = submit_form(operator, end_url(hold), reason="There are none this week.")
 
     assert response["Location"] == get_url(job)
     assert Hold.objects.get(job_id=job.id).ended_at is not None
@@ -146,7 +147,8 @@ def test_administrator_can_end_holds_caused_by_an_unreachable_server_but_not_by_
     run_as("worker", hold_destination, job.destination_id, HoldCause.UNREACHABLE, "no route to host", "worker-1")
 
     assert (
-        fill(administrator, end_url(Hold.objects.exclude(id=full.id).get()), reason="It is fixed.").status_code == 302
+        submit_form(administrator, end_url(Hold.objects.exclude(id=full.id).get()), reason="It is fixed.").status_code
+        == 302
     )
     assert find_hold(job) == NO_CONTRACT
 
@@ -155,7 +157,7 @@ def test_ending_an_already_ended_hold_shows_why_it_was_first_ended(
     administrator: RoleClient, tenant: Tenant, destination: Destination
 ) -> None:
     hold = HoldFactory.create(destination=destination)
-    fill(administrator, end_url(hold), reason="It has moved.")
+    submit_form(administrator, end_url(hold), reason="It has moved.")
 
     response = sign_in_as("Export administrators", tenant).post(end_url(hold), {"reason": "mine"})
 
@@ -178,7 +180,7 @@ def test_list_of_holds_can_be_filtered_by_state(
 ) -> None:
     HoldFactory.create(destination=destination, reason="Still.")
     ended = HoldFactory.create(destination=destination, reason="No more.")
-    fill(administrator, end_url(ended), reason="x")
+    submit_form(administrator, end_url(ended), reason="x")
 
     text = text_of(administrator.get(HOLDS, {"state": state}))
 

@@ -13,7 +13,7 @@ from exports.models import Destination, DestinationContract, ExportJob, ProcessH
 from exports.states import HoldCause
 from tests.support.console.pages import list_export_ids, signed_in, text_of
 from tests.support.constants import ALIASES
-from tests.support.contracts import confirm, propose
+from tests.support.contracts import approve, propose
 from tests.support.factories import (
     AttemptProgressFactory,
     ContactFactory,
@@ -141,7 +141,7 @@ def test_proposed_contract_is_listed_until_it_is_approved(viewer: RoleClient, de
     backdate_creation(ExportFactory.create(destination=destination), seconds=60)
     assert "Contract version 1 needs approval. 1 export is waiting." in overview(viewer)
 
-    confirm(version)
+    approve(version)
 
     assert "needs approval" not in overview(viewer)
 

@@ -4,8 +4,8 @@ import pytest
 
 from exports.contracts.contract import Contract
 from exports.models import ConnectionTest, Destination, DestinationContract, Tenant
-from tests.support.console.pages import confirm, fill, sign_in_as, text_of
-from tests.support.contracts import confirm as confirm_contract
+from tests.support.console.pages import sign_in_as, submit_and_confirm, submit_form, text_of
+from tests.support.contracts import approve as confirm_contract
 from tests.support.contracts import finish_test, get_active_version_id, propose, try_to_propose
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.roles import RoleClient
@@ -131,12 +131,12 @@ def test_disabling_a_partner_requires_confirmation(ann: RoleClient, destination:
     ExportFactory.create(destination=destination)
     settings = f"{PARTNERS}{destination.id}/settings/"
 
-    review_page = fill(ann, settings, state="disabled", reason="they went out of business")
+    review_page = submit_form(ann, settings, state="disabled", reason="they went out of business")
     assert "Queued exports are rejected permanently (currently 1)." in text_of(review_page)
     assert Destination.objects.get().is_enabled
-    confirm(ann, settings, state="disabled", reason="they went out of business")
+    submit_and_confirm(ann, settings, state="disabled", reason="they went out of business")
     assert not Destination.objects.get().is_enabled
-    assert fill(ann, settings, state="enabled", name="Post AG", reason="they are back").status_code == 302
+    assert submit_form(ann, settings, state="enabled", name="Post AG", reason="they are back").status_code == 302
 
     page = text_of(ann.get(f"{PARTNERS}{destination.id}/change/"))
     assert "Post AG, enabled: they are back" in page

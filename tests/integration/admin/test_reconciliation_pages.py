@@ -15,9 +15,9 @@ from exports.delivery.verdicts.evidence import Found, LaterCheck, Reply, StatRes
 from exports.models import Destination, ExportAttemptEvent, ExportJob, Tenant
 from exports.states import EventKind, FailureReason, Status
 from tests.support import decisions, transitions
-from tests.support.console.pages import fields_of, fill, signed_in, text_of
+from tests.support.console.pages import fields_of, signed_in, submit_form, text_of
 from tests.support.constants import ALIASES, CONTENT, SHA256
-from tests.support.database.sessions import BackgroundCall, run, session, wait_until_blocked_by
+from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory, UserFactory
 from tests.support.queries import reload
 from tests.support.roles import RoleClient
@@ -44,7 +44,7 @@ def create_proven_export(destination: Destination) -> ExportJob:
 
 
 def replacement_of(job: ExportJob) -> ExportJob:
-    created = decisions.replacement(job)
+    created = decisions.request_replacement(job)
     assert isinstance(created, Created)
     return created.job
 
@@ -103,8 +103,8 @@ def test_proven_outcome_is_reconciled_without_further_input(
 ) -> None:
     job = create_proven_export(approved_destination)
 
-    assert fill(staff, get_url(job), resolution="Failed").status_code == 400
-    assert fill(staff, get_url(job)).status_code == 302
+    assert submit_form(staff, get_url(job), resolution="Failed").status_code == 400
+    assert submit_form(staff, get_url(job)).status_code == 302
     assert status_of(job) == Status.COMPLETED
 
 
@@ -113,12 +113,12 @@ def test_recording_an_unproven_outcome_requires_an_evidence_reference_and_a_reas
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
 
-    response = fill(staff, get_url(job), resolution="Completed")
+    response = submit_form(staff, get_url(job), resolution="Completed")
 
     assert response.context["form"].errors.keys() == {"evidence_ref", "reason"}
     assert "(optional)" not in text_of(response)
     assert status_of(job) == Status.OUTCOME_UNKNOWN
-    assert fill(staff, get_url(job), **ARRIVED).status_code == 302
+    assert submit_form(staff, get_url(job), **ARRIVED).status_code == 302
     assert status_of(job) == Status.COMPLETED
 
 
@@ -134,19 +134,21 @@ def test_help_text_describes_evidence_required_for_correction(
     for action in ("evidence", "correct"):
         assert ("size or SHA-256" in text_of(staff.get(get_url(job, action)))) is size_identifies
 
-    fill(staff, get_url(job, "evidence"), statement="received", size=str(job.expected_file_bytes), reference="ticket 1")
+    submit_form(
+        staff, get_url(job, "evidence"), statement="received", size=str(job.expected_file_bytes), reference="ticket 1"
+    )
 
     record = seen.decode(ExportAttemptEvent.objects.latest("id").detail)
     assert isinstance(record, seen.PartnerStatement)
     assert abs(record.observed_at - job.created_at) < timedelta(hours=1)  # the default is now, in the user's zone
-    assert fill(staff, get_url(job, "correct"), **CORRECTION).status_code == (302 if size_identifies else 409)
+    assert submit_form(staff, get_url(job, "correct"), **CORRECTION).status_code == (302 if size_identifies else 409)
 
 
 def test_pages_show_the_old_and_new_status_of_a_corrected_export(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, completed_without_proof=True)
-    fill(staff, get_url(job, "correct"), **NOT_ARRIVED["correct"])
+    submit_form(staff, get_url(job, "correct"), **NOT_ARRIVED["correct"])
     owner = signed_in(UserFactory.create(is_superuser=True))
 
     for path in (get_url(job, "change"), get_url(job, "receipt"), "/admin/audit-log/"):
@@ -160,19 +162,19 @@ def test_correction_form_rejects_repeated_and_self_approved_corrections(
     mine = ExportFactory.create(destination=approved_destination, unknown=True)
     assert fields_of(staff.get(get_url(job, "correct")))["failure_reason"] == "NotDelivered"
 
-    assert fill(staff, get_url(job, "correct"), **NOT_ARRIVED["correct"]).status_code == 302
+    assert submit_form(staff, get_url(job, "correct"), **NOT_ARRIVED["correct"]).status_code == 302
 
     assert (status_of(job), reload(job).failure_reason) == (Status.FAILED, FailureReason.NOT_DELIVERED)
     event = ExportAttemptEvent.objects.get(job_id=job.id, kind=EventKind.CORRECTED)
     assert (event.observed_by, event.detail) == ("user:rita", "Completed to Failed: ticket 9; the partner never had it")
     assert "A record can be corrected only once." in text_of(staff.get(get_url(job, "correct")))
-    fill(staff, get_url(mine), **ARRIVED)
-    refused = fill(staff, get_url(mine, "correct"), **NOT_ARRIVED["correct"])
+    submit_form(staff, get_url(mine), **ARRIVED)
+    refused = submit_form(staff, get_url(mine, "correct"), **NOT_ARRIVED["correct"])
     assert (refused.status_code, status_of(mine)) == (409, Status.COMPLETED)
     assert "another user has to correct it." in text_of(staff.get(get_url(mine, "correct")))
     mine.tenant.allows_self_approval = True
     mine.tenant.save()
-    fill(staff, get_url(mine, "correct"), **NOT_ARRIVED["correct"])
+    submit_form(staff, get_url(mine, "correct"), **NOT_ARRIVED["correct"])
     assert status_of(mine) == Status.FAILED
 
 
@@ -181,10 +183,10 @@ def test_correcting_an_outcome_to_delivered_requires_proof(
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, reconciled_to_failed=True)
     waiting = replacement_of(job)
-    refused = fill(staff, get_url(job, "correct"), **CORRECTION)
+    refused = submit_form(staff, get_url(job, "correct"), **CORRECTION)
     assert refused.status_code == 409
     assert get_url(job, "evidence") in refused.content.decode()
-    transitions.append_evidence(job, decisions.proof(job))
+    transitions.append_evidence(job, decisions.build_partner_statement(job))
     with session("default") as holder:  # the page must open while both rows are locked
         holder.execute("BEGIN")
         holder.execute("SELECT FROM export_jobs WHERE id = ANY(%s) FOR UPDATE", [[job.id, waiting.id]])
@@ -192,7 +194,7 @@ def test_correcting_an_outcome_to_delivered_requires_proof(
         holder.execute("ROLLBACK")
 
     assert "is waiting. It will not be sent." in text_of(page)
-    assert fill(staff, get_url(job, "correct"), **CORRECTION).status_code == 302
+    assert submit_form(staff, get_url(job, "correct"), **CORRECTION).status_code == 302
     assert status_of(job) == Status.COMPLETED
 
 
@@ -204,7 +206,7 @@ def test_correction_form_accepts_original_delivered_as_a_failure_reason(
     transitions.authorize(reload(replacement), approved_destination)
     transitions.finish(reload(replacement))
 
-    fill(staff, get_url(replacement, "correct"), failure_reason="OriginalDelivered", **CORRECTION)
+    submit_form(staff, get_url(replacement, "correct"), failure_reason="OriginalDelivered", **CORRECTION)
 
     assert reload(replacement).failure_reason == FailureReason.ORIGINAL_DELIVERED
 
@@ -233,15 +235,15 @@ def test_new_evidence_must_be_reviewed_before_an_outcome_is_recorded(
     before = job.status
     opened = staff.get(get_url(job, action))
     if when == "before the request":
-        transitions.append_evidence(job, decisions.proof(job))
+        transitions.append_evidence(job, decisions.build_partner_statement(job))
         response = submit(staff, get_url(job, action), opened, **NOT_ARRIVED[action])
     else:
         with session("api") as holder:
             holder.execute("BEGIN")
-            run(holder, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
+            run_statement(holder, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
             submission = BackgroundCall(lambda: submit(staff, get_url(job, action), opened, **NOT_ARRIVED[action]))
             wait_until_blocked_by(holder)
-            transitions.append_evidence(job, decisions.proof(job))
+            transitions.append_evidence(job, decisions.build_partner_statement(job))
             holder.execute("COMMIT")
         response = submission.result()
 
@@ -298,7 +300,7 @@ def test_reporting_a_missing_control_file_schedules_a_poll_of_the_partner_server
     job = ExportFactory.create(destination=approved_destination, unknown=True)
     Destination.objects.update(polled_at=job.created_at)
 
-    fill(staff, f"{get_url(job, 'evidence')}?kind=statement", **STATEMENT | {"statement": "incomplete"})
+    submit_form(staff, f"{get_url(job, 'evidence')}?kind=statement", **STATEMENT | {"statement": "incomplete"})
 
     assert Destination.objects.get(id=job.destination_id).polled_at is None
     assert "The partner said that only the control file is missing" in text_of(staff.get(get_url(job)))
@@ -310,7 +312,7 @@ def test_revocations_and_documents_can_be_recorded_as_delivery_evidence(
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, completed_without_proof=True)
 
-    fill(staff, f"{get_url(job, 'evidence')}?kind={kind}", reference="ticket 3", observed_at="2020-05-03T10:00")
+    submit_form(staff, f"{get_url(job, 'evidence')}?kind={kind}", reference="ticket 3", observed_at="2020-05-03T10:00")
 
     assert isinstance(seen.decode(ExportAttemptEvent.objects.filter(job_id=job.id).latest("id").detail), record)
     assert status_of(job) == Status.COMPLETED
@@ -342,9 +344,9 @@ def test_reconciliation_writes_as_the_reconciler_role(staff: RoleClient, tenant:
     with session("default") as owner:
         owner.execute("REVOKE UPDATE ON export_jobs FROM exports_reconciler")
         try:
-            refused = fill(staff, get_url(job), **ARRIVED)
+            refused = submit_form(staff, get_url(job), **ARRIVED)
         finally:
             owner.execute("GRANT UPDATE (status, failure_reason) ON export_jobs TO exports_reconciler")
     assert refused.status_code >= 500
     assert status_of(job) == Status.OUTCOME_UNKNOWN
-    assert fill(staff, get_url(job), **ARRIVED).status_code == 302
+    assert submit_form(staff, get_url(job), **ARRIVED).status_code == 302

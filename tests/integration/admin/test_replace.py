@@ -12,7 +12,7 @@ from exports.delivery.verdicts.evidence import encode
 from exports.models import Destination, ExportJob, OverwriteAgreement, Tenant
 from exports.states import FailureReason, Status
 from tests.support import decisions, transitions
-from tests.support.console.pages import REPLACEMENT_ANSWERS, fields_of, fill, get_choices, sign_in_as, text_of
+from tests.support.console.pages import REPLACEMENT_ANSWERS, fields_of, get_choices, sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import session
 from tests.support.factories import ExportFactory, OverwriteAgreementFactory, TenantFactory
@@ -78,7 +78,9 @@ def test_replacement_form_warns_of_a_duplicate_after_new_evidence(
     )
     page = approver.get(get_url(attempt))
     assert "No duplicate possible" in text_of(page)
-    transitions.append_evidence(attempt, encode(decisions.proof(attempt)) if later == "statement" else "")
+    transitions.append_evidence(
+        attempt, encode(decisions.build_partner_statement(attempt)) if later == "statement" else ""
+    )
 
     response = approver.post(get_url(attempt), fields_of(page) | {"reason": "disk fixed"})
 
@@ -93,7 +95,7 @@ def test_replacement_questionnaire_is_partly_answered_from_the_recorded_evidence
     job = ExportFactory.create(destination=destination, publish_timed_out=True)
     decisions.reconcile(job, Status.FAILED)
 
-    response = fill(approver, get_url(job), reason="lost", deduplicates="yes", deduplicates_source="section 4")
+    response = submit_form(approver, get_url(job), reason="lost", deduplicates="yes", deduplicates_source="section 4")
 
     assert response.status_code == 302
     reason = str(replacements_of(job)[0].replacement_reason)
@@ -119,8 +121,8 @@ def test_replacement_needs_a_justification_if_the_partner_does_not_ignore_duplic
 ) -> None:
     answers = REPLACEMENT_ANSWERS | {"deduplicates": "no", "deduplicates_source": ""}
 
-    assert "Explain why that risk is acceptable." in text_of(fill(approver, get_url(doubtful), **answers))
-    assert fill(approver, get_url(doubtful), **answers, why_nevertheless="they checked").status_code == 302
+    assert "Explain why that risk is acceptable." in text_of(submit_form(approver, get_url(doubtful), **answers))
+    assert submit_form(approver, get_url(doubtful), **answers, why_nevertheless="they checked").status_code == 302
 
     assert "deduplicates on the key: no\n" in str(replacements_of(doubtful)[-1].replacement_reason)
 
@@ -129,7 +131,7 @@ def test_replacement_needs_a_justification_if_the_partner_does_not_ignore_duplic
 def test_replacement_form_requires_each_answer_and_its_source(
     approver: RoleClient, doubtful: ExportJob, missing: str
 ) -> None:
-    response = fill(approver, get_url(doubtful), **{**REPLACEMENT_ANSWERS, missing: ""})
+    response = submit_form(approver, get_url(doubtful), **{**REPLACEMENT_ANSWERS, missing: ""})
 
     assert response.status_code == 400
     anchor = f"id_{missing}_0" if REPLACEMENT_ANSWERS[missing] in {"yes", "no"} else f"id_{missing}"
@@ -143,12 +145,12 @@ def test_replacement_form_requires_each_answer_and_its_source(
 def test_risky_replacement_requires_justification(
     approver: RoleClient, doubtful: ExportJob, question: str, against: str
 ) -> None:
-    response = fill(approver, get_url(doubtful), **{**REPLACEMENT_ANSWERS, question: against})
+    response = submit_form(approver, get_url(doubtful), **{**REPLACEMENT_ANSWERS, question: against})
     assert response.status_code == 400
     assert "Explain why that risk is acceptable." in text_of(response)
     assert 'href="#id_why_nevertheless"' in response.content.decode()
 
-    fill(
+    submit_form(
         approver,
         get_url(doubtful),
         **{**REPLACEMENT_ANSWERS, question: against, "why_nevertheless": "nobody can settle it"},
@@ -170,9 +172,9 @@ def test_replacing_an_export_with_an_unknown_outcome_requires_a_justification(
 
     assert "(optional)" not in text_of(approver.get(get_url(job)))
     assert "Fill in “Why is the risk of a duplicate acceptable?”." in text_of(
-        fill(approver, get_url(job), **REPLACEMENT_ANSWERS)
+        submit_form(approver, get_url(job), **REPLACEMENT_ANSWERS)
     )
-    assert fill(approver, get_url(job), **REPLACEMENT_ANSWERS, why_nevertheless="no answer").status_code == 302
+    assert submit_form(approver, get_url(job), **REPLACEMENT_ANSWERS, why_nevertheless="no answer").status_code == 302
 
 
 def test_second_replacement_is_rejected_with_link_to_the_first(
@@ -180,7 +182,7 @@ def test_second_replacement_is_rejected_with_link_to_the_first(
 ) -> None:
     other = sign_in_as("Export replacement approvers", tenant)
     opened = other.get(get_url(failed))
-    fill(approver, get_url(failed), **REPLACEMENT_ANSWERS)
+    submit_form(approver, get_url(failed), **REPLACEMENT_ANSWERS)
     (live,) = replacements_of(failed)
 
     response = other.post(get_url(failed), fields_of(opened) | REPLACEMENT_ANSWERS)
@@ -207,7 +209,7 @@ def test_delivered_export_cannot_be_replaced(approver: RoleClient, destination: 
 def test_replacing_a_rejected_replacement_creates_a_replacement_of_the_original_export(
     approver: RoleClient, failed: ExportJob
 ) -> None:
-    fill(approver, get_url(failed), **REPLACEMENT_ANSWERS)
+    submit_form(approver, get_url(failed), **REPLACEMENT_ANSWERS)
     (first,) = replacements_of(failed)
     ExportJob.objects.db_manager("worker").reject(job_id=first.id, checked_version=1, reasons=("no",))
     page = approver.get(get_url(first))
@@ -221,7 +223,7 @@ def test_replacing_a_rejected_replacement_creates_a_replacement_of_the_original_
 def test_overwrite_agreement_is_recorded_once_and_preselected(
     approver: RoleClient, failed: ExportJob, tenant: Tenant
 ) -> None:
-    back = fill(approver, f"{get_url(failed)}agreement/", **AGREEMENT)
+    back = submit_form(approver, f"{get_url(failed)}agreement/", **AGREEMENT)
     approver.post(f"{get_url(failed)}agreement/", {**AGREEMENT})
 
     agreement = OverwriteAgreement.objects.get()

@@ -8,7 +8,7 @@ from django.utils import timezone
 
 from exports.actions.run_schedules import run
 from exports.models import Destination, ExportJob, Schedule, Tenant
-from tests.support.console.pages import fields_of, fill, get_choices, sign_in_as, text_of
+from tests.support.console.pages import fields_of, get_choices, sign_in_as, submit_form, text_of
 from tests.support.factories import DestinationFactory, ScheduleFactory
 from tests.support.roles import RoleClient, run_as
 
@@ -28,7 +28,7 @@ def get_url(schedule: Schedule) -> str:
 
 
 def test_schedule_shows_next_five_runs_in_its_time_zone(ann: RoleClient, destination: Destination) -> None:
-    response = fill(ann, f"{LIST}add/", destination=str(destination.id), **WEEKLY)
+    response = submit_form(ann, f"{LIST}add/", destination=str(destination.id), **WEEKLY)
 
     schedule = Schedule.objects.get()
     assert response["Location"] == get_url(schedule)
@@ -42,7 +42,7 @@ def test_schedule_shows_next_five_runs_in_its_time_zone(ann: RoleClient, destina
 def test_editing_a_schedule_keeps_an_overdue_run_unless_the_run_times_change(
     ann: RoleClient, destination: Destination
 ) -> None:
-    fill(ann, f"{LIST}add/", destination=str(destination.id), **WEEKLY)
+    submit_form(ann, f"{LIST}add/", destination=str(destination.id), **WEEKLY)
     schedule = Schedule.objects.get()
     due = timezone.now() - timedelta(hours=1)
     Schedule.objects.update(next_run_at=due)
@@ -50,10 +50,10 @@ def test_editing_a_schedule_keeps_an_overdue_run_unless_the_run_times_change(
     fields = fields_of(ann.get(get_url(schedule)))
     assert {name: fields[name] for name in WEEKLY} == WEEKLY
     assert fields["cron_line"] == ""
-    fill(ann, get_url(schedule), waits="True")
+    submit_form(ann, get_url(schedule), waits="True")
     assert Schedule.objects.get().next_run_at == due
 
-    fill(ann, get_url(schedule), days="", at="", cron_line=" */20  6-8 * * * ")
+    submit_form(ann, get_url(schedule), days="", at="", cron_line=" */20  6-8 * * * ")
     changed = Schedule.objects.get()
     assert (changed.cron_line, changed.waits, changed.destination_id) == ("*/20 6-8 * * *", True, destination.id)
     assert changed.next_run_at is not None
@@ -81,7 +81,7 @@ def test_editing_a_schedule_keeps_an_overdue_run_unless_the_run_times_change(
 def test_invalid_schedule_times_are_rejected(
     ann: RoleClient, destination: Destination, filled: dict[str, str], sentence: str
 ) -> None:
-    response = fill(ann, f"{LIST}add/", destination=str(destination.id), **{"days": "", "at": "", **filled})
+    response = submit_form(ann, f"{LIST}add/", destination=str(destination.id), **{"days": "", "at": "", **filled})
     assert sentence in text_of(response)
     assert not Schedule.objects.exists()
 
@@ -108,8 +108,8 @@ def test_editing_schedules_requires_administrator_of_the_tenant(
     schedule = ScheduleFactory.create(destination=destination, cron_line="0 6 * * *")
 
     assert get_choices(ann.get(f"{LIST}add/"), "destination") == ["", str(destination.id)]
-    fill(ann, f"{LIST}add/", destination=str(inaccessible.id), **WEEKLY)
-    assert fill(ann, get_url(schedule), destination=str(inaccessible.id)).status_code == 400
+    submit_form(ann, f"{LIST}add/", destination=str(inaccessible.id), **WEEKLY)
+    assert submit_form(ann, get_url(schedule), destination=str(inaccessible.id)).status_code == 400
     assert operator.get(f"{LIST}add/").status_code == 403
     assert operator.post(get_url(schedule), WEEKLY).status_code == 403
     assert "At 06:00 every day (UTC)" in text_of(operator.get(get_url(schedule)))

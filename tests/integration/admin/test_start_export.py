@@ -8,7 +8,7 @@ from django.db import connections
 
 from exports.models import Destination, DestinationContract, ExportJob
 from exports.queue.policy import NO_CONTRACT
-from tests.support.console.pages import fields_of, fill, get_choices, sign_in_as, text_of
+from tests.support.console.pages import fields_of, get_choices, sign_in_as, submit_form, text_of
 from tests.support.factories import ContactFactory, DestinationFactory, ExportFactory, HoldFactory
 from tests.support.roles import RoleClient
 
@@ -31,7 +31,7 @@ def test_review_before_starting_an_export_mentions_that_the_export_is_a_delta(
         terms=version.terms | {"only_changes": True, "key_column": "email"}
     )
 
-    shown = text_of(fill(operator, START, destination=str(approved_destination.id)))
+    shown = text_of(submit_form(operator, START, destination=str(approved_destination.id)))
 
     assert "Only changes since the last delivery are sent." in shown
 
@@ -40,7 +40,7 @@ def test_reviewed_export_is_created_once(operator: RoleClient, approved_destinat
     add_contacts(approved_destination, "zoe", "sean", "ingrid", "ali")
     destination = str(approved_destination.id)
 
-    review_page = fill(operator, START, destination=destination)
+    review_page = submit_form(operator, START, destination=destination)
 
     shown = text_of(review_page)
     assert f"{approved_destination.name} ({approved_destination.tenant.name}) Contacts 4 contacts" in shown
@@ -73,11 +73,11 @@ def test_preview_shows_real_contacts_only_with_permission(
 ) -> None:
     add_contacts(approved_destination, "zoe", "sean", "ingrid", "ali")
     assert "zoe@example.org" in text_of(
-        fill(operator, START, destination=str(approved_destination.id))
+        submit_form(operator, START, destination=str(approved_destination.id))
     )  # the fictitious sample contact
     User.objects.get(username="olga").user_permissions.add(Permission.objects.get(codename="view_contact"))
 
-    shown = text_of(fill(operator, START, destination=str(approved_destination.id)))
+    shown = text_of(submit_form(operator, START, destination=str(approved_destination.id)))
 
     assert "C-0" in shown
     assert "ingrid@example.org" in shown
@@ -91,8 +91,8 @@ def test_review_before_starting_an_export_warns_about_holds(
     HoldFactory.create(destination=approved_destination, reason="The partner moves.")
     empty = DestinationFactory.create(tenant=approved_destination.tenant)
 
-    held = text_of(fill(operator, START, destination=str(approved_destination.id)))
-    without_contract = text_of(fill(operator, START, destination=str(empty.id)))
+    held = text_of(submit_form(operator, START, destination=str(approved_destination.id)))
+    without_contract = text_of(submit_form(operator, START, destination=str(empty.id)))
 
     assert "This export will wait: The partner moves." in held
     assert NO_CONTRACT in without_contract
@@ -102,8 +102,8 @@ def test_preview_failure_does_not_block_the_export(operator: RoleClient, approve
     with connections["default"].cursor() as cursor:
         cursor.execute("REVOKE SELECT ON contacts FROM exports_api")
         try:
-            shown = fill(operator, START, confirmed="yes", destination=str(approved_destination.id))
-            assert "cannot read" in text_of(fill(operator, START, destination=str(approved_destination.id)))
+            shown = submit_form(operator, START, confirmed="yes", destination=str(approved_destination.id))
+            assert "cannot read" in text_of(submit_form(operator, START, destination=str(approved_destination.id)))
         finally:
             cursor.execute("GRANT SELECT ON contacts TO exports_api")
     assert shown.status_code == 302
@@ -117,7 +117,7 @@ def test_partner_choices_exclude_disabled_partners_and_other_tenants(
 
     assert get_choices(operator.get(START), "destination") == ["", str(approved_destination.id)]
     for destination in (disabled, inaccessible):
-        assert fill(operator, START, destination=str(destination.id), confirmed="yes").status_code == 400
+        assert submit_form(operator, START, destination=str(destination.id), confirmed="yes").status_code == 400
     assert not ExportJob.objects.exists()
 
 
@@ -160,6 +160,6 @@ def test_rerunning_a_failed_export_suggests_a_replacement(
 def test_tooltip_with_the_start_time_of_an_export_contains_no_html(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
-    fill(operator, START, destination=str(approved_destination.id), confirmed="yes")
+    submit_form(operator, START, destination=str(approved_destination.id), confirmed="yes")
 
     assert re.search(r'title="Starts at [^<"]+"', operator.get("/admin/exports/exportjob/").text)

@@ -6,7 +6,7 @@ import pytest
 
 from exports.actions.change_terms import Changed, TermsEdit, change_terms
 from exports.models import Destination, ExportJob, OutboxMessage, Tenant, TermsChange
-from tests.support.console.pages import fields_of, fill, get_choices, text_of
+from tests.support.console.pages import fields_of, get_choices, submit_form, text_of
 from tests.support.database.sessions import session
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory
 from tests.support.queries import reload
@@ -41,7 +41,7 @@ def test_changing_the_partner_of_an_export_is_recorded_once_with_user_and_reason
     operator: RoleClient, destination: Destination, other_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)
-    review_page = fill(operator, get_url(job), destination=str(other_destination.id), reason="the partner moved")
+    review_page = submit_form(operator, get_url(job), destination=str(other_destination.id), reason="the partner moved")
     assert f"It goes to elsewhere instead of {destination.name}." in text_of(review_page)
     assert reload(job).version == 1
     changing = operator.post(get_url(job), {**fields_of(review_page), "change": "yes"})
@@ -90,7 +90,7 @@ def test_form_for_changing_an_exports_partner_reports_a_concurrent_edit(
 ) -> None:
     job = ExportFactory.create(destination=destination)
     target = other_destination if same_target else DestinationFactory.create(tenant=destination.tenant, name="third")
-    review_page = fill(operator, get_url(job), destination=str(other_destination.id), reason="mine")
+    review_page = submit_form(operator, get_url(job), destination=str(other_destination.id), reason="mine")
 
     move(job, target)
 
@@ -108,7 +108,8 @@ def test_form_for_changing_an_exports_partner_reports_that_the_export_is_no_long
     started = ExportFactory.create(destination=destination)
     ended = ExportFactory.create(destination=destination)
     pages = [
-        fill(operator, get_url(job), destination=str(other_destination.id), reason="mine") for job in (started, ended)
+        submit_form(operator, get_url(job), destination=str(other_destination.id), reason="mine")
+        for job in (started, ended)
     ]
 
     ContractFactory.create(destination=destination)
@@ -123,7 +124,7 @@ def test_form_for_changing_an_exports_partner_offers_a_retry_if_the_export_is_lo
     operator: RoleClient, destination: Destination, other_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)
-    review_page = fill(operator, get_url(job), destination=str(other_destination.id), reason="mine")
+    review_page = submit_form(operator, get_url(job), destination=str(other_destination.id), reason="mine")
     with session("default") as holder:
         holder.execute("BEGIN")
         holder.execute("SELECT FROM export_jobs WHERE id = %s FOR UPDATE", [job.id])

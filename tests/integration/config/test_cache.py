@@ -16,7 +16,7 @@ from rest_framework.throttling import ScopedRateThrottle
 
 from config.dev.stack import Stack
 from exports.states import Status
-from tests.support.console.pages import EXPORTS, fill, sign_in_as
+from tests.support.console.pages import EXPORTS, sign_in_as, submit_form
 from tests.support.constants import ALIASES
 from tests.support.factories import ApiTestClientFactory, DestinationFactory, ExportFactory
 from tests.support.queries import reload
@@ -86,7 +86,7 @@ def test_cancellation_and_rate_limits_keep_working_when_redis_fails(
     assert api_client.post({"request_id": str(uuid.uuid4())}, path).status_code == 429
     assert any(is_locked_out() for _ in range(ALLOWED_FAILURES + 1))
     job = ExportFactory.create(destination=destination)
-    fill(sign_in_as("Export operators", destination.tenant), f"{EXPORTS}{job.id}/cancel/")
+    submit_form(sign_in_as("Export operators", destination.tenant), f"{EXPORTS}{job.id}/cancel/")
     assert reload(job).status == Status.CANCELED
 
 

@@ -8,7 +8,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from exports.contacts.fields import get_fields
 from exports.models import Contact, ContactImport, ContactImportChunk, Tenant
 from tests.support import samples
-from tests.support.console.pages import fields_of, fill, sign_in_as, text_of
+from tests.support.console.pages import fields_of, sign_in_as, submit_form, text_of
 from tests.support.contacts import delete, import_text, preview_and_confirm, read_values, run_imports
 from tests.support.contracts import make_contract
 from tests.support.factories import ContactFactory, ContractFactory, ImportFactory, SyncFactory, TenantFactory
@@ -61,9 +61,9 @@ def test_uploaded_file_is_imported_only_after_confirmation(manager: RoleClient, 
         "new:boolean",
         "new:number",
     ]
-    assert "Several columns" in text_of(fill(manager, f"{url}mapping/", id_column="Nr", column_5="country"))
+    assert "Several columns" in text_of(submit_form(manager, f"{url}mapping/", id_column="Nr", column_5="country"))
 
-    fill(manager, f"{url}mapping/", id_column="Nr", date_order="dmy", column_0="", column_5="")
+    submit_form(manager, f"{url}mapping/", id_column="Nr", date_order="dmy", column_0="", column_5="")
     run_imports()
 
     preview = text_of(manager.get(url))
@@ -72,7 +72,7 @@ def test_uploaded_file_is_imported_only_after_confirmation(manager: RoleClient, 
     assert not Contact.objects.exists()
     assert "opt_out" not in get_fields(tenant.id)
 
-    fill(manager, url, action="confirm")
+    submit_form(manager, url, action="confirm")
     run_imports()
     assert read_values(tenant, "opt_out", normalized=True) == {"1": "false", "2": "true"}
 
@@ -85,16 +85,16 @@ def test_uploaded_file_is_imported_only_after_confirmation(manager: RoleClient, 
 
 def test_confirming_an_import_does_nothing_if_its_column_mapping_changed_after_the_preview(manager: RoleClient) -> None:
     url = upload(manager, "id,x\n1,a\n")
-    fill(manager, f"{url}mapping/", column_1="notes")
+    submit_form(manager, f"{url}mapping/", column_1="notes")
     run_imports()
     stale_page = fields_of(manager.get(url))
-    fill(manager, f"{url}mapping/", column_1="city")
+    submit_form(manager, f"{url}mapping/", column_1="city")
     run_imports()
 
     assert "Nothing was done" in text_of(manager.post(url, stale_page | {"action": "confirm"}, follow=True))
 
     assert "Import waiting" in text_of(manager.get("/admin/"))
-    fill(manager, url, action="cancel")
+    submit_form(manager, url, action="cancel")
     assert (ContactImport.objects.get().status, ContactImportChunk.objects.count()) == ("Canceled", 0)
     shown = text_of(manager.get(url))
     assert "Cancelled Cancelled by " in shown
@@ -104,11 +104,11 @@ def test_confirming_an_import_does_nothing_if_its_column_mapping_changed_after_t
 
 def test_overview_shows_a_failed_import_until_it_is_dismissed(manager: RoleClient) -> None:
     url = upload(manager, "id,notes\n1,a\n1,b\n")
-    fill(manager, f"{url}mapping/")
+    submit_form(manager, f"{url}mapping/")
     run_imports()
     assert "Line 3 repeats the ID" in text_of(manager.get("/admin/"))
 
-    fill(manager, url, action="dismiss")
+    submit_form(manager, url, action="dismiss")
 
     assert "Line 3" not in text_of(manager.get("/admin/"))
 
@@ -117,24 +117,24 @@ def test_contact_field_can_be_renamed_or_given_a_new_type_until_a_contract_uses_
     manager: RoleClient, tenant: Tenant
 ) -> None:
     for key, status in [("joined", 302), ("joined", 400), ("external_id", 400), ("No Key", 400)]:
-        assert fill(manager, "/admin/fields/new/", label="Joined", key=key).status_code == status
+        assert submit_form(manager, "/admin/fields/new/", label="Joined", key=key).status_code == status
     content = "id,joined\n1,05.06.2007\n2,\n"
     import_text(tenant, content)
     url = f"/admin/fields/{get_fields(tenant.id)['joined'].id}/"
 
-    preview = fill(manager, url, key="since", label="Since", type="date", date_order="dmy").url
+    preview = submit_form(manager, url, key="since", label="Since", type="date", date_order="dmy").url
     run_imports()
     assert get_fields(tenant.id)["since"].type == "text"
-    fill(manager, preview, action="confirm")
+    submit_form(manager, preview, action="confirm")
     run_imports()
 
     assert read_values(tenant, "since", normalized=True) == {"1": "2007-06-05", "2": None}
     assert "joined -> since" in import_text(tenant, content)
 
-    fill(manager, url, type="number")
+    submit_form(manager, url, type="number")
     use_in_contract(tenant, "since")
     run_imports()
-    fill(manager, url, key="other", type="text", label="Member since")
+    submit_form(manager, url, key="other", type="text", label="Member since")
     field = get_fields(tenant.id)["since"]
     assert (field.type, field.label) == ("date", "Member since")
     assert "is used by contracts" in ContactImport.objects.latest("created_at").detail
@@ -144,10 +144,10 @@ def test_deleting_a_field_removes_its_values_permanently(manager: RoleClient, te
     content = "id,city,nickname\n1,Bonn,bunny\n2,Ulm,\n"
     import_text(tenant, content, "--full", "--add-fields")
 
-    preview = fill(manager, f"/admin/fields/{get_fields(tenant.id)['nickname'].id}/delete/").url
+    preview = submit_form(manager, f"/admin/fields/{get_fields(tenant.id)['nickname'].id}/delete/").url
     run_imports()
     assert read_values(tenant, "nickname") == {"1": "bunny", "2": None}
-    fill(manager, preview, action="confirm")
+    submit_form(manager, preview, action="confirm")
     run_imports()
 
     assert "nickname" not in get_fields(tenant.id)
@@ -159,15 +159,15 @@ def test_deleting_a_field_removes_its_values_permanently(manager: RoleClient, te
 def test_field_in_use_cannot_be_deleted(manager: RoleClient, tenant: Tenant) -> None:
     import_text(tenant, "id,city\n1,Bonn\n")
     url = f"/admin/fields/{get_fields(tenant.id)['city'].id}/delete/"
-    preview = fill(manager, url).url
+    preview = submit_form(manager, url).url
     run_imports()
 
     use_in_contract(tenant, "city")
-    fill(manager, preview, action="confirm")
+    submit_form(manager, preview, action="confirm")
     run_imports()
 
     assert "is used by contracts" in text_of(manager.get(preview))
-    assert "is used by contracts" in text_of(fill(manager, url))
+    assert "is used by contracts" in text_of(submit_form(manager, url))
     assert read_values(tenant, "city") == {"1": "Bonn"}
 
 
@@ -262,14 +262,14 @@ def test_upload_preview_warns_if_a_column_of_the_previous_import_is_missing(
     preview_and_confirm(manager, upload(manager, "id,city,Consent\n1,Bonn,yes\n", first_mode))
     url = upload(manager, "id,city,Postal consent\n1,Bonn,no\n", mode)
 
-    fill(manager, f"{url}mapping/")
+    submit_form(manager, f"{url}mapping/")
     run_imports()
     assert warning in text_of(manager.get(url))
 
-    fill(manager, f"{url}mapping/", column_2="consent")
+    submit_form(manager, f"{url}mapping/", column_2="consent")
     run_imports()
     assert "are missing" not in text_of(manager.get(url))
-    fill(manager, url, action="confirm")
+    submit_form(manager, url, action="confirm")
     run_imports()
     assert read_values(tenant, "consent") == {"1": "no"}
 

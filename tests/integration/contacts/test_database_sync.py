@@ -15,7 +15,7 @@ from django.utils import timezone
 from exports.contacts.lifecycle import fail_open_imports, start_sync
 from exports.models import Contact, ContactImport, DatabaseSync, Tenant
 from exports.network import LOOPBACK_NETWORKS
-from tests.support.console.pages import fields_of, fill, text_of
+from tests.support.console.pages import fields_of, submit_form, text_of
 from tests.support.constants import PASSWORD
 from tests.support.contacts import preview_and_confirm, read_values, run_imports
 from tests.support.factories import SyncFactory
@@ -55,7 +55,7 @@ def set_up(manager: RoleClient, crm: CrmDatabase, **changes: str) -> str:
         "ca_certificate": "" if "tls_mode" in changes else crm.certificate,
         "query": "SELECT * FROM people WHERE 'a' LIKE '%' ORDER BY id;",
     }
-    response = fill(manager, "/admin/imports/syncs/new/", **values | changes)
+    response = submit_form(manager, "/admin/imports/syncs/new/", **values | changes)
     assert response.status_code == 302, text_of(response)
     run_imports()
     return str(response.url)
@@ -237,13 +237,13 @@ def test_changing_the_database_server_of_a_contact_sync_requires_reentering_the_
     url = f"/admin/imports/syncs/{SyncFactory.create(tenant=tenant).id}/"
 
     for name, value in {"host": "other.example", "port": "1", "engine": "mysql", "tls_mode": "off"}.items():
-        assert "Enter the password again" in text_of(fill(manager, url, **{name: value}))
+        assert "Enter the password again" in text_of(submit_form(manager, url, **{name: value}))
     for name, value in {"host": "/run/postgresql", "database": "host=other", "cron_line": "daily"}.items():
-        assert fill(manager, url, password="again", **{name: value}).status_code == 400
+        assert submit_form(manager, url, password="again", **{name: value}).status_code == 400
 
-    assert fill(manager, url, cron_line="0 5 * * *").url == "/admin/imports/"
-    assert fill(manager, url, host="other.example", password="again").status_code == 302
-    fill(manager, f"{url}delete/")
+    assert submit_form(manager, url, cron_line="0 5 * * *").url == "/admin/imports/"
+    assert submit_form(manager, url, host="other.example", password="again").status_code == 302
+    submit_form(manager, f"{url}delete/")
     assert (DatabaseSync.objects.count(), ContactImport.objects.get().status) == (0, "Canceled")
 
 

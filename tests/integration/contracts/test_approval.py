@@ -24,7 +24,7 @@ from tests.support.contracts import (
     ANN,
     BOB,
     CID,
-    confirm,
+    approve,
     decline,
     finish_test,
     get_active_version_id,
@@ -56,7 +56,7 @@ def test_approval_by_a_second_user_activates_the_contract_version(destination: D
     assert get_active_version_id(destination) is None
     assert load_versions(destination).proposed == first
 
-    assert confirm(first) is ApprovalResult.RECORDED
+    assert approve(first) is ApprovalResult.RECORDED
 
     assert get_active_version_id(destination) == first.id
     decision = ContractDecision.objects.get()
@@ -67,11 +67,11 @@ def test_approval_by_a_second_user_activates_the_contract_version(destination: D
 
 def test_unapproved_contract_version_does_not_affect_exports(destination: Destination) -> None:
     first = propose(destination)
-    confirm(first)
+    approve(first)
     second = propose(destination)
 
     assert get_applied_version_id(ExportFactory.create(destination=destination)) == first.id
-    confirm(second)
+    approve(second)
     assert get_applied_version_id(ExportFactory.create(destination=destination)) == second.id
     decline(propose(destination))
     assert get_applied_version_id(ExportFactory.create(destination=destination)) == second.id
@@ -81,13 +81,13 @@ def test_first_contract_approval_enqueues_waiting_exports(destination: Destinati
     job = ExportFactory.create(destination=destination)
     transitions.backdate_wake_up(job, seconds=60)
 
-    confirm(propose(destination))
+    approve(propose(destination))
 
     assert not Hold.objects.exists()
     assert find_hold(job) is None
     run_as("worker", run_once)
     assert OutboxMessage.objects.filter(job_id=job.id).count() == 2
-    confirm(propose(destination))
+    approve(propose(destination))
     assert Destination.objects.get(id=destination.id).wake_requested_at is None
 
 
@@ -95,54 +95,54 @@ def test_user_who_proposed_any_pending_contract_version_cannot_approve_the_lates
     destination: Destination,
 ) -> None:
     first = propose(destination, ANN)
-    assert confirm(first, ANN) is ApprovalResult.SAME_USER
+    assert approve(first, ANN) is ApprovalResult.SAME_USER
     second = propose(destination, BOB)
 
     assert load_versions(destination).authors == (BOB, ANN)
-    assert confirm(second, ANN) is ApprovalResult.SAME_USER
-    assert confirm(second, BOB) is ApprovalResult.SAME_USER
+    assert approve(second, ANN) is ApprovalResult.SAME_USER
+    assert approve(second, BOB) is ApprovalResult.SAME_USER
     assert not ContractDecision.objects.exists()
-    assert confirm(second, CID) is ApprovalResult.RECORDED
+    assert approve(second, CID) is ApprovalResult.RECORDED
 
 
-@pytest.mark.parametrize("decide", [confirm, decline])
+@pytest.mark.parametrize("decide", [approve, decline])
 def test_user_can_approve_a_contract_version_once_their_own_proposal_is_no_longer_pending(
     destination: Destination, decide: Any
 ) -> None:
     decide(propose(destination, ANN), CID)
 
-    assert confirm(propose(destination, BOB), ANN) is ApprovalResult.RECORDED
+    assert approve(propose(destination, BOB), ANN) is ApprovalResult.RECORDED
 
 
 def test_contract_decision_records_whether_it_was_self_approved(destination: Destination) -> None:
     propose(destination, ANN)
     second = propose(destination, BOB)
 
-    assert confirm(second, ANN, allow_same_user=True) is ApprovalResult.RECORDED
+    assert approve(second, ANN, allow_same_user=True) is ApprovalResult.RECORDED
     assert ContractDecision.objects.get().is_self_approved
     third = propose(destination, ANN)
-    assert confirm(third, BOB, allow_same_user=True) is ApprovalResult.RECORDED
+    assert approve(third, BOB, allow_same_user=True) is ApprovalResult.RECORDED
     assert not ContractDecision.objects.get(contract=third).is_self_approved
 
 
 def test_approval_requires_successful_connection_test(destination: Destination) -> None:
     version = propose(destination, is_tested=False)
-    assert confirm(version) is ApprovalResult.NOT_TESTED
+    assert approve(version) is ApprovalResult.NOT_TESTED
     finish_test(version, "The folder is not there.")
-    assert confirm(version) is ApprovalResult.NOT_TESTED
+    assert approve(version) is ApprovalResult.NOT_TESTED
     assert get_active_version_id(destination) is None
 
     ConnectionTestFactory.create(contract=version, requested_by=ANN)
-    assert confirm(version) is ApprovalResult.NOT_TESTED
+    assert approve(version) is ApprovalResult.NOT_TESTED
     finish_test(version)
-    assert confirm(version) is ApprovalResult.RECORDED
+    assert approve(version) is ApprovalResult.RECORDED
 
 
 def test_author_can_decline_untested_contract_version(destination: Destination) -> None:
     assert decline(propose(destination, ANN, is_tested=False), ANN) is ApprovalResult.RECORDED
 
 
-@pytest.mark.parametrize("decide", [confirm, decline])
+@pytest.mark.parametrize("decide", [approve, decline])
 def test_superseded_contract_version_cannot_be_approved_or_declined(destination: Destination, decide: Any) -> None:
     first = propose(destination)
     second = propose(destination)
@@ -152,8 +152,8 @@ def test_superseded_contract_version_cannot_be_approved_or_declined(destination:
     assert decide(second) is ApprovalResult.RECORDED
 
 
-@pytest.mark.parametrize("decide", [confirm, decline])
-@pytest.mark.parametrize("again", [confirm, decline])
+@pytest.mark.parametrize("decide", [approve, decline])
+@pytest.mark.parametrize("again", [approve, decline])
 def test_approval_decision_is_final_and_idempotent(destination: Destination, decide: Any, again: Any) -> None:
     version = propose(destination)
 
@@ -167,7 +167,7 @@ def test_draft_starts_from_the_active_version_after_a_proposal_is_declined(
     destination: Destination,
 ) -> None:
     first = propose(destination)
-    confirm(first)
+    approve(first)
     decline(propose(destination))
     destination.refresh_from_db()
 
@@ -220,7 +220,7 @@ def test_contract_lookup_returns_only_valid_versions(destination: Destination) -
 
 
 @pytest.mark.parametrize("first", [Approval.CONFIRMED, Approval.DECLINED])
-@pytest.mark.parametrize("second", [confirm, decline])
+@pytest.mark.parametrize("second", [approve, decline])
 def test_second_of_two_concurrent_contract_decisions_is_refused(
     destination: Destination, first: Approval, second: Any
 ) -> None:
@@ -283,13 +283,13 @@ def test_database_rejects_self_approval_and_invalid_decisions(destination: Desti
 
 def test_database_rejects_activating_unapproved_or_older_contract_version(destination: Destination) -> None:
     elsewhere = propose(DestinationFactory.create(tenant=destination.tenant))
-    confirm(elsewhere)
+    approve(elsewhere)
     first = propose(destination)
     second = propose(destination)
-    confirm(second)
+    approve(second)
     third = propose(destination)
     fourth = propose(destination)
-    confirm(fourth)
+    approve(fourth)
 
     for version in (None, first, second, third, elsewhere):
         with pytest.raises(Exception, match="only a later, approved contract version"):

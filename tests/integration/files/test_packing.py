@@ -26,7 +26,7 @@ from exports.queries.holds import find_holds
 from exports.queue.policy import EXPIRED_KEY, NO_SIGNING_KEY, Allow, PolicyHold, evaluate_contract
 from tests.support import samples
 from tests.support.builds import RunningBuild, build_file, load_large_contacts, read
-from tests.support.contracts import confirm, get_active_version_id, make_contract, propose
+from tests.support.contracts import approve, get_active_version_id, make_contract, propose
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.gnupg import GnuPG, run_gnupg
 from tests.support.queries import evaluate_policy
@@ -164,10 +164,10 @@ def find_encryption_pids() -> list[int]:
 
 def test_exports_are_held_while_all_pgp_keys_are_expired(tenant: Tenant, key: str, old_key: str) -> None:
     destination = DestinationFactory.create(tenant=tenant)
-    confirm(propose(destination, contract=make_contract(pgp_keys=old_key)))
+    approve(propose(destination, contract=make_contract(pgp_keys=old_key)))
     assert run_as("worker", evaluate_contract, get_active_version_id(destination)) == PolicyHold(EXPIRED_KEY)
 
-    confirm(propose(destination, contract=make_contract(pgp_keys=old_key + key)))
+    approve(propose(destination, contract=make_contract(pgp_keys=old_key + key)))
     assert isinstance(run_as("worker", evaluate_contract, get_active_version_id(destination)), Allow)
 
 
@@ -203,7 +203,7 @@ def test_build_signs_the_file_once_a_signing_key_is_configured(
         partner.run("--import", stdin=sender.make_key("exports@acme.example").encode())
         private = sender.run("--armor", "--export-secret-keys").decode()
     destination = DestinationFactory.create(tenant=tenant)
-    confirm(propose(destination, contract=make_contract(pgp_keys=key, signed=True)))
+    approve(propose(destination, contract=make_contract(pgp_keys=key, signed=True)))
     destination.refresh_from_db()
     job = ExportFactory.create(destination=destination)
     assert evaluate_policy(job) == PolicyHold(NO_SIGNING_KEY)

@@ -9,7 +9,7 @@ from exports.models.base import ClockTimestamp
 from exports.states import Authorization
 from tests.support import transitions
 from tests.support.constants import ALIASES
-from tests.support.database.sessions import BackgroundCall, run, session, wait_until_blocked_by
+from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory, HoldFactory
 from tests.support.roles import run_as
 
@@ -48,7 +48,7 @@ def test_export_freeze_blocks_a_delivery_authorization_that_was_waiting_for_a_lo
     job = ExportFactory.create(destination=destination, running=True)
     with session("api") as holder:
         holder.execute("BEGIN")
-        run(holder, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
+        run_statement(holder, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
         waiting = BackgroundCall(lambda: transitions.authorize(job, destination))
         wait_until_blocked_by(holder)
         run_as("api", HoldFactory.create, frozen=True)

@@ -24,7 +24,7 @@ from exports.queue.policy import Allow, PolicyHold, Reject
 from exports.states import HoldCause
 from tests.support import transitions
 from tests.support.constants import ALIASES
-from tests.support.database.sessions import run, session
+from tests.support.database.sessions import run_statement, session
 from tests.support.factories import DestinationFactory, ExportBatchFactory, ExportFactory, HoldFactory
 from tests.support.queries import evaluate_policy, get_contract_version, get_wake_up_ids, reload
 from tests.support.roles import run_as
@@ -190,7 +190,7 @@ def test_locked_export_is_re_enqueued_only_after_the_row_lock_is_released() -> N
     end(pause(destination))
     with session("api") as holder:
         holder.execute("BEGIN")
-        run(holder, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
+        run_statement(holder, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
         assert wake().woken == 0
     assert wake().woken == 1
 

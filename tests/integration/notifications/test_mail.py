@@ -21,7 +21,7 @@ from exports.models import FeedEvent, Membership
 from exports.notifications.subscribe import change_subscription
 from exports.queue.holds import hold_destination
 from exports.states import FeedKind, HoldCause
-from tests.support.console.pages import fill, sign_in_as
+from tests.support.console.pages import sign_in_as, submit_form
 from tests.support.contacts import import_text
 from tests.support.factories import ExportFactory, FeedEventFactory, SubscriptionFactory, UserFactory
 from tests.support.roles import role, run_as
@@ -191,7 +191,7 @@ def test_default_email_subscription_covers_failed_imports_and_imports_that_need_
 ) -> None:
     viewer = sign_in_as("Export viewers", tenant, email="vera@example.org")
     kinds = viewer.get("/admin/exports/subscription/add/").context["form"]["kinds"].value()
-    assert fill(viewer, "/admin/exports/subscription/add/", kinds=kinds).status_code == 302
+    assert submit_form(viewer, "/admin/exports/subscription/add/", kinds=kinds).status_code == 302
     import_text(tenant, "id\n1\n2\n3\n4\n")
     for content in ("id\n1\n2\n3\n", "id,city\n1,Bonn\n1,Ulm\n"):
         with pytest.raises(CommandError):

@@ -8,7 +8,7 @@ import pytest
 
 from config.logs import logging_config
 from exports.models import ClientScope, Tenant
-from tests.support.console.pages import fill, sign_in_as
+from tests.support.console.pages import sign_in_as, submit_form
 from tests.support.factories import ApiTestClientFactory, SyncFactory
 from tests.support.roles import RoleClient
 
@@ -31,7 +31,7 @@ def test_traceback_omits_local_variables(
     monkeypatch.setattr("exports.admin.contacts.syncs.find_first_run", lambda *_: 1 / 0)
     url = f"/admin/imports/syncs/{SyncFactory.create(tenant=tenant).id}/"
 
-    assert fill(sign_in_as("Contact managers", tenant), url, password=SECRET).status_code == 500
+    assert submit_form(sign_in_as("Contact managers", tenant), url, password=SECRET).status_code == 500
 
     text = "".join(format_records(caplog, as_json=as_json))
     assert "ZeroDivisionError" in text

@@ -20,7 +20,7 @@ from tests.support import decisions
 from tests.support.contacts import delete
 from tests.support.factories import ContractFactory, ExportFactory, Recipient, RecipientFactory
 from tests.support.faults.relay import Relay
-from tests.support.privacy import collect_notices, deliver, pass_retention_period, suppress
+from tests.support.privacy import collect_notices, deliver, expire_retention_period, suppress
 from tests.support.queries import reload
 from tests.support.waiting import WAIT_TIMEOUT_SECONDS
 from tests.support.worker import LocalWorker, paused_at
@@ -81,7 +81,7 @@ def run_exports(
             get_path(recipient, job).unlink()
             assert decisions.correct(reload(job)) is DecisionResult.RECORDED
         if FAULT_RATE < chance < 2 * FAULT_RATE:
-            replacement = decisions.replacement(reload(job))
+            replacement = decisions.request_replacement(reload(job))
             assert isinstance(replacement, Created), replacement
             assert local_worker.run(replacement.job)
             jobs.append(replacement.job)
@@ -124,12 +124,12 @@ def test_disclosure_record_is_retained_while_partner_still_has_the_contact(
     number = Contact.objects.get(external_id="000003").id
     deliver(recipient, local_worker)
     delete(recipient.tenant, "000003")
-    pass_retention_period()
+    expire_retention_period()
     suppress(recipient.tenant, external_id="000003")
     assert [each["identifiers"] for each in collect_notices(recipient)] == [[{"email": "person3@example.org"}]]
 
     deliver(recipient, local_worker)
-    pass_retention_period()
+    expire_retention_period()
     assert find_disclosures(recipient.tenant.id, [number]) == []
     assert not FormerIdentifiers.objects.exists()
 
@@ -147,7 +147,7 @@ def test_disclosure_record_of_an_older_export_is_retained_if_its_file_arrives_af
         deliver(recipient, local_worker)
     assert attempt.result(WAIT_TIMEOUT_SECONDS)
 
-    pass_retention_period()
+    expire_retention_period()
 
     assert [each.export.id for each in find_disclosures(recipient.tenant.id, [number])] == [slow.id]
 
@@ -164,6 +164,6 @@ def test_disclosure_record_is_retained_if_later_files_were_sent_to_a_different_s
         ContractFactory.create(destination=recipient.destination, account=partner, active=True, terms=terms)
         deliver(recipient, local_worker)
 
-    pass_retention_period()
+    expire_retention_period()
 
     assert [each.export.id for each in find_disclosures(recipient.tenant.id, [number])] == [first.id]

@@ -17,7 +17,7 @@ from exports.models import ExportJob, OutboxMessage
 from exports.queue import dispatcher, sweeper
 from exports.sql import STATEMENTS
 from exports.states import Status
-from tests.support.broker.apps import publishing_to
+from tests.support.broker.apps import use_broker
 from tests.support.broker.messages import get_queued_messages
 from tests.support.constants import ACTOR
 from tests.support.factories import ExportFactory, Recipient
@@ -35,7 +35,7 @@ def relay(stack: Stack) -> Iterator[Relay]:
     """Route this process's broker connections through a TCP relay that a test can interrupt."""
     with (
         Relay("127.0.0.1", stack.broker.port) as started_relay,
-        publishing_to(through_relay(started_relay, stack.broker.url())),
+        use_broker(through_relay(started_relay, stack.broker.url())),
     ):
         yield started_relay
 

@@ -19,7 +19,7 @@ from exports.models import Destination, ExportJob, OutboxMessage
 from exports.queue import policy, sweeper
 from exports.states import Claim, Status
 from tests.support.constants import ALIASES
-from tests.support.database.sessions import BackgroundCall, run, session
+from tests.support.database.sessions import BackgroundCall, run_statement, session
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import get_wake_up_ids, reload
 from tests.support.roles import run_as
@@ -71,7 +71,7 @@ def test_sweeper_does_not_re_enqueue_an_export_that_a_worker_is_claiming(destina
     backdate_wake_up(job, seconds=31 * MINUTE)
     with session("worker") as worker:
         worker.autocommit = False
-        run(worker, "claim", **claim_arguments(job, destination))
+        run_statement(worker, "claim", **claim_arguments(job, destination))
         swept = sweep()
         worker.commit()
 
@@ -85,7 +85,7 @@ def test_sweeper_skips_an_export_that_was_just_claimed(destination: Destination)
 
     def claimed_meanwhile() -> None:
         with session("worker") as worker:
-            run(worker, "claim", **claim_arguments(job, destination))
+            run_statement(worker, "claim", **claim_arguments(job, destination))
 
     failpoints.arm("sweep.before", claimed_meanwhile)
 
@@ -98,7 +98,7 @@ def test_locked_export_is_left_to_the_next_sweep(destination: Destination) -> No
     free = ExportFactory.create(destination=destination)
     backdate_wake_up(held, free, seconds=31 * MINUTE)
     with session("api") as api, api.transaction():
-        run(api, "lock_for_cancellation", tenant_id=held.tenant_id, job_id=held.id)
+        run_statement(api, "lock_for_cancellation", tenant_id=held.tenant_id, job_id=held.id)
         first = BackgroundCall(sweep).result()
 
     assert (first.woken, len(get_wake_up_ids(held)), len(get_wake_up_ids(free))) == (1, 1, 2)

@@ -13,7 +13,7 @@ from exports.states import EventKind, Status
 from reconciliation.actions import DecisionResult, add_evidence, correct_outcome, reconcile_outcome
 from tests.support import decisions, transitions
 from tests.support.constants import ALIASES
-from tests.support.database.sessions import BackgroundCall, run, session, wait_until_blocked_by
+from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import get_attempt_id, get_event_kinds, reload
 from tests.support.recovery import recover
@@ -92,7 +92,7 @@ def test_worker_and_api_roles_cannot_reconcile_or_correct(alias: str, monkeypatc
     unknown = ExportFactory.create(unknown=True)
     for decide, job in ((correct_outcome, delivered), (reconcile_outcome, unknown)):
         with pytest.raises(DatabaseError, match=REFUSED):
-            decide(decisions.decision(job, Status.FAILED), **({"justification": "x"} if job is unknown else {}))
+            decide(decisions.build_decision(job, Status.FAILED), **({"justification": "x"} if job is unknown else {}))
         with session(alias) as direct, pytest.raises(psycopg.Error, match=REFUSED):
             direct.execute("UPDATE export_jobs SET status = 'Completed' WHERE id = %s", [unknown.id])
 
@@ -108,16 +108,16 @@ def test_reconciling_without_proof_requires_a_justification() -> None:
 
 def test_reconciling_with_proof_needs_no_justification() -> None:
     job = ExportFactory.create(unknown=True)
-    transitions.append_evidence(job, decisions.proof(job))
+    transitions.append_evidence(job, decisions.build_partner_statement(job))
     assert decisions.reconcile(job, justification="") is DecisionResult.RECORDED
 
 
 def test_second_of_two_concurrent_reconciliations_reports_that_the_outcome_is_already_decided() -> None:
     job = ExportFactory.create(unknown=True)
-    decided = decisions.decision(job, Status.FAILED)
+    decided = decisions.build_decision(job, Status.FAILED)
     with session("reconciliation") as first:
         first.execute("BEGIN")
-        run(
+        run_statement(
             first,
             "reconcile",
             tenant_id=job.tenant_id,
@@ -143,17 +143,17 @@ def prepare_decision(action: str) -> tuple[ExportJob, Callable[[], Any]]:
     """
     if action == "reconcile":
         job = ExportFactory.create(unknown=True)
-        decision = decisions.decision(job, Status.FAILED)
+        decision = decisions.build_decision(job, Status.FAILED)
         return job, lambda: reconcile_outcome(decision, "nothing came")
     job = ExportFactory.create(completed_without_proof=True)
-    decision = decisions.decision(job, Status.FAILED)
+    decision = decisions.build_decision(job, Status.FAILED)
     return job, lambda: correct_outcome(decision)
 
 
 @pytest.mark.parametrize("action", ["reconcile", "correct"])
 def test_manual_outcome_decision_is_refused_if_new_evidence_has_arrived(action: str) -> None:
     job, decide = prepare_decision(action)
-    transitions.append_evidence(job, decisions.proof(job))
+    transitions.append_evidence(job, decisions.build_partner_statement(job))
     assert decide() is DecisionResult.NEW_EVIDENCE
     assert reload(job).status == job.status
 
@@ -163,10 +163,10 @@ def test_outcome_decision_is_refused_if_evidence_arrives_while_waiting_for_the_l
     job, decide = prepare_decision(action)
     with session("api") as cancellation:
         cancellation.execute("BEGIN")
-        run(cancellation, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
+        run_statement(cancellation, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
         waiting = BackgroundCall(decide)
         wait_until_blocked_by(cancellation)
-        transitions.append_evidence(job, decisions.proof(job))
+        transitions.append_evidence(job, decisions.build_partner_statement(job))
         cancellation.execute("COMMIT")
     assert waiting.result() is DecisionResult.NEW_EVIDENCE
     assert reload(job).status == job.status
@@ -177,7 +177,7 @@ def test_export_of_another_tenant_is_not_found() -> None:
     other_tenant_id = DestinationFactory.create(approved=True).tenant.id
     assert decisions.reconcile(job, tenant_id=other_tenant_id) is DecisionResult.NOT_FOUND
     assert decisions.correct(job, tenant_id=other_tenant_id) is DecisionResult.NOT_FOUND
-    assert not add_evidence(other_tenant_id, job.id, get_attempt_id(job), decisions.proof(job))
+    assert not add_evidence(other_tenant_id, job.id, get_attempt_id(job), decisions.build_partner_statement(job))
 
 
 def test_user_can_correct_their_own_reconciliation_only_if_the_tenant_allows_self_approval() -> None:
@@ -197,7 +197,7 @@ def test_correcting_an_export_to_completed_requires_proof_of_delivery() -> None:
     decisions.reconcile(job, Status.FAILED)
     failed = reload(job)
     assert decisions.correct(failed, Status.COMPLETED) is DecisionResult.NOT_PROVED
-    assert add_evidence(job.tenant_id, job.id, get_attempt_id(failed), decisions.proof(failed))
+    assert add_evidence(job.tenant_id, job.id, get_attempt_id(failed), decisions.build_partner_statement(failed))
     assert reload(job).status == Status.FAILED
     assert decisions.correct(failed, Status.COMPLETED) is DecisionResult.RECORDED
 

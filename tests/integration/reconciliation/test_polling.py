@@ -22,7 +22,7 @@ from exports.states import HoldCause, Status
 from reconciliation.connection_tests import end_interrupted_tests
 from reconciliation.polling import find_due_destinations, poll_destination
 from tests.support.constants import ALIASES
-from tests.support.contracts import confirm, propose
+from tests.support.contracts import approve, propose
 from tests.support.database.sessions import BackgroundCall
 from tests.support.factories import (
     ConnectionTestFactory,
@@ -267,7 +267,7 @@ def test_connection_test_uses_the_stored_credential_once_a_contract_with_a_new_h
     reachable: Destination,
 ) -> None:
     moved = get_terms(reachable).model_copy(update={"host": "localhost"})
-    confirm(propose(reachable, contract=moved, is_tested=False))
+    approve(propose(reachable, contract=moved, is_tested=False))
 
     poll(reachable)
 

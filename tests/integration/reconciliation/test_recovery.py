@@ -26,7 +26,7 @@ from exports.states import Authorization, EventKind, Status
 from reconciliation import recovery, remote_file_checks
 from reconciliation.managers import OutcomeManager
 from tests.support.constants import ALIASES, CONTENT
-from tests.support.database.sessions import BackgroundCall, run, session, wait_until_blocked_by
+from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory
 from tests.support.queries import get_contract_version, get_event_kinds, get_wake_up_ids, reload
 from tests.support.recovery import recover
@@ -278,7 +278,7 @@ def test_recovery_skips_locked_rows_until_its_next_run(destination: Destination)
     expire_lease(free)
     with session("api") as api, api.transaction():
         for job in held:
-            run(api, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
+            run_statement(api, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
         recovered = recover()
 
     assert (recovered.skipped, recovered.requeued) == (len(held), 1)
@@ -298,7 +298,7 @@ def test_recovery_skips_only_the_attempt_that_causes_a_transient_error(
         failpoints.arm("recover.requeued.before", _use_repeatable_read)
     with session("worker") as worker:
         worker.autocommit = False
-        run(worker, "renew_lease", job_id=stuck.id, attempt_id=stuck.attempt_id, lease_seconds=60.0)
+        run_statement(worker, "renew_lease", job_id=stuck.id, attempt_id=stuck.attempt_id, lease_seconds=60.0)
         recovering = BackgroundCall(recover)
         waiting = wait_until_blocked_by(worker)
         if error == "statement cancelled":

@@ -22,7 +22,7 @@ from exports.states import Authorization, FailureReason, Status
 from reconciliation.actions import DecisionResult, count_evidence
 from tests.support import decisions, transitions
 from tests.support.constants import ALIASES
-from tests.support.database.sessions import BackgroundCall, run, session, wait_until_blocked_by
+from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory, OverwriteAgreementFactory
 from tests.support.queries import get_terms, reload
 from tests.support.roles import run_as
@@ -31,7 +31,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 def replace_export(job: ExportJob, **changes: Any) -> ExportJob:
-    result = decisions.replacement(job, **changes)
+    result = decisions.request_replacement(job, **changes)
     assert isinstance(result, Created), result
     return reload(result.job)
 
@@ -58,14 +58,15 @@ def start_replacement(original: ExportJob, destination: Destination) -> ExportJo
 def test_ineligible_export_cannot_be_replaced(traits: dict[str, Any]) -> None:
     job = ExportFactory.create(**traits)
     reason = None if job.failure_reason is None else FailureReason(job.failure_reason)
-    assert decisions.replacement(job) == NotReplaceable(Status(job.status), reason)
+    assert decisions.request_replacement(job) == NotReplaceable(Status(job.status), reason)
     assert ExportJob.objects.count() == 1
 
 
 def test_export_of_another_tenant_cannot_be_replaced() -> None:
     job = ExportFactory.create(unknown=True)
     assert (
-        decisions.replacement(job, tenant_id=DestinationFactory.create(approved=True).tenant.id) == OriginalNotFound()
+        decisions.request_replacement(job, tenant_id=DestinationFactory.create(approved=True).tenant.id)
+        == OriginalNotFound()
     )
 
 
@@ -93,8 +94,8 @@ def test_concurrent_requests_create_one_replacement() -> None:
     original = ExportFactory.create(unknown=True)
     with session("api") as first:
         first.execute("BEGIN")
-        run(first, "create_replacement", **_parameters(original))
-        second = BackgroundCall(lambda: decisions.replacement(original))
+        run_statement(first, "create_replacement", **_parameters(original))
+        second = BackgroundCall(lambda: decisions.request_replacement(original))
         wait_until_blocked_by(first)
         first.execute("COMMIT")
     assert isinstance(second.result(), ReplacementExists)
@@ -120,14 +121,14 @@ def test_export_cannot_be_replaced_again_after_its_replacement_is_completed() ->
     job = start_replacement(original, destination)
     assert transitions.authorize(job, destination) is Authorization.AUTHORIZED
     transitions.finish(reload(job))
-    assert decisions.replacement(original) == ReplacementExists(job.id)
+    assert decisions.request_replacement(original) == ReplacementExists(job.id)
 
 
 def test_second_replacement_is_refused_if_the_original_proved_to_be_delivered() -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
     job = transitions.fail(start_replacement(original, destination), FailureReason.ORIGINAL_DELIVERED)
-    assert decisions.replacement(original) == ReplacementExists(job.id)
+    assert decisions.request_replacement(original) == ReplacementExists(job.id)
 
 
 def test_export_can_be_replaced_again_if_its_replacement_was_not_delivered() -> None:
@@ -136,7 +137,7 @@ def test_export_can_be_replaced_again_if_its_replacement_was_not_delivered() -> 
     job = start_replacement(original, destination)
     transitions.authorize(job, destination)
     transitions.finish(reload(job), Status.FAILED, FailureReason.NOT_DELIVERED)
-    assert isinstance(decisions.replacement(original), Created)
+    assert isinstance(decisions.request_replacement(original), Created)
 
 
 def test_replacement_is_refused_after_concurrent_correction_to_completed() -> None:
@@ -144,8 +145,8 @@ def test_replacement_is_refused_after_concurrent_correction_to_completed() -> No
     original = ExportFactory.create(destination=destination, reconciled_to_failed=True)
     with session("reconciliation") as correcting:
         correcting.execute("BEGIN")
-        run(correcting, "correct", **_correction(original))
-        creating = BackgroundCall(lambda: decisions.replacement(original))
+        run_statement(correcting, "correct", **_correction(original))
+        creating = BackgroundCall(lambda: decisions.request_replacement(original))
         wait_until_blocked_by(correcting)
         correcting.execute("COMMIT")
     assert creating.result() == NotReplaceable(Status.COMPLETED, None)
@@ -191,16 +192,16 @@ def test_replacement_inherits_the_delivery_key_and_destination() -> None:
 
 def test_replacement_export_requires_a_justification_if_it_could_duplicate_a_delivery() -> None:
     original = ExportFactory.create(reconciled_to_failed=True)
-    assert isinstance(decisions.replacement(original, answers=decisions.SAFE_ANSWERS), Created)
+    assert isinstance(decisions.request_replacement(original, answers=decisions.SAFE_ANSWERS), Created)
     unknown = ExportFactory.create(unknown=True)
-    result = decisions.replacement(unknown, answers=decisions.SAFE_ANSWERS)
+    result = decisions.request_replacement(unknown, answers=decisions.SAFE_ANSWERS)
     assert result == JustificationRequired(("The outcome of the original is not reconciled.",))
     may_upload = replace(
         decisions.SAFE_ANSWERS,
         original_may_still_upload=replace(decisions.SAFE_ANSWERS.original_may_still_upload, yes=True),
     )
     assert isinstance(
-        decisions.replacement(ExportFactory.create(reconciled_to_failed=True), answers=may_upload),
+        decisions.request_replacement(ExportFactory.create(reconciled_to_failed=True), answers=may_upload),
         JustificationRequired,
     )
 
@@ -208,7 +209,7 @@ def test_replacement_export_requires_a_justification_if_it_could_duplicate_a_del
 def test_replacement_that_overwrites_a_file_requires_an_overwrite_agreement_with_the_partner() -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
-    assert decisions.replacement(original, overwrite_agreement_ref="A-1") == AgreementNotFound()
+    assert decisions.request_replacement(original, overwrite_agreement_ref="A-1") == AgreementNotFound()
     OverwriteAgreementFactory.create(destination=destination, ref="A-1")
     assert replace_export(original, overwrite_agreement_ref="A-1").overwrite_agreement_ref == "A-1"
 
@@ -245,7 +246,7 @@ def test_replacement_is_not_authorized_after_original_is_corrected_to_completed(
 def _complete_directly(original: ExportJob) -> None:
     """Correct an export to Completed with the SQL statement, bypassing the action's checks."""
     with session("reconciliation") as correcting:
-        assert run(correcting, "correct", **_correction(original))
+        assert run_statement(correcting, "correct", **_correction(original))
 
 
 @pytest.mark.parametrize("by", ["reconcile", "acknowledgment rule"])
@@ -272,7 +273,7 @@ def test_delivery_authorization_is_refused_after_waiting_for_a_concurrent_correc
     job = start_replacement(original, destination)
     with session("reconciliation") as correcting:
         correcting.execute("BEGIN")
-        run(correcting, "correct", **_correction(original))
+        run_statement(correcting, "correct", **_correction(original))
         authorizing = BackgroundCall(lambda: transitions.authorize(job, destination))
         wait_until_blocked_by(correcting)
         correcting.execute("COMMIT")
@@ -285,7 +286,7 @@ def test_correction_succeeds_after_waiting_for_a_concurrent_delivery_authorizati
     job = start_replacement(original, destination)
     with session("worker") as authorizing:
         authorizing.execute("BEGIN")
-        rows = run(
+        rows = run_statement(
             authorizing,
             "authorize_delivery",
             job_id=job.id,

@@ -15,9 +15,9 @@ from exports.delivery.verdicts.evidence import encode
 from exports.models import Destination, ExportAttemptEvent, ExportJob
 from exports.states import Authorization, CancellationOutcome, EventKind, FailureReason, Status, WriteResult
 from reconciliation import recovery
-from tests.support.cancellation import build_cancellation, recorded, submit
+from tests.support.cancellation import assert_recorded, build_cancellation, submit
 from tests.support.constants import ALIASES, CONTENT, LEASE_SECONDS, SHA256
-from tests.support.database.sessions import BackgroundCall, run, session, wait_until_blocked_by
+from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by
 from tests.support.factories import ExportFactory
 from tests.support.queries import get_attempt_id, get_event_kinds, get_terms, get_wake_up_ids, reload
 from tests.support.recovery import RUN_ID, recover, requeue
@@ -63,7 +63,7 @@ def test_cancellation_of_a_requeued_export_records_the_status_and_attempt_count_
     expire_lease(job)
     recover()
 
-    request = recorded(submit(build_cancellation(job)))
+    request = assert_recorded(submit(build_cancellation(job)))
 
     assert (request.outcome, request.found_status) == (CancellationOutcome.CANCELED_WHILE_QUEUED, Status.QUEUED)
     assert (request.found_attempt_count, request.found_attempt_id) == (1, None)
@@ -75,7 +75,7 @@ def test_delivery_authorization_is_refused_after_a_concurrent_requeue(destinatio
     expire_lease(job)
     with session("worker") as taking_over:
         with taking_over.transaction():
-            assert run(taking_over, "requeue", **requeue_params(job)) == [(job.id,)]
+            assert run_statement(taking_over, "requeue", **requeue_params(job)) == [(job.id,)]
             authorizing = BackgroundCall(lambda: authorize(job, destination))
             wait_until_blocked_by(taking_over)
         result = authorizing.result()
@@ -91,7 +91,7 @@ def test_delivery_authorization_reports_an_expired_lease_after_a_concurrent_requ
     expire_lease(job)
     with session("worker") as taking_over:
         taking_over.autocommit = False
-        run(taking_over, "requeue", **requeue_params(job))
+        run_statement(taking_over, "requeue", **requeue_params(job))
         authorizing = BackgroundCall(lambda: authorize(job, destination))
         wait_until_blocked_by(taking_over)
         taking_over.rollback()
@@ -109,7 +109,7 @@ def test_export_is_requeued_only_if_a_concurrent_delivery_authorization_rolls_ba
     shorten_lease(job)
     with session("worker") as worker:
         worker.autocommit = False
-        assert run(worker, "authorize_delivery", **authorize_params(job, destination)) == [("Authorized",)]
+        assert run_statement(worker, "authorize_delivery", **authorize_params(job, destination)) == [("Authorized",)]
         wait_for_expiry(job)
         requeuing = BackgroundCall(lambda: requeue(job))
         wait_until_blocked_by(worker)
@@ -168,7 +168,7 @@ def test_export_is_not_requeued_if_its_lease_is_renewed_concurrently(destination
     expire_lease(job)
     with session("worker") as worker:
         with worker.transaction():
-            run(worker, "renew_lease", job_id=job.id, attempt_id=job.attempt_id, lease_seconds=LEASE_SECONDS)
+            run_statement(worker, "renew_lease", job_id=job.id, attempt_id=job.attempt_id, lease_seconds=LEASE_SECONDS)
             requeuing = BackgroundCall(lambda: requeue(job))
             wait_until_blocked_by(worker)
         assert requeuing.result() is WriteResult.REFUSED
@@ -202,7 +202,7 @@ def test_recovery_does_not_mark_an_export_as_failed_if_its_worker_concurrently_r
             "detail": encode(about_to_publish(job)),
             "deadline_seconds": 3_600,
         }
-        assert run(worker, "record_publishing", **announced)
+        assert run_statement(worker, "record_publishing", **announced)
         recovering = BackgroundCall(lambda: without_lock_timeout(recover))
         wait_until_blocked_by(worker)
         worker.commit()

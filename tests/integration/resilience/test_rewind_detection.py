@@ -28,7 +28,7 @@ from tests.support.factories import DestinationFactory, ExportFactory, Recipient
 from tests.support.monitoring import ALL_COMPONENTS, set_heartbeats
 from tests.support.queries import reload
 from tests.support.recovery import recover
-from tests.support.rewinds import lose_an_hour, rewind_database
+from tests.support.rewinds import rewind_database, simulate_lost_commits
 from tests.support.roles import RoleClient, run_as
 from tests.support.servers.sentinel import MASTER_NAME, run_sentinel
 from tests.support.servers.tls import make_certificate, terminate_tls
@@ -58,7 +58,7 @@ def test_postgres_timeline_change_is_not_treated_as_a_database_rewind_under_sync
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, synchronous_replication=is_synchronous)
     if signal == "high_water_mark":
-        lose_an_hour()
+        simulate_lost_commits()
     else:
         DatabaseIdentity.objects.update(**{signal: F(signal) + 1})
 
@@ -75,7 +75,7 @@ def test_postgres_timeline_change_is_not_treated_as_a_database_rewind_under_sync
 def test_invalid_high_water_mark_in_redis_is_not_treated_as_a_database_rewind(
     mark: bytes | str | None, empty_broker: redis.Redis
 ) -> None:
-    lose_an_hour()
+    simulate_lost_commits()
     empty_broker.delete(MARK_KEY)
     if mark is not None:
         empty_broker.set(MARK_KEY, mark)
@@ -83,7 +83,7 @@ def test_invalid_high_water_mark_in_redis_is_not_treated_as_a_database_rewind(
 
 
 def test_database_rewind_during_a_redis_outage_is_detected_afterwards(empty_broker: redis.Redis) -> None:
-    lose_an_hour()
+    simulate_lost_commits()
     empty_broker.acl_setuser("default", enabled=True, commands=["-get"])
     try:
         assert detect() == []
@@ -98,7 +98,7 @@ def test_concurrent_checks_record_a_database_rewind_only_once() -> None:
             run_as("worker", check_for_rewind)
         connections.close_all()
 
-    lose_an_hour()
+    simulate_lost_commits()
     with ThreadPoolExecutor(8) as pool:
         list(pool.map(check_repeatedly, range(8)))
     assert detect() == ["high_water_mark"]
@@ -125,7 +125,7 @@ def test_process_detects_a_database_rewind_at_startup(
     request: pytest.FixtureRequest, url_fixture: str, services: Services, empty_broker: redis.Redis
 ) -> None:
     broker = {"BROKER_URL": request.getfixturevalue(url_fixture), "BROKER_MASTER": MASTER_NAME}
-    lose_an_hour()
+    simulate_lost_commits()
     mark = empty_broker.get(MARK_KEY)
 
     status, output = services.manage("worker", "sweep", "--once", **broker)
@@ -139,7 +139,7 @@ def test_process_detects_a_database_rewind_at_startup(
 @pytest.mark.processes
 def test_startup_check_passes_while_exports_are_frozen_although_readiness_fails(services: Services) -> None:
     port = find_free_port()
-    lose_an_hour()
+    simulate_lost_commits()
     services.start("web", GUNICORN_CMD_ARGS=f"--bind {LOOPBACK}:{port}")
     wait_until(lambda: not is_ready(LOOPBACK, port) and DatabaseRewind.objects.exists())
 

@@ -27,7 +27,7 @@ from tests.support.factories import (
     UserFactory,
 )
 from tests.support.queries import reload
-from tests.support.rewinds import REVIEW_URL, decide, finish
+from tests.support.rewinds import REVIEW_URL, finish_review, submit_decisions
 from tests.support.roles import RoleClient, run_as
 from tests.support.servers.clusters import Cluster, run_program, use_cluster
 from tests.support.services import Services
@@ -151,8 +151,8 @@ def test_failover_does_not_publish_any_file_twice(
     new = ExportFactory.create(destination=recipient.destination)
     administrator = signed_in(UserFactory.create(is_superuser=True))
     assert "Scheduled run" in text_of(administrator.get(REVIEW_URL))
-    decide(administrator, {"others": "drop"})
-    assert finish(administrator).status_code == 302
+    submit_decisions(administrator, {"others": "drop"})
+    assert finish_review(administrator).status_code == 302
 
     worker.until(lambda: count_completed() == 1 and Schedule.objects.filter(next_run_at__gt=Now()).exists())
     assert ExportJob.objects.get() == new

@@ -37,7 +37,7 @@ from tests.support.factories import (
 )
 from tests.support.privacy import collect_notices, deliver, erase, process_requests, suppress
 from tests.support.queries import get_terms, reload
-from tests.support.rewinds import REVIEW_URL, decide, finish, rewind_database
+from tests.support.rewinds import REVIEW_URL, finish_review, rewind_database, submit_decisions
 from tests.support.roles import RoleClient, run_as
 from tests.support.worker import LocalWorker
 
@@ -73,17 +73,17 @@ def test_export_created_before_a_database_rewind_is_sent_only_if_a_reviewer_choo
     assert REVIEW_URL in administrator.get("/admin/").content.decode()
     assert "All exports are frozen" in text_of(administrator.get("/admin/attention/"))
     assert "3 undecided" in text_of(administrator.get(REVIEW_URL))
-    assert "already has this file" in text_of(decide(administrator, {sent.id: "send"}))
-    decide(administrator, {cancelled.id: "drop", "others": "send"})
-    assert "Decide on every" in text_of(finish(administrator))
-    decide(administrator, {sent.id: "drop"})
-    assert finish(administrator, privacy_requests="").status_code == 400
+    assert "already has this file" in text_of(submit_decisions(administrator, {sent.id: "send"}))
+    submit_decisions(administrator, {cancelled.id: "drop", "others": "send"})
+    assert "Decide on every" in text_of(finish_review(administrator))
+    submit_decisions(administrator, {sent.id: "drop"})
+    assert finish_review(administrator, privacy_requests="").status_code == 400
     for file in recipient.inbox.iterdir():
         file.unlink()
     run_queued(local_worker)
     assert recipient.list_files() == []
 
-    assert finish(administrator).status_code == 302
+    assert finish_review(administrator).status_code == 302
     run_queued(local_worker)
 
     assert set(recipient.list_files()) == {recipient.file_path(wanted).name, recipient.file_path(new).name}
@@ -124,9 +124,9 @@ def test_reviewer_decides_which_scheduled_runs_start_after_a_database_rewind(
     rewind_and_scan()
     file.unlink()
 
-    assert finish(administrator).status_code == 400
-    decide(administrator, {skipped: "drop", sent: "drop", "others": "send"})
-    assert finish(administrator).status_code == 302
+    assert finish_review(administrator).status_code == 400
+    submit_decisions(administrator, {skipped: "drop", sent: "drop", "others": "send"})
+    assert finish_review(administrator).status_code == 302
     run_as("api", run_schedules.run)
     run_queued(local_worker)
 
@@ -145,9 +145,9 @@ def test_retried_request_sends_no_duplicate_file_after_a_database_rewind(
     crm = ApiTestClientFactory.create(tenants=[recipient.tenant])
 
     crm.post({"id": during_freeze, "destination_id": recipient.destination.id})
-    assert finish(administrator).status_code == 400
-    decide(administrator, {during_freeze: "drop"})
-    assert finish(administrator).status_code == 302
+    assert finish_review(administrator).status_code == 400
+    submit_decisions(administrator, {during_freeze: "drop"})
+    assert finish_review(administrator).status_code == 302
     crm.post({"id": after_freeze, "destination_id": recipient.destination.id})
     run_queued(local_worker)
 
@@ -160,13 +160,13 @@ def test_database_rewind_review_cannot_send_an_export_whose_file_a_server_scan_h
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     rewind_and_scan()
-    decide(administrator, {job.id: "send"})
+    submit_decisions(administrator, {job.id: "send"})
 
     for change in (recipient.file_path(job).touch, recipient.file_path(job).unlink):
         change()
         administrator.post(REVIEW_URL, fields_of(administrator.get(REVIEW_URL), "scan-form"))
         run_as("acknowledger", poll_due_destinations)
-        assert "File found" in text_of(finish(administrator))
+        assert "File found" in text_of(finish_review(administrator))
 
 
 def test_delta_after_a_database_rewind_has_a_new_sequence_number_and_contains_all_contacts(
@@ -184,12 +184,12 @@ def test_delta_after_a_database_rewind_has_a_new_sequence_number_and_contains_al
     assert "May be one of the files above" in text_of(page)
     ((field, suggested),) = [each for each in fields_of(page, "finish-form").items() if each[0].startswith("next-")]
     assert suggested == "4"
-    decide(administrator, {"others": "send"})
-    assert "1 undecided" in text_of(finish(administrator))
+    submit_decisions(administrator, {"others": "send"})
+    assert "1 undecided" in text_of(finish_review(administrator))
 
-    decide(administrator, {job.id: "send"})
-    assert finish(administrator, **{field: "3"}).status_code == 400
-    assert finish(administrator, **{field: "5"}).status_code == 302
+    submit_decisions(administrator, {job.id: "send"})
+    assert finish_review(administrator, **{field: "3"}).status_code == 400
+    assert finish_review(administrator, **{field: "5"}).status_code == 302
     local_worker.run(job)
 
     assert (recipient.inbox / "delta-005.csv").read_text().count("@example.org") == CONTACT_COUNT
@@ -202,7 +202,9 @@ def test_reviewer_of_a_database_rewind_can_set_the_next_sequence_number_for_a_da
     rewind_and_scan()
     DatabaseRewind.objects.update(lost_from=F("lost_from") - timedelta(days=3))
     lost_time = timezone.now() - timedelta(days=2)
-    assert finish(administrator, **{f"next-{recipient.destination.id}-{lost_time.date()}": "8"}).status_code == 302
+    assert (
+        finish_review(administrator, **{f"next-{recipient.destination.id}-{lost_time.date()}": "8"}).status_code == 302
+    )
     late = ExportFactory.create(destination=recipient.destination)
     ExportJob.objects.update(created_at=lost_time)
 
@@ -257,7 +259,7 @@ def test_server_scan_after_a_database_rewind_connects_to_a_new_partner_server_on
     assert RewindScan.objects.get().files == []
     assert "only after approval" in RewindScan.objects.get().error
 
-    contracts.confirm(version)
+    contracts.approve(version)
     run_as("acknowledger", poll_due_destinations)
 
     assert RewindScan.objects.get().files == ["moved-1.csv"]
@@ -303,21 +305,21 @@ def test_review_of_a_database_rewind_waits_for_server_scans_unless_the_partner_i
 ) -> None:
     RecipientFactory.create(account=partner, terms={"port": 1})
     rewind_database()
-    assert "servers have been checked" in text_of(finish(administrator))
+    assert "servers have been checked" in text_of(finish_review(administrator))
 
     run_as("acknowledger", poll_due_destinations)
 
     assert "Ask the partner" in text_of(administrator.get(REVIEW_URL))
-    assert finish(administrator).status_code == 302
+    assert finish_review(administrator).status_code == 302
 
 
 def test_review_of_a_database_rewind_waits_for_running_attempts(administrator: RoleClient) -> None:
     job = ExportFactory.create(running=True)
     ExportFactory.create(delivering=True)
     rewind_and_scan()
-    decide(administrator, {job.id: "send"})
+    submit_decisions(administrator, {job.id: "send"})
 
-    page = text_of(finish(administrator))
+    page = text_of(finish_review(administrator))
     assert "returned to the queue" in page
     assert "Already authorized" in page
 
@@ -326,13 +328,13 @@ def test_second_database_rewind_invalidates_earlier_review_decisions_and_forms(a
     job = ExportFactory.create()
     first = rewind_database()
     stale_form = fields_of(administrator.get(REVIEW_URL), "decide-form")
-    decide(administrator, {job.id: "send"})
+    submit_decisions(administrator, {job.id: "send"})
 
     second = rewind_database()
     administrator.post(REVIEW_URL, stale_form | {str(job.id): "send"})
 
     assert second.lost_from == first.lost_from
-    assert "1 undecided" in text_of(finish(administrator))
+    assert "1 undecided" in text_of(finish_review(administrator))
 
 
 def test_review_of_a_database_rewind_requires_an_administrator_of_all_tenants() -> None:
@@ -343,7 +345,7 @@ def test_review_of_a_database_rewind_requires_an_administrator_of_all_tenants() 
         assert user.post(REVIEW_URL, form).status_code == 403
         assert "may have lost recent changes" in text_of(user.get("/admin/"))
 
-    assert finish(sign_in_as("Export administrators", *tenants)).status_code == 302
+    assert finish_review(sign_in_as("Export administrators", *tenants)).status_code == 302
     assert find_open_rewind() is None
 
 
@@ -371,7 +373,7 @@ def test_privacy_notices_for_requests_made_before_a_database_rewind_wait_for_the
     assert collect_ids() == ["000003"]
 
     run_as("api", lift_request, lifted, "user:dora", "Lifted in the lost period.")
-    assert finish(administrator).status_code == 302
+    assert finish_review(administrator).status_code == 302
     assert collect_ids() == ["000001"]
 
 
@@ -386,7 +388,7 @@ def test_console_shows_what_may_have_been_lost_after_a_database_restore(
 
     assert timedelta(hours=1) <= rewind.detected_at - rewind.lost_from < timedelta(hours=2)
     assert f"Changes made between {start} and {end} may be lost." in text_of(administrator.get(REVIEW_URL))
-    assert finish(administrator).status_code == 302
+    assert finish_review(administrator).status_code == 302
     page = administrator.get(f"/admin/contacts/{recipient.tenant.contacts.earliest('id').id}/")
     assert f"Possibly disclosed {recipient.destination.name}: {name}" in text_of(page)
 
@@ -414,8 +416,8 @@ def test_replacing_an_export_that_failed_before_a_database_rewind_requires_a_jus
     recipient.file_path(older).write_text("a replacement from the lost period")
     rewind_and_scan()
 
-    assert isinstance(decisions.replacement(older, answers=None), JustificationRequired)
-    assert isinstance(decisions.replacement(create_failed(), answers=None), Created)
+    assert isinstance(decisions.request_replacement(older, answers=None), JustificationRequired)
+    assert isinstance(decisions.request_replacement(create_failed(), answers=None), Created)
 
 
 def test_erasure_of_a_contact_lost_in_a_database_rewind_creates_a_task_to_notify_the_partner(

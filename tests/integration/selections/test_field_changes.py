@@ -9,7 +9,7 @@ from exports.contacts.fields import get_fields
 from exports.contacts.store import save_contacts
 from exports.models import ContactImport, ContractDraft, ImportStatus, Selection
 from exports.privacy.suppressions import MAX_MATCHES
-from tests.support.console.pages import EXPORTS, fill, sign_in_as
+from tests.support.console.pages import EXPORTS, sign_in_as, submit_form
 from tests.support.constants import ALIASES
 from tests.support.contacts import delete, import_text, read_values, run_imports
 from tests.support.factories import ContractDraftFactory, DestinationFactory
@@ -35,7 +35,7 @@ def get_field_url(german_partner: GermanPartner, key: str, page: str = "") -> st
 def confirm_change(manager: RoleClient, preview_url: str) -> ContactImport:
     """Preview a change to a contact field, confirm the change if possible, and return the import that applies it."""
     run_imports()
-    fill(manager, preview_url, action="confirm")
+    submit_form(manager, preview_url, action="confirm")
     run_imports()
     return ContactImport.objects.latest("created_at")
 
@@ -48,12 +48,12 @@ def test_changing_the_email_field_is_refused_if_it_would_end_a_suppression(
     save_contacts(german_partner.tenant.id, {"eve": {"email": "eve@example.org", "country": "DE"}})
     url = get_field_url(german_partner, "email", page)
 
-    refused = confirm_change(manager, fill(manager, url, type="text").url)
+    refused = confirm_change(manager, submit_form(manager, url, type="text").url)
 
     assert german_partner.receive(german_partner.create()) == ["ann", "bob", "cy"]
     assert "suppressed only through an address in this field" in refused.detail
     suppress(german_partner.tenant, external_id="eve")
-    assert confirm_change(manager, fill(manager, url, type="text").url).status == ImportStatus.COMPLETED
+    assert confirm_change(manager, submit_form(manager, url, type="text").url).status == ImportStatus.COMPLETED
 
 
 def test_suppression_applies_if_the_email_address_is_used_as_a_contact_id(german_partner: GermanPartner) -> None:
@@ -71,7 +71,7 @@ def test_erasure_removes_personal_values_from_filters_on_a_renamed_field(
 ) -> None:
     cancel(german_partner.create(selection={"conditions": [BY_PHONE]}))
     ContractDraftFactory.create(destination=german_partner.destination, base_version=1, changes={"filters": [BY_PHONE]})
-    assert fill(manager, get_field_url(german_partner, "phone"), key="mobile").status_code == 302
+    assert submit_form(manager, get_field_url(german_partner, "phone"), key="mobile").status_code == 302
 
     erase(german_partner.tenant, external_id="cy")
 
@@ -85,10 +85,12 @@ def test_deleting_a_field_clears_the_values_of_filter_conditions_on_that_field(
     job = german_partner.create(selection={"conditions": [BY_PHONE]})
     cancel(job)
 
-    confirm_change(manager, fill(manager, get_field_url(german_partner, "phone", "delete/")).url)
+    confirm_change(manager, submit_form(manager, get_field_url(german_partner, "phone", "delete/")).url)
 
     assert Selection.objects.get().conditions[0]["values"] == []
-    assert fill(operator, operator.get(f"{EXPORTS}{job.id}/again/")["Location"], confirmed="yes").status_code == 400
+    assert (
+        submit_form(operator, operator.get(f"{EXPORTS}{job.id}/again/")["Location"], confirmed="yes").status_code == 400
+    )
 
 
 def test_erasure_removes_personal_values_from_filters_even_if_the_contact_was_deleted(
@@ -106,10 +108,10 @@ def test_erasure_removes_personal_values_from_filters_even_if_the_contact_was_de
 def test_pending_field_deletion_fails_if_another_field_has_taken_over_the_field_key(
     german_partner: GermanPartner, manager: RoleClient
 ) -> None:
-    preview_url = fill(manager, get_field_url(german_partner, "city", "delete/")).url
+    preview_url = submit_form(manager, get_field_url(german_partner, "city", "delete/")).url
     run_imports()
-    fill(manager, get_field_url(german_partner, "city"), key="town")
-    fill(manager, get_field_url(german_partner, "email"), key="city")
+    submit_form(manager, get_field_url(german_partner, "city"), key="town")
+    submit_form(manager, get_field_url(german_partner, "email"), key="city")
 
     assert confirm_change(manager, preview_url).status == ImportStatus.FAILED
     assert read_values(german_partner.tenant, "city")["ann"] == "ann@example.org"

@@ -20,7 +20,7 @@ from exports.files.selections import ERASED, MAX_LISTED_CONTACTS, SEQUENTIAL
 from exports.models import ExportJob, ExportRejection, Schedule, Selection
 from exports.states import Status
 from tests.support import decisions
-from tests.support.console.pages import EXPORTS, fields_of, fill, sign_in_as, text_of
+from tests.support.console.pages import EXPORTS, fields_of, sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import delete
 from tests.support.docs.pages import find_code_blocks
@@ -90,7 +90,7 @@ def test_idempotent_retry_must_repeat_the_original_selection(german_partner: Ger
 def test_replacement_export_inherits_the_contact_selection(german_partner: GermanPartner) -> None:
     original = german_partner.run_and_lose_file(german_partner.create(selection={"external_ids": ["bob"]}))
 
-    result = decisions.replacement(original)
+    result = decisions.request_replacement(original)
 
     assert isinstance(result, Created)
     assert german_partner.receive(result.job) == ["bob"]
@@ -112,7 +112,7 @@ def test_one_off_contact_selection_is_rejected_if_the_destination_is_sequential(
     german_partner.api_client.post({"destination_id": partner_id, "expected_version": 1}, f"{moved.id}/terms/")
 
     assert german_partner.post(selection=selection).json()["fields"] == {"selection": [SEQUENTIAL]}
-    assert SEQUENTIAL in text_of(fill(operator, START, destination=partner_id, external_ids="ann"))
+    assert SEQUENTIAL in text_of(submit_form(operator, START, destination=partner_id, external_ids="ann"))
     assert [german_partner.run(job).status for job in (queued, moved)] == [Status.REJECTED] * 2
     assert list(ExportRejection.objects.values_list("reasons", flat=True)) == [[SEQUENTIAL]] * 2
     assert german_partner.recipient.list_files() == []
@@ -123,7 +123,7 @@ def test_operator_can_review_and_export_a_contact_selection_in_the_console(
 ) -> None:
     german_partner.change_contract(console_cancellation_seconds=0)
     User.objects.get(username="olga").groups.add(Group.objects.get(name="Contact managers"))  # may see the count
-    with_row = fill(operator, START, edit="filters-add", external_ids="ann\r\nbob\r\n\r\ntypo")
+    with_row = submit_form(operator, START, edit="filters-add", external_ids="ann\r\nbob\r\n\r\ntypo")
 
     review = operator.post(START, fields_of(with_row) | BERLIN_ROW)
 
@@ -151,7 +151,7 @@ def test_rerunning_an_export_keeps_its_selection(german_partner: GermanPartner, 
     cancel(first)
     url = operator.get(f"{EXPORTS}{first.id}/again/")["Location"]
 
-    fill(operator, url, confirmed="yes")
+    submit_form(operator, url, confirmed="yes")
 
     assert german_partner.receive(ExportJob.objects.exclude(id=first.id).get()) == ["ann"]
     assert sign_in_as("Export operators", TenantFactory.create()).get(url).status_code == 404
@@ -160,15 +160,17 @@ def test_rerunning_an_export_keeps_its_selection(german_partner: GermanPartner, 
 
 def test_schedule_edit_applies_to_later_runs_only(german_partner: GermanPartner) -> None:
     web_client = sign_in_as("Export administrators", german_partner.tenant)
-    assert "Unknown IDs (1): typo" in text_of(fill(web_client, ADD_SCHEDULE, at="06:00", external_ids="ann\ntypo"))
-    page = fill(web_client, ADD_SCHEDULE, at="06:00", external_ids="ann")["Location"]
+    assert "Unknown IDs (1): typo" in text_of(
+        submit_form(web_client, ADD_SCHEDULE, at="06:00", external_ids="ann\ntypo")
+    )
+    page = submit_form(web_client, ADD_SCHEDULE, at="06:00", external_ids="ann")["Location"]
     first = run_schedule()
 
-    fill(web_client, page, external_ids="bob")
+    submit_form(web_client, page, external_ids="bob")
 
     assert german_partner.receive(first) == ["ann"]
     assert german_partner.receive(run_schedule()) == ["ann", "bob"]
-    fill(web_client, page, keep_list="")
+    submit_form(web_client, page, keep_list="")
     assert german_partner.receive(run_schedule()) == ["ann", "bob", "cy"]
 
 
@@ -177,10 +179,10 @@ def test_schedule_exports_no_contacts_once_all_of_its_selected_contacts_are_dele
 ) -> None:
     german_partner.change_contract(send_empty=True)
     web_client = sign_in_as("Export administrators", german_partner.tenant)
-    page = fill(web_client, ADD_SCHEDULE, at="06:00", external_ids="ann")["Location"]
+    page = submit_form(web_client, ADD_SCHEDULE, at="06:00", external_ids="ann")["Location"]
     delete(german_partner.tenant, "ann")
 
-    assert fill(web_client, page, at="07:00").status_code == 302
+    assert submit_form(web_client, page, at="07:00").status_code == 302
 
     assert german_partner.receive(run_schedule()) == []
 
@@ -222,7 +224,9 @@ def test_export_is_rejected_if_an_erasure_removes_the_last_value_of_a_filter_con
     assert Selection.objects.get().conditions[0]["values"] == []
     assert (german_partner.run(job).status, german_partner.recipient.list_files()) == (Status.REJECTED, [])
     assert ERASED in text_of(operator.get(f"{EXPORTS}{job.id}/change/"))
-    assert fill(operator, operator.get(f"{EXPORTS}{job.id}/again/")["Location"], confirmed="yes").status_code == 400
+    assert (
+        submit_form(operator, operator.get(f"{EXPORTS}{job.id}/again/")["Location"], confirmed="yes").status_code == 400
+    )
 
 
 def test_field_cannot_be_deleted_while_the_selection_of_an_unfinished_export_or_a_schedule_uses_it(
@@ -231,13 +235,13 @@ def test_field_cannot_be_deleted_while_the_selection_of_an_unfinished_export_or_
     manager = sign_in_as("Contact managers", german_partner.tenant)
     url = f"/admin/fields/{get_fields(german_partner.tenant.id)['city'].id}/delete/"
     job = german_partner.create(selection={"conditions": [BERLIN]})
-    assert "is used by an unfinished export" in text_of(fill(manager, url))
+    assert "is used by an unfinished export" in text_of(submit_form(manager, url))
 
     german_partner.deliver(job)
-    assert fill(manager, url).status_code == 302
+    assert submit_form(manager, url).status_code == 302
 
     ScheduleFactory.create(destination=german_partner.destination, selection=Selection.objects.get())
-    assert "is used by a schedule" in text_of(fill(manager, url))
+    assert "is used by a schedule" in text_of(submit_form(manager, url))
 
 
 def test_schedule_can_have_filter_conditions_unless_the_destination_is_sequential(
@@ -245,11 +249,11 @@ def test_schedule_can_have_filter_conditions_unless_the_destination_is_sequentia
 ) -> None:
     web_client = sign_in_as("Export administrators", german_partner.tenant)
     form = {"at": "06:00", "filters-TOTAL_FORMS": "1", **BERLIN_ROW}
-    assert fill(web_client, ADD_SCHEDULE, **form).status_code == 302
+    assert submit_form(web_client, ADD_SCHEDULE, **form).status_code == 302
     assert german_partner.receive(run_schedule()) == ["ann", "cy"]
 
     german_partner.change_contract(file_name="people.csv")
 
-    assert SEQUENTIAL in text_of(fill(web_client, ADD_SCHEDULE, **form))
+    assert SEQUENTIAL in text_of(submit_form(web_client, ADD_SCHEDULE, **form))
     assert german_partner.run(run_schedule()).status == Status.REJECTED
     assert "people.csv" not in german_partner.recipient.list_files()

@@ -20,7 +20,7 @@ from exports.queue.holds import run_once
 from exports.queue.policy import Decision, evaluate_contract
 from exports.states import HoldCause, Status
 from tests.support.audit import find_violations
-from tests.support.console.pages import EXPORTS, fields_of, fill, text_of
+from tests.support.console.pages import EXPORTS, fields_of, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.factories import ContractFactory, DestinationFactory, HoldFactory, ScheduleFactory
 from tests.support.roles import RoleClient, run_as
@@ -41,7 +41,7 @@ class AllowEverything:
 
 
 def start(operator: RoleClient, **fields: str) -> ExportJob:
-    assert fill(operator, START, confirmed="yes", **fields).status_code == 302
+    assert submit_form(operator, START, confirmed="yes", **fields).status_code == 302
     job: ExportJob = ExportJob.objects.latest("created_at")
     return job
 
@@ -90,7 +90,7 @@ def test_no_file_is_sent_if_the_export_is_canceled_within_the_cancellation_windo
     job = german_partner.run(start(operator))
     assert b"data-seconds-left" in operator.get(f"{EXPORTS}{job.id}/change/").content
 
-    fill(operator, f"{EXPORTS}{job.id}/cancel/")
+    submit_form(operator, f"{EXPORTS}{job.id}/cancel/")
 
     assert "no longer waiting" in text_of(operator.post(f"{EXPORTS}{job.id}/send_now/", follow=True))
     assert run_as("worker", run_once).woken == 0
@@ -171,12 +171,12 @@ def test_idempotent_retry_must_repeat_the_start_time(german_partner: GermanPartn
 def test_ambiguous_or_implausible_start_time_is_rejected(german_partner: GermanPartner, operator: RoleClient) -> None:
     for not_before in (f"{TOMORROW:%Y-%m-%dT%H:%M}", "2999-01-01T00:00:00Z", None):
         assert list(german_partner.post(not_before=not_before).json()["fields"]) == ["not_before"]
-    assert "This time is in the past." in text_of(fill(operator, START, not_before="2020-01-01T09:00"))
+    assert "This time is in the past." in text_of(submit_form(operator, START, not_before="2020-01-01T09:00"))
 
 
 def test_console_interprets_the_start_time_in_the_time_zone_of_the_user(operator: RoleClient) -> None:
     operator.cookies["timezone"] = "Asia/Tokyo"
-    review = fill(operator, START, not_before=f"{TOMORROW:%Y-%m-%dT%H:%M}")
+    review = submit_form(operator, START, not_before=f"{TOMORROW:%Y-%m-%dT%H:%M}")
 
     operator.post(START, fields_of(review) | {"confirmed": "yes"})
 

@@ -197,7 +197,7 @@ def test_failed_delta_counts_as_received_only_after_it_is_corrected_to_completed
     delete(series.recipient.tenant, TWO)
     assert export(series) == []
 
-    transitions.append_evidence(failed, decisions.proof(failed))
+    transitions.append_evidence(failed, decisions.build_partner_statement(failed))
     assert decisions.correct(reload(failed), Status.COMPLETED) is DecisionResult.RECORDED
 
     assert export(series) == ["000002,,gone"]

@@ -60,7 +60,7 @@ def test_identical_file_of_a_replacement_does_not_prove_that_the_fenced_original
 ) -> None:
     series = ExportSeries(partner, local_worker)
     with series.freeze() as original:
-        created = decisions.replacement(original)
+        created = decisions.request_replacement(original)
         assert isinstance(created, Created)
         series.deliver(created.job)
 

@@ -57,7 +57,7 @@ def deliver_created_at(series: ExportSeries, created_at: datetime = CREATED_AT) 
 
 
 def replace_export(job: ExportJob) -> ExportJob:
-    result = decisions.replacement(reload(job))
+    result = decisions.request_replacement(reload(job))
     assert isinstance(result, Created), result
     return result.job
 
@@ -227,5 +227,5 @@ def test_replacement_is_refused_after_an_incompatible_contract_change(
 
     assert series.run(replacement).status == Status.REJECTED
     assert ExportRejection.objects.get().reasons == [reason]
-    assert decisions.replacement(reload(original)) == ReplacementRefused(reason)
+    assert decisions.request_replacement(reload(original)) == ReplacementRefused(reason)
     assert series.recipient.list_files() == []

@@ -273,7 +273,7 @@ def test_identical_file_from_a_later_export_does_not_prove_that_an_earlier_expor
     with series.freeze() as frozen:
         later = series.deliver()
     run_as("worker", remote_file_checks.check_remote_files, [frozen], "test")
-    transitions.append_evidence(frozen, decisions.proof(frozen))
+    transitions.append_evidence(frozen, decisions.build_partner_statement(frozen))
 
     assert get_file_hash(frozen) == get_file_hash(later)
     assert conclude(frozen) is Conclusion.OUTCOME_UNKNOWN
@@ -285,7 +285,9 @@ def test_marker_file_is_never_published_after_its_attempt_has_been_fenced(
     series.change_contract(**DELTAS, **MARKER)
     with series.freeze("delivery.after_publish") as frozen:
         series.deliver()
-    transitions.append_evidence(frozen, decisions.proof(frozen).model_copy(update={"lacks_control_files": True}))
+    transitions.append_evidence(
+        frozen, decisions.build_partner_statement(frozen).model_copy(update={"lacks_control_files": True})
+    )
     series.poll()
     # A poll that read the evidence just before the fence was recorded must not publish either.
     monkeypatch.setattr(remote_file_checks, "are_control_files_missing", lambda _: True)
@@ -299,9 +301,9 @@ def test_export_to_a_sequential_destination_cannot_be_replaced_even_after_a_cont
 ) -> None:
     series.change_contract(**DELTAS)
     lost = series.run_and_lose_file()
-    assert decisions.replacement(lost) == ReplacementRefused(SEQUENTIAL)
+    assert decisions.request_replacement(lost) == ReplacementRefused(SEQUENTIAL)
     series.change_contract(only_changes=False, key_column="")
-    assert decisions.replacement(lost) == ReplacementRefused(SEQUENTIAL)
+    assert decisions.request_replacement(lost) == ReplacementRefused(SEQUENTIAL)
 
 
 def test_preexisting_acknowledgment_is_ignored_until_it_contains_file_hash(series: ExportSeries) -> None:

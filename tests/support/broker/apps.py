@@ -11,7 +11,7 @@ SOCKET_TIMEOUT_SECONDS = 0.3
 
 
 @contextmanager
-def publishing_to(url: str) -> Iterator[None]:
+def use_broker(url: str) -> Iterator[None]:
     """Publish this process's messages to the broker at `url` during the block."""
     other = Celery("contact-exports elsewhere", set_as_current=False)
     timeouts = {"socket_timeout": SOCKET_TIMEOUT_SECONDS, "socket_connect_timeout": SOCKET_TIMEOUT_SECONDS}

@@ -104,7 +104,7 @@ class Deployment:
 
 
 @contextmanager
-def deployed(stack: Stack, directory: Path, seed: int) -> Iterator[Deployment]:
+def run_deployment(stack: Stack, directory: Path, seed: int) -> Iterator[Deployment]:
     """Run a deployment for the duration of the block."""
     ports = {"database": stack.postgres.port, "broker": stack.broker.port, "partner": stack.partner.port, "web": 0}
     with ExitStack() as cleanup, pytest.MonkeyPatch.context() as patch:

@@ -127,16 +127,16 @@ def get_choices(response: Any, name: str, form_id: str = "action-form") -> list[
     return _parse_form(response, form_id).options.get(name, [])
 
 
-def fill(web_client: RoleClient, path: str, **values: object) -> Any:
+def submit_form(web_client: RoleClient, path: str, **values: object) -> Any:
     """Open a page and submit its form with the given values. Redirects are not followed."""
     opened = web_client.get(path)
     assert opened.status_code == 200, opened.status_code
     return web_client.post(path, {**fields_of(opened), **values})
 
 
-def confirm(web_client: RoleClient, path: str, **values: object) -> Any:
+def submit_and_confirm(web_client: RoleClient, path: str, **values: object) -> Any:
     """Submit a form and then its confirmation page."""
-    review_page = fill(web_client, path, **values)
+    review_page = submit_form(web_client, path, **values)
     assert review_page.status_code == 200, review_page.status_code
     assert "Check your answers" in text_of(review_page), text_of(review_page)
     return web_client.post(path, {**fields_of(review_page), "confirmed": "yes"})

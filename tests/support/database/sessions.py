@@ -39,7 +39,7 @@ def session(alias: str) -> Iterator[psycopg.Connection[Any]]:
         yield connection
 
 
-def run(connection: psycopg.Connection[Any], name: str, **params: Any) -> list[tuple[Any, ...]]:
+def run_statement(connection: psycopg.Connection[Any], name: str, **params: Any) -> list[tuple[Any, ...]]:
     """Run a registered statement on the given connection and return its rows."""
     return connection.execute(STATEMENTS[name].text.encode(), params).fetchall()
 

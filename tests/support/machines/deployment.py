@@ -45,7 +45,7 @@ class Deployment:
 
 
 @contextmanager
-def deployed(network: Network, broker_url: str, directory: Path) -> Iterator[Deployment]:
+def run_deployment(network: Network, broker_url: str, directory: Path) -> Iterator[Deployment]:
     """Start all processes, wait until they are ready, and kill them when the block exits."""
     launcher = Launcher(network, broker_url, directory)
     with ExitStack() as cleanup:

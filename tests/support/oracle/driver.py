@@ -216,7 +216,7 @@ class ApplicationDriver:
         choices = list_choices(self.contracts.get(index), contract)
         choice = BaselineChoice.NEW_LIST if is_new_list and choices else next(iter(choices), None)
         self.contracts[index] = contract
-        assert contracts.confirm(version, baseline=choice) is ApprovalResult.RECORDED
+        assert contracts.approve(version, baseline=choice) is ApprovalResult.RECORDED
         ConnectionTest.objects.all().delete()  # the next partner poll would spend most of its time on them
 
     def resend_all(self, index: int) -> None:
@@ -251,7 +251,7 @@ class ApplicationDriver:
 
     def create_replacement(self, job_id: UUID) -> UUID | None:
         """Create a replacement export and return its ID, or None if the application refuses."""
-        created = decisions.replacement(get_export(job_id))
+        created = decisions.request_replacement(get_export(job_id))
         return created.job.id if isinstance(created, Created) else None
 
     def run_export(self, index: int, job_id: UUID, outcome: Outcome) -> Result:

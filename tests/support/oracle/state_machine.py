@@ -33,7 +33,7 @@ from tests.support.oracle.model import (
     Values,
 )
 from tests.support.oracle.partner import ExportModel, Partner
-from tests.support.privacy import pass_retention_period
+from tests.support.privacy import expire_retention_period
 
 Option = TypeVar("Option")
 Operation = Callable[[], None]
@@ -228,7 +228,7 @@ class Oracle(RuleBasedStateMachine):
 
     def run_retention(self) -> None:
         """Age all exports past their retention period, and run the retention job."""
-        pass_retention_period()
+        expire_retention_period()
         for partner in self.partners:
             for export in partner.exports:
                 export.is_expired = export.status != "OutcomeUnknown"

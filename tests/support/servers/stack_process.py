@@ -62,7 +62,7 @@ class RunningCommand:
 
 
 @contextlib.contextmanager
-def serving(directory: Path, account: dict[str, Any] | None = None) -> Iterator[RunningCommand]:
+def run_stack(directory: Path, account: dict[str, Any] | None = None) -> Iterator[RunningCommand]:
     """Run the embedded servers in a child process during the block. Their state is stored in `directory`."""
     run = RunningCommand(*SERVERS, directory, account=account)
     try:
