@@ -311,7 +311,7 @@ class ExportJobManager(StatementManager[Model]):
         worker_id: str,
         outcome: Status,
         reason: FailureReason | None,
-        detail: str,
+        explanation: str,
         evidence: str | None = None,
     ) -> WriteResult:
         """Record the outcome of a delivery: `Completed`, `OutcomeUnknown`, or `Failed` with a `reason`.
@@ -325,7 +325,7 @@ class ExportJobManager(StatementManager[Model]):
             worker_id=worker_id,
             outcome=outcome.value,
             failure_reason=reason.value if reason else None,
-            detail=detail,
+            explanation=explanation,
             evidence=evidence,
         )
 

@@ -20,7 +20,6 @@ from exports.delivery.verdicts.evidence import AccessRevoked, Document, PartnerS
 from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, Verdict, evaluate
 from exports.failpoints import failpoint
 from exports.models import ExportAttemptEvent, ExportJob, Tenant
-from exports.outcome_detail import OutcomeDetail
 from exports.queries.delivery_case import load_case
 from exports.states import UNDELIVERED, EventKind, FailureReason, Status, WriteResult
 from reconciliation.conf import ALIAS
@@ -67,7 +66,7 @@ class Decision:
     """A user's decision about the outcome of an attempt.
 
     The decision is applied only if the export is still as the user saw it: its status is `found_status`, and its
-    attempt has `evidence_count` evidence records.
+    attempt has `evidence_count` evidence records. The functions that record the decision set its optional fields.
     """
 
     tenant_id: UUID
@@ -80,6 +79,9 @@ class Decision:
     decided_by: str
     evidence_ref: str
     reason: str
+    evidence_conclusion: Conclusion | None = None
+    justification: str | None = None
+    is_self_approved: bool = False
 
 
 def reconcile_outcome(decision: Decision, justification: str = "") -> DecisionResult:
@@ -87,7 +89,7 @@ def reconcile_outcome(decision: Decision, justification: str = "") -> DecisionRe
 
     Args:
         decision: The new status, and the export's state as the user saw it.
-        justification: Required if the evidence does not prove the new status. It is appended to the reason.
+        justification: Required if the evidence does not prove the new status.
     """
     job = find_export(decision.tenant_id, decision.job_id)
     if job is None:
@@ -98,15 +100,9 @@ def reconcile_outcome(decision: Decision, justification: str = "") -> DecisionRe
     is_proven = verdict is not None and STATUS_BY_CONCLUSION.get(verdict.conclusion) is decision.status
     if not is_proven and not justification.strip():
         return DecisionResult.AGAINST_EVIDENCE
-    if verdict is None:
-        proved = "The evidence cannot be evaluated."
-    elif verdict.conclusion is Conclusion.OUTCOME_UNKNOWN:
-        proved = "The evidence proves neither outcome."
-    else:
-        proved = f"The evidence proves {verdict.conclusion}."
-    note = f"{proved} {justification}".strip()
-    reason = f"{decision.reason} [{note}]"
-    return _record(replace(decision, reason=reason), EventKind.RECONCILED)
+    conclusion = verdict.conclusion if verdict else None
+    decision = replace(decision, evidence_conclusion=conclusion, justification=justification.strip() or None)
+    return _record(decision, EventKind.RECONCILED)
 
 
 def correct_outcome(decision: Decision) -> DecisionResult:
@@ -128,7 +124,7 @@ def correct_outcome(decision: Decision) -> DecisionResult:
     if reconciled is not None and reconciled.observed_by == decision.decided_by:
         if not job.tenant.allows_self_approval:
             return DecisionResult.SAME_USER
-        decision = replace(decision, reason=f"{decision.reason} [self-approved by the person who reconciled it]")
+        decision = replace(decision, is_self_approved=True)
     return _record(decision, EventKind.CORRECTED)
 
 
@@ -235,6 +231,8 @@ def _reconcile(decision: Decision) -> WriteResult:
         reconciled_by=decision.decided_by,
         evidence_ref=decision.evidence_ref,
         reason=decision.reason,
+        evidence_conclusion=decision.evidence_conclusion,
+        justification=decision.justification,
     )
 
 
@@ -251,6 +249,7 @@ def _correct(decision: Decision) -> WriteResult:
         evidence_ref=decision.evidence_ref,
         reason=decision.reason,
         allow_same_user=Tenant.objects.using(ALIAS).get(id=decision.tenant_id).allows_self_approval,
+        is_self_approved=decision.is_self_approved,
     )
 
 
@@ -260,13 +259,11 @@ def _read_result(decision: Decision, kind: EventKind) -> DecisionResult:
     job = ExportJob.objects.using(ALIAS).get(id=decision.job_id)
     events = ExportAttemptEvent.objects.using(ALIAS).filter(job_id=job.id, attempt_id=decision.attempt_id)
     event = events.filter(kind=kind).first()
-    expected = OutcomeDetail.for_decision(
-        decision.status,
-        decision.evidence_ref,
-        decision.reason,
-        corrected_from=decision.found_status if kind is EventKind.CORRECTED else None,
+    is_this_decision = event is not None and (
+        (event.observed_by, event.outcome, event.evidence_ref, event.explanation, event.justification)
+        == (decision.decided_by, decision.status, decision.evidence_ref, decision.reason, decision.justification)
     )
-    if event is not None and event.observed_by == decision.decided_by and event.detail == str(expected):
+    if is_this_decision:
         return DecisionResult.RECORDED
     if event is not None or job.status != decision.found_status:
         return DecisionResult.ALREADY_DECIDED

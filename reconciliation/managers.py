@@ -2,6 +2,7 @@
 
 from uuid import UUID
 
+from exports.delivery.verdicts.proof_rules import Conclusion
 from exports.managers import StatementManager
 from exports.models import ExportJob
 from exports.states import FailureReason, Status, WriteResult
@@ -81,6 +82,8 @@ class OutcomeManager(StatementManager[ExportJob]):
         reconciled_by: str,
         evidence_ref: str,
         reason: str,
+        evidence_conclusion: Conclusion | None = None,
+        justification: str | None = None,
     ) -> WriteResult:
         """Change an export from `OutcomeUnknown` to `Completed`, or to `Failed` with the reason `NotDelivered`.
 
@@ -96,6 +99,8 @@ class OutcomeManager(StatementManager[ExportJob]):
             reconciled_by=reconciled_by,
             evidence_ref=evidence_ref,
             reason=reason,
+            evidence_conclusion=evidence_conclusion.value if evidence_conclusion else None,
+            justification=justification,
         )
 
     def correct(
@@ -112,6 +117,7 @@ class OutcomeManager(StatementManager[ExportJob]):
         evidence_ref: str,
         reason: str,
         allow_same_user: bool,
+        is_self_approved: bool = False,
     ) -> WriteResult:
         """Correct an export's status from `Completed` to `Failed`, or the reverse.
 
@@ -133,6 +139,7 @@ class OutcomeManager(StatementManager[ExportJob]):
             evidence_ref=evidence_ref,
             reason=reason,
             allow_same_user=allow_same_user,
+            is_self_approved=is_self_approved,
         )
 
     def complete_acknowledged(

@@ -15,18 +15,26 @@ from django.utils.translation import gettext_lazy
 
 from exports.admin.formats import moment_tag, render_component
 from exports.admin.views import Notice
-from exports.models import AttemptProgress, CancellationRequest, DatabaseRewind, ExportJob, Hold, RewindScan
-from exports.outcome_detail import OutcomeDetail
+from exports.models import (
+    AttemptProgress,
+    CancellationRequest,
+    DatabaseRewind,
+    ExportAttemptEvent,
+    ExportJob,
+    Hold,
+    RewindScan,
+)
 from exports.queries.evidence_text import (
     describe_contradiction,
     describe_proof,
+    explain_outcome,
     failure_detail,
     format_actor,
     summarize_failure,
 )
 from exports.queries.history import History
 from exports.queries.holds import ActiveHold, Scope, scope_of
-from exports.states import CancellationOutcome, HoldCause, Status
+from exports.states import CancellationOutcome, EventKind, HoldCause, Status
 
 MAX_COUNTDOWN_SECONDS = 300
 """The longest wait that is shown as a countdown. For a longer wait, the start time is shown."""
@@ -355,13 +363,15 @@ def format_hold_target(hold: Hold) -> str:
             return _("All exports")
 
 
-def label_outcome(text: str) -> str:
-    """Replace the status codes in an event's `detail` text with console labels, such as "Delivered" for `Completed`.
+def label_outcome(event: ExportAttemptEvent) -> str:
+    """Describe the outcome that an event records with console labels, such as "Delivered" for `Completed`.
 
-    Text that does not begin with a status code is returned unchanged.
+    For an event without an outcome, return its `detail`.
     """
-    detail = OutcomeDetail.parse(text)
-    if not all(status in BADGES for status in detail.statuses):
-        return text
-    labels = " → ".join(str(BADGES[status].label) for status in detail.statuses)
-    return f"{labels}. {detail.explanation}"
+    if event.outcome is None:
+        return event.detail or ""
+    label = str(BADGES[event.outcome].label)
+    if event.kind == EventKind.CORRECTED:
+        previous = Status.FAILED if event.outcome == Status.COMPLETED else Status.COMPLETED
+        label = f"{BADGES[previous].label} → {label}"
+    return f"{label}. {explain_outcome(event)}"

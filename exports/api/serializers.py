@@ -17,7 +17,7 @@ from exports.api.selections import SelectionBody
 from exports.api.strict import IdField, PageQuery, RequestIdField, StrictSerializer
 from exports.contracts.versions import find_contract
 from exports.models import CancellationRequest, Destination, ExportAttemptEvent, ExportJob
-from exports.queries.evidence_text import failure_detail
+from exports.queries.evidence_text import failure_detail, format_detail
 from exports.queries.holds import ActiveHold, Scope, find_hold, find_holds
 from exports.queries.summaries import SelectionSerializer, attach_summaries
 from exports.states import CancellationOutcome, FeedKind, Status
@@ -276,7 +276,11 @@ class EventSerializer(serializers.ModelSerializer[ExportAttemptEvent]):
 
     class Meta:
         model = ExportAttemptEvent
-        exclude = ("job",)
+        fields = ("id", "attempt_id", "kind", "version", "worker_id", "observed_by", "detail", "recorded_at")
+
+    def to_representation(self, instance: ExportAttemptEvent) -> dict[str, Any]:
+        """Add the remark of a user's decision to `detail`."""
+        return super().to_representation(instance) | {"detail": instance.detail and format_detail(instance)}
 
 
 @extend_schema_field(_one_of(Status))

@@ -25,7 +25,7 @@ def update(columns: str) -> Privileges:
     return {"SELECT": ALL, "UPDATE": columns}
 
 
-EVENT = "job_id attempt_id kind observed_by detail recorded_at"
+EVENT = "job_id attempt_id kind observed_by detail recorded_at outcome explanation"
 WAKE_UP = "message_id kind job_id tenant_id created_at"
 CONTACT = (
     "external_id originals normalized has_invalid email_hashes known_email_hashes search_terms row_hash"
@@ -230,7 +230,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
     Role.ACKNOWLEDGER: {
         "export_jobs": update("status"),
         "deliveries": READ,
-        "export_attempt_events": insert(EVENT),
+        "export_attempt_events": insert(f"{EVENT} evidence_ref"),
         "tenants": READ,
         "authorized_files": READ,
         "destinations": update("polled_at"),
@@ -250,7 +250,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
     Role.RECONCILER: {
         "export_jobs": update("status failure_reason"),
         "deliveries": READ,
-        "export_attempt_events": insert(EVENT),
+        "export_attempt_events": insert(f"{EVENT} evidence_ref evidence_conclusion justification is_self_approved"),
         "cancellation_requests": READ,
         "tenants": READ,
         "authorized_files": READ,

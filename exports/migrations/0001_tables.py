@@ -129,7 +129,23 @@ CREATE TABLE export_attempt_events (
     worker_id    text,
     observed_by  text,
     detail       text,
-    recorded_at  timestamptz NOT NULL
+    recorded_at  timestamptz NOT NULL,
+    outcome              text,
+    explanation          text,
+    evidence_ref         text,
+    evidence_conclusion  text,
+    justification        text,
+    is_self_approved     boolean NOT NULL DEFAULT false,
+    CONSTRAINT ck_attempt_events_outcome CHECK (CASE
+        WHEN kind IN ('Finished', 'ResolvedByRecovery') THEN
+            outcome IN ('Completed', 'Failed', 'OutcomeUnknown') AND explanation IS NOT NULL AND evidence_ref IS NULL
+        WHEN kind IN ('Reconciled', 'Corrected') THEN
+            outcome IN ('Completed', 'Failed') AND num_nulls(explanation, evidence_ref) = 0
+        ELSE num_nonnulls(outcome, explanation, evidence_ref) = 0 END IS TRUE),
+    CONSTRAINT ck_attempt_events_decision CHECK (
+        (kind = 'Reconciled' OR num_nonnulls(evidence_conclusion, justification) = 0)
+        AND (kind = 'Corrected' OR NOT is_self_approved)
+        AND evidence_conclusion IN ('Completed', 'OutcomeUnknown', 'NotDelivered', 'FinalNameOccupied', 'OriginalDelivered'))
 );
 CREATE UNIQUE INDEX uq_attempt_transition ON export_attempt_events (job_id, attempt_id, kind)
     WHERE kind <> 'DeliveryEvidence';
@@ -857,6 +873,12 @@ class Migration(migrations.Migration):
                         ("observed_by", models.TextField(null=True)),
                         ("detail", models.TextField(null=True)),
                         ("recorded_at", models.DateTimeField()),
+                        ("outcome", models.TextField(null=True)),
+                        ("explanation", models.TextField(null=True)),
+                        ("evidence_ref", models.TextField(null=True)),
+                        ("evidence_conclusion", models.TextField(null=True)),
+                        ("justification", models.TextField(null=True)),
+                        ("is_self_approved", models.BooleanField(db_default=False)),
                     ],
                     options={
                         "verbose_name": "attempt event",

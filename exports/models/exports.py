@@ -126,7 +126,21 @@ class ExportAttemptEvent(StatementOwned):
     worker_id = models.TextField(null=True)
     observed_by = models.TextField(null=True)
     detail = models.TextField(null=True)
+    """A value or a message, depending on `kind`. Never parse a message: the fields below hold its parts."""
     recorded_at = models.DateTimeField()
+
+    outcome = models.TextField(null=True)
+    """The new status, in a `Finished`, `ResolvedByRecovery`, `Reconciled` or `Corrected` event."""
+    explanation = models.TextField(null=True)
+    """The reason for `outcome`."""
+    evidence_ref = models.TextField(null=True)
+    """The reference, such as a ticket number, that a reconciliation or correction cites."""
+    evidence_conclusion = models.TextField(null=True)
+    """What the evidence proved when a user reconciled the outcome, or None if it could not be evaluated."""
+    justification = models.TextField(null=True)
+    """The grounds for a user's reconciliation. Required unless the evidence proved the outcome."""
+    is_self_approved = models.BooleanField(db_default=False)
+    """Whether a correction was made by the user who had reconciled the attempt."""
 
     objects: ClassVar[AttemptEventManager[Self]] = AttemptEventManager()
 

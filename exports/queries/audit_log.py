@@ -7,10 +7,24 @@ that performs the action, so the log cannot miss the action.
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime
+from operator import itemgetter
 from typing import Any
 from uuid import UUID
 
-from django.db.models import Case, F, OuterRef, Q, QuerySet, Subquery, TextChoices, TextField, UUIDField, Value, When
+from django.db.models import (
+    BigIntegerField,
+    Case,
+    F,
+    OuterRef,
+    Q,
+    QuerySet,
+    Subquery,
+    TextChoices,
+    TextField,
+    UUIDField,
+    Value,
+    When,
+)
 from django.db.models.functions import Coalesce, Concat
 from django.utils.translation import gettext_lazy as _
 
@@ -42,6 +56,7 @@ class LogLine:
     """One entry of the audit log.
 
     `subject` names the affected object, such as a partner. `export_id` is set if the action concerned an export.
+    `decision` is the event of a reconciliation or correction.
     """
 
     at: datetime
@@ -50,11 +65,7 @@ class LogLine:
     subject: str
     note: str | None
     export_id: UUID | None
-
-    @property
-    def records_outcome(self) -> bool:
-        """Whether this entry is a reconciliation or correction, in which case `note` contains the recorded outcome."""
-        return self.what in _DECISIONS.values()
+    decision: models.ExportAttemptEvent | None
 
 
 def read_audit_log(scope: TenantScope, condition: Q, *, actor: str, category: str, limit: int) -> list[LogLine]:
@@ -67,7 +78,7 @@ def read_audit_log(scope: TenantScope, condition: Q, *, actor: str, category: st
         category: A `Category` value, or empty for all.
         limit: The maximum number of entries to return, and of rows to read from each table.
     """
-    lines = []
+    found: list[Any] = []
     for source_category, source in _list_sources():
         if category not in ("", source_category):
             continue
@@ -75,17 +86,26 @@ def read_audit_log(scope: TenantScope, condition: Q, *, actor: str, category: st
         if actor:
             is_export = source_category is Category.STARTS
             rows = rows.filter(who__in=match_creators(actor) if is_export else expand_actor_name(actor))
-        values = rows.values_list("at", "who", "what", "subject", "note", "export_id")
-        lines += [LogLine(*row) for row in values[:limit]]
-    return sorted(lines, key=lambda line: line.at, reverse=True)[:limit]
+        found += rows.values_list("at", "who", "what", "subject", "note", "export_id", "event_id")[:limit]
+    newest = sorted(found, key=itemgetter(0), reverse=True)[:limit]
+    decisions = models.ExportAttemptEvent.objects.in_bulk([row[-1] for row in newest if row[-1] is not None])
+    return [
+        LogLine(at, who, what, subject, note, export_id, decisions.get(event_id))
+        for at, who, what, subject, note, export_id, event_id in newest
+    ]
 
 
 def _select(rows: QuerySet[Any], **columns: Any) -> QuerySet[Any]:
-    """Annotate a queryset with the fields of `LogLine`, and with the tenant as `owner`.
+    """Annotate a queryset with the fields of `LogLine`, the tenant as `owner`, and a decision's `event_id`.
 
     Each value in `columns` is an expression or a field lookup string.
     """
-    defaults = {"at": "recorded_at", "note": "reason", "export_id": Value(None, UUIDField())}
+    defaults = {
+        "at": "recorded_at",
+        "note": "reason",
+        "export_id": Value(None, UUIDField()),
+        "event_id": Value(None, BigIntegerField()),
+    }
     expressions = {name: F(each) if isinstance(each, str) else each for name, each in (defaults | columns).items()}
     annotated: QuerySet[Any] = rows.annotate(**expressions)
     return annotated
@@ -160,7 +180,8 @@ def _list_reconciliation_sources() -> Iterator[QuerySet[Any]]:
         models.ExportAttemptEvent.objects.filter(observed_by__startswith=USER),
         who="observed_by",
         what=_label("kind", _DECISIONS, "Added evidence"),
-        note=Case(When(kind__in=list(_DECISIONS), then="detail")),
+        note=Value(None, TextField()),
+        event_id=Case(When(kind__in=list(_DECISIONS), then="id")),
         **_EXPORT_COLUMNS,
     )
     yield _select(

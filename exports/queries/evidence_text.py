@@ -9,8 +9,8 @@ from django.utils.translation import ngettext
 
 from exports.delivery.verdicts import evidence
 from exports.delivery.verdicts.facts import ExpectedFile, is_same_file
+from exports.delivery.verdicts.proof_rules import Conclusion
 from exports.models import ExportAttemptEvent, ExportJob
-from exports.outcome_detail import OutcomeDetail
 from exports.printable import make_printable
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.history import History, load_history
@@ -208,8 +208,7 @@ def describe_proof(history: History) -> str:
         )
     if transition.kind == EventKind.RECONCILED:
         return _("The partner acknowledged it.")
-    reason = OutcomeDetail.parse(transition.detail).explanation
-    return make_printable(_(reason)) if reason else ""
+    return make_printable(_(transition.explanation)) if transition.explanation else ""
 
 
 def is_user_decision(event: ExportAttemptEvent) -> bool:
@@ -219,7 +218,34 @@ def is_user_decision(event: ExportAttemptEvent) -> bool:
 
 def get_decision_reference(event: ExportAttemptEvent) -> str:
     """Return the evidence reference that a user entered when reconciling or correcting an export's outcome."""
-    return make_printable(OutcomeDetail.parse(event.detail).reference)
+    return make_printable(event.evidence_ref or "")
+
+
+def explain_outcome(event: ExportAttemptEvent) -> str:
+    """Return the reason for the outcome that an event records, with the reference and remark of a user's decision."""
+    reference = "" if event.evidence_ref is None else f"{event.evidence_ref}; "
+    return f"{reference}{event.explanation}{_format_remark(event)}"
+
+
+def format_detail(event: ExportAttemptEvent) -> str:
+    """Return an event's `detail`, followed by the remark of a user's decision."""
+    return f"{event.detail or ''}{_format_remark(event)}"
+
+
+def _format_remark(event: ExportAttemptEvent) -> str:
+    """Return a suffix that states what the evidence proved, or that a correction was self-approved."""
+    if event.is_self_approved:
+        return " [self-approved by the person who reconciled it]"
+    match event.evidence_conclusion:
+        case None if event.justification is None:
+            return ""
+        case None:
+            proved = "The evidence cannot be evaluated."
+        case Conclusion.OUTCOME_UNKNOWN:
+            proved = "The evidence proves neither outcome."
+        case conclusion:
+            proved = f"The evidence proves {conclusion}."
+    return f" [{proved} {event.justification}]" if event.justification else f" [{proved}]"
 
 
 class EvidenceSide(StrEnum):

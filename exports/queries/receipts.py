@@ -4,13 +4,21 @@ A receipt is built from the export's own records and the contract version of its
 not affect it. It contains no contact data, except values that a user entered in a filter condition.
 """
 
+from collections.abc import Callable
 from typing import TYPE_CHECKING, Any, Final
 
 from django.utils import timezone
 from rest_framework import serializers
 
 from exports.delivery.verdicts.evidence import AboutToPublish
-from exports.queries.evidence_text import describe_contradiction, describe_evidence, describe_proof, failure_detail
+from exports.models import ExportAttemptEvent
+from exports.queries.evidence_text import (
+    describe_contradiction,
+    describe_evidence,
+    describe_proof,
+    failure_detail,
+    format_detail,
+)
 from exports.queries.history import History
 from exports.queries.summaries import SelectionSerializer
 from exports.states import TERMINAL, EventKind, HoldCause, Status
@@ -19,6 +27,8 @@ if TYPE_CHECKING:
     _Serializer = serializers.Serializer[Any]
 else:
     _Serializer = serializers.Serializer  # generic to the type checker only
+
+EventFormatter = Callable[[ExportAttemptEvent], str]
 
 NO_RECEIPT: Final = "There is no receipt, because no delivery was authorized for this export."
 
@@ -99,10 +109,11 @@ class ReceiptSerializer(_Serializer):
     decisions = ReceiptRecordSerializer(many=True, help_text="Replaced, Released, Reconciled and Corrected.")
 
 
-def build_receipt(history: History) -> dict[str, Any] | None:
+def build_receipt(history: History, format_outcome: EventFormatter = format_detail) -> dict[str, Any] | None:
     """Return an export's delivery receipt, or None if delivery was never authorized.
 
-    The receipt has the structure of `ReceiptSerializer`, with times as UTC datetimes.
+    The receipt has the structure of `ReceiptSerializer`, with times as UTC datetimes. `format_outcome` describes
+    each reconciliation and correction.
     """
     job = history.job
     if job.delivery_authorized_at is None:
@@ -129,7 +140,7 @@ def build_receipt(history: History) -> dict[str, Any] | None:
         "outcome_recorded_at": history.since if job.status in TERMINAL else None,
         "issued_at": timezone.now(),
         "evidence": evidence,
-        "decisions": _list_decisions(history),
+        "decisions": _list_decisions(history, format_outcome),
     }
     return dict(ReceiptSerializer(source).data)
 
@@ -142,7 +153,7 @@ def _describe_server(history: History) -> dict[str, Any] | None:
     return {"terms": history.contract_version.terms, "host_keys": list(dict.fromkeys(host_keys))}
 
 
-def _list_decisions(history: History) -> list[dict[str, Any]]:
+def _list_decisions(history: History, format_outcome: EventFormatter) -> list[dict[str, Any]]:
     job = history.job
     replaced = {"at": job.created_at, "by": job.created_by, "kind": "Replaced", "description": job.replacement_reason}
     releases = [
@@ -156,7 +167,7 @@ def _list_decisions(history: History) -> list[dict[str, Any]]:
         if hold.cause == HoldCause.GUARD and hold.ended_at is not None
     ]
     outcomes = [
-        {"at": event.recorded_at, "by": event.observed_by, "kind": event.kind, "description": event.detail or ""}
+        {"at": event.recorded_at, "by": event.observed_by, "kind": event.kind, "description": format_outcome(event)}
         for event in history.attempt_events
         if event.kind in {EventKind.RECONCILED, EventKind.CORRECTED}
     ]

@@ -10,10 +10,12 @@ WITH finished AS (
       AND %(outcome)s::text IN ('Completed', 'Failed', 'OutcomeUnknown')
     RETURNING id, attempt_id),
 events AS (
-    INSERT INTO export_attempt_events (job_id, attempt_id, kind, observed_by, worker_id, detail, recorded_at)
-    SELECT id, attempt_id, kind, observed_by, worker_id, detail, clock_timestamp()
-    FROM finished, (VALUES ('DeliveryEvidence', %(worker_id)s::text, NULL, %(evidence)s::text),
-                           ('Finished', NULL, %(worker_id)s::text, %(detail)s::text))
-                   AS event (kind, observed_by, worker_id, detail)
+    INSERT INTO export_attempt_events (job_id, attempt_id, kind, observed_by, worker_id, outcome, explanation, detail,
+                                       recorded_at)
+    SELECT id, attempt_id, kind, observed_by, worker_id, outcome, explanation, detail, clock_timestamp()
+    FROM finished, (VALUES ('DeliveryEvidence', %(worker_id)s::text, NULL, NULL, NULL, %(evidence)s::text),
+                           ('Finished', NULL, %(worker_id)s::text, %(outcome)s::text, %(explanation)s::text,
+                            %(outcome)s::text || ': ' || %(explanation)s::text))
+                   AS event (kind, observed_by, worker_id, outcome, explanation, detail)
     WHERE detail IS NOT NULL)
 SELECT attempt_id FROM finished;

@@ -14,7 +14,6 @@ from django.db import connection
 from exports import metrics
 from exports.delivery.verdicts.evidence import Evidence, encode
 from exports.delivery.verdicts.proof_rules import Conclusion, Verdict
-from exports.outcome_detail import OutcomeDetail
 from exports.states import FailureReason, Status
 from exports.worker.attempt import Attempt
 from exports.worker.preparing import Prepared, prepare
@@ -78,9 +77,8 @@ def _record(attempt: Attempt, verdict: Verdict, evidence: Evidence | None) -> No
             attempt.append(evidence)
         return
     status, reason = get_status(verdict.conclusion)
-    detail = str(OutcomeDetail(status, verdict.reason))
     last = None if evidence is None else encode(evidence)
-    written = attempt.writes.finish_delivery(status, reason, detail, last)
+    written = attempt.writes.finish_delivery(status, reason, verdict.reason, last)
     logger.info("delivery_ended", extra={"outcome": status, "proof": verdict.proof, "written": written})
 
 

@@ -172,7 +172,7 @@ class AttemptWrites:
         )
 
     def finish_delivery(
-        self, outcome: Status, reason: FailureReason | None, detail: str, evidence: str | None = None
+        self, outcome: Status, reason: FailureReason | None, explanation: str, evidence: str | None = None
     ) -> FinalWriteResult:
         """Move the export from `Delivering` to `outcome`. The evidence is stored even if the transition is refused."""
         results: list[WriteResult] = []
@@ -184,7 +184,7 @@ class AttemptWrites:
                 worker_id=self.worker_id,
                 outcome=outcome,
                 reason=reason,
-                detail=detail,
+                explanation=explanation,
                 evidence=evidence,
             )
             results.append(written)

@@ -124,7 +124,7 @@ def _read_evidence(job: ExportJob) -> tuple[tuple[EvidenceSide, str, datetime], 
 
 def describe_decision(event: ExportAttemptEvent) -> SafeString:
     """Describe an earlier reconciliation or correction."""
-    detail = label_outcome(event.detail or "")
+    detail = label_outcome(event)
     return format_html("{} {}: {}", format_actor(event.observed_by), time_tag(event.recorded_at), detail)
 
 

@@ -20,8 +20,9 @@ completed AS (
     FROM evaluated
     WHERE j.id = evaluated.id
     RETURNING j.id, j.attempt_id, j.status)
-INSERT INTO export_attempt_events (job_id, attempt_id, kind, observed_by, detail, recorded_at)
-SELECT id, attempt_id, 'Reconciled', %(reconciled_by)s::text,
+INSERT INTO export_attempt_events (job_id, attempt_id, kind, observed_by, outcome, evidence_ref, explanation,
+                                   detail, recorded_at)
+SELECT id, attempt_id, 'Reconciled', %(reconciled_by)s::text, status, %(evidence_ref)s::text, %(reason)s::text,
        status || ': ' || %(evidence_ref)s::text || '; ' || %(reason)s::text, clock_timestamp()
 FROM completed
 RETURNING attempt_id;

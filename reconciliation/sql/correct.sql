@@ -28,8 +28,10 @@ corrected AS (
     FROM evaluated
     WHERE j.id = evaluated.id
     RETURNING j.id, j.attempt_id, j.status)
-INSERT INTO export_attempt_events (job_id, attempt_id, kind, observed_by, detail, recorded_at)
-SELECT id, attempt_id, 'Corrected', %(corrected_by)s::text,
+INSERT INTO export_attempt_events (job_id, attempt_id, kind, observed_by, outcome, evidence_ref, explanation,
+                                   is_self_approved, detail, recorded_at)
+SELECT id, attempt_id, 'Corrected', %(corrected_by)s::text, status, %(evidence_ref)s::text, %(reason)s::text,
+       %(is_self_approved)s::boolean,
        %(recorded_status)s::text || ' to ' || status || ': ' || %(evidence_ref)s::text || '; ' || %(reason)s::text,
        clock_timestamp()
 FROM corrected

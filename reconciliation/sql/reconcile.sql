@@ -22,8 +22,10 @@ reconciled AS (
     FROM evaluated
     WHERE j.id = evaluated.id
     RETURNING j.id, j.attempt_id, j.status)
-INSERT INTO export_attempt_events (job_id, attempt_id, kind, observed_by, detail, recorded_at)
-SELECT id, attempt_id, 'Reconciled', %(reconciled_by)s::text,
+INSERT INTO export_attempt_events (job_id, attempt_id, kind, observed_by, outcome, evidence_ref, explanation,
+                                   evidence_conclusion, justification, detail, recorded_at)
+SELECT id, attempt_id, 'Reconciled', %(reconciled_by)s::text, status, %(evidence_ref)s::text, %(reason)s::text,
+       %(evidence_conclusion)s::text, %(justification)s::text,
        status || ': ' || %(evidence_ref)s::text || '; ' || %(reason)s::text, clock_timestamp()
 FROM reconciled
 RETURNING attempt_id;

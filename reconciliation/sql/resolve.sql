@@ -19,8 +19,8 @@ resolved AS (
     FROM evaluated
     WHERE j.id = evaluated.id
     RETURNING j.id, j.attempt_id, j.status)
-INSERT INTO export_attempt_events (job_id, attempt_id, kind, observed_by, detail, recorded_at)
-SELECT id, attempt_id, 'ResolvedByRecovery', %(recovery_run_id)s::text,
+INSERT INTO export_attempt_events (job_id, attempt_id, kind, observed_by, outcome, explanation, detail, recorded_at)
+SELECT id, attempt_id, 'ResolvedByRecovery', %(recovery_run_id)s::text, status, %(evidence_summary)s::text,
        status || ': ' || %(evidence_summary)s::text, clock_timestamp()
 FROM resolved
 RETURNING attempt_id;

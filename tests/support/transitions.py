@@ -96,7 +96,7 @@ def finish(
         worker_id=WORKER_ID,
         outcome=outcome,
         reason=reason,
-        detail=f"{outcome}: {summary}",
+        explanation=summary,
     )
     assert written is WriteResult.APPLIED
     return reload(job)

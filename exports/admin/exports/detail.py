@@ -28,7 +28,7 @@ from exports.admin.exports.action_page import (
 from exports.admin.exports.timeline import build_stages, build_timeline
 from exports.admin.lists import CURSOR_VAR, PAGE_SIZE
 from exports.admin.selections import describe_selection
-from exports.admin.status_text import DISPUTED, StatusText, describe_next, describe_page_status
+from exports.admin.status_text import DISPUTED, StatusText, describe_next, describe_page_status, label_outcome
 from exports.admin.system.holds import end_links
 from exports.admin.views import Notice, render_page
 from exports.contacts.fields import get_fields
@@ -170,10 +170,11 @@ def receipt_view(request: HttpRequest, job_id: str) -> HttpResponse:
     job = get_export_or_404(request, job_id)
     title = _("Delivery receipt")
     history = load_history(job)
-    receipt = build_receipt(history)
+    as_json = request.GET.get("format") == "json"
+    receipt = build_receipt(history) if as_json else build_receipt(history, label_outcome)
     if receipt is None:
         return render_export_notice(request, job, title, Notice("grey", NO_RECEIPT), status=409)
-    if request.GET.get("format") == "json":
+    if as_json:
         content = JSONRenderer().render(receipt, renderer_context={"indent": 2})
         headers = {"Content-Disposition": f'attachment; filename="receipt-{job.id}.json"'}
         return HttpResponse(content, content_type="application/json", headers=headers)

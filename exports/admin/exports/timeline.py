@@ -91,7 +91,7 @@ def _describe(event: ExportAttemptEvent, history: History) -> Entry:
             return Entry(at, _("Queued again; the attempt does not count"))
         case EventKind.DELIVERY_AUTHORIZED | EventKind.STOPPED:
             return Entry(at, str(TITLES[kind]))
-    return Entry(at, str(TITLES[kind]), actor, label_outcome(make_printable(event.detail or "")))
+    return Entry(at, str(TITLES[kind]), actor, make_printable(label_outcome(event)))
 
 
 @dataclass(frozen=True, slots=True)

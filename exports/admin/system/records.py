@@ -15,6 +15,7 @@ from exports.admin.lists import ConsoleAdmin, paginate
 from exports.admin.views import ConsoleView
 from exports.models import CancellationRequest, Delivery, ExportAttemptEvent, OutboxMessage
 from exports.printable import make_printable
+from exports.queries.evidence_text import format_detail
 from exports.queries.exports import as_uuid
 from exports.queries.keyset import Keyset
 
@@ -68,12 +69,12 @@ class ExportAttemptEventAdmin(ConsoleAdmin):
     @admin.display(description=gettext_lazy("detail"))
     def summary(self, event: ExportAttemptEvent) -> str:
         """Show the beginning of the event's `detail` text."""
-        return make_printable(event.detail or "", MAX_SUMMARY_LENGTH)
+        return make_printable(format_detail(event), MAX_SUMMARY_LENGTH)
 
     @admin.display(description=gettext_lazy("detail"))
     def full_detail(self, event: ExportAttemptEvent) -> SafeString:
         """Show the event's full `detail` text, with control characters escaped."""
-        return render_component("raw_text", text=make_printable(event.detail or "", MAX_DETAIL_LENGTH))
+        return render_component("raw_text", text=make_printable(format_detail(event), MAX_DETAIL_LENGTH))
 
     @admin.display(description=gettext_lazy("recorded"))
     def recorded(self, event: ExportAttemptEvent) -> SafeString:

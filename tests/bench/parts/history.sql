@@ -80,11 +80,15 @@ SELECT id, 1, '["The partner is disabled."]', created_at + interval '1 second' F
 
 -- About 1 percent of delivered exports had an earlier attempt that recovery requeued, and about 1 percent were reconciled.
 -- A few have evidence that arrived after the outcome.
-INSERT INTO export_attempt_events (job_id, attempt_id, kind, version, worker_id, observed_by, detail, recorded_at)
+INSERT INTO export_attempt_events (job_id, attempt_id, kind, version, worker_id, observed_by, detail, recorded_at,
+                                   outcome, explanation, evidence_ref)
 SELECT j.id, CASE WHEN e.after < 1 THEN md5('lost ' || j.id)::uuid ELSE j.attempt_id END, e.kind,
        CASE e.kind WHEN 'Claimed' THEN 1 END,
        CASE WHEN e.kind <> 'DeliveryEvidence' THEN j.claimed_by END,
-       CASE WHEN e.kind = 'DeliveryEvidence' THEN j.claimed_by END, e.detail, j.created_at + e.after * interval '1 second'
+       CASE WHEN e.kind = 'DeliveryEvidence' THEN j.claimed_by END, e.detail, j.created_at + e.after * interval '1 second',
+       CASE WHEN e.kind IN ('Finished', 'Reconciled') THEN j.status END,
+       CASE e.kind WHEN 'Finished' THEN 'as it was seen' WHEN 'Reconciled' THEN 'received' END,
+       CASE e.kind WHEN 'Reconciled' THEN 'ticket 7' END
 FROM export_jobs j CROSS JOIN LATERAL (VALUES
     (0.2, CASE WHEN j.expected_file_sha256 > '\xfd' THEN 'Claimed' END, NULL),
     (0.4, CASE WHEN j.expected_file_sha256 > '\xfd' THEN 'RequeuedByRecovery' END,

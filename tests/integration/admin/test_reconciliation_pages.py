@@ -19,7 +19,7 @@ from tests.support import decisions, transitions
 from tests.support.console.pages import fields_of, fill, signed_in, text_of
 from tests.support.constants import ALIASES, CONTENT, SHA256
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
-from tests.support.factories import DestinationFactory, ExportFactory, UserFactory
+from tests.support.factories import CallerFactory, DestinationFactory, ExportFactory, UserFactory
 from tests.support.queries import reload
 from tests.support.routing import RoleClient
 
@@ -98,12 +98,38 @@ def test_reconciliation_is_recorded_once_with_user_and_reason(
     assert (first.status_code, second.status_code, status_of(job)) == (302, 409, Status.COMPLETED)
     event = ExportAttemptEvent.objects.get(job_id=job.id, kind=EventKind.RECONCILED)
     assert event.observed_by == "user:rita"
-    assert str(event.detail).startswith(
-        "Completed: ticket 7; the partner found the file [The evidence proves Completed.]"
-    )
+    assert event.detail == "Completed: ticket 7; the partner found the file"
+    assert (event.outcome, event.evidence_conclusion, event.justification) == ("Completed", "Completed", None)
+    assert "the partner found the file [The evidence proves Completed.]" in text_of(second)
     assert "Only an unknown outcome can be reconciled." in text_of(second)
     assert "rita now: Delivered. ticket 7" in text_of(second)
     assert "Delivered. rita confirmed it: ticket 7." in text_of(staff.get(get_url(job, "change")))
+
+
+def test_decisions_are_shown_in_full_if_their_references_contain_separators(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = create_proven_export(approved_destination)
+    reference = "ticket 7; mail: Ann to Bob"
+    reconciled = f"{reference}; the partner found the file [The evidence proves Completed.]"
+    corrected = "ticket 9; ticket 10; the partner never had it"
+
+    fill(staff, get_url(job), **ARRIVED | {"evidence_ref": reference})
+    assert f"rita confirmed it: {reference}." in text_of(staff.get(get_url(job, "change")))
+    decisions.correct(reload(job), evidence_ref="ticket 9; ticket 10", reason="the partner never had it")
+    assert "recorded that it did not arrive: ticket 9; ticket 10." in text_of(staff.get(get_url(job, "change")))
+
+    administrator = signed_in(UserFactory.create(tenants=[job.tenant], role="Export administrators"))
+    for url in (get_url(job, "change"), get_url(job, "receipt"), "/admin/audit-log/"):
+        shown = text_of(administrator.get(url))
+        assert f"Delivered. {reconciled}" in shown, url
+        assert f"Delivered → Failed. {corrected}" in shown, url
+    details = [f"Completed: {reconciled}", f"Completed to Failed: {corrected}"]
+    receipt = staff.get(get_url(job, "receipt"), {"format": "json"}).json()
+    assert [each["description"] for each in receipt["decisions"]] == details
+    caller = CallerFactory.create(tenants=[job.tenant], scopes=["view"])
+    events = caller.get(f"{job.id}/events/").json()["results"]
+    assert [each["detail"] for each in events[-2:]] == details
 
 
 def test_proven_outcome_is_reconciled_without_further_input(

@@ -16,6 +16,7 @@ from exports.operations.audit import RULES
 from exports.states import Status
 from tests.support import valid_histories
 from tests.support.audit import run_audit
+from tests.support.database.guards import get_outcome_columns
 from tests.support.factories import DestinationFactory
 
 History = Callable[[Destination], ExportJob]
@@ -37,9 +38,10 @@ def status(name: str, reason: str = "NULL") -> str:
 
 
 def event(kind: str, attempt: str = "%(attempt)s") -> str:
+    columns = {"kind": kind} | get_outcome_columns(kind)
     return (
-        "INSERT INTO export_attempt_events (job_id, attempt_id, kind, recorded_at)"
-        f" VALUES (%(job)s, {attempt}, '{kind}', clock_timestamp())"
+        f"INSERT INTO export_attempt_events (job_id, attempt_id, {', '.join(columns)}, recorded_at)"
+        f" VALUES (%(job)s, {attempt}, {', '.join(map(repr, columns.values()))}, clock_timestamp())"
     )
 
 
@@ -216,10 +218,7 @@ VIOLATIONS: dict[str, list[tuple[History, str]]] = {
         )
     ],
     "impossible_history": [
-        (
-            valid_histories.running,
-            f"{EVENT} VALUES (%(job)s, %(attempt)s, 'Reconciled', 'Completed: x', clock_timestamp())",
-        ),
+        (valid_histories.running, event("Reconciled")),
         (valid_histories.running, event("Finished")),
         (valid_histories.running, event("ResolvedByRecovery")),
         (valid_histories.running, event("Corrected")),
@@ -247,7 +246,7 @@ VIOLATIONS: dict[str, list[tuple[History, str]]] = {
             valid_histories.unknown_by_recovery,
             (
                 f"{EVENT} VALUES (%(job)s, %(attempt)s, 'DeliveryEvidence', '{{\"kind\":\"about_to_publish\"}}',"
-                " clock_timestamp()); UPDATE export_attempt_events SET detail = 'Failed: nothing was published'"
+                " clock_timestamp()); UPDATE export_attempt_events SET outcome = 'Failed'"
                 " WHERE job_id = %(job)s AND kind = 'ResolvedByRecovery'"
             ),
         ),
@@ -284,8 +283,9 @@ VIOLATIONS: dict[str, list[tuple[History, str]]] = {
     "replacement_authorized_after_original": [
         (
             valid_histories.delivering_replacement,
-            f"""{EVENT} SELECT o.id, o.attempt_id, 'Corrected', 'Failed to Completed: x; y',
-                           r.delivery_authorized_at - interval '1 ms'
+            """INSERT INTO export_attempt_events (job_id, attempt_id, kind, outcome, evidence_ref, explanation,
+                                                  recorded_at)
+            SELECT o.id, o.attempt_id, 'Corrected', 'Completed', 'x', 'y', r.delivery_authorized_at - interval '1 ms'
             FROM export_jobs r JOIN export_jobs o ON o.id = r.replaces_job_id WHERE r.id = %(job)s""",
         ),
     ],

@@ -44,14 +44,41 @@ def test_each_role_can_insert_only_its_permitted_event_kinds_under_production_gr
     another = row | {"attempt_id": uuid.uuid4()}
     writers = {Role.WORKER, Role.ACKNOWLEDGER, Role.RECONCILER}
     results = {kind: sandbox.attempt(role, insert_event(another, kind)) for kind in EventKind}
-    refused = FORBIDDEN_KIND if role in writers else DENIED
-    assert results == {kind: OK if role in EVENT_WRITERS[kind] else refused for kind in EventKind}
+    refused = dict.fromkeys(EventKind, FORBIDDEN_KIND if role in writers else DENIED)
+    if role is Role.WORKER:  # These kinds require `evidence_ref`, which the worker may not write.
+        refused |= {EventKind.RECONCILED: DENIED, EventKind.CORRECTED: DENIED}
+    assert results == {kind: OK if role in EVENT_WRITERS[kind] else refused[kind] for kind in EventKind}
 
 
 def test_unknown_event_kind_violates_check_constraint(sandbox: Sandbox) -> None:
     row = job(Status.RUNNING)
     sandbox.seed(row)
     assert sandbox.attempt(Role.WORKER, insert_event(row, "Invented")) == CHECK_VIOLATED
+
+
+@pytest.mark.parametrize(
+    ("kind", "columns"),
+    [
+        ("Finished", {"outcome": None}),
+        ("Finished", {"outcome": "Stopped"}),
+        ("Finished", {"evidence_ref": "ticket 1"}),
+        ("ResolvedByRecovery", {"explanation": None}),
+        ("Reconciled", {"outcome": "OutcomeUnknown"}),
+        ("Reconciled", {"evidence_ref": None}),
+        ("Reconciled", {"evidence_conclusion": "Invented"}),
+        ("Reconciled", {"is_self_approved": True}),
+        ("Corrected", {"explanation": None}),
+        ("Corrected", {"evidence_conclusion": "Completed"}),
+        ("Corrected", {"justification": "seen"}),
+        ("Stopped", {"outcome": "Completed"}),
+        ("DeliveryEvidence", {"explanation": "seen"}),
+    ],
+)
+def test_outcome_columns_must_match_the_event_kind(sandbox: Sandbox, kind: str, columns: dict[str, Any]) -> None:
+    row = job(Status.RUNNING)
+    sandbox.seed(row)
+    assert sandbox.attempt(Role.OWNER, insert_event(row, kind, **columns)) == CHECK_VIOLATED
+    assert sandbox.attempt(Role.OWNER, insert_event(row, kind)) == OK
 
 
 def _request(row: Row, request_id: uuid.UUID, outcome: str) -> tuple[str, list[Any]]:

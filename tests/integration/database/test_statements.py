@@ -18,10 +18,7 @@ PERMITTED_TO_OTHERS = {
     ("lock_for_cancellation", Role.RECONCILER),
     ("record_publishing", Role.ACKNOWLEDGER),
     ("record_publishing", Role.RECONCILER),
-    ("reconcile", Role.WORKER),
-    ("correct", Role.WORKER),
     ("wake_waiting", Role.API),
-    ("complete_acknowledged", Role.WORKER),
     ("complete_acknowledged", Role.RECONCILER),
 }
 """The (SQL statement, database role) pairs in which the role can run a statement that is meant for other roles.

@@ -9,10 +9,12 @@ from django.db import DatabaseError, IntegrityError, connections
 
 from exports import failpoints
 from exports.models import ExportAttemptEvent, ExportJob
+from exports.queries.evidence_text import format_detail
 from exports.states import EventKind, Status
 from reconciliation.actions import DecisionResult, add_evidence, correct_outcome, reconcile_outcome
 from tests.support import decisions, transitions
 from tests.support.constants import ALIASES
+from tests.support.database.guards import insert_event
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import get_attempt_id, get_event_kinds, reload
@@ -61,10 +63,7 @@ def test_attempt_can_be_reconciled_only_once() -> None:
     assert decisions.reconcile(job) is DecisionResult.RECORDED
     assert decisions.reconcile(job, Status.FAILED, decided_by=decisions.CORRECTOR) is DecisionResult.ALREADY_DECIDED
     with pytest.raises(IntegrityError, match="uq_attempt_transition"), connections["reconciliation"].cursor() as cursor:
-        cursor.execute(
-            "INSERT INTO export_attempt_events (job_id, attempt_id, kind, recorded_at) VALUES (%s, %s, %s, now())",
-            [job.id, job.attempt_id, "Reconciled"],
-        )
+        cursor.execute(*insert_event({"id": job.id, "attempt_id": job.attempt_id}, "Reconciled"))
 
 
 @pytest.mark.parametrize(("status", "reason"), [("Failed", None), ("Completed", "NotDelivered")])
@@ -102,8 +101,9 @@ def test_reconciling_without_proof_requires_a_justification() -> None:
     assert decisions.reconcile(job, justification=" ") is DecisionResult.AGAINST_EVIDENCE
     assert reload(job).status == Status.OUTCOME_UNKNOWN
     assert decisions.reconcile(job, justification="I saw the file myself") is DecisionResult.RECORDED
-    detail = str(get_event(job, EventKind.RECONCILED).detail)
-    assert "[The evidence proves neither outcome. I saw the file myself]" in detail
+    event = get_event(job, EventKind.RECONCILED)
+    assert (event.evidence_conclusion, event.justification) == ("OutcomeUnknown", "I saw the file myself")
+    assert "[The evidence proves neither outcome. I saw the file myself]" in format_detail(event)
 
 
 def test_reconciling_with_proof_needs_no_justification() -> None:
@@ -128,6 +128,8 @@ def test_second_of_two_concurrent_reconciliations_reports_that_the_outcome_is_al
             reconciled_by=decisions.RECONCILER,
             evidence_ref="ticket 7",
             reason="it never came",
+            evidence_conclusion="OutcomeUnknown",
+            justification="the partner said so",
         )
         second = Background(lambda: decisions.reconcile(job, decided_by=decisions.CORRECTOR))
         wait_until_blocked_by(first)
@@ -188,7 +190,7 @@ def test_user_can_correct_their_own_reconciliation_only_if_the_tenant_allows_sel
     job.tenant.allows_self_approval = True
     job.tenant.save()
     assert decisions.correct(completed, decided_by=decisions.RECONCILER) is DecisionResult.RECORDED
-    detail = str(get_event(job, EventKind.CORRECTED).detail)
+    detail = format_detail(get_event(job, EventKind.CORRECTED))
     assert detail.endswith("[self-approved by the person who reconciled it]")
 
 

@@ -22,6 +22,7 @@ from exports.states import Authorization, FailureReason, Status
 from reconciliation.actions import DecisionResult, count_evidence
 from tests.support import decisions, transitions
 from tests.support.constants import ALIASES
+from tests.support.database.guards import insert_event
 from tests.support.database.sessions import Background, run, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory, OverwriteAgreementFactory
 from tests.support.queries import get_terms, reload
@@ -170,6 +171,7 @@ def _correction(job: ExportJob) -> dict[str, Any]:
         "evidence_ref": "ticket 8",
         "reason": "late evidence",
         "allow_same_user": False,
+        "is_self_approved": False,
     }
 
 
@@ -263,11 +265,9 @@ def test_replacement_is_not_authorized_after_original_is_reconciled_as_completed
     with session(alias) as completing:
         completing.execute("BEGIN")
         completing.execute("UPDATE export_jobs SET status = 'Completed' WHERE id = %s", [original.id])
-        completing.execute(
-            "INSERT INTO export_attempt_events (job_id, attempt_id, kind, observed_by, recorded_at)"
-            " VALUES (%s, %s, 'Reconciled', %s, clock_timestamp())",
-            [original.id, original.attempt_id, by],
-        )
+        row = {"id": original.id, "attempt_id": original.attempt_id}
+        statement, parameters = insert_event(row, "Reconciled", observed_by=by)
+        completing.execute(statement.encode(), parameters)
         completing.execute("COMMIT")
     assert transitions.authorize(job, destination) is Authorization.ORIGINAL_COMPLETED
 

@@ -343,7 +343,7 @@ def test_writes_of_superseded_attempt_are_refused(destination: Destination) -> N
         worker_id="worker:test",
         outcome=Status.COMPLETED,
         reason=None,
-        detail="Completed: late",
+        explanation="late",
     )
     failed = jobs.finish_failed(
         job_id=job.id,

@@ -96,13 +96,23 @@ def update_job(row: Row, changes: Mapping[str, Any]) -> tuple[Any, list[Any]]:
     return statement, [*changes.values(), row["id"]]
 
 
-def insert_event(row: Row, kind: str) -> tuple[str, list[Any]]:
+def get_outcome_columns(kind: str) -> dict[str, str]:
+    """Return valid values for the outcome columns that an event of the given kind requires."""
+    if kind in {"Finished", "ResolvedByRecovery"}:
+        return {"outcome": "Completed", "explanation": "seen"}
+    if kind in {"Reconciled", "Corrected"}:
+        return {"outcome": "Completed", "explanation": "seen", "evidence_ref": "ticket 1"}
+    return {}
+
+
+def insert_event(row: Row, kind: str, **columns: Any) -> tuple[str, list[Any]]:
     """Return the SQL and parameters that insert an event for the export's current attempt."""
+    values = {"job_id": row["id"], "attempt_id": row["attempt_id"], "kind": kind} | get_outcome_columns(kind) | columns
     statement = (
-        "INSERT INTO export_attempt_events (job_id, attempt_id, kind, recorded_at)"
-        " VALUES (%s, %s, %s, clock_timestamp())"
+        f"INSERT INTO export_attempt_events ({', '.join(values)}, recorded_at)"
+        f" VALUES ({', '.join(['%s'] * len(values))}, clock_timestamp())"
     )
-    return statement, [row["id"], row["attempt_id"], kind]
+    return statement, list(values.values())
 
 
 def get_sqlstate(session: psycopg.Connection[Any], statement: Any) -> str:

@@ -83,6 +83,7 @@ def _values(call: Call) -> dict[str, Any]:
         "recorded_status": call.recorded.value,
         "failure_reason": call.reason and call.reason.value,
         "allow_same_user": call.allow_same_user,
+        "is_self_approved": False,
         "for_seconds": None,
         "has_new_host_key": False,
         "deadline_seconds": call.deadline_seconds,
@@ -102,6 +103,9 @@ def _texts(call: Call) -> dict[str, Any]:
         "detail": ABOUT_TO_PUBLISH
         if call.evidence.startswith(ABOUT_TO_PUBLISH)
         else f"{call.to.value}: {call.evidence}",
+        "explanation": call.evidence,
+        "evidence_conclusion": None,
+        "justification": None,
         "evidence_summary": call.evidence,
         "evidence_ref": call.evidence,
         "evidence": None,

@@ -150,6 +150,7 @@ class Event:
     observed_by: str | None = None
     detail: str | None = None
     version: int | None = None
+    outcome: Status | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -168,6 +169,10 @@ class History:
     def _ends(self, kind: EventKind, detail: str | None = None, **changes: object) -> Self:
         assert self.job.attempt is not None
         return self._with(Event(self.job.attempt, kind, ANNA, detail), **changes)
+
+    def _concludes(self, kind: EventKind, to: Status, **changes: object) -> Self:
+        assert self.job.attempt is not None
+        return self._with(Event(self.job.attempt, kind, ANNA, outcome=to), status=to, **changes)
 
     def changed(self, **changes: object) -> Self:
         """Return a copy of this export history with the given columns changed. No event is added."""
@@ -228,20 +233,19 @@ class History:
 
     def finished(self, to: Status, reason: FailureReason | None = None) -> Self:
         """Return a copy of this export history in which the worker recorded the delivery's outcome."""
-        return self._ends(EventKind.FINISHED, f"{to}: seen", status=to, reason=reason, lease=Lease.NONE)
+        return self._concludes(EventKind.FINISHED, to, reason=reason, lease=Lease.NONE)
 
     def resolved(self, to: Status) -> Self:
         """Return a copy of this export history in which recovery recorded the delivery's outcome."""
-        return self._ends(EventKind.RESOLVED_BY_RECOVERY, f"{to}: seen", status=to, lease=Lease.NONE)
+        return self._concludes(EventKind.RESOLVED_BY_RECOVERY, to, lease=Lease.NONE)
 
     def reconciled(self, to: Status, reason: FailureReason | None = None) -> Self:
         """Return a copy of this export history in which the user `ANNA` reconciled the unknown outcome."""
-        return self._ends(EventKind.RECONCILED, f"{to}: seen", status=to, reason=reason, reconciled_by=ANNA)
+        return self._concludes(EventKind.RECONCILED, to, reason=reason, reconciled_by=ANNA)
 
     def corrected(self, to: Status, reason: FailureReason | None = None) -> Self:
         """Return a copy of this export history in which the user `ANNA` corrected the outcome."""
-        detail = f"{self.job.status} to {to}: seen"
-        return self._ends(EventKind.CORRECTED, detail, status=to, reason=reason, corrected=True)
+        return self._concludes(EventKind.CORRECTED, to, reason=reason, corrected=True)
 
     def about_to_publish(self) -> Self:
         """Return a copy of this export history in which the worker recorded that it is about to publish the file."""

@@ -117,7 +117,8 @@ def _inserts(histories: list[History]) -> Iterable[str]:
     yield _insert("deliveries", (f"{_ours(job)}, '{key_of(job.name)}', '{uid(job.name)}'" for job in originals))
     yield _insert(f"export_jobs ({_JOB_COLUMNS})", (_job_row(each) for each in histories))
     yield _insert(
-        "export_attempt_events (job_id, attempt_id, kind, version, observed_by, detail, recorded_at)",
+        "export_attempt_events (job_id, attempt_id, kind, version, observed_by, detail, recorded_at,"
+        " outcome, explanation, evidence_ref)",
         (_event_row(each.job, number, event) for each in histories for number, event in enumerate(each.events)),
     )
     yield _insert(
@@ -241,10 +242,13 @@ def _event_row(job: Job, number: int, event: Event) -> str:
         if event.kind is EventKind.DELIVERY_AUTHORIZED
         else event.detail
     )
+    explanation = "seen" if event.outcome else None
+    evidence_ref = "ticket 1" if event.kind in {EventKind.RECONCILED, EventKind.CORRECTED} else None
     version = "NULL" if event.version is None else event.version
     return (
         f"'{uid(job.name)}', '{uid(event.attempt)}', '{event.kind}', {version}, {_text(event.observed_by)},"
-        f" {_text(detail)}, {_moment(job, number, event.kind)}"
+        f" {_text(detail)}, {_moment(job, number, event.kind)},"
+        f" {_text(event.outcome)}, {_text(explanation)}, {_text(evidence_ref)}"
     )
 
 

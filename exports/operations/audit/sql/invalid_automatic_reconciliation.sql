@@ -4,7 +4,7 @@ SELECT e.job_id, 'attempt ' || e.attempt_id || ' was reconciled by the rule: ' |
 FROM export_attempt_events e
 WHERE e.kind = 'Reconciled' AND e.observed_by = 'rule:acknowledgment'
   AND NOT (
-      coalesce(starts_with(e.detail, 'Completed: '), false)
+      e.outcome = 'Completed'
       AND EXISTS (
           SELECT FROM export_attempt_events s
           WHERE s.job_id = e.job_id AND s.attempt_id = e.attempt_id AND s.kind = 'DeliveryEvidence' AND s.id < e.id)

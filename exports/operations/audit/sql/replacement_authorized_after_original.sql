@@ -6,14 +6,9 @@ SELECT r.id, 'was authorized at ' || a.recorded_at || ', its original ' || r.rep
 FROM export_jobs r
 JOIN export_attempt_events a ON a.job_id = r.id AND a.kind = 'DeliveryAuthorized'
 CROSS JOIN LATERAL (
-    SELECT e.kind, e.detail, e.recorded_at
+    SELECT e.outcome, e.recorded_at
     FROM export_attempt_events e
-    WHERE e.job_id = r.replaces_job_id AND e.recorded_at < a.recorded_at
-      AND e.kind IN ('Finished', 'ResolvedByRecovery', 'Reconciled', 'Corrected')
+    WHERE e.job_id = r.replaces_job_id AND e.recorded_at < a.recorded_at AND e.outcome IS NOT NULL
     ORDER BY e.id DESC
     LIMIT 1) o
-WHERE r.replaces_job_id IS NOT NULL
-  AND CASE o.kind
-          WHEN 'Corrected' THEN starts_with(o.detail, 'Failed to Completed: ')
-          ELSE starts_with(o.detail, 'Completed')
-      END;
+WHERE r.replaces_job_id IS NOT NULL AND o.outcome = 'Completed';

@@ -1,7 +1,7 @@
 -- Invariant: I2
 -- Violation: an export's status does not match its last event.
 WITH last AS (
-    SELECT DISTINCT ON (job_id) job_id, kind, detail
+    SELECT DISTINCT ON (job_id) job_id, kind, outcome, detail
     FROM export_attempt_events
     WHERE kind <> 'DeliveryEvidence'
     ORDER BY job_id, id DESC)
@@ -17,8 +17,5 @@ WHERE NOT CASE coalesce(last.kind, 'RequeuedByRecovery')
               WHEN 'Failed' THEN j.status = 'Failed'
               WHEN 'AttemptsExhausted' THEN j.status = 'Failed'
               WHEN 'Finished' THEN j.status IN ('Completed', 'Failed', 'OutcomeUnknown')
-              WHEN 'Corrected' THEN coalesce(starts_with(last.detail, CASE j.status
-                                          WHEN 'Completed' THEN 'Failed to Completed: '
-                                          WHEN 'Failed' THEN 'Completed to Failed: ' END), false)
-              ELSE coalesce(starts_with(last.detail, j.status || ': '), false)
+              ELSE j.status = last.outcome
           END;

@@ -16,5 +16,5 @@ WHERE (exports_is_sequential((exports_claimed_contract(id, attempt_id)).terms)
   AND (has_lower_number OR exports_about_to_publish(previous_id, previous_attempt_id) AND NOT EXISTS (
       SELECT FROM exports_history(previous_id, previous_attempt_id) e
       WHERE e.recorded_at < delivery_authorized_at
-        AND (e.kind = 'Finished' AND starts_with(e.detail, 'Completed')
+        AND (e.kind = 'Finished' AND e.outcome = 'Completed'
              OR e.kind = 'DeliveryEvidence' AND exports_evidence(e.detail) ->> 'kind' = 'fenced')));
