@@ -14,6 +14,11 @@ class ExportError(Exception):
 class ExportBuildError(ExportError):
     """The file could not be built. Nothing was sent."""
 
+    def __init__(self, cause: str, advice: str = "") -> None:
+        """Join the cause and the advice into the message. Lists of exports show only the cause."""
+        super().__init__(f"{cause} {advice}" if advice else cause)
+        self.cause = cause
+
 
 class SelectionError(ExportBuildError):
     """A column or condition does not fit the tenant's contact fields."""

@@ -291,7 +291,14 @@ class ExportJobManager(StatementManager[Model]):
         )
 
     def finish_failed(
-        self, *, job_id: UUID, attempt_id: UUID, worker_id: str, reason: FailureReason, detail: str | None
+        self,
+        *,
+        job_id: UUID,
+        attempt_id: UUID,
+        worker_id: str,
+        reason: FailureReason,
+        detail: str | None,
+        explanation: str | None = None,
     ) -> WriteResult:
         """Mark a running export as `Failed`. This applies only to an export whose delivery is not yet authorized."""
         return self._write(
@@ -301,6 +308,7 @@ class ExportJobManager(StatementManager[Model]):
             worker_id=worker_id,
             failure_reason=reason.value,
             detail=detail,
+            explanation=explanation,
         )
 
     def finish_delivery(

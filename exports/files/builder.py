@@ -71,11 +71,11 @@ COMMIT""")
 _NON_BLOCKING: Final = 1
 _UNTRANSLATABLE_CHARACTER: Final = "22P05"
 _FAILURES: Final = {
-    "57014": "The database canceled the build: it took too long, or an administrator ended it.",
-    "42501": "The worker's database role may not read the contacts. Run provision_roles.",
-    "53100": "The disk of the database is full.",
+    "57014": ("The database canceled the build: it took too long, or an administrator ended it.", ""),
+    "42501": ("The worker's database role may not read the contacts.", "Run provision_roles."),
+    "53100": ("The disk of the database is full.", ""),
 }
-"""Error messages for permanent database failures during a file build, by SQLSTATE."""
+"""The cause and the advice for permanent database failures during a file build, by SQLSTATE."""
 _INTERRUPTIONS: Final = {
     "": "The database could not be reached, or the connection was lost.",
     "08": "The connection to the database was lost.",
@@ -351,15 +351,16 @@ def _translate_error(error: Exception, contract: Contract, row: int) -> ExportEr
     if isinstance(error, _QueryError) and error.sqlstate == _UNTRANSLATABLE_CHARACTER:
         character = _find_character(error.message)
         return ExportBuildError(
-            f"Row {row} contains {character}, which {contract.encoding} cannot represent. "
-            "To find the contact, preview a new export."
+            f"Row {row} contains {character}, which {contract.encoding} cannot represent.",
+            "To find the contact, preview a new export.",
         )
     cause = error.__cause__ if isinstance(error, django.db.Error) else error
     if isinstance(cause, psycopg.Error | _QueryError):
         state = cause.sqlstate or ""
         if state not in _FAILURES and state[:2] in _INTERRUPTIONS:
             return BuildInterruptedError(_INTERRUPTIONS[state[:2]])
-        return ExportBuildError(_FAILURES.get(state, f"The database refused the build's query (SQLSTATE {state})."))
+        refused = (f"The database refused the build's query (SQLSTATE {state}).", "")
+        return ExportBuildError(*_FAILURES.get(state, refused))
     if isinstance(error, OSError):
         name = errno.errorcode.get(error.errno or 0, type(error).__name__)
         message = f"The file could not be written to the spool directory: {name}."

@@ -65,7 +65,7 @@ _TEMPLATES: Final = {
 def get_field(key: str, fields: Fields) -> ContactField:
     """Return the field with this key, or raise SelectionError."""
     if key not in fields:
-        raise SelectionError(f"Contacts have no field {key}. The fields are: {', '.join(fields)}.")
+        raise SelectionError(f"Contacts have no field {key}.", f"The fields are: {', '.join(fields)}.")
     return fields[key]
 
 
@@ -84,7 +84,9 @@ def compose_condition(condition: Condition, fields: Fields, time_zone: str = "UT
     field = get_field(condition.field, fields)
     if condition.operator not in OPERATORS[field.type]:
         allowed = ", ".join(OPERATORS[field.type]).replace("_", " ")
-        raise SelectionError(f"{field.label} has the type {field.type}. Choose one of these comparisons: {allowed}.")
+        raise SelectionError(
+            f"{field.label} has the type {field.type}.", f"Choose one of these comparisons: {allowed}."
+        )
 
     value = normalized_sql(field)
     if field.type == FieldType.NUMBER:

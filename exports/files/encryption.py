@@ -41,7 +41,7 @@ def encrypt(target: IO[bytes], contract: Contract) -> Iterator[IO[bytes]]:
     """
     keys = find_usable_keys(contract.pgp_keys)
     if not keys:
-        raise ExportBuildError("The partner's PGP key has expired. Enter a new one in the contract.")
+        raise ExportBuildError("The partner's PGP key has expired.", "Enter a new one in the contract.")
     signing_key = get_settings().signing_key if contract.signed else ""
     if contract.signed and not signing_key:
         raise ExportBuildError("This partner gets signed files, but PGP_SIGNING_KEY is not set.")
@@ -60,7 +60,7 @@ def _prepare_gnupg(keys: Sequence[RecipientKey], signing_key: str) -> Iterator[l
     """Yield a gpg command line that uses a temporary keyring. gpg-agent exits when the keyring is deleted."""
     program = shutil.which("gpg")
     if program is None:
-        raise ExportBuildError("The partner's PGP key is a legacy key. Install GnuPG (gpg) on the workers.")
+        raise ExportBuildError("The partner's PGP key is a legacy key.", "Install GnuPG (gpg) on the workers.")
     with tempfile.TemporaryDirectory(prefix="gpg") as home:
         gpg = [program, "--homedir", home, "--no-options", "--batch", "--quiet", "--disable-dirmngr"]
         if not signing_key:

@@ -16,7 +16,10 @@ COMPRESSION_LEVEL: Final = 4
 """The compression level. It is nearly twice as fast as the default level 6, and makes files 10% larger."""
 MAX_ZIP_BYTES: Final = 2**31 - 1
 
-_ZIP_TOO_LARGE: Final = "The file exceeds the 2 GiB limit of a zip archive. Choose gzip compression in the contract."
+_ZIP_TOO_LARGE: Final = (
+    "The file exceeds the 2 GiB limit of a zip archive.",
+    "Choose gzip compression in the contract.",
+)
 _PACKAGING_SUFFIXES: Final = (".pgp", ".gpg", ".asc", ".zip")
 
 
@@ -64,7 +67,7 @@ def _zip(target: IO[bytes], name: str) -> Iterator[IO[bytes]]:
             try:
                 entry.close()
             except (RuntimeError, struct.error):
-                raise ExportBuildError(_ZIP_TOO_LARGE) from None
+                raise ExportBuildError(*_ZIP_TOO_LARGE) from None
         # Early releases of Python 3.11 do not check the size when they write to an unseekable stream.
         if archive.getinfo(name).file_size > MAX_ZIP_BYTES:
-            raise ExportBuildError(_ZIP_TOO_LARGE)
+            raise ExportBuildError(*_ZIP_TOO_LARGE)

@@ -23,7 +23,7 @@ SEQUENTIAL: Final = (
     "This partner receives deltas or reuses a file name, so it would take a partial file for its whole list."
     " Export all contacts instead."
 )
-ERASED: Final = "A condition of the selection named an erased person or a deleted field. Choose the contacts again."
+ERASED: Final = "A condition of the selection named an erased person or a deleted field."
 
 
 class BuiltSelection(NamedTuple):
@@ -73,7 +73,8 @@ def get_conditions(selection: Selection) -> list[Condition]:
     try:
         return [Condition.model_validate(condition) for condition in selection.conditions]
     except ValidationError:
-        raise SelectionError(ERASED) from None  # the cause would quote condition values in the logs
+        # The original error would quote condition values in the logs.
+        raise SelectionError(ERASED, "Choose the contacts again.") from None
 
 
 def check_selection(selection: Selection, contract: Contract | None) -> None:

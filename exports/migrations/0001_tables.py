@@ -141,7 +141,7 @@ CREATE TABLE export_attempt_events (
             outcome IN ('Completed', 'Failed', 'OutcomeUnknown') AND explanation IS NOT NULL AND evidence_ref IS NULL
         WHEN kind IN ('Reconciled', 'Corrected') THEN
             outcome IN ('Completed', 'Failed') AND num_nulls(explanation, evidence_ref) = 0
-        ELSE num_nonnulls(outcome, explanation, evidence_ref) = 0 END IS TRUE),
+        ELSE num_nonnulls(outcome, evidence_ref) = 0 AND (kind = 'Failed' OR explanation IS NULL) END IS TRUE),
     CONSTRAINT ck_attempt_events_decision CHECK (
         (kind = 'Reconciled' OR num_nonnulls(evidence_conclusion, justification) = 0)
         AND (kind = 'Corrected' OR NOT is_self_approved)

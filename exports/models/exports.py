@@ -132,7 +132,7 @@ class ExportAttemptEvent(StatementOwned):
     outcome = models.TextField(null=True)
     """The new status, in a `Finished`, `ResolvedByRecovery`, `Reconciled` or `Corrected` event."""
     explanation = models.TextField(null=True)
-    """The reason for `outcome`."""
+    """The reason for `outcome` or, in a `Failed` event, the cause of a failed build without the advice."""
     evidence_ref = models.TextField(null=True)
     """The reference, such as a ticket number, that a reconciliation or correction cites."""
     evidence_conclusion = models.TextField(null=True)

@@ -156,8 +156,7 @@ def summarize_failure(history: History) -> str:
     if job.status == Status.OUTCOME_UNKNOWN:
         return _find_cause(history)
     if job.failure_reason == FailureReason.BUILD_FAILED and transition is not None and transition.detail:
-        sentence, period, _advice = make_printable(transition.detail).partition(". ")
-        return sentence + period.strip()
+        return make_printable(transition.explanation or transition.detail)
     return failure_detail(job, history)
 
 

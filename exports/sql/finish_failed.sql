@@ -9,6 +9,7 @@ WITH failed AS (
     WHERE id = %(job_id)s::uuid AND attempt_id = %(attempt_id)s::uuid AND status || '' = 'Running'
       AND %(failure_reason)s::text IN ('BuildFailed', 'FinalNameOccupied', 'OriginalDelivered')
     RETURNING id, attempt_id)
-INSERT INTO export_attempt_events (job_id, attempt_id, kind, worker_id, detail, recorded_at)
-SELECT id, attempt_id, 'Failed', %(worker_id)s::text, %(detail)s::text, clock_timestamp() FROM failed
+INSERT INTO export_attempt_events (job_id, attempt_id, kind, worker_id, explanation, detail, recorded_at)
+SELECT id, attempt_id, 'Failed', %(worker_id)s::text, %(explanation)s::text, %(detail)s::text, clock_timestamp()
+FROM failed
 RETURNING attempt_id;

@@ -66,7 +66,7 @@ def prepare(attempt: Attempt) -> Prepared | None:
         logger.warning("build_interrupted", extra={"detail": str(error)})
         _release(attempt)
     except ExportBuildError as error:
-        attempt.writes.finish_failed(FailureReason.BUILD_FAILED, str(error))
+        attempt.writes.finish_failed(FailureReason.BUILD_FAILED, str(error), error.cause)
     except (ConnectError, PartnerRefusedError) as error:
         attempt.hold_unreachable(error)
         _release(attempt)

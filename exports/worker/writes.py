@@ -159,14 +159,21 @@ class AttemptWrites:
             ),
         )
 
-    def finish_failed(self, reason: FailureReason, detail: str | None) -> FinalWriteResult:
+    def finish_failed(
+        self, reason: FailureReason, detail: str | None, explanation: str | None = None
+    ) -> FinalWriteResult:
         """Move the export from `Running` to `Failed`."""
         return self._write_final(
             "failed",
             Status.RUNNING,
             Status.FAILED,
             lambda: ExportJob.objects.finish_failed(
-                job_id=self.job_id, attempt_id=self.attempt_id, worker_id=self.worker_id, reason=reason, detail=detail
+                job_id=self.job_id,
+                attempt_id=self.attempt_id,
+                worker_id=self.worker_id,
+                reason=reason,
+                detail=detail,
+                explanation=explanation,
             ),
             reason,
         )

@@ -219,7 +219,7 @@ def test_export_is_rejected_if_an_erasure_removes_the_last_value_of_a_filter_con
 
     assert Selection.objects.get().conditions[0]["values"] == []
     assert (german.run(job).status, german.recipient.list_files()) == (Status.REJECTED, [])
-    assert ERASED in text_of(operator.get(f"{EXPORTS}{job.id}/change/"))
+    assert f"{ERASED} Choose the contacts again." in text_of(operator.get(f"{EXPORTS}{job.id}/change/"))
     assert fill(operator, operator.get(f"{EXPORTS}{job.id}/again/")["Location"], confirmed="yes").status_code == 400
 
 

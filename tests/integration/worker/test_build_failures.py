@@ -1,0 +1,33 @@
+"""Tests for how the console reports a failed build."""
+
+import pytest
+
+from config.dev.partner import PartnerAccount
+from exports.models import ContactField
+from tests.support.console.pages import signed_in, text_of
+from tests.support.constants import ALIASES
+from tests.support.factories import ExportFactory, RecipientFactory, UserFactory
+from tests.support.worker import LocalWorker
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+EXPORTS = "/admin/exports/exportjob/"
+
+
+def test_export_list_shows_the_whole_cause_of_a_failed_build_without_the_advice(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    filters = [{"field": "country", "operator": "contains", "values": ["D"]}]
+    recipient = RecipientFactory.create(account=partner, terms={"filters": filters})
+    ContactField.objects.filter(tenant=recipient.tenant, key="country").update(label="Ctry. of res.")
+    job = ExportFactory.create(destination=recipient.destination)
+    browser = signed_in(UserFactory.create(tenants=[recipient.tenant], role="Export administrators"))
+
+    local_worker.run(job)
+
+    cause = "Ctry. of res. has the type country."
+    advice = "Choose one of these comparisons"
+    listed = text_of(browser.get(EXPORTS))
+    assert cause in listed
+    assert advice not in listed
+    assert f"{cause} {advice}" in text_of(browser.get(f"{EXPORTS}{job.id}/change/"))
