@@ -28,7 +28,6 @@ from exports.models import AuditEntry
 from exports.states import FieldType
 
 MAX_SELECTIONS_PER_DAY: Final = 100
-AUDIT_ACTION: Final = "Counted contacts"
 
 _IDENTIFYING_KEYS: Final = frozenset({EXTERNAL_ID, "given_name", "family_name", "street"})
 _IDENTIFYING_TYPES: Final = frozenset({FieldType.EMAIL, FieldType.PHONE})
@@ -56,16 +55,19 @@ def authorize_count(user: User, query: ContactQuery, approved: Contract | None) 
     if any(has_id_list or _is_identifying(each, query.fields) for each in unapproved):
         return _("Not counted: conditions on individual people need the permission to view contacts.")
 
-    detail = _describe(query, conditions)
+    fingerprint = _fingerprint(query, conditions)
     since = timezone.now() - timedelta(days=1)
-    recent = AuditEntry.objects.about(user).filter(action=AUDIT_ACTION, recorded_at__gt=since)
-    if recent.filter(detail=detail).exists():
+    recent = AuditEntry.objects.about(user).filter(counted_selection__isnull=False, recorded_at__gt=since)
+    if recent.filter(counted_selection=fingerprint).exists():
         return ""
     if recent.count() >= MAX_SELECTIONS_PER_DAY:
         return _("Not counted: more than {} selections a day need the permission to view contacts.").format(
             MAX_SELECTIONS_PER_DAY
         )
-    AuditEntry.objects.record(actor_name(user), AUDIT_ACTION, user, detail, tenant_id=query.tenant_id)
+    detail = _describe(query, conditions, fingerprint)
+    AuditEntry.objects.record(
+        actor_name(user), "Counted contacts", user, detail, tenant_id=query.tenant_id, counted_selection=fingerprint
+    )
     return ""
 
 
@@ -74,13 +76,14 @@ def _is_identifying(condition: Condition, fields: Fields) -> bool:
     return bool(condition.values) and (field.key in _IDENTIFYING_KEYS or field.type in _IDENTIFYING_TYPES)
 
 
-def _describe(query: ContactQuery, conditions: Sequence[Condition]) -> str:
-    """Describe a selection for the audit log without revealing contact values.
-
-    The description names the fields that the conditions test, and includes a keyed hash of the selection.
-    """
+def _fingerprint(query: ContactQuery, conditions: Sequence[Condition]) -> str:
+    """Return a keyed hash that identifies a selection without revealing contact values."""
     selection = json.dumps([str(query.tenant_id), [each.model_dump(mode="json") for each in conditions], query.numbers])
-    fingerprint = salted_hmac(__name__, selection, algorithm="sha256").hexdigest()[:12]
+    return salted_hmac(__name__, selection, algorithm="sha256").hexdigest()[:12]
+
+
+def _describe(query: ContactQuery, conditions: Sequence[Condition], fingerprint: str) -> str:
+    """Describe a selection for the audit log by its fingerprint and the fields that its conditions test."""
     criteria = [each.field for each in conditions]
     if query.numbers is not None:
         criteria.append(f"an ID list of length {len(query.numbers)}")

@@ -131,7 +131,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "connection_tests": insert(f"id contract_id requested_by requested_at {TEST_RESULT}"),
         "holds": insert(HOLD) | update(HOLD_END),
         "attempt_progress": READ,
-        "audit_entries": insert("tenant_id actor action target_key target_name detail recorded_at"),
+        "audit_entries": insert("tenant_id actor action target_key target_name detail counted_selection recorded_at"),
         "database_rewinds": READ,
         "rewind_scans": update("started_at finished_at"),
         "rewind_releases": insert("rewind_id job_id released_by released_at"),

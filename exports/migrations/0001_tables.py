@@ -1310,6 +1310,7 @@ class Migration(migrations.Migration):
                 ("target_key", models.TextField()),
                 ("target_name", models.TextField()),
                 ("detail", models.TextField()),
+                ("counted_selection", models.TextField(null=True)),
                 ("recorded_at", models.DateTimeField(db_default=NOW)),
             ],
             options={

@@ -12,7 +12,14 @@ class AuditEntryManager(models.Manager["AuditEntry"]):
     """Appends to and reads the audit log."""
 
     def record(
-        self, actor: str, action: str, target: models.Model, detail: str = "", *, tenant_id: UUID | None = None
+        self,
+        actor: str,
+        action: str,
+        target: models.Model,
+        detail: str = "",
+        *,
+        tenant_id: UUID | None = None,
+        counted_selection: str | None = None,
     ) -> "AuditEntry":
         """Append an entry to the audit log.
 
@@ -25,6 +32,7 @@ class AuditEntryManager(models.Manager["AuditEntry"]):
             detail: What changed, or the reason given.
             tenant_id: Defaults to the target's tenant. An entry without a tenant is shown in the audit log only to
                 users who have access to every tenant.
+            counted_selection: The fingerprint of the selection, if the action was to count its contacts.
         """
         own_tenant_id = target.pk if isinstance(target, Tenant) else getattr(target, "tenant_id", None)
         return self.create(
@@ -34,6 +42,7 @@ class AuditEntryManager(models.Manager["AuditEntry"]):
             target_key=_get_key(target),
             target_name=str(target),
             detail=detail,
+            counted_selection=counted_selection,
         )
 
     def about(self, target: models.Model) -> models.QuerySet["AuditEntry"]:
@@ -54,6 +63,7 @@ class AuditEntry(models.Model):
     target_key = models.TextField()
     target_name = models.TextField()
     detail = models.TextField()
+    counted_selection = models.TextField(null=True)
     recorded_at = models.DateTimeField(db_default=ClockTimestamp())
 
     objects = AuditEntryManager()
