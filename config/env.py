@@ -264,6 +264,6 @@ def read_environment() -> tuple[Environment, ExportSettings]:
 def _describe(error: ValidationError) -> list[str]:
     lines = []
     for detail in error.errors():
-        message = detail["msg"].removeprefix("Value error, ").removesuffix(".")
+        message = str(detail["ctx"]["error"] if detail["type"] == "value_error" else detail["msg"]).removesuffix(".")
         lines.append(f"{detail['loc'][0]}: {message}." if detail["loc"] else f"{message}.")
     return lines

@@ -14,6 +14,8 @@ from config.env import URL_VARIABLE, VARIABLES, read_environment, read_variable
 
 EXIT_MISCONFIGURED = 3
 """The exit status for an error that a restart cannot fix. gunicorn does not restart a worker that exits with it."""
+STARTUP_ERROR_PREFIX = "Cannot start "
+"""Marks the line of output in which a process reports why it exits with `EXIT_MISCONFIGURED`."""
 
 
 @dataclass(frozen=True)

@@ -19,7 +19,7 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.backends.signals import connection_created
 
 from config.env import URL_VARIABLE
-from config.processes import EXIT_MISCONFIGURED
+from config.processes import EXIT_MISCONFIGURED, STARTUP_ERROR_PREFIX
 from config.service_urls import LOOPBACK_HOSTS
 from exports.compat.connection_params import get_connection_params
 from exports.conf import get_settings
@@ -57,7 +57,7 @@ def freeze_gc() -> None:
 
 def _report(process: str, problems: list[str]) -> None:
     # A single write to standard error: other processes share it, and Celery may have redirected sys.stderr.
-    os.write(2, f"Cannot start {process}: {' '.join(dict.fromkeys(problems))}\n".encode())
+    os.write(2, f"{STARTUP_ERROR_PREFIX}{process}: {' '.join(dict.fromkeys(problems))}\n".encode())
 
 
 def _find_settings_problems(process: str) -> Iterator[str]:

@@ -17,6 +17,7 @@ from config.dev.processes import DevstackError, Process, sleep_or_stop, wait_unt
 from config.env import URL_VARIABLE, VARIABLES, Environment, read_environment, read_variable
 from config.local_installation import format_env_file, load_defaults, read_env_file
 from config.process_group import EXIT_TIMEOUT_SECONDS
+from config.processes import STARTUP_ERROR_PREFIX
 
 Report = Callable[[str], None]
 
@@ -114,5 +115,5 @@ def _wait_until_ready(service: Process, host: str, port: int) -> None:
     deadline = time.monotonic() + READY_TIMEOUT_SECONDS
     while not is_ready(host, port):
         if wait_until(lambda: not service.is_running(), POLL_SECONDS) or time.monotonic() > deadline:
-            errors = [line for line in service.read_output().splitlines() if line.startswith("Cannot start")]
+            errors = [line for line in service.read_output().splitlines() if line.startswith(STARTUP_ERROR_PREFIX)]
             raise DevstackError("\n".join(errors) or f"The installation did not start: {service.read_last_lines()}")

@@ -52,6 +52,7 @@ class ConnectionReport(_FrozenModel):
         offered_host_key: The server's public key, if the contract does not list it. A user must verify it.
         findings: The server's capabilities, or None if the test ended early.
         problem: The error that ended the test early, with advice.
+        problem_step: The failed step whose message `problem` repeats, if any.
     """
 
     steps: tuple[Step, ...] = ()
@@ -60,6 +61,12 @@ class ConnectionReport(_FrozenModel):
     offered_host_key: str = ""
     findings: Findings | None = None
     problem: str = ""
+    problem_step: StepName | None = None
+
+    @property
+    def other_steps(self) -> list[Step]:
+        """The steps, except the one that `problem` already describes."""
+        return [step for step in self.steps if step.passed or step.name is not self.problem_step]
 
     def suggest_changes(self, contract: Contract) -> dict[str, Any]:
         """Return a suggested value for each contract field that conflicts with the connection test's findings."""

@@ -149,6 +149,7 @@ _MESSAGES: Final = {
     "enum": "Enter {expected}.",
     "extra_forbidden": "Unknown field.",
     "greater_than_equal": "Enter {ge} or more.",
+    "value_error": "{error}",
     "less_than_equal": "Enter {le} or less.",
 }
 """User-facing messages for pydantic's error types."""
@@ -163,7 +164,7 @@ def list_problems(error: ValidationError) -> dict[str, list[str]]:
             found: dict[str, str] = context["fields"]
         else:
             known = _MESSAGES.get(each["type"])
-            message = known.format_map(context) if known else each["msg"].removeprefix("Value error, ")
+            message = known.format_map(context) if known else each["msg"]
             found = {".".join(map(str, each["loc"])): message}
         for field, text in found.items():
             problems.setdefault(field, []).append(text)

@@ -35,6 +35,10 @@ SaveReport = Callable[[ConnectionReport], None]
 class _TestAbortedError(Exception):
     """The connection test cannot continue. The message gives the cause and the remedy."""
 
+    def __init__(self, message: str, step: StepName | None = None) -> None:
+        super().__init__(message)
+        self.step = step
+
 
 def run_connection_test(
     contract: Contract, open_session: Callable[[Contract], SftpSession], save: SaveReport = lambda _: None
@@ -58,12 +62,12 @@ def run_connection_test(
         session = open_session(test_contract)
     except ConnectError as error:
         test.add_step(StepName.CONNECT, str(error), passed=False)
-        return test.finish(problem=str(error), offered_host_key=error.offered_key)
+        return test.finish(problem=str(error), problem_step=StepName.CONNECT, offered_host_key=error.offered_key)
     try:
         session.set_deadline(MAX_TEST_SECONDS)
         test.run(session)
     except _TestAbortedError as error:
-        return test.finish(problem=str(error))
+        return test.finish(problem=str(error), problem_step=error.step)
     finally:
         session.close()
     if not contract.test_writes_files:
@@ -131,7 +135,7 @@ class _TestRun:
         if response.reply is not Reply.ACCEPTED:
             message = f"No file could be written in {self._temporary_folder}: {_describe(response)}"
             self.add_step(StepName.WRITE, message, passed=False)
-            raise _TestAbortedError(f"{message} Check the folder and our permissions with the partner.")
+            raise _TestAbortedError(f"{message} Check the folder and our permissions with the partner.", StepName.WRITE)
 
     def _fill(self, session: SftpSession, file: OpenFile, content: bytes) -> ServerResponse:
         self._written.append((file.name, self._temporary_folder))
@@ -185,7 +189,7 @@ class _TestRun:
         else:
             message = "The file was damaged in transit: the content read back differs from the content written."
             self.add_step(StepName.READ, message, passed=False)
-            raise _TestAbortedError(f"{message} The partner has to repair the server.")
+            raise _TestAbortedError(f"{message} The partner has to repair the server.", StepName.READ)
 
     def _rename(self, session: SftpSession) -> bool:
         """Rename the connection test's file to an unused name.

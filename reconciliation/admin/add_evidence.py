@@ -159,7 +159,7 @@ def evidence_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
         str(TITLE),
         status=400 if form.errors else 200,
         form=form,
-        kinds=[(name, kind.title) for name, kind in KINDS.items()],
+        kinds=[(name, kind.title, type(form) is kind) for name, kind in KINDS.items()],
         explanation=form.explain(load_attempt_case(job)),
         button=TITLE,
     )

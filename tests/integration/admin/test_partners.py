@@ -88,7 +88,7 @@ def test_failed_connection_test_shows_its_error_once(ann: RoleClient, destinatio
         {"name": "connect", "passed": True, "text": "Authenticated.", "seconds": 0},
         {"name": "write", "passed": False, "text": "No file could be written.", "seconds": 0},
     ]
-    report = {"steps": steps, "problem": "No file could be written. Check the folder."}
+    report = {"steps": steps, "problem": "No file could be written. Check the folder.", "problem_step": "write"}
     ConnectionTest.objects.update(finished_at=version.created_at, report=report)
 
     assert "OK Authenticated. No file could be written. Check the folder." in text_of(ann.get(version_url(version)))
