@@ -10,7 +10,6 @@ from typing import Any, TypeVar
 from uuid import UUID
 
 from django.apps import AppConfig
-from django.contrib.auth.management import create_permissions
 from django.contrib.auth.models import AnonymousUser, Group, Permission, User
 from django.db.models import QuerySet
 
@@ -143,8 +142,6 @@ def create_groups(app_config: AppConfig, using: str, **_: Any) -> None:
     """
     if app_config.label != "exports":
         return
-    # Django creates permissions in another post_migrate receiver, which may run later.
-    create_permissions(app_config, verbosity=0, using=using)
     permissions = Permission.objects.using(using).filter(content_type__app_label="exports")
     for name, codenames in GROUPS.items():
         group, _created = Group.objects.using(using).get_or_create(name=name)

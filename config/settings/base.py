@@ -27,8 +27,8 @@ INSTALLED_APPS = [
     "config",
     "reconciliation",
     "exports",
+    "django.contrib.auth",  # before the console, whose post_migrate receiver needs the permissions that auth creates
     "config.apps.ConsoleAdminConfig",
-    "django.contrib.auth",
     "django.contrib.contenttypes",
     "django.contrib.sessions",
     "django.contrib.messages",

@@ -1,28 +1,23 @@
 """The console's ModelAdmin base class, and helpers for keyset pagination."""
 
-from typing import TYPE_CHECKING, Any, ClassVar
+from typing import Any, ClassVar
 
 from django.contrib import admin
 from django.contrib.admin import ShowFacets
-from django.contrib.admin.options import IncorrectLookupParameters
-from django.core.exceptions import BadRequest, PermissionDenied
+from django.core.exceptions import BadRequest
 from django.db.models import Model, QuerySet
 from django.http import Http404, HttpRequest, HttpResponse
+from django.template.defaultfilters import capfirst
 from django.template.loader import render_to_string
 from django.utils.functional import Promise
 from django.utils.safestring import SafeString
-from django.utils.text import capfirst
 
 from exports.access import TenantScope
 from exports.admin.access import selected_scope, selected_tenant, tenant_scope
-from exports.compat.changelist import CursorChangeList
+from exports.compat.changelist import CursorChangeList, IncorrectLookupParameters
+from exports.compat.model_admin import RecordAdmin
 from exports.models import AuditEntry
 from exports.queries.keyset import InvalidCursorError, Keyset, ModelT, Page
-
-if TYPE_CHECKING:
-    _ModelAdmin = admin.ModelAdmin[Any]
-else:
-    _ModelAdmin = admin.ModelAdmin  # generic to the type checker only
 
 CURSOR_VAR = "at"
 """The query parameter that holds the pagination cursor."""
@@ -46,9 +41,9 @@ class KeysetChangeList(CursorChangeList):
     model_admin: "ConsoleAdmin"
     page: Page[Model]
 
-    def __init__(self, *args: Any, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.title = str(self.model_admin.list_title) or capfirst(str(self.opts.verbose_name_plural))
+    def get_title(self) -> str:
+        """Return the heading that the model admin declares, if any."""
+        return str(self.model_admin.list_title)
 
     def load_page(self, request: HttpRequest, rows: QuerySet[Model]) -> list[Model]:
         """Return one page of `rows`, limited to the selected tenant if there is one.
@@ -64,7 +59,7 @@ class KeysetChangeList(CursorChangeList):
         return self.page.rows
 
 
-class ConsoleAdmin(_ModelAdmin):
+class ConsoleAdmin(RecordAdmin):
     """A read-only change list and detail page, restricted to the user's tenants.
 
     Attributes:
@@ -120,19 +115,16 @@ class ConsoleAdmin(_ModelAdmin):
         """Add the buttons from `list_links()`."""
         return super().changelist_view(request, {**(extra_context or {}), "links": self.list_links(request)})
 
-    def render_change_form(
-        self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
-    ) -> HttpResponse:
+    def get_record_context(self, request: HttpRequest, obj: Any) -> dict[str, Any]:
         """Use the record's name as the title, and add the buttons from `links()`."""
-        obj = kwargs.get("obj")
-        context |= {
+        context: dict[str, Any] = {
             "links": self.links(request, obj),
             "show_save_and_add_another": False,
             "show_save_and_continue": False,
         }
         if obj is not None:
             context |= {"title": capfirst(str(obj)), "subtitle": None}
-        return super().render_change_form(request, context, *args, **kwargs)
+        return context
 
     def lookup_allowed(self, lookup: str, value: str, request: HttpRequest | None = None) -> bool:  # noqa: ARG002 - the framework's signature
         """Allow query string lookups only for the declared list filters."""
@@ -146,16 +138,4 @@ class ConsoleAdmin(_ModelAdmin):
 
     def has_view_permission(self, request: HttpRequest, obj: Model | None = None) -> bool:  # noqa: ARG002 - the framework's signature
         """Check the view permission. `get_queryset()` restricts the tenants."""
-        return request.user.has_perm(f"{self.opts.app_label}.view_{self.opts.model_name}")
-
-    def get_object(self, request: HttpRequest, object_id: str, from_field: str | None = None) -> Model:
-        """Return a record, or raise Http404 if it is missing or belongs to another tenant.
-
-        Django's admin would redirect instead.
-        """
-        if not self.has_view_permission(request):
-            raise PermissionDenied
-        record: Model | None = super().get_object(request, object_id, from_field)
-        if record is None:
-            raise Http404
-        return record
+        return request.user.has_perm(self.view_permission)

@@ -7,11 +7,11 @@ from typing import Any, Final
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.urls import reverse
 from django.utils.functional import Promise
-from django.utils.http import url_has_allowed_host_and_scheme
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_POST
 
 from exports.admin.access import TENANT_FIELD, available_tenants, selected_tenant
+from exports.compat.redirects import is_local_url
 
 
 @dataclass(frozen=True)
@@ -87,4 +87,4 @@ def switch_tenant(request: HttpRequest) -> HttpResponse:
     tenant = selected_tenant(request)
     request.session[TENANT_FIELD] = str(tenant.id) if tenant else ""
     url = request.GET.get("next", "")
-    return HttpResponseRedirect(url if url_has_allowed_host_and_scheme(url, None) else reverse("admin:index"))
+    return HttpResponseRedirect(url if is_local_url(url) else reverse("admin:index"))

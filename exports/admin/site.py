@@ -11,10 +11,10 @@ from django.contrib.auth import REDIRECT_FIELD_NAME
 from django.contrib.auth.views import redirect_to_login
 from django.core.exceptions import PermissionDenied
 from django.db.models import Model
-from django.http import Http404, HttpRequest, HttpResponse, HttpResponseBase
+from django.http import HttpRequest, HttpResponse, HttpResponseBase
 from django.shortcuts import redirect
 from django.template.response import TemplateResponse
-from django.urls import URLPattern, URLResolver, path, reverse
+from django.urls import URLPattern, URLResolver, path, re_path, reverse
 from django.utils import timezone
 from django.utils.translation import gettext, gettext_lazy
 from django.views.generic import RedirectView
@@ -71,11 +71,11 @@ MODEL_ADMINS: Final[dict[type[Model], type[ConsoleAdmin]]] = {
 
 HIDDEN_APPS: Final = frozenset({"account", "auth", "mfa", "socialaccount", "usersessions"})
 """Apps whose admin pages would expose credentials and sessions."""
-REMOVED_URLS: Final = frozenset({"view_on_site", "password_change_done"})
-"""The names of admin URLs that the console omits.
+REMOVED_URLS: Final = frozenset({"index", "login", "app_list", "autocomplete", "view_on_site", "password_change_done"})
+"""The names of admin URLs that the console replaces or omits.
 
 "View on site" would load a row of any table by ID, without a tenant or permission check. Passwords are changed on the
-account pages.
+account pages. No form uses autocomplete, whose queries would count the rows of whole tables.
 """
 
 
@@ -120,13 +120,17 @@ class ConsoleSite(AdminSite):
         """Return an empty list: the sidebar replaces the admin's model index."""
         return []
 
-    def index(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> TemplateResponse:
-        """Show the overview."""
-        return super().index(request, {**(extra_context or {}), **overview_context(request)})
-
     def get_urls(self) -> list[URLPattern | URLResolver]:
         """Add the pages that have no ModelAdmin."""
         return [
+            path("", self.admin_view(self._show_overview), name="index"),
+            path("login/", self._redirect_to_sign_in, name="login"),
+            # The sidebar replaces the admin's model index, to which the admin's templates link.
+            re_path(
+                r"^(?P<app_label>exports)/$",
+                self.admin_view(lambda _request, **_: redirect(f"{self.name}:index")),
+                name="app_list",
+            ),
             path(
                 "password_change/", RedirectView.as_view(pattern_name="account_change_password"), name="password_change"
             ),
@@ -173,7 +177,11 @@ class ConsoleSite(AdminSite):
 
         return wrapper
 
-    def login(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:  # noqa: ARG002 - the framework's signature
+    def _show_overview(self, request: HttpRequest) -> TemplateResponse:
+        context = {**self.each_context(request), "title": self.index_title, **overview_context(request)}
+        return TemplateResponse(request, "admin/index.html", context)
+
+    def _redirect_to_sign_in(self, request: HttpRequest) -> HttpResponse:
         """Redirect to the sign-in page, or to two-factor setup if the user has no second factor."""
         next_url = request.GET.get(REDIRECT_FIELD_NAME) or reverse(f"{self.name}:index")
         if not request.user.is_authenticated:
@@ -181,17 +189,6 @@ class ConsoleSite(AdminSite):
         if not super().has_permission(request):
             raise PermissionDenied
         return redirect("mfa_index" if not self.has_permission(request) else f"{self.name}:index")
-
-    def app_index(self, request: HttpRequest, app_label: str, extra_context: dict[str, Any] | None = None) -> Any:  # noqa: ARG002 - the framework's signature
-        """Redirect to the overview: the sidebar replaces the admin's model index."""
-        return redirect(f"{self.name}:index")
-
-    def autocomplete_view(self, request: HttpRequest) -> HttpResponse:  # noqa: ARG002 - the framework's signature
-        """Raise Http404 to disable the admin's autocomplete endpoint.
-
-        No form uses the endpoint, and its queries would count the rows of whole tables.
-        """
-        raise Http404
 
 
 def _get_time_zone(request: HttpRequest) -> tzinfo:

@@ -4,20 +4,26 @@
   `pre_authenticate()` can change what the limit counts by.
 - `perform_login()` signs a new user in with allauth's session tracking, which Django's `login()` would bypass.
 - `rate_limit()` applies `ACCOUNT_RATE_LIMITS` to a view that is not allauth's own.
+- `is_mfa_enabled()` and `UserSession.end()` check a second factor and end a tracked session just as allauth does.
 
 Contract tests: tests/integration/admin/test_sign_in.py, and test_first_run_setup.py and test_account_recovery.py in
 tests/integration/accounts. Upper bound: django-allauth in requirements/base.in.
 """
 
+from collections.abc import Sequence
 from copy import copy
 from typing import Any
 
 from allauth.account.adapter import DefaultAccountAdapter
 from allauth.account.utils import perform_login
 from allauth.decorators import rate_limit
+from allauth.mfa.adapter import get_adapter as get_mfa_adapter
+from allauth.usersessions.models import UserSession
+from django.contrib.auth.base_user import AbstractBaseUser
+from django.contrib.auth.models import User
 from django.http import HttpRequest
 
-__all__ = ["LockoutAdapter", "perform_login", "rate_limit"]
+__all__ = ["LockoutAdapter", "end_sessions", "is_mfa_enabled", "perform_login", "rate_limit"]
 
 
 class LockoutAdapter(DefaultAccountAdapter):
@@ -42,3 +48,14 @@ class LockoutAdapter(DefaultAccountAdapter):
     def authentication_failed(self, request: HttpRequest, **credentials: Any) -> None:  # noqa: ARG002 - the library's signature
         """Call `on_sign_in_failed()`."""
         self.on_sign_in_failed(request)
+
+
+def is_mfa_enabled(user: AbstractBaseUser, types: Sequence[str]) -> bool:
+    """Return whether a user has an authenticator of one of the given types."""
+    return bool(get_mfa_adapter().is_mfa_enabled(user, types))
+
+
+def end_sessions(user: User, *, except_key: str | None) -> None:
+    """End all of a user's sessions, except the one with the given session key."""
+    for session in UserSession.objects.filter(user=user).exclude(session_key=except_key):
+        session.end()

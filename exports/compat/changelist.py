@@ -8,16 +8,28 @@ Contract test: tests/integration/admin/test_system_lists.py.
 
 from typing import Any, ClassVar
 
+from django.contrib.admin.options import IncorrectLookupParameters
 from django.contrib.admin.views.main import ChangeList
 from django.core.paginator import Paginator
 from django.db.models import Model, QuerySet
 from django.http import HttpRequest
+from django.template.defaultfilters import capfirst
+
+__all__ = ["CursorChangeList", "IncorrectLookupParameters"]
 
 
 class CursorChangeList(ChangeList):
     """The base class for change lists that are paginated by the query parameter `cursor_parameter`."""
 
     cursor_parameter: ClassVar[str]
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.title = self.get_title() or capfirst(str(self.opts.verbose_name_plural))
+
+    def get_title(self) -> str:
+        """Return the heading of the list, or an empty string to use the model's plural name."""
+        raise NotImplementedError
 
     def load_page(self, request: HttpRequest, rows: QuerySet[Model]) -> list[Model]:
         """Return the requested page of `rows`, which match the filters and the search term but are unordered."""

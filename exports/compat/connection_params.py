@@ -14,3 +14,8 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 def get_connection_params(connection: BaseDatabaseWrapper) -> dict[str, Any]:
     """Return the keyword arguments that Django passes to `psycopg.connect()`, without connecting."""
     return connection.get_connection_params()
+
+
+def get_role_name(connection: BaseDatabaseWrapper) -> str:
+    """Return the name of the database role that a connection signs in as, without connecting."""
+    return str(get_connection_params(connection).get("user", ""))

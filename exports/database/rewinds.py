@@ -29,6 +29,7 @@ from redis.exceptions import RedisError
 from redis.retry import Retry
 
 from exports.compat.connection_expiry import expire_connection
+from exports.compat.connection_params import get_role_name
 from exports.compat.kombu_redis import get_redis_client
 from exports.conf import get_settings
 from exports.sql import execute
@@ -68,7 +69,7 @@ def check_on_connect(connection: BaseDatabaseWrapper, **_: object) -> None:
     If the check raises an exception, the connection is closed. The check writes to the database, so it always fails on
     a standby. This ensures that no unchecked connection is open when a standby is promoted.
     """
-    role = connection.settings_dict["USER"]
+    role = get_role_name(connection)
     if connection.alias != DEFAULT_DB_ALIAS or role not in CHECKED_ROLES:
         return
     try:

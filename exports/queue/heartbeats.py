@@ -18,6 +18,7 @@ from django.conf import settings
 from django.db import connection
 
 from exports import metrics
+from exports.compat.connection_params import get_role_name
 from exports.models import ProcessHeartbeat
 from exports.models.base import ClockTimestamp
 
@@ -49,7 +50,7 @@ def get_process_name(kind: str) -> str:
 
 def record_heartbeats(names: Iterable[str]) -> None:
     """Record that the named processes or queues are alive. Rows are written in sorted order to avoid deadlocks."""
-    role = connection.settings_dict["USER"]
+    role = get_role_name(connection)
     rows = [ProcessHeartbeat(process_id=name, role=role) for name in sorted(set(names))]
     ProcessHeartbeat.objects.bulk_create(
         rows, update_conflicts=True, unique_fields=["process_id"], update_fields=["seen_at"]

@@ -6,7 +6,6 @@ from collections.abc import Callable
 from ipaddress import IPv6Address, ip_address, ip_network
 from typing import Any, Final
 
-from allauth.mfa.adapter import get_adapter as get_mfa_adapter
 from allauth.mfa.models import Authenticator
 from django.conf import settings
 from django.contrib import admin
@@ -16,7 +15,7 @@ from django.contrib.auth.models import AnonymousUser
 from django.http import HttpRequest, HttpResponse
 
 from exports.admin.views import REFRESH_HEADER
-from exports.compat.allauth import LockoutAdapter
+from exports.compat.allauth import LockoutAdapter, is_mfa_enabled
 from exports.conf import get_settings
 
 logger = logging.getLogger(__name__)
@@ -40,7 +39,7 @@ def has_second_factor(user: AbstractBaseUser | AnonymousUser) -> bool:
     if not get_settings().second_factor:
         return True
     types = [Authenticator.Type.TOTP, Authenticator.Type.WEBAUTHN]
-    return not isinstance(user, AnonymousUser) and get_mfa_adapter().is_mfa_enabled(user, types)
+    return not isinstance(user, AnonymousUser) and is_mfa_enabled(user, types)
 
 
 def _get_network(client_ip: str) -> str:

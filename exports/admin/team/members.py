@@ -6,7 +6,6 @@ from typing import Any
 from allauth.account.decorators import reauthentication_required
 from allauth.mfa.models import Authenticator
 from allauth.socialaccount.models import SocialAccount
-from allauth.usersessions.models import UserSession
 from django import forms
 from django.contrib import messages
 from django.contrib.auth.models import User
@@ -26,6 +25,7 @@ from exports.admin.team.forms import EmailForm, MemberForm
 from exports.admin.team.invitations import find_invitations
 from exports.admin.team.passwords import make_reset_link
 from exports.admin.views import Breadcrumbs, ConsoleFormView, ConsoleView, render_page
+from exports.compat.allauth import end_sessions
 from exports.models import Membership, UnconfirmedAccount
 from exports.queries.keyset import Keyset
 
@@ -191,9 +191,7 @@ class RecoverAccountView(BaseMemberView):
                 Authenticator.objects.filter(user=self.member).delete()
             if "single-sign-on" in credentials:
                 SocialAccount.objects.filter(user=self.member).delete()
-            sessions = UserSession.objects.filter(user=self.member)
-            for session in sessions.exclude(session_key=self.request.session.session_key):
-                session.end()
+            end_sessions(self.member, except_key=self.request.session.session_key)
             audit(self.request, "Recovered account", self.member, detail=f"Reset: {', '.join(credentials)}.")
         if "password" not in credentials:
             messages.success(self.request, _("Reset the credentials of {}.").format(self.member))

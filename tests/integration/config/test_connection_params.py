@@ -4,7 +4,7 @@ import psycopg
 import pytest
 from django.db import connections
 
-from exports.compat.connection_params import get_connection_params
+from exports.compat.connection_params import get_connection_params, get_role_name
 
 
 @pytest.mark.django_db(databases=["default", "worker"])
@@ -15,3 +15,4 @@ def test_connection_params_select_the_configured_database_and_role() -> None:
         identity = session.execute("SELECT current_database(), current_user").fetchone()
 
     assert identity == (connection.settings_dict["NAME"], "exports_worker")
+    assert get_role_name(connection) == "exports_worker"

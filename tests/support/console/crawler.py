@@ -78,7 +78,6 @@ SITE_PAGES = (
     "login",
     "password_change",
     "jsi18n",
-    "autocomplete",
 )
 MODEL_PAGES = (
     "exportjob_download",

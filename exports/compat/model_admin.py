@@ -1,0 +1,51 @@
+"""A model admin built on Django's undocumented `get_object()`, `render_change_form()` and `opts`.
+
+Only `get_object()` can turn a missing record into a 404 on every page, and only `render_change_form()` receives both
+the record and the context of its page. Django is pinned to one feature release.
+
+Contract test: tests/integration/admin/test_model_admin.py.
+"""
+
+from typing import TYPE_CHECKING, Any
+
+from django.contrib import admin
+from django.core.exceptions import PermissionDenied
+from django.db.models import Model
+from django.http import Http404, HttpRequest, HttpResponse
+
+if TYPE_CHECKING:
+    _ModelAdmin = admin.ModelAdmin[Any]
+else:
+    _ModelAdmin = admin.ModelAdmin  # generic to the type checker only
+
+
+class RecordAdmin(_ModelAdmin):
+    """A base model admin that responds to a missing record with 404, and lets subclasses extend a record's page."""
+
+    @property
+    def view_permission(self) -> str:
+        """The name of the permission to view the model's records."""
+        return f"{self.opts.app_label}.view_{self.opts.model_name}"
+
+    def get_record_context(self, request: HttpRequest, obj: Any) -> dict[str, Any]:
+        """Return additional context for a record's page. `obj` is None on the page that adds a record."""
+        raise NotImplementedError
+
+    def render_change_form(
+        self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
+    ) -> HttpResponse:
+        """Add the context from `get_record_context()`."""
+        context |= self.get_record_context(request, kwargs.get("obj"))
+        return super().render_change_form(request, context, *args, **kwargs)
+
+    def get_object(self, request: HttpRequest, object_id: str, from_field: str | None = None) -> Model:
+        """Return a record, or raise Http404 if `get_queryset()` does not contain it.
+
+        Django's admin would redirect instead.
+        """
+        if not self.has_view_permission(request):
+            raise PermissionDenied
+        record: Model | None = super().get_object(request, object_id, from_field)
+        if record is None:
+            raise Http404
+        return record

@@ -1,0 +1,21 @@
+"""Tests that undocumented `ModelAdmin` methods still behave as `exports.compat.model_admin` expects."""
+
+import pytest
+
+from exports.models import ExportAttemptEvent
+from tests.support.console.pages import signed_in
+from tests.support.constants import ALIASES
+from tests.support.factories import ExportFactory, UserFactory
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+EVENTS = "/admin/exports/exportattemptevent/"
+
+
+def test_record_page_is_titled_after_its_record_and_missing_record_returns_404() -> None:
+    job = ExportFactory.create(running=True)
+    event = ExportAttemptEvent.objects.get(job_id=job.id)
+    browser = signed_in(UserFactory.create(tenants=[job.tenant], role="Export administrators"))
+
+    assert browser.get(f"{EVENTS}{event.id}/change/").context["title"] == str(event)
+    assert browser.get(f"{EVENTS}{event.id + 1}/change/").status_code == 404
