@@ -28,6 +28,7 @@ MAX_CHOICES = 500
 CONFIRMED = "confirmed"
 CHANGE = "change"
 """The name of the confirmation page's button that returns the user to the form."""
+DEFAULT_REQUIRED_MESSAGE = forms.Field().error_messages["required"]
 INCOMPLETE_FORM = gettext_lazy("This page is incomplete. Nothing was changed. Reload it and try again.")
 
 
@@ -51,7 +52,7 @@ class ActionForm(forms.Form):
         super().__init__(*args, **kwargs)
         self.label_suffix = ""
         for field in self.fields.values():
-            if str(field.error_messages["required"]) == str(forms.Field.default_error_messages["required"]):
+            if str(field.error_messages["required"]) == str(DEFAULT_REQUIRED_MESSAGE):
                 field.error_messages["required"] = _("Fill in “{}”.").format(field.label)
 
     @property

@@ -15,10 +15,10 @@ from typing import Final
 
 from django.contrib.auth.models import User
 from django.utils import timezone
-from django.utils.crypto import salted_hmac
 from django.utils.translation import gettext as _
 
 from exports.access import actor_name
+from exports.admin.keyed_hashes import make_keyed_hash
 from exports.contacts.fields import EXTERNAL_ID
 from exports.contracts.contract import Contract
 from exports.contracts.selection import Condition
@@ -79,7 +79,7 @@ def _is_identifying(condition: Condition, fields: Fields) -> bool:
 def _fingerprint(query: ContactQuery, conditions: Sequence[Condition]) -> str:
     """Return a keyed hash that identifies a selection without revealing contact values."""
     selection = json.dumps([str(query.tenant_id), [each.model_dump(mode="json") for each in conditions], query.numbers])
-    return salted_hmac(__name__, selection, algorithm="sha256").hexdigest()[:12]
+    return make_keyed_hash(__name__, selection).hex()[:12]
 
 
 def _describe(query: ContactQuery, conditions: Sequence[Condition], fingerprint: str) -> str:

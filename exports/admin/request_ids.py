@@ -4,7 +4,8 @@ import uuid
 from uuid import UUID
 
 from django.http import HttpRequest
-from django.utils.crypto import salted_hmac
+
+from exports.admin.keyed_hashes import make_keyed_hash
 
 REQUEST_NUMBER = "request"
 """The name of the query parameter that distinguishes a new request from a retry of an earlier request."""
@@ -23,7 +24,7 @@ def request_id_for(request: HttpRequest, action: str, subject: object) -> UUID:
         subject: The target of the action; its string form is part of the key.
     """
     key = ":".join((str(request.session.session_key), action, str(subject), str(_request_number(request))))
-    digest = salted_hmac("exports.admin.requests", key, algorithm="sha256").digest()
+    digest = make_keyed_hash(__name__, key)
     return uuid.UUID(bytes=digest[:16], version=4)
 
 

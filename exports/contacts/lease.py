@@ -6,7 +6,7 @@ from datetime import timedelta
 from typing import Final, Self
 
 from django.db import Error, connections
-from django.db.models.expressions import CombinedExpression
+from django.db.models import Expression
 
 from exports.conf import get_settings
 from exports.errors import ExportError
@@ -23,7 +23,7 @@ class ImportStoppedError(ExportError):
     """The import was canceled, or its lease expired."""
 
 
-def lease_expiry() -> CombinedExpression:
+def lease_expiry() -> Expression:
     """Return the end of a lease that starts now, by the database's clock."""
     return ClockTimestamp() + timedelta(seconds=get_settings().lease_seconds)
 

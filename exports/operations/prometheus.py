@@ -4,12 +4,12 @@ Every gauge query uses a partial index and has a row limit and a timeout. Finish
 their number grows without limit; the counters in `exports.metrics` show the rate at which exports finish.
 """
 
+import hmac
 import logging
 from collections.abc import Iterator
 
 from django.db import InterfaceError, OperationalError, connection, transaction
 from django.http import HttpRequest, HttpResponse
-from django.utils.crypto import constant_time_compare
 from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_safe
 from prometheus_client import CONTENT_TYPE_LATEST, CollectorRegistry, generate_latest, start_http_server
@@ -132,7 +132,7 @@ def gauges_view(request: HttpRequest) -> HttpResponse:
     token = get_settings().metrics_token
     if not token:
         return HttpResponse(status=404)
-    if not constant_time_compare(request.headers.get("Authorization", ""), f"Bearer {token}"):
+    if not hmac.compare_digest(request.headers.get("Authorization", "").encode(), f"Bearer {token}".encode()):
         return HttpResponse(status=401, headers={"WWW-Authenticate": "Bearer"})
     return HttpResponse(generate_latest(REGISTRY), content_type=CONTENT_TYPE_LATEST)
 

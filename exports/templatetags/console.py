@@ -11,6 +11,7 @@ from django.template.loader import render_to_string
 
 from exports.admin.access import TENANT_FIELD, selected_tenant
 from exports.admin.formats import clock_tag, format_utc, moment_tag, render_component, time_tag
+from exports.admin.forms import DEFAULT_REQUIRED_MESSAGE
 from exports.admin.status_text import BADGES, OUTCOMES, Badge, label_outcome
 from exports.queries.evidence_text import format_actor
 from exports.queries.keyset import Page
@@ -124,7 +125,7 @@ def _collect_errors(source: object) -> Iterator[tuple[str, object]]:
         for each in source:
             anchor = f"{each.auto_id}_0" if each.use_fieldset else each.auto_id
             for message in each.errors:
-                is_generic = message == forms.Field.default_error_messages["required"]
+                is_generic = message == DEFAULT_REQUIRED_MESSAGE
                 yield "" if each.is_hidden else anchor, f"{each.label}: {message}" if is_generic else message
         yield from (("", message) for message in source.non_field_errors())
 

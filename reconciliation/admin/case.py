@@ -164,12 +164,12 @@ def _describe_duplicate(other: ExportJob) -> SafeString | None:
     return format_html(template, export_url(other.id), text) if text else None
 
 
-class _InitialValueField(forms.IntegerField):
-    """A numeric form field that always renders its initial value, even in a bound form."""
+class _InitialValueBoundField(forms.BoundField):
+    """A bound field that always renders its initial value, even in a bound form."""
 
-    def bound_data(self, data: object, initial: object) -> object:  # noqa: ARG002 - Django's signature
+    def value(self) -> object:
         """Return the field's initial value for rendering, ignoring the submitted value."""
-        return initial
+        return self.initial
 
 
 class CaseForm(ActionForm):
@@ -179,7 +179,8 @@ class CaseForm(ActionForm):
     """
 
     attempt_id = hidden_uuid()
-    evidence_count = _InitialValueField(
+    evidence_count = forms.IntegerField(  # type: ignore[call-arg] # the stubs lack bound_field_class
+        bound_field_class=_InitialValueBoundField,
         widget=forms.HiddenInput(),
         min_value=0,
         max_value=MAX_INTEGER,

@@ -11,10 +11,10 @@ from django.contrib import admin, messages
 from django.db.models import Model, Q, QuerySet
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
+from django.template.defaultfilters import truncatechars
 from django.urls import URLPattern, path, reverse
 from django.utils.decorators import method_decorator
 from django.utils.html import format_html
-from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 from django.views.decorators.csrf import csrf_exempt
@@ -231,7 +231,7 @@ class SubscriptionAdmin(ConsoleAdmin):
     @admin.display(description=gettext_lazy("events"))
     def about(self, subscription: Subscription) -> str:
         """Show the notification's partner or tenant, followed by a truncated list of its event types."""
-        events = Truncator(", ".join(map(_get_title, subscription.kinds))).chars(80)
+        events = truncatechars(", ".join(map(_get_title, subscription.kinds)), 80)
         return f"{subscription.destination or subscription.tenant}: {events}"
 
     @admin.display(description=gettext_lazy("status"))

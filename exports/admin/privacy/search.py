@@ -39,9 +39,11 @@ class ContactNumbersField(forms.TypedMultipleChoiceField):
     would fail validation, because the contacts would already be erased.
     """
 
-    def valid_value(self, value: str) -> bool:
-        """Return whether the value consists only of digits."""
-        return value.isdecimal()
+    def validate(self, value: list[str]) -> None:
+        """Require each value to consist only of digits."""
+        for number in value:
+            if not number.isdecimal():
+                raise forms.ValidationError(self.error_messages["invalid_choice"], "invalid_choice", {"value": number})
 
 
 class ConfirmationForm(forms.Form):

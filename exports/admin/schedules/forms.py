@@ -1,5 +1,6 @@
 """The form for adding or editing a schedule. The chosen days and time are stored as a cron expression."""
 
+import calendar
 from contextlib import suppress
 from datetime import datetime, time
 from typing import Any
@@ -7,7 +8,6 @@ from typing import Any
 from cronsim import CronSimError
 from django import forms
 from django.utils import timezone
-from django.utils.dates import WEEKDAYS
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
@@ -19,7 +19,10 @@ from exports.models.schedules import due_times
 DAYS: Any = (
     ("* * *", gettext_lazy("Every day")),
     ("* * 1-5", gettext_lazy("Monday to Friday")),
-    (gettext_lazy("Every week"), [(f"* * {number + 1}", name) for number, name in WEEKDAYS.items()]),
+    (
+        gettext_lazy("Every week"),
+        [(f"* * {number}", gettext_lazy(name)) for number, name in enumerate(calendar.day_name, 1)],
+    ),
     (
         gettext_lazy("Every month"),
         [*((f"{day} * *", f"Day {day}") for day in range(1, 29)), ("L * *", gettext_lazy("Last day"))],
