@@ -8,7 +8,7 @@ from uuid import UUID
 from psycopg import sql
 
 from exports.contacts.fields import get_fields, normalized_sql
-from exports.contacts.hashing import get_hasher
+from exports.contacts.hashing import Hasher, get_hasher
 from exports.contracts.versions import find_contract
 from exports.files.columns import compose_cell
 from exports.models import ContactField
@@ -71,11 +71,12 @@ def _read_identifiers(tenant_id: UUID, contract_id: UUID, rows: list[tuple[int, 
         contact_ids=[contact_id for contact_id, _ in rows],
         revisions=[revision for _, revision in rows],
     )
+    hasher = get_hasher(tenant_id)
     for pairs in execute(query.as_string(), prepare=False):
         filled = {
             column: cell
             for column, (value, cell) in zip(columns, pairs, strict=True)
-            if cell and _is_personal(fields[column.field], value)
+            if cell and _is_personal(fields[column.field], value, hasher)
         }
         if direct := {column.title: cell for column, cell in filled.items() if not is_postal[column.field]}:
             yield direct
@@ -83,11 +84,11 @@ def _read_identifiers(tenant_id: UUID, contract_id: UUID, rows: list[tuple[int, 
             yield {column.title: cell for column, cell in filled.items()}
 
 
-def _is_personal(field: ContactField, value: str | None) -> bool:
+def _is_personal(field: ContactField, value: str | None, hasher: Hasher) -> bool:
     """Return whether a normalized field value can identify one person.
 
     Invalid values and placeholder email addresses cannot, because many contacts may share them.
     """
     if value is None:
         return False
-    return field.type != FieldType.EMAIL or not is_placeholder(get_hasher(field.tenant_id).hash_email(value))
+    return field.type != FieldType.EMAIL or not is_placeholder(hasher.hash_email(value))
