@@ -6,6 +6,8 @@ cannot provide the connection, because creating one may reconnect. Django is pin
 Contract test: tests/integration/database/test_driver_connection.py.
 """
 
+from typing import cast
+
 import psycopg
 from django.db.backends.base.base import BaseDatabaseWrapper
 
@@ -19,5 +21,4 @@ def get_driver_connection(connection: BaseDatabaseWrapper) -> psycopg.Connection
 def open_driver_connection(connection: BaseDatabaseWrapper) -> psycopg.Connection:
     """Return the current psycopg connection, connecting first if there is none."""
     connection.ensure_connection()
-    driver_connection: psycopg.Connection = connection.connection
-    return driver_connection
+    return cast("psycopg.Connection", get_driver_connection(connection))

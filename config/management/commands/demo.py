@@ -5,17 +5,17 @@ from argparse import ArgumentParser
 from pathlib import Path
 from typing import Any
 
-from django.core.management.base import BaseCommand, CommandError
+from django.core.management.base import CommandError
 
 from config.dev.demo.run import run_demo
 from config.dev.processes import DevstackError, ShutdownRequestedError, handle_stop_signals
+from config.management.base import DevCommand
 
 
-class Command(BaseCommand):
+class Command(DevCommand):
     """Start a demo installation with sample data, run sample exports, and serve until SIGINT or SIGTERM."""
 
     help = __doc__ or ""
-    requires_system_checks: list[str] = []
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         """Define the command-line arguments: the data directory and --once."""
@@ -26,14 +26,10 @@ class Command(BaseCommand):
         """Run the demo. Exit with status 1 if it cannot start or a sample export has an unexpected outcome."""
         handle_stop_signals()
         try:
-            succeeded = run_demo(directory, self._report, once=once)
+            succeeded = run_demo(directory, self.report, once=once)
         except ShutdownRequestedError:
             sys.exit(130)  # The conventional status after Ctrl-C.
         except (DevstackError, OSError) as error:
             raise CommandError(str(error)) from error
         if not succeeded:
             raise CommandError("A sample export had an unexpected outcome.")
-
-    def _report(self, line: str) -> None:
-        self.stdout.write(line)
-        self.stdout.flush()

@@ -4,17 +4,17 @@ from argparse import ArgumentParser
 from pathlib import Path
 from typing import Any
 
-from django.core.management.base import BaseCommand, CommandError
+from django.core.management.base import CommandError
 
 from config.dev.processes import DevstackError, ShutdownRequestedError, handle_stop_signals
 from config.dev.stack import Stack
+from config.management.base import DevCommand
 
 
-class Command(BaseCommand):
+class Command(DevCommand):
     """Run embedded PostgreSQL, Redis and SFTP servers until SIGINT or SIGTERM, and write their settings to DIR/env."""
 
     help = __doc__ or ""
-    requires_system_checks: list[str] = []
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         """Define the command-line arguments: the data directory."""
@@ -24,15 +24,11 @@ class Command(BaseCommand):
         """Start the servers, migrate the database, print `ready`, and wait for a signal."""
         handle_stop_signals()
         try:
-            with Stack(directory, report=self._report) as stack:
+            with Stack(directory, report=self.report) as stack:
                 stack.prepare()
-                self._report("ready")
+                self.report("ready")
                 stack.serve()
         except ShutdownRequestedError:
             return
         except (DevstackError, OSError) as error:
             raise CommandError(str(error)) from error
-
-    def _report(self, line: str) -> None:
-        self.stdout.write(line)
-        self.stdout.flush()

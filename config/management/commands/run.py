@@ -4,17 +4,17 @@ from argparse import ArgumentParser
 from pathlib import Path
 from typing import Any
 
-from django.core.management.base import BaseCommand, CommandError
+from django.core.management.base import CommandError
 
 from config.dev.installation import run_installation
 from config.dev.processes import DevstackError, ShutdownRequestedError, handle_stop_signals
+from config.management.base import DevCommand
 
 
-class Command(BaseCommand):
+class Command(DevCommand):
     """Run a persistent installation on the embedded PostgreSQL and Redis servers, until SIGINT or SIGTERM."""
 
     help = __doc__ or ""
-    requires_system_checks = ()
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         """Define the command-line arguments: the data directory."""
@@ -24,12 +24,8 @@ class Command(BaseCommand):
         """Run the installation until the process receives a stop signal."""
         handle_stop_signals()
         try:
-            run_installation(directory, self._report)
+            run_installation(directory, self.report)
         except ShutdownRequestedError:
             return
         except (DevstackError, OSError) as error:
             raise CommandError(str(error)) from error
-
-    def _report(self, line: str) -> None:
-        self.stdout.write(line)
-        self.stdout.flush()
