@@ -772,10 +772,8 @@ END $retention$;
 HEARTBEATS = """
 ALTER TABLE process_heartbeats ENABLE ROW LEVEL SECURITY;
 CREATE POLICY heartbeats_read ON process_heartbeats FOR SELECT USING (true);
-CREATE POLICY heartbeats_insert ON process_heartbeats FOR INSERT
-    WITH CHECK (role IN (current_user, replace(current_user, 'exports_', '')));
-CREATE POLICY heartbeats_update ON process_heartbeats FOR UPDATE
-    USING (role IN (current_user, replace(current_user, 'exports_', '')));
+CREATE POLICY heartbeats_insert ON process_heartbeats FOR INSERT WITH CHECK (role = current_user);
+CREATE POLICY heartbeats_update ON process_heartbeats FOR UPDATE USING (role = current_user);
 CREATE POLICY heartbeats_delete ON process_heartbeats FOR DELETE USING (current_user = 'exports_worker');
 """
 

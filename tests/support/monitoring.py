@@ -12,7 +12,9 @@ ALL_COMPONENTS = ("worker:host:1:aa", "dispatcher:host:2:bb", "beat", "exports",
 def set_heartbeats(*names: str, seconds_ago: float = 0.0) -> None:
     """Record a heartbeat for each named process or queue, dated `seconds_ago`."""
     rows = [
-        ProcessHeartbeat(process_id=name, role="worker", seen_at=ClockTimestamp() - timedelta(seconds=seconds_ago))
+        ProcessHeartbeat(
+            process_id=name, role="exports_worker", seen_at=ClockTimestamp() - timedelta(seconds=seconds_ago)
+        )
         for name in names
     ]
     ProcessHeartbeat.objects.bulk_create(

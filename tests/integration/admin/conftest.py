@@ -35,4 +35,6 @@ def staff(tenant: Tenant) -> RoleClient:
 @pytest.fixture
 def healthy_processes() -> None:
     """Record a current heartbeat for every kind of background process."""
-    ProcessHeartbeat.objects.bulk_create(ProcessHeartbeat(process_id=name, role="worker") for name in MAX_AGE_SECONDS)
+    ProcessHeartbeat.objects.bulk_create(
+        ProcessHeartbeat(process_id=name, role="exports_worker") for name in MAX_AGE_SECONDS
+    )

@@ -206,9 +206,7 @@ def test_database_role_can_write_only_its_own_heartbeats(sandbox: Sandbox, role:
         is_own = other is role
         assert (sandbox.attempt(role, (UPSERT_HEARTBEAT, ["new", other])) == "ok") is is_own
         assert (sandbox.attempt(role, (UPSERT_HEARTBEAT, [f"of {other}", role])) == "ok") is is_own
-        assert (
-            sandbox.attempt(role, (UPSERT_HEARTBEAT, ["another", other.removeprefix("exports_")])) == "ok"
-        ) is is_own
+        assert sandbox.attempt(role, (UPSERT_HEARTBEAT, ["another", other.removeprefix("exports_")])) == DENIED
 
 
 def test_only_worker_can_delete_heartbeats(sandbox: Sandbox) -> None:
