@@ -115,7 +115,8 @@ def poll_destination(destination_id: UUID) -> None:
 
 def _poll(destination: Destination, contract: Contract, outage: Hold | None, now: datetime) -> None:
     jobs = find_unacknowledged(destination.id, destination.polled_at or now)
-    is_first_of_hour = destination.polled_at is None or destination.polled_at.hour != now.hour
+    start_of_hour = now.replace(minute=0, second=0, microsecond=0)
+    is_first_of_hour = destination.polled_at is None or destination.polled_at < start_of_hour
     if not (outage or jobs or is_first_of_hour or find_waiting_exports(destination.id).exists()):
         return
     session = _connect(destination, contract, outage, now)

@@ -201,6 +201,24 @@ def test_only_temporary_files_of_ended_attempts_are_removed(
     assert len(list(partner.directory.iterdir())) == len(names) + 1
 
 
+def test_orphaned_files_are_removed_if_the_last_poll_was_at_the_same_hour_on_an_earlier_day(
+    make_destination: Callable[..., Destination], partner: PartnerAccount
+) -> None:
+    destination = make_destination(deadline_seconds=10)
+    poll(destination)
+    ended = ExportFactory.create(destination=destination, running=True)
+    expire_lease(ended)
+    recover()
+    orphan = partner.directory / get_temporary_name(ended, destination)
+    orphan.touch()
+    age_events(seconds=3_600)
+    pass_time(destination, days=1)
+
+    poll(destination)
+
+    assert not orphan.exists()
+
+
 def get_temporary_name(job: ExportJob, destination: Destination) -> str:
     return make_temporary_name(
         get_terms(destination), get_terms(destination).final_name(job.delivery_key), get_attempt_id(job), 1
