@@ -25,7 +25,7 @@ def update(columns: str) -> Privileges:
     return {"SELECT": ALL, "UPDATE": columns}
 
 
-EVENT = "job_id attempt_id kind observed_by detail recorded_at"
+EVENT = "job_id attempt_id kind observed_by detail recorded_at outcome explanation"
 WAKE_UP = "message_id kind job_id tenant_id created_at"
 CONTACT = (
     "external_id originals normalized has_invalid email_hashes known_email_hashes search_terms row_hash"
@@ -131,7 +131,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "connection_tests": insert(f"id contract_id requested_by requested_at {TEST_RESULT}"),
         "holds": insert(HOLD) | update(HOLD_END),
         "attempt_progress": READ,
-        "audit_entries": insert("tenant_id actor action target_key target_name detail recorded_at"),
+        "audit_entries": insert("tenant_id actor action target_key target_name detail counted_selection recorded_at"),
         "database_rewinds": READ,
         "rewind_scans": update("started_at finished_at"),
         "rewind_releases": insert("rewind_id job_id released_by released_at"),
@@ -230,7 +230,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
     Role.ACKNOWLEDGER: {
         "export_jobs": update("status"),
         "deliveries": READ,
-        "export_attempt_events": insert(EVENT),
+        "export_attempt_events": insert(f"{EVENT} evidence_ref"),
         "tenants": READ,
         "authorized_files": READ,
         "destinations": update("polled_at"),
@@ -250,7 +250,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
     Role.RECONCILER: {
         "export_jobs": update("status failure_reason"),
         "deliveries": READ,
-        "export_attempt_events": insert(EVENT),
+        "export_attempt_events": insert(f"{EVENT} evidence_ref evidence_conclusion justification is_self_approved"),
         "cancellation_requests": READ,
         "tenants": READ,
         "authorized_files": READ,

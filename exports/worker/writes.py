@@ -159,20 +159,27 @@ class AttemptWrites:
             ),
         )
 
-    def finish_failed(self, reason: FailureReason, detail: str | None) -> FinalWriteResult:
+    def finish_failed(
+        self, reason: FailureReason, detail: str | None, explanation: str | None = None
+    ) -> FinalWriteResult:
         """Move the export from `Running` to `Failed`."""
         return self._write_final(
             "failed",
             Status.RUNNING,
             Status.FAILED,
             lambda: ExportJob.objects.finish_failed(
-                job_id=self.job_id, attempt_id=self.attempt_id, worker_id=self.worker_id, reason=reason, detail=detail
+                job_id=self.job_id,
+                attempt_id=self.attempt_id,
+                worker_id=self.worker_id,
+                reason=reason,
+                detail=detail,
+                explanation=explanation,
             ),
             reason,
         )
 
     def finish_delivery(
-        self, outcome: Status, reason: FailureReason | None, detail: str, evidence: str | None = None
+        self, outcome: Status, reason: FailureReason | None, explanation: str, evidence: str | None = None
     ) -> FinalWriteResult:
         """Move the export from `Delivering` to `outcome`. The evidence is stored even if the transition is refused."""
         results: list[WriteResult] = []
@@ -184,7 +191,7 @@ class AttemptWrites:
                 worker_id=self.worker_id,
                 outcome=outcome,
                 reason=reason,
-                detail=detail,
+                explanation=explanation,
                 evidence=evidence,
             )
             results.append(written)

@@ -38,14 +38,16 @@ WRITE_PRIVILEGES = {
     "exports_worker UPDATE export_jobs": "attempt_count attempt_id claimed_by delivery_authorized_at"
     " expected_file_bytes expected_file_name expected_file_sha256 failure_reason lease_expires_at status sweep_count"
     " woken_at",
-    "exports_worker INSERT export_attempt_events": "attempt_id detail job_id kind observed_by recorded_at version"
-    " worker_id",
+    "exports_worker INSERT export_attempt_events": "attempt_id detail explanation job_id kind observed_by outcome"
+    " recorded_at version worker_id",
     "exports_worker INSERT outbox": "created_at job_id kind message_id tenant_id",
     "exports_dispatcher UPDATE outbox": "published_at",
     "exports_acknowledger UPDATE export_jobs": "status",
-    "exports_acknowledger INSERT export_attempt_events": "attempt_id detail job_id kind observed_by recorded_at",
+    "exports_acknowledger INSERT export_attempt_events": "attempt_id detail evidence_ref explanation job_id kind"
+    " observed_by outcome recorded_at",
     "exports_reconciler UPDATE export_jobs": "failure_reason status",
-    "exports_reconciler INSERT export_attempt_events": "attempt_id detail job_id kind observed_by recorded_at",
+    "exports_reconciler INSERT export_attempt_events": "attempt_id detail evidence_conclusion evidence_ref explanation"
+    " is_self_approved job_id justification kind observed_by outcome recorded_at",
 }
 
 # has_column_privilege() includes privileges inherited from PUBLIC and from other roles.
@@ -204,9 +206,7 @@ def test_database_role_can_write_only_its_own_heartbeats(sandbox: Sandbox, role:
         is_own = other is role
         assert (sandbox.attempt(role, (UPSERT_HEARTBEAT, ["new", other])) == "ok") is is_own
         assert (sandbox.attempt(role, (UPSERT_HEARTBEAT, [f"of {other}", role])) == "ok") is is_own
-        assert (
-            sandbox.attempt(role, (UPSERT_HEARTBEAT, ["another", other.removeprefix("exports_")])) == "ok"
-        ) is is_own
+        assert sandbox.attempt(role, (UPSERT_HEARTBEAT, ["another", other.removeprefix("exports_")])) == DENIED
 
 
 def test_only_worker_can_delete_heartbeats(sandbox: Sandbox) -> None:

@@ -21,7 +21,7 @@ class HeartbeatFactory(DjangoModelFactory[ProcessHeartbeat]):
         seconds_ago = 0.0
 
     process_id = unique_name("worker:host")
-    role = "worker"
+    role = "exports_worker"
     seen_at = factory.LazyAttribute(lambda row: ClockTimestamp() - timedelta(seconds=row.seconds_ago))
 
     @classmethod
