@@ -43,7 +43,11 @@ CHECKED_COMMANDS = {"runserver", "import_contacts"} | {
 
 
 def load_application(command: str) -> None:
-    """Choose the installation, settings and database role for a command, and run its startup checks."""
+    """Prepare the application to run a management command.
+
+    Choose the local installation, the settings module and the database role. Then run the command's startup
+    checks, if it has any.
+    """
     from config import startup  # noqa: PLC0415 - launchers do not need the memory
 
     use_local_installation()

@@ -9,14 +9,17 @@ ROLES_WITHOUT_CONSOLE = frozenset({"owner", "worker", "acknowledger", "dispatche
 
 
 class ConsoleAdminConfig(SimpleAdminConfig):
-    """The app configuration for the console's admin site. Its pages are loaded only in processes that serve them."""
+    """The app configuration for the console's admin site.
+
+    The console's pages are loaded only in processes that serve the console.
+    """
 
     default_site = "exports.admin.site.ConsoleSite"
 
     def ready(self) -> None:
-        """Load the console's pages if this process serves them, and create the user roles after each migration run.
+        """Load the console's pages, and arrange for the user roles to be created after migrations.
 
-        Other processes skip the pages, because loading them takes a third of the startup time.
+        The pages are loaded only in processes that serve them, because loading them takes a third of the startup time.
         """
         from exports.access import create_groups  # noqa: PLC0415 - requires loaded apps
 

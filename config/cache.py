@@ -1,6 +1,7 @@
-"""A Django cache backend on the broker's Redis, through which web processes share lock-outs and rate limits.
+"""A Django cache backend that uses the same Redis server as the Celery broker.
 
-Values are stored as JSON: unpickling would let anyone with access to Redis run code in the web process.
+The web processes use this cache to share sign-in lockouts and rate limits. Values are stored as JSON. With
+pickle, anyone with access to Redis could run code in a web process.
 """
 
 import json
@@ -18,7 +19,7 @@ from redis.retry import Retry
 logger = logging.getLogger(__name__)
 
 TIMEOUT_SECONDS = 0.5
-"""The Redis timeout. It is short because one request uses the cache several times."""
+"""The Redis timeout. It is short because a single HTTP request accesses the cache several times."""
 SENTINEL_PORT = 26379
 
 
@@ -45,11 +46,12 @@ def _get_client(url: str, master_name: str) -> Redis:
 class SharedCache(BaseCache):
     """A Redis cache that falls back to process memory while Redis is down, full or read-only.
 
-    The in-memory fallback stores only the writes that Redis rejected. Reads check the fallback first, because a full
-    Redis still serves stale values, which would disable the sign-in lock-out.
+    When Redis rejects a write, the value is stored in memory instead. Redis may still return the old
+    value, so memory is always read first. If Redis were read first, it could return an outdated count
+    of failed sign-ins, which would disable the lockout.
 
-    If Redis rejects a deletion, the key is hidden from this process for five minutes. The deletion is retried whenever
-    the key is read.
+    When Redis rejects a deletion, this process treats the cache key as missing for five minutes. The
+    deletion is retried whenever that key is read.
     """
 
     def __init__(self, url: str, params: dict[str, Any]) -> None:

@@ -27,10 +27,13 @@ from exports.conf import get_settings
 from exports.periodic import PeriodicJob, start_periodic_threads
 
 MAX_QUEUE_LENGTH = 100
-"""The queue length at which Celery beat stops adding periodic tasks, which would only duplicate queued ones."""
+"""The queue length at which Celery beat stops sending periodic tasks.
+
+More tasks would only duplicate those already in the queue.
+"""
 
 QUEUES = {"worker": ("exports", "maintenance"), "acknowledger": ("acknowledgments",), "api": ("bulk", "imports")}
-"""The default queues of a worker, by database role."""
+"""Maps each database role to the default queues for Celery workers that use that role."""
 TASK_MODULES = {"worker": "exports.tasks", "acknowledger": "reconciliation.tasks"}
 """Maps each database role to the module that defines its non-periodic Celery tasks.
 
@@ -38,7 +41,10 @@ Celery's autodiscovery is not used, because it would import every module in ever
 """
 
 MAX_CLOCK_SKEW_SECONDS = 900.0
-"""The allowed difference between the clocks of beat and a worker. It is added to each periodic task's expiry time."""
+"""The maximum difference between the clocks of Celery beat and a worker.
+
+This margin is added to the expiry time of each periodic task.
+"""
 
 logger = logging.getLogger(__name__)
 app = Celery("contact-exports")
@@ -105,10 +111,16 @@ def _register_task(job: PeriodicJob) -> None:
 
 
 class BoundedScheduler(Scheduler):
-    """A scheduler that limits queue length, because Redis never removes expired messages from a queue."""
+    """A Celery beat scheduler that stops adding periodic tasks to a full queue.
+
+    Redis never removes expired messages, so the queue could otherwise grow without limit.
+    """
 
     def apply_async(self, entry: Any, producer: Any = None, advance: bool = True, **options: Any) -> Any:  # noqa: FBT001, FBT002 - inherited signature
-        """Send one periodic task, unless the broker is unavailable or the task's queue is full (MAX_QUEUE_LENGTH)."""
+        """Send one periodic task to the broker.
+
+        The task is skipped if the broker is unavailable, or if its queue already has MAX_QUEUE_LENGTH messages.
+        """
         try:
             if get_redis_client(producer.channel).llen(entry.options["queue"]) < MAX_QUEUE_LENGTH:
                 return super().apply_async(entry, producer=producer, advance=advance, **options)

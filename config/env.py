@@ -33,11 +33,15 @@ URL_VARIABLE = {
     "auditor": "AUDITOR_DATABASE_URL",
     "retention": "RETENTION_DATABASE_URL",
 }
-"""The variable that holds the connection string of each database role."""
+"""Maps each database role to the environment variable that holds its connection string."""
 
 
 def read_variable(name: str) -> str:
-    """Return the value of `name`, or the content of the file in `<name>_FILE`; empty if neither is set."""
+    """Return the value of the environment variable `name`.
+
+    If `<name>_FILE` is set instead, return the content of the file at that path. If neither variable is set,
+    return an empty string.
+    """
     path = os.environ.get(f"{name}_FILE")
     if not path:
         return os.environ.get(name, "").strip()
@@ -87,20 +91,26 @@ class Environment(_Settings):
     model_config = SettingsConfigDict(alias_generator=str.upper)
 
     database_url: str = ""
-    """PostgreSQL URL with any libpq options. Its user needs `CREATEROLE` and is used only for setup."""
+    """PostgreSQL URL with any libpq options. The role in the URL is only for setup and needs `CREATEROLE`."""
     broker_url: str = ""
-    """Redis or Valkey: `redis://`, `rediss://`, or `sentinel://` URLs separated by semicolons."""
+    """A Redis or Valkey URL (`redis://` or `rediss://`), or a semicolon-separated list of `sentinel://` URLs."""
     master_secret: str = Field(default="", min_length=32)
-    """At least 32 random characters, from which role passwords, `SECRET_KEY` and `CREDENTIAL_KEYS` are derived."""
+    """A secret of at least 32 random characters.
+
+    The passwords of the database roles, `SECRET_KEY` and `CREDENTIAL_KEYS` are derived from it.
+    """
 
     web_bind: str = Field(default="127.0.0.1:8000", pattern=r"^.+:\d+$")
     """The `address:port` on which the web process listens."""
     broker_master: str = ""
     """With Sentinel, the name of the monitored master."""
     mail_url: str = "smtp://localhost:25"
-    """`smtps://` or `smtp+ssl://` (TLS), `smtp+tls://` (STARTTLS) or `smtp://`, then `user:password@host:port`."""
+    """Mail server URL, in the form `scheme://user:password@host:port`.
+
+    The scheme is `smtps` or `smtp+ssl` for TLS, `smtp+tls` for STARTTLS, or `smtp` for no encryption.
+    """
     mail_from: str = "contact-exports@localhost"
-    """Sender address of email."""
+    """The "From" address of outgoing email."""
     oidc_url: str = ""
     """Issuer URL of your OpenID Connect provider."""
     oidc_client_id: str = ""
@@ -110,29 +120,29 @@ class Environment(_Settings):
     oidc_name: str = "company account"
     """Name of the OpenID Connect provider, as shown on the sign-in page."""
     log_json: bool | None = None
-    """Log JSON lines. By default, true unless standard error is a terminal."""
+    """Whether to write logs as JSON lines. Defaults to true unless standard error is a terminal."""
 
     secret_key: str = ""
     """Django's signing key. Derived from `MASTER_SECRET` by default."""
     allowed_hosts: tuple[str, ...] = ()
-    """Host names to accept in addition to that of `PUBLIC_URL`."""
+    """Additional host names to accept. The host name in `PUBLIC_URL` is always accepted."""
     csrf_trusted_origins: tuple[str, ...] = ()
     """Origins that the CSRF check trusts in addition to `PUBLIC_URL`."""
     debug: bool = False
-    """Django's debug mode. Accepted only on loopback."""
+    """Django's debug mode. Allowed only if `PUBLIC_URL` and `ALLOWED_HOSTS` are loopback addresses."""
 
     export_role: Literal["owner", "api", "worker", "dispatcher", "acknowledger", "auditor", "retention"] = "api"
-    """The database role of this process. Each command chooses its own default."""
+    """The database role of this process. The default depends on the command that is run."""
     admin_database_url: str = ""
-    """Overrides `DATABASE_URL` for creating roles and the database."""
+    """PostgreSQL URL for creating the roles and the database. If set, it is used instead of `DATABASE_URL`."""
     migration_database_url: str = ""
-    """Connection URL for the database role `exports_owner`. Overrides the derived URL."""
+    """Connection URL for the database role `exports_owner`. By default, it is derived from `DATABASE_URL`."""
     api_database_url: str = ""
     """Connection URL for the database role `exports_api`. Overrides the derived URL."""
     reconciliation_database_url: str = ""
     """Connection URL for the database role `exports_reconciler`. Overrides the derived URL."""
     worker_database_url: str = ""
-    """Connection URL for the database role `exports_worker`. Overrides the derived URL."""
+    """Connection URL for the database role `exports_worker`. Derived from `DATABASE_URL` by default."""
     dispatcher_database_url: str = ""
     """Connection URL for the database role `exports_dispatcher`. Overrides the derived URL."""
     acknowledger_database_url: str = ""
@@ -140,7 +150,7 @@ class Environment(_Settings):
     auditor_database_url: str = ""
     """Connection URL for the database role `exports_auditor`. Overrides the derived URL."""
     retention_database_url: str = ""
-    """Connection URL for the database role `exports_retention`. Overrides the derived URL."""
+    """Connection URL for the database role `exports_retention`. Derived from `DATABASE_URL` by default."""
 
     @field_validator("database_url", "admin_database_url", *map(str.lower, URL_VARIABLE.values()))
     @classmethod
@@ -179,7 +189,10 @@ class Environment(_Settings):
         return base64.urlsafe_b64encode(hmac.digest(self.master_secret.encode(), purpose.encode(), "sha256")).decode()
 
     def get_secret_key(self) -> str:
-        """Return Django's SECRET_KEY. A derived key is hex-encoded to pass Django's 50-character minimum."""
+        """Return Django's SECRET_KEY. If none is configured, derive one from MASTER_SECRET.
+
+        The derived key is hex-encoded so that it meets Django's minimum length of 50 characters.
+        """
         return self.secret_key or base64.urlsafe_b64decode(self.derive_secret("django")).hex()
 
     def get_role_url(self, role: str) -> str:

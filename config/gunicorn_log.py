@@ -15,7 +15,10 @@ class Logger(glogging.Logger):
     """A `--logger-class` that writes gunicorn's error log in the application's format."""
 
     def setup(self, cfg: Config) -> None:
-        """Send gunicorn's error log to the root log handler, which Django also configures in each gunicorn worker."""
+        """Send gunicorn's error log to the root log handler.
+
+        Django configures the same handler in each gunicorn worker.
+        """
         super().setup(cfg)  # type: ignore[no-untyped-call] # the library has no types
         environment, _ = read_environment()
         logging.config.dictConfig(logging_config(as_json=environment.log_json))

@@ -1,4 +1,7 @@
-"""Finds the installation of `make run` or `make demo`, so that management commands work without configuration."""
+"""Finds the local installation that `make run` or `make demo` created.
+
+This lets management commands work without configuration.
+"""
 
 import os
 import shlex
@@ -11,7 +14,10 @@ from django.core.exceptions import ImproperlyConfigured
 from config.env import BASE_DIR
 
 DIRECTORIES = {"RUN_DIR": "run-data", "DEMO_DIR": "demo-data"}
-"""The variables that name a data directory, with their defaults, in order of preference."""
+"""The environment variables that specify a data directory, each mapped to its default directory.
+
+`RUN_DIR` takes precedence over `DEMO_DIR`.
+"""
 
 
 def read_env_file(path: Path) -> dict[str, str]:
@@ -29,7 +35,10 @@ def format_env_file(variables: Mapping[str, str]) -> str:
 
 
 def load_defaults(variables: Mapping[str, str]) -> None:
-    """Add `variables` to the environment, skipping any variable that is already set as NAME or NAME_FILE."""
+    """Set default values for environment variables.
+
+    A variable keeps its current value if it is already set, either directly or as `<NAME>_FILE`.
+    """
     for name, value in variables.items():
         setting = name.removesuffix("_FILE")
         if not os.environ.get(setting) and not os.environ.get(f"{setting}_FILE"):
@@ -37,10 +46,10 @@ def load_defaults(variables: Mapping[str, str]) -> None:
 
 
 def use_local_installation() -> None:
-    """Load the settings of a local installation, unless the environment already configures a database.
+    """Load the settings of a local installation. Do nothing if the environment already configures a database.
 
-    Even a stopped `make run` installation takes precedence over the demo, so that real data is never imported into the
-    demo by accident.
+    There can be two local installations: the main one, which `make run` creates, and the demo. The main one is
+    preferred even when it is not running. This prevents importing real data into the demo by accident.
     """
     if any(value and name.removesuffix("_FILE").endswith("DATABASE_URL") for name, value in os.environ.items()):
         return

@@ -23,7 +23,7 @@ SHARED_PROCESSORS: list[Processor] = [
 """The structlog processors that are applied to every log record, including records from libraries."""
 
 LIBRARY_LOG_LEVELS = dict.fromkeys(("paramiko", "celery.app.trace", "celery.worker.strategy", "celery.beat"), "WARNING")
-"""Raises the log level of libraries whose INFO messages are redundant or irrelevant to operators."""
+"""Higher log levels for noisy libraries. Their INFO messages are redundant or irrelevant to operators."""
 
 
 def configure_structlog() -> None:

@@ -1,4 +1,8 @@
-"""The list of all periodic jobs. Beat's schedule, Celery tasks, threads and commands are derived from it."""
+"""The list of all periodic jobs.
+
+This list is used to build the Celery beat schedule, as well as the tasks, threads and commands that
+run the jobs.
+"""
 
 from exports.conf import ExportSettings
 from exports.periodic import PeriodicJob

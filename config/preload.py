@@ -1,6 +1,7 @@
-"""Modules that the fork server imports once, so that the processes of `manage.py serve` share their memory.
+"""Modules that are imported once, before `manage.py serve` forks its processes.
 
-A module listed here must not read Django's settings, open a connection or start a thread when it is imported.
+The processes then share the memory of these modules. Importing a module listed here must not read Django's
+settings, open a connection or start a thread.
 """
 
 import gc

@@ -1,11 +1,13 @@
 """Runs several processes as one foreground service.
 
-Daemonizing, log storage and starting at boot are left to the service manager, such as systemd or a container engine.
+Daemonizing, log storage and starting at boot are left to the service manager, such as systemd or a container
+engine.
 
-Child processes are forked from the standard library's fork server: a fresh interpreter that has imported the libraries
-but never sees a secret. The children share that interpreter's memory, and each receives its own credentials through a
-pipe after the fork. A general-purpose supervisor would start a new interpreter for each process, which needs about 50%
-more memory.
+The children are forked from the standard library's fork server, so they share its memory. The fork server
+is a fresh interpreter that imports the libraries but never sees a secret. After the fork, each child
+receives its own credentials through a pipe.
+
+A general-purpose supervisor would start a new interpreter for each process, and use about 50% more memory.
 """
 
 import ctypes
@@ -28,17 +30,18 @@ from exports.periodic import stop_on_signal
 logger = logging.getLogger(__name__)
 
 POLL_SECONDS = 2.0
-"""The interval between checks for exited child processes. It also limits how fast a crashing child restarts."""
+"""How often to check whether a child process has exited. A crashing process is restarted at most this often."""
 EXIT_TIMEOUT_SECONDS = 20.0
-"""The extra time that a child process has to exit after the graceful shutdown timeout has passed."""
+"""The extra seconds that a child process gets to exit, on top of the timeout for a graceful shutdown."""
 PR_SET_DUMPABLE = 4
 PR_SET_NAME = 15
 
 
 def hide_process_memory() -> None:
-    """On Linux, block ptrace and /proc access to this process's memory and environment, even for the same account.
+    """Prevent other processes from reading this process's memory and environment (Linux only).
 
-    Forked children inherit the protection. It also disables core dumps, which would contain secrets.
+    Access through ptrace and /proc is blocked, even for processes of the same user. Core dumps are also disabled,
+    because they would contain secrets. Forked children inherit this protection.
     """
     _prctl(PR_SET_DUMPABLE, ctypes.c_ulong(0))
 
@@ -49,18 +52,17 @@ def _prctl(option: int, argument: ctypes.c_ulong | bytes) -> None:
 
 
 def run_processes(environments: Mapping[str, dict[str, str]], bind: str, drain_seconds: float) -> None:
-    """Run child processes until SIGINT or SIGTERM, restarting any process that exits.
+    """Run child processes until SIGINT or SIGTERM, and restart any process that exits.
 
     The application's settings are first removed from `os.environ`, so that the children do not inherit them.
 
     Args:
-        environments: The environment of each process to run, by its name in the process list.
+        environments: Maps the name of each process to run to its environment variables.
         bind: The web server's address.
-        drain_seconds: The time that running exports are given to finish after the signal.
+        drain_seconds: How long running exports may take to finish after the signal.
 
     Raises:
-        ImproperlyConfigured: A process failed its startup checks. The others have been stopped.
-
+        ImproperlyConfigured: A process failed its startup checks. The other processes have been stopped.
     """
     hide_process_memory()
     _replace_environment(select_system_variables(os.environ))  # The fork server inherits this environment.

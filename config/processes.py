@@ -13,7 +13,10 @@ from django.core.exceptions import ImproperlyConfigured
 from config.env import URL_VARIABLE, VARIABLES, read_environment, read_variable
 
 EXIT_MISCONFIGURED = 3
-"""The exit status for an error that a restart cannot fix. gunicorn does not restart a worker that exits with it."""
+"""The exit status for an error that a restart cannot fix.
+
+If a gunicorn worker exits with this status, gunicorn does not restart it.
+"""
 STARTUP_ERROR_PREFIX = "Cannot start "
 """Marks the line of output in which a process reports why it exits with `EXIT_MISCONFIGURED`."""
 
@@ -118,7 +121,11 @@ _SYSTEM_PREFIXES = ("LC_", "PYTHON", "SSL_CERT_", "PGSSL")
 
 
 def resolve_variables() -> dict[str, str]:
-    """Return the validated environment, with NAME_FILE variables read and derived credentials filled in."""
+    """Return the validated environment variables, including values that are read from files or derived.
+
+    If `<NAME>_FILE` is set, the value of `<NAME>` is read from that file. Credentials that are derived from
+    other settings are added to the result.
+    """
     environment, export_settings = read_environment()
     return {
         **os.environ,
@@ -145,7 +152,7 @@ def select_settings(name: str, variables: Mapping[str, str]) -> dict[str, str]:
 
 
 def select_system_variables(variables: Mapping[str, str]) -> dict[str, str]:
-    """Return the standard variables that every process inherits."""
+    """Return the environment variables that every process inherits, such as `PATH` and `HOME`."""
     return {
         key: value
         for key, value in variables.items()
@@ -154,7 +161,10 @@ def select_system_variables(variables: Mapping[str, str]) -> dict[str, str]:
 
 
 def build_environment(name: str, variables: Mapping[str, str]) -> dict[str, str]:
-    """Return the complete environment of one process, given the result of `resolve_variables()`."""
+    """Return all environment variables for the process called `name`.
+
+    `variables` is the result of `resolve_variables()`.
+    """
     environment = select_settings(name, variables)
     if first_port := int(environment.get("EXPORT_METRICS_PORT", 0)):
         environment["EXPORT_METRICS_PORT"] = str(first_port + list(PROCESSES).index(name))

@@ -57,7 +57,10 @@ def database_options(url: str) -> dict[str, Any]:
 
 
 def parse_broker_url(url: str) -> str:
-    """Return the URL with explicit TLS options. Without them, Celery would accept any certificate."""
+    """Validate and return the broker URL, adding explicit TLS options if its scheme is `rediss://`.
+
+    Without these options, Celery would accept any certificate.
+    """
     node = r"://([^@/?#;]*@)?([\w.-]+|\[[\da-f:]+\])(:\d+)?(/\d*)?"
     address, _, query = url.partition("?")
     if not re.fullmatch(f"rediss?{node}|sentinel{node}(;sentinel{node})*", address):

@@ -33,9 +33,10 @@ IS_PRIVILEGED = "SELECT 1 FROM pg_roles WHERE rolname = 'exports_owner' AND pg_h
 
 
 def check(process: str) -> None:
-    """If the configuration has errors, print them all and exit with EXIT_MISCONFIGURED.
+    """Validate the configuration at startup.
 
-    This raises SystemExit because Celery logs and ignores ordinary exceptions from signal handlers.
+    If there are errors, print them all and exit with EXIT_MISCONFIGURED. This function raises SystemExit
+    because Celery would catch an ordinary exception in a signal handler, log it, and continue.
 
     Args:
         process: "web", "worker", "beat", or the name of a management command.
@@ -51,7 +52,10 @@ def check(process: str) -> None:
 
 
 def freeze_gc() -> None:
-    """Exclude all existing objects from garbage collection, which would otherwise pause threads for up to 100 ms."""
+    """Exclude all existing objects from garbage collection.
+
+    Otherwise, the garbage collector would pause all threads for up to 100 ms while it scans these objects.
+    """
     gc.freeze()
 
 

@@ -53,7 +53,10 @@ def handler404(request: HttpRequest, exception: Exception) -> HttpResponse:
 
 
 def handler500(request: HttpRequest, **_: Any) -> HttpResponse:
-    """Return a server error; HTML pages use 503 if the database is down. Details appear only in the log."""
+    """Return a server error response. The details appear only in the log.
+
+    If the database is down, a request for an HTML page gets status 503.
+    """
     if _is_json_endpoint(request):
         return errors.server_error(request)
     if isinstance(sys.exception(), (OperationalError, InterfaceError)):

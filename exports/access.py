@@ -25,7 +25,7 @@ class TenantScope:
     tenant_ids: frozenset[UUID] | None
 
     def covers(self, tenant_id: UUID) -> bool:
-        """Return whether the scope includes a tenant."""
+        """Return whether the given tenant is in this `TenantScope`."""
         return self.tenant_ids is None or tenant_id in self.tenant_ids
 
     def narrow(self, rows: Rows, path: str = "tenant_id") -> Rows:
@@ -46,7 +46,10 @@ def find_tenant_scope(user: User | AnonymousUser) -> TenantScope:
 
 
 def actor_name(user: User | AnonymousUser) -> str:
-    """Return the name that identifies a user in the history (invariant I9). API clients appear as `client:<name>`."""
+    """Return the name under which a user's actions are recorded: `user:<username>` (invariant I9).
+
+    API clients are recorded as `client:<name>` instead.
+    """
     return f"user:{user.get_username()}"
 
 
@@ -70,7 +73,7 @@ VIEW_PERMISSIONS = frozenset(
 )
 """The permissions that all roles share.
 
-Viewing contacts is not included, because operating exports does not require it.
+The permission to view contacts is not included, because a user can manage exports without it.
 """
 
 ADMIN_PERMISSIONS = frozenset(
@@ -105,7 +108,7 @@ GROUPS: dict[str, frozenset[str]] = {
     | {"view_contact", "add_contactimport", "change_contactfield", "change_databasesync"},
     "Export administrators": VIEW_PERMISSIONS | ADMIN_PERMISSIONS,
 }
-"""The permissions of each role. Roles separate duties, and a user may have several."""
+"""The permissions of each role. Each role covers a different duty, and a user may have several roles."""
 
 ROLE_SUMMARIES = {
     "Export viewers": "see exports, partners and schedules",
@@ -123,22 +126,26 @@ SCOPE_PERMISSIONS: dict[ClientScope, str] = {
     ClientScope.READ_CONTACTS: "exports.view_contact",
     ClientScope.WRITE_CONTACTS: "exports.add_contactimport",
 }
-"""Maps each API scope for personal data to the permission that a user needs in order to grant the scope."""
+"""The permission that a user must have to grant each API scope.
+
+Only the scopes that give access to personal data are listed.
+"""
 
 
 def get_grantable_scopes(user: User) -> list[ClientScope]:
     """Return the API scopes that a user may grant.
 
-    To grant a scope that gives access to personal data, the user needs the matching console permission. Otherwise users
-    could gain access to contacts by issuing a token.
+    Some scopes give access to personal data. A user may grant such a scope only if they have the same access in the
+    console. Otherwise, users could read contacts by issuing themselves a token.
     """
     return [scope for scope in ClientScope if user.has_perm(SCOPE_PERMISSIONS.get(scope, "exports.change_client"))]
 
 
 def create_groups(app_config: AppConfig, using: str, **_: Any) -> None:
-    """Create the built-in roles and reset their permissions. This is an idempotent `post_migrate` receiver.
+    """Create a Django group for each built-in role, and reset the group's permissions.
 
-    Manual changes to these groups are overwritten, so use additional groups for custom roles.
+    This function receives the `post_migrate` signal and is idempotent. It overwrites manual changes to these groups, so
+    create additional groups for custom roles.
     """
     if app_config.label != "exports":
         return

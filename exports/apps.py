@@ -16,7 +16,10 @@ from exports.database import grant_check, rewinds, sessions
 
 
 def reject_transaction_pooler(*, using: str, **_: Any) -> None:
-    """Refuse to migrate through a transaction pooler, which would leak session settings and locks to other clients."""
+    """Refuse to run migrations through a connection pooler in transaction mode.
+
+    Such a pooler would leak the migration's session settings and locks to other clients.
+    """
     if sessions.is_transaction_pooler(**get_connection_params(connections[using])):
         raise CommandError(sessions.UNSUPPORTED_POOLER)
 

@@ -15,28 +15,34 @@ from django.conf import settings
 from pydantic import Field, NonNegativeInt, PositiveFloat, PositiveInt
 
 MIN_RENEWALS_PER_LEASE = 3
-"""The minimum number of renewal intervals in a lease, which allows for two consecutive failed renewals."""
+"""A lease must last at least this many renewal intervals, so that it survives two failed renewals in a row."""
 
 
 @dataclass(frozen=True, slots=True)
 class ExportSettings:
-    """Timings, limits and extension points. A tuple is written in the environment as a comma-separated list."""
+    """Settings for timings, limits and extension points.
+
+    To set a tuple from an environment variable, separate the values with commas.
+    """
 
     # Workers
     lease_seconds: PositiveFloat = 60.0
-    """How long an unresponsive worker keeps an export before recovery takes over."""
+    """The length of a worker's lease on an export. If the lease is not renewed in time, recovery takes over."""
     renew_seconds: PositiveFloat = 20.0
     """Interval between lease renewals."""
     stop_poll_seconds: PositiveFloat = 1.0
     """Interval at which a worker checks for stop requests."""
     max_attempts: PositiveInt = 5
-    """Attempts before an export fails."""
+    """The maximum number of attempts at an export before it is marked as failed."""
     drain_seconds: PositiveFloat = 120.0
-    """How long running exports may continue after SIGTERM. Give your service manager a longer stop timeout."""
+    """How long running exports may continue after SIGTERM.
+
+    Set the stop timeout of your service manager to a higher value.
+    """
     spool_dir: Path = Path("spool")
     """Private directory in which files are built. A relative path starts at the project directory."""
     spool_min_free_bytes: NonNegativeInt = 256 * 1024 * 1024
-    """Minimum free space in the spool directory for a build to start."""
+    """Free disk space that the spool directory needs before a worker starts to build an export file."""
     policy: str = "exports.queue.policy.BuiltInPolicy"
     """Dotted path of the class that decides whether an export may start."""
     failpoints: str = ""
@@ -48,11 +54,11 @@ class ExportSettings:
     resolve_after_seconds: PositiveFloat = 900.0
     """How long recovery waits for an unreachable partner before it records an unknown outcome."""
     sweep_after_seconds: PositiveFloat = 1800.0
-    """How long a queued export waits before the sweeper sends the workers another wake-up message for it."""
+    """If an export stays queued for this long, the sweeper sends a new wake-up message for it."""
     sweep_batch: PositiveInt = 500
-    """Maximum number of queued exports for which one sweep sends a wake-up message."""
+    """Maximum number of queued exports that the sweeper handles in one batch. Each gets a new wake-up message."""
     sweep_every_seconds: PositiveFloat = 60.0
-    """Interval between sweeps."""
+    """Interval between runs of the sweeper, which wakes exports that have been queued for too long."""
     clean_up_every_seconds: PositiveFloat = 300.0
     """Interval at which abandoned temporary files are deleted."""
     cancel_lock_timeout_ms: PositiveInt = 2000
@@ -62,11 +68,14 @@ class ExportSettings:
     dispatch_batch: PositiveInt = 500
     """Maximum number of messages published per transaction."""
     dispatch_depth: PositiveInt = 500
-    """Maximum number of export messages waiting in Redis."""
+    """Maximum number of wake-up messages that can wait in Redis."""
     broker_timeout_seconds: PositiveFloat = 5.0
     """Connection and response timeout for the broker."""
     synchronous_replication: bool = False
-    """Declares that only synchronous standbys are ever promoted, so that a new WAL timeline does not freeze exports."""
+    """Whether a database failover always promotes a synchronous standby.
+
+    If true, a failover does not freeze exports.
+    """
 
     # Partners
     credential_keys: Annotated[tuple[str, ...], Field(alias="CREDENTIAL_KEYS")] = field(default=(), repr=False)
@@ -74,19 +83,21 @@ class ExportSettings:
     signing_key: Annotated[str, Field(alias="PGP_SIGNING_KEY")] = field(default="", repr=False)
     """Armored PGP private key without a passphrase, for partners that require signed files."""
     allowed_networks: tuple[IPv4Network | IPv6Network, ...] = ()
-    """Private networks, as CIDR blocks, that connections to partners and webhook receivers may reach."""
+    """Private networks, as CIDR blocks, that may host partners' servers and webhook receivers."""
     sync_allowed_networks: tuple[IPv4Network | IPv6Network, ...] = ()
     """Private networks, as CIDR blocks, that database syncs may connect to."""
     outbound_proxy: str = field(default="", repr=False)
-    """Proxy for SFTP and webhooks: `socks5://[user:password@]host:port` or `http://…`. Names are resolved locally."""
+    """Proxy for SFTP and webhooks: `socks5://[user:password@]host:port` or `http://…`. Host names are resolved by
+    this application, not by the proxy.
+    """
 
     # Console and API
     public_url: Annotated[str, Field(alias="PUBLIC_URL")] = ""
     """The console's address, such as `https://exports.example.org`. Plain HTTP is accepted only on loopback."""
     second_factor: bool = True
-    """Require an authenticator app or a passkey. Can be turned off only on loopback."""
+    """Require an authenticator app or a passkey. Can be turned off only if the console is served on loopback."""
     idle_seconds: PositiveFloat = 1800.0
-    """Inactivity after which a console session expires."""
+    """Number of seconds that a console session can be idle before it expires."""
     session_seconds: PositiveFloat = 28_800.0
     """Maximum duration of a console session."""
     proxy_count: NonNegativeInt = 0
@@ -100,13 +111,16 @@ class ExportSettings:
 
     # Monitoring
     heartbeat_seconds: Annotated[float, Field(gt=0, le=5)] = 5.0
-    """Interval between the heartbeats of processes and queues; at most 5."""
+    """The interval between heartbeats, which show that processes and queues are working. At most 5 seconds."""
     metrics_token: str = field(default="", repr=False)
-    """Bearer token for the web process's `/metrics`. Without it, the endpoint is disabled."""
+    """Bearer token for the `/metrics` endpoint of the web process. If no token is set, the endpoint is off."""
     metrics_port: NonNegativeInt = 0
-    """Port for a worker's Prometheus counters; 0 disables it. `serve` assigns consecutive ports starting here."""
+    """Port on which a worker serves Prometheus metrics; 0 disables it.
+
+    The `serve` command gives its processes consecutive ports, starting with this one.
+    """
     metrics_address: str = "127.0.0.1"
-    """Address on which the metrics port listens."""
+    """The address on which each process serves its metrics."""
 
     def find_conflicts(self) -> Iterator[str]:
         """Yield an error message for each combination of settings that cannot work together."""

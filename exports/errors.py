@@ -21,15 +21,18 @@ class ExportBuildError(ExportError):
 
 
 class SelectionError(ExportBuildError):
-    """A column or condition does not fit the tenant's contact fields."""
+    """Raised when a column or filter condition is not valid for the tenant's contact fields."""
 
 
 class BuildInterruptedError(ExportError):
-    """The database ended the build; the next attempt may succeed."""
+    """Raised when a temporary failure, such as a transient database error, interrupts building an export file.
+
+    The next export attempt may succeed.
+    """
 
 
 class BuildStoppedError(ExportError):
-    """The build was stopped on request; its partial file is removed."""
+    """A stop signal interrupted the building of an export file. The partial file has been removed."""
 
 
 class DirectWriteError(ExportError):

@@ -25,7 +25,7 @@ class FailpointError(ExportError):
 
 
 def failpoint(name: str) -> None:
-    """Run the action armed for this failpoint, if there is one."""
+    """Run the action that was registered for this failpoint with `arm()`, if there is one."""
     if _armed and (action := _armed.get(name)) is not None:
         action()
 
@@ -44,7 +44,11 @@ def disarm(name: str | None = None) -> None:
 
 
 def arm_from(specification: str) -> None:
-    """Arm failpoints from comma-separated "name=action[:nth]" items. The actions are kill, stop and raise."""
+    """Arm the failpoints in a comma-separated list.
+
+    Each item has the form `name=action[:nth]`. The action is `kill`, `stop` or `raise`. It runs the nth
+    time that the failpoint is reached, or the first time if `nth` is omitted.
+    """
     for item in filter(None, specification.split(",")):
         name, _, action = item.partition("=")
         action_name, _, nth = action.partition(":")
@@ -77,7 +81,8 @@ def _kill() -> None:
 def _stop() -> None:
     """Suspend the process with SIGSTOP.
 
-    The signal is sent to the current thread, so that the thread cannot run past the failpoint before it stops.
+    The signal is sent to the current thread, so that the thread cannot run past the failpoint before the
+    process stops.
     """
     signal.pthread_kill(threading.get_ident(), signal.SIGSTOP)
 

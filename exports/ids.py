@@ -1,7 +1,8 @@
-"""Deterministic IDs for records that the application creates, such as the export of a scheduled run.
+"""Deterministic IDs for records that the application creates, such as scheduled exports.
 
-Clients choose the IDs of their own requests, and derived IDs are predictable. To prevent a client from using such an ID
-before the application does, derived IDs come from a reserved range.
+These IDs are predictable, and API clients choose the IDs of their own requests. A client could
+therefore take an ID before the application needs it. To prevent that, the deterministic IDs come from
+a range that clients may not use.
 """
 
 from typing import Final
@@ -20,6 +21,6 @@ def derive_id(namespace: UUID, name: str) -> UUID:
 
 
 def validate_request_id(value: UUID) -> None:
-    """Raise ValidationError if an ID chosen by a client is in the reserved range."""
+    """Raise ValidationError if a client chose an ID from the range that is reserved for the application."""
     if value.int & _RESERVED_MASK == _RESERVED_BITS:
         raise ValidationError("This ID is reserved. Use a random UUID.")

@@ -1,7 +1,9 @@
-"""Runs a parser of untrusted input in a child process with limited memory and CPU time.
+"""Parses untrusted input in a child process that has limited memory and CPU time.
 
-Libraries such as openpyxl and the database drivers do as much work as their input demands, and a thread can be neither
-limited nor stopped. The child inherits no secrets. Its function must not need Django's settings.
+Malicious input can make libraries such as openpyxl and the database drivers do unlimited work. A thread
+would not help, because it cannot be limited or stopped.
+
+The child process inherits no secrets. The parsing function must therefore work without Django's settings.
 """
 
 import json
@@ -32,7 +34,10 @@ _INHERITED_VARIABLES: Final = ("LD_LIBRARY_PATH", "SSL_CERT_DIR", "SSL_CERT_FILE
 
 
 class IsolatedError(ExportError):
-    """An isolated function rejected its input, exceeded a limit or crashed. The message is shown to users."""
+    """Raised when a function run by `run_isolated` rejects its input, exceeds a limit or crashes.
+
+    The error message is shown to users.
+    """
 
 
 def run_isolated(
@@ -93,7 +98,10 @@ def _read_lines(descriptor: int, on_wait: Callable[[], None]) -> Iterator[bytes]
 
 
 def limit_cpu(seconds: float) -> None:
-    """Limit the calling child process to `seconds` more of CPU time. Each call replaces the previous limit."""
+    """Allow the calling child process to use at most `seconds` of additional CPU time.
+
+    Each call replaces the previous limit.
+    """
     signal.setitimer(signal.ITIMER_PROF, seconds)
 
 

@@ -1,7 +1,8 @@
-"""Leases and retry delays for background work whose queue is a database table.
+"""Leases and retry delays for background work that uses a database table as its queue.
 
-A worker claims a row in a short transaction, and then works without holding a lock. If the worker dies, the lease
-expires and another worker claims the row, so the work must be idempotent. Exports have their own, stricter protocol.
+A worker claims a row in a short transaction, and then works without holding a lock. If the worker dies, the
+lease expires and another worker claims the row. The work must therefore be idempotent. Exports have their own,
+stricter protocol.
 """
 
 import time
@@ -29,7 +30,8 @@ def claim_next(due: QuerySet[RowT], **changes: object) -> RowT | None:
 
     Args:
         due: The rows that need work, in order of priority.
-        **changes: The field values that mark a row as claimed. With these values, the row must no longer match `due`.
+        **changes: The field values that mark a row as claimed. After the row is updated, it must no
+            longer match `due`.
 
     Returns:
         The updated row, or None if no row is available.
@@ -45,7 +47,10 @@ def claim_next(due: QuerySet[RowT], **changes: object) -> RowT | None:
 
 
 def lease_next(due: QuerySet[RowT], duration: timedelta) -> RowT | None:
-    """Claim the first row whose `lease_expires_at` is unset or past, and lease it for `duration`."""
+    """Lease the first available row in `due` for `duration`, and return it. Return None if there is none.
+
+    A row is available if its `lease_expires_at` is null or in the past.
+    """
     return claim_next(due.filter(IS_UNLEASED), lease_expires_at=ClockTimestamp() + duration)
 
 

@@ -1,8 +1,9 @@
-"""Model managers with one method for each protocol statement in exports/sql.
+"""Model managers that run the export protocol's SQL statements, with one method per file in exports/sql.
 
-The header of each .sql file documents the statement's guard (its precondition) and locks. A method that returns
-`WriteResult` reports whether the guard was satisfied. Database errors propagate. The managers are generic so that they
-need not import the models.
+Each .sql file has a header that documents the statement's precondition (its "guard") and its locks. A
+`WriteResult` return value reports whether that precondition was met. Database errors are not caught.
+
+The manager classes take the model as a type parameter, so that this module does not have to import the models.
 """
 
 import json
@@ -52,7 +53,7 @@ _POLICY_ANNOTATIONS = {
     "hold_reason": """(SELECT h.reason FROM exports_holds_on(id, version, destination_id, tenant_id) h
                         WHERE h.cause <> 'Full' LIMIT 1)""",
 }
-"""Maps each `ExportJob` annotation that the export policy reads to its SQL expression."""
+"""The `ExportJob` annotations that the export policy needs, each mapped to its SQL expression."""
 
 
 class ExportJobManager(StatementManager[Model]):
@@ -73,7 +74,8 @@ class ExportJobManager(StatementManager[Model]):
     ) -> WriteResult:
         """Create an export, together with its delivery key, its creation request and its first outbox message.
 
-        The export does not start until `not_before` has been reached and `window_seconds` have passed.
+        The export does not start until `not_before` has been reached and `window_seconds` have passed since its
+        creation. The `window_seconds` delay leaves time to cancel the export.
 
         Raises:
             IntegrityError: The ID or the delivery key is already in use.
@@ -157,16 +159,19 @@ class ExportJobManager(StatementManager[Model]):
         return self._write("cancel_queued", tenant_id=tenant_id, job_id=job_id, request_id=request_id)
 
     def request_stop(self, *, tenant_id: UUID, job_id: UUID, request_id: UUID) -> WriteResult:
-        """Record a request to stop a running export, unless such a request was already recorded.
+        """Record a request to stop a running export. Only the first such request is recorded.
 
         The caller must have locked the export's row.
         """
         return self._write("request_stop", tenant_id=tenant_id, job_id=job_id, request_id=request_id)
 
     def find_for_policy(self, job_id: UUID) -> Model | None:
-        """Return an export annotated with the inputs of the export policy, or None if the export does not exist.
+        """Return an export annotated with the values that the export policy needs.
 
-        This query runs for every export. It is prepared SQL because an equivalent QuerySet takes ten times as long.
+        Return None if the export does not exist.
+
+        This query runs for every export. It uses a prepared statement, because an equivalent QuerySet takes ten
+        times as long.
         """
         columns = [field.attname for field in self.model._meta.fields]  # noqa: SLF001 - documented by Django
         expressions = ", ".join([*columns, *_POLICY_ANNOTATIONS.values()])
@@ -179,7 +184,7 @@ class ExportJobManager(StatementManager[Model]):
         return job
 
     def authorized_for_key(self, original_id: UUID) -> models.QuerySet[Model]:
-        """Return an original export and its replacements, omitting any whose delivery was never authorized."""
+        """Return the exports that were authorized for delivery, among `original_id` and its replacements."""
         same_key = models.Q(id=original_id) | models.Q(replaces_job_id=original_id)
         return self.filter(same_key, delivery_authorized_at__isnull=False)
 
@@ -206,9 +211,10 @@ class ExportJobManager(StatementManager[Model]):
 
         Args:
             job_id: The export to claim.
-            checked_version: The export version that the policy evaluated.
-            attempt_id: The new attempt's ID, which is the fencing token for its later writes.
-            worker_id: The claiming process.
+            checked_version: The export's version at the time of the policy check. The claim succeeds only
+                if the version has not changed.
+            attempt_id: The new attempt's ID, which is the fencing token for the attempt's later writes.
+            worker_id: The worker process that claims the export.
             contract_id: The contract version that applies to the whole attempt.
             lease_seconds: The duration of the initial lease.
             destination_id: The export's destination.
@@ -232,9 +238,9 @@ class ExportJobManager(StatementManager[Model]):
         return self._write("renew_lease", job_id=job_id, attempt_id=attempt_id, lease_seconds=lease_seconds)
 
     def return_lease(self, *, job_id: UUID, attempt_id: UUID) -> WriteResult:
-        """Release a running attempt's lease, so that recovery requeues the export.
+        """Release the lease of a running attempt, so that the recovery job requeues the export.
 
-        The released attempt does not count toward the export's maximum number of attempts.
+        The attempt does not count toward the export's maximum number of attempts.
         """
         return self._write("return_lease", job_id=job_id, attempt_id=attempt_id)
 
@@ -252,7 +258,9 @@ class ExportJobManager(StatementManager[Model]):
         counts: str = "{}",
         revision: int = 0,
     ) -> Authorization:
-        """Authorize an attempt to upload its file. After this, the export can no longer be stopped (invariant I4).
+        """Authorize an export attempt to upload its file.
+
+        After this, the export can no longer be stopped (invariant I4).
 
         Args:
             job_id: The export.
@@ -261,10 +269,10 @@ class ExportJobManager(StatementManager[Model]):
             file_rows: The number of data rows.
             file_bytes: The file's size.
             file_sha256: The file's digest.
-            parts: The `ExportedContacts.part` of each bitmap in `members`.
-            members: The concatenated bitmaps of the contacts in the file.
-            counts: The build's `BuildCounts` as JSON.
-            revision: The contact store's revision in the build's snapshot.
+            parts: The part number (`ExportedContacts.part`) of each bitmap in `members`.
+            members: The bitmaps that record which contacts the file contains, concatenated.
+            counts: The file's `BuildCounts`, as JSON.
+            revision: The revision of the contact store from which the file was built.
 
         Returns:
             `AUTHORIZED`, or the reason for the refusal.
@@ -300,7 +308,7 @@ class ExportJobManager(StatementManager[Model]):
         detail: str | None,
         explanation: str | None = None,
     ) -> WriteResult:
-        """Mark a running export as `Failed`. This applies only to an export whose delivery is not yet authorized."""
+        """Mark a running export as `Failed`. The export's delivery must not have been authorized yet."""
         return self._write(
             "finish_failed",
             job_id=job_id,
@@ -324,7 +332,7 @@ class ExportJobManager(StatementManager[Model]):
     ) -> WriteResult:
         """Record the outcome of a delivery: `Completed`, `OutcomeUnknown`, or `Failed` with a `reason`.
 
-        If `evidence` is given, it is appended atomically with the outcome.
+        If `evidence` is given, it is added to the attempt's delivery evidence in the same transaction.
         """
         return self._write(
             "finish_delivery",
@@ -338,22 +346,28 @@ class ExportJobManager(StatementManager[Model]):
         )
 
     def sweep(self, *, sweep_after_seconds: float, batch: int) -> list[UUID]:
-        """Wake at most `batch` queued exports that have had no wake-up for `sweep_after_seconds`. Return their IDs."""
+        """Create new wake-up messages for exports that have been queued too long, and return the exports' IDs.
+
+        An export qualifies if its last wake-up message is older than `sweep_after_seconds`. At most `batch` exports
+        are handled.
+        """
         rows = self._execute("sweep", prepare=False, sweep_after_seconds=sweep_after_seconds, batch=batch)
         return [job_id for (job_id,) in rows]
 
     def wake_waiting(
         self, *, destination_id: UUID, batch: int, woken_before: datetime | str, job_id: UUID | None
     ) -> list[UUID]:
-        """Create wake-up messages for a batch of a destination's queued exports, and return the exports' IDs.
+        """Create wake-up messages for a batch of a partner's queued exports, and return the exports' IDs.
 
-        The exports that have waited longest are woken first.
+        Call this when a hold ends, or when the partner drops below its concurrency limit. The exports that
+        have gone longest without a wake-up message come first.
 
         Args:
-            destination_id: The destination whose hold ended or that has a free slot.
-            batch: The maximum number of exports to wake.
-            woken_before: Skip exports that were woken at or after this time. "infinity" skips none.
-            job_id: If given, wake only this export.
+            destination_id: The ID of the partner.
+            batch: The maximum number of exports.
+            woken_before: Skip exports that got a wake-up message at or after this time. Pass "infinity" to
+                disable this filter.
+            job_id: If given, create a message only for this export.
         """
         rows = self._execute(
             "wake_waiting",
@@ -381,11 +395,13 @@ class AttemptEventManager(StatementManager[Model]):
     def record_publishing(
         self, *, job_id: UUID, attempt_id: UUID, observed_by: str, detail: str, deadline_seconds: float
     ) -> PublishingResult:
-        """Record that an attempt is about to publish its files.
+        """Record that an export attempt is about to publish its files.
+
+        The recovery job relies on this record. If an interrupted attempt has no such record, its files did not reach
+        the partner.
 
         Nothing is recorded if the delivery was authorized more than `deadline_seconds` ago. `detail` is an encoded
-        `AboutToPublish` record. If an attempt is interrupted and has no such record, recovery concludes that no file
-        reached the partner.
+        `AboutToPublish` record.
         """
         [(result,)] = self._execute(
             "record_publishing",
@@ -415,7 +431,7 @@ class CancellationRequestManager(StatementManager[Model]):
         found_attempt_count: int,
         found_delivery_authorized_at: datetime | None,
     ) -> Model:
-        """Record a cancellation request, together with its outcome and the export's state when the request arrived.
+        """Record a cancellation request, together with its outcome and the export's state at the time of the request.
 
         Raises:
             IntegrityError: The tenant already has a request with this ID.
@@ -449,10 +465,10 @@ class HoldManager(StatementManager[Model]):
         for_seconds: float | None,
         has_new_host_key: bool,
     ) -> WriteResult:
-        """Open a hold on a destination's exports.
+        """Put a destination's exports on hold.
 
-        If the destination already has an open hold with the same cause, that hold is extended instead. A new hold
-        expires after `for_seconds`. Pass None for a hold that does not expire.
+        A new hold expires after `for_seconds` seconds, or never if `for_seconds` is None. If the destination
+        already has an open hold with the same cause, that hold is extended and no new hold is created.
         """
         return self._write(
             "open_hold",
@@ -466,7 +482,7 @@ class HoldManager(StatementManager[Model]):
 
 
 class WakeUp(NamedTuple):
-    """An unpublished outbox message. `message_id` is also its ID in the broker."""
+    """An outbox message that has not been published yet. `message_id` is also its ID in the broker."""
 
     message_id: UUID
     job_id: UUID
@@ -474,12 +490,13 @@ class WakeUp(NamedTuple):
 
 
 class OutboxManager(StatementManager[Model]):
-    """The model manager with which the dispatcher locks outbox messages and marks them as published."""
+    """The dispatcher uses this model manager to lock outbox messages and mark them as published."""
 
     def take(self, *, batch: int, after_tenant: UUID) -> list[WakeUp]:
-        """Return up to `batch` unpublished outbox messages, locking them until the transaction ends.
+        """Return up to `batch` unpublished outbox messages, and lock them until the transaction ends.
 
-        Tenants are served round-robin in ID order, starting after `after_tenant`.
+        Messages are taken from each tenant in turn, in order of tenant ID. The first tenant is the one that follows
+        `after_tenant`.
         """
         rows = self._execute("take_outbox", prepare=False, batch=batch, after_tenant=after_tenant)
         return [WakeUp(*row) for row in rows]
@@ -490,6 +507,6 @@ class OutboxManager(StatementManager[Model]):
         return bool(exists)
 
     def mark_published(self, *, message_ids: list[UUID]) -> list[UUID]:
-        """Mark wake-ups as accepted by the broker, and return the IDs of those that were not already marked."""
+        """Mark wake-up messages as published to the broker, and return the IDs of the newly marked messages."""
         rows = self._execute("mark_published", prepare=False, message_ids=message_ids)
         return [message_id for (message_id,) in rows]

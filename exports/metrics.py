@@ -12,7 +12,10 @@ REGISTRY: Final = CollectorRegistry()
 ProcessCollector(registry=REGISTRY)
 
 DURATION_BUCKETS: Final = (0.01, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 900, 3600, 14_400)
-"""The histogram buckets for durations. They range from a single query to the longest permitted file build."""
+"""The histogram buckets for durations, in seconds.
+
+The smallest bucket is sized for a single query, and the largest for the longest permitted file build.
+"""
 
 
 def _counter(name: str, description: str, *labels: str) -> Counter:

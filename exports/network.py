@@ -1,6 +1,7 @@
 """Outbound connections to user-supplied hosts, with SSRF protection, a deadline and an optional proxy.
 
-A host name is resolved once, and the connection uses a validated address. This prevents DNS rebinding.
+To prevent DNS rebinding, each host name is resolved only once. The resulting IP address is validated, and the
+connection is made to that same address.
 """
 
 import socket
@@ -97,10 +98,13 @@ def _look_up(host: str, port: int, timeout_seconds: float) -> list[str]:
 
 
 class OutboundConnection:
-    """A TCP connection that is aborted if its `with` block exceeds a total timeout.
+    """A TCP connection with a total timeout for its `with` block.
 
-    Socket timeouts apply to each read, so they do not stop a peer that sends one byte at a time. Leaving the block
-    cancels the timeout and keeps the connection open.
+    If the block runs too long, the connection is aborted. Leaving the block cancels the timeout and keeps the
+    connection open.
+
+    A socket timeout would not be enough. It applies to each read separately, so it cannot stop a peer that sends one
+    byte at a time.
     """
 
     def __init__(self, timeout_seconds: float, proxy_url: str) -> None:
@@ -184,7 +188,7 @@ class OutboundConnection:
         return connection
 
     def _track(self, connection: socket.socket) -> None:
-        """Make `connection` the socket that `abort()` and `close()` apply to."""
+        """Store `connection` as the current socket, so that `abort()` and `close()` act on it."""
         self.close()
         self._socket = connection
         if self.is_aborted:

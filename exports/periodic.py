@@ -25,11 +25,11 @@ class PeriodicJob:
 
     Attributes:
         name: The name in logs. For a job with a queue, this is also the name of its Celery task.
-        function: The function's dotted path. A path is used so that only processes that run the job import it.
+        function: The function's dotted path. Only the processes that run the job import the function.
         seconds: The interval between runs.
-        queue: If set, beat sends the job to this queue, and one worker runs it.
-        threads_in: The kinds of process ("web", or a Celery worker's role) that run the job in a dedicated thread.
-            Every process of those kinds runs the job.
+        queue: If set, Celery beat sends the job to this queue, and one worker runs it.
+        threads_in: The kinds of process that run the job in a dedicated thread. A kind is "web" or a Celery
+            worker's role. Every process of a listed kind runs the job.
     """
 
     name: str
@@ -45,7 +45,10 @@ class PeriodicJob:
 
 
 class PeriodicThread:
-    """A daemon thread that calls `work` immediately and then at an interval, even after an exception."""
+    """A daemon thread that calls `work` once at startup and then at regular intervals.
+
+    An exception in `work` does not stop the thread.
+    """
 
     def __init__(self, name: str, work: Callable[[], object], every_seconds: float) -> None:
         self._name = name

@@ -11,11 +11,11 @@ from uuid import UUID, uuid5
 
 
 def derive_delivery_key(job_id: UUID) -> str:
-    """Return the delivery key of an original export.
+    """Return the delivery key for an export that is not a replacement.
 
-    The key depends only on the export's ID, so an export that is requested again after a database restore gets the same
-    key. The worker then finds the file that is already on the partner's server, and does not send a duplicate
-    (invariant I8).
+    The delivery key depends only on the export's ID. Suppose that a database restore loses an export, and a client
+    requests it again. The export then gets the same delivery key, so the worker recognizes the file on the
+    partner's server and sends no duplicate (invariant I8).
     """
     return str(uuid5(job_id, "delivery-key"))
 
@@ -35,7 +35,10 @@ class Status(StrEnum):
 
 
 class EventKind(StrEnum):
-    """The kind of an attempt event. Each occurs at most once per attempt, except `DeliveryEvidence`."""
+    """The kinds of event in an export attempt's history.
+
+    Each kind except `DeliveryEvidence` occurs at most once per attempt.
+    """
 
     CLAIMED = "Claimed"
     DELIVERY_AUTHORIZED = "DeliveryAuthorized"
@@ -52,9 +55,9 @@ class EventKind(StrEnum):
 
 
 RETURNED = "returned"
-"""The `detail` of a `RequeuedByRecovery` event when the worker released its lease voluntarily.
+"""The `detail` text of a `RequeuedByRecovery` event when a worker voluntarily releases its lease.
 
-Such an attempt does not count toward the attempt limit.
+An export attempt that ends this way does not count toward the attempt limit.
 """
 
 
@@ -102,7 +105,10 @@ TERMINAL = frozenset(
         Status.OUTCOME_UNKNOWN,
     }
 )
-"""The statuses of finished exports. Only reconciliation or correction can change them."""
+"""The statuses of finished exports.
+
+An export can leave one of these statuses only through reconciliation or correction.
+"""
 
 UNDELIVERED = frozenset({Status.CANCELED, Status.REJECTED, Status.STOPPED, Status.FAILED})
 """The statuses of exports that ended without delivering a file."""
@@ -110,7 +116,10 @@ UNDELIVERED = frozenset({Status.CANCELED, Status.REJECTED, Status.STOPPED, Statu
 REPLACEABLE_FAILURES = frozenset(
     {FailureReason.BUILD_FAILED, FailureReason.ATTEMPTS_EXHAUSTED, FailureReason.NOT_DELIVERED}
 )
-"""The failure reasons after which an export may be replaced. Each proves that no file was published."""
+"""The reasons for failure that allow an export to be replaced.
+
+Each of these reasons proves that no file was published on the partner's server.
+"""
 
 Transition = tuple[Status | None, Status]
 
@@ -154,7 +163,10 @@ EVENT_WRITERS: dict[EventKind, frozenset[Role]] = {
 
 
 class WriteResult(StrEnum):
-    """The result of a conditional write, which is applied completely or not at all (invariants I1 and I2)."""
+    """Whether a conditional database write was applied or refused.
+
+    Such a write is never applied partially (invariants I1 and I2).
+    """
 
     APPLIED = "Applied"
     REFUSED = "Refused"
@@ -167,50 +179,60 @@ class Claim(StrEnum):
     FULL = "Full"
     """The destination has reached its concurrency limit."""
     LOST = "Lost"
-    """Another transaction claimed, canceled or changed the export first."""
+    """The claim failed because another transaction had already claimed, canceled or changed the export."""
     UNKNOWN = "Unknown"
-    """The claim is unconfirmed because the database response was lost.
+    """It is unknown whether the worker claimed the export, because the database's response was lost.
 
-    Reading the row again either failed or showed that the export was still queued.
+    After losing a response, the worker rereads the export's row. This result means that the row could
+    not be read, or that the export was still queued.
     """
 
 
 class Authorization(StrEnum):
-    """The result of the database write that authorizes an attempt to send its file.
+    """The result of trying to authorize an export attempt to send its file.
 
-    The result is determined while the rows are locked (invariant I4).
+    The result is determined during the database write, while the rows are locked (invariant I4).
     """
 
     AUTHORIZED = "Authorized"
     CONTRACT_CHANGED = "ContractChanged"
-    """The contract changed during the attempt, so the export must start again.
+    """The partner's contract changed while the file was being prepared, so the export must start again.
 
-    This result occurs only for replacements and for destinations whose files must arrive in order.
+    This applies only to replacement exports, and to exports whose partner must receive files in order.
     """
     NAME_NOT_RESERVED = "NameNotReserved"
-    """The file name is not reserved for this export's delivery key, so the next attempt must choose a name again."""
+    """No file name is reserved for the export. The next attempt must choose a name again.
+
+    Each reservation belongs to a delivery key. An export and its replacements have the same delivery key.
+    """
     FROZEN = "Frozen"
     CONTACT_SUPPRESSED = "ContactSuppressed"
-    """A contact in the file was suppressed during the build, so the file must be built again."""
+    """The file must be built again, because one of its contacts was put on the suppression list in the meantime."""
     STOP_RECORDED = "StopRecorded"
     ORIGINAL_COMPLETED = "OriginalCompleted"
     LEASE_LAPSED = "LeaseLapsed"
     NOT_OWNER = "NotOwner"
     UNKNOWN = "Unknown"
-    """The delivery may or may not be authorized: the database response was lost, and reading the row again failed."""
+    """It is unknown whether the delivery was authorized.
+
+    The database's response was lost, and the worker then failed to read the export's row.
+    """
 
 
 class PublishingResult(StrEnum):
-    """The result of recording that an attempt is about to publish its file.
+    """The result of the database write that a worker makes just before it publishes a file.
 
-    The attempt may rename the file only if the result is `RECORDED`.
+    The worker may rename the file to its final file name only if the result is `RECORDED`.
     """
 
     RECORDED = "Recorded"
     DEADLINE_OVER = "DeadlineOver"
     NOT_OWNER = "NotOwner"
     UNKNOWN = "Unknown"
-    """The record may or may not be stored: the database response was lost, and reading the row again failed."""
+    """It is unknown whether the write was committed.
+
+    The database's response was lost, and a query to check the result also failed.
+    """
 
 
 class FieldType(StrEnum):
@@ -229,29 +251,32 @@ class HoldCause(StrEnum):
     """The reason why a hold keeps exports queued."""
 
     PAUSED = "Paused"
-    """Exports wait because a user paused their destination or tenant."""
+    """A user paused the destination or the tenant, so its exports must wait."""
     FROZEN = "Frozen"
     """All exports wait because a user froze them."""
     REWOUND = "Rewound"
-    """All exports wait for a user's review, because the database may have lost committed transactions."""
+    """The database may have lost committed transactions. All exports wait until a user has reviewed the loss."""
     FULL = "Full"
     """Exports wait because the destination has reached its concurrency limit."""
     UNREACHABLE = "Unreachable"
-    """Exports wait because connecting to the partner's server failed."""
+    """Exports wait because the partner's server could not be reached."""
     REFUSED = "Refused"
-    """The server rejects uploads, for example because its disk is full. One export retries while the others wait."""
+    """The partner's server rejects uploads, for example because its disk is full.
+
+    One export keeps retrying, and the partner's other exports wait.
+    """
     GUARD = "Guard"
     """An export's file failed a safety check and needs a user's approval."""
     DELAYED = "Delayed"
-    """An export waits for its start time or the end of its cancellation window."""
+    """The export is waiting for its planned start time, or for its cancellation window to end."""
     UNCOLLECTED = "Uncollected"
-    """One export waits until the partner collects the previous file of the same name."""
+    """An export is waiting for the partner to download and remove an earlier file with the same name."""
 
 
 AUTOMATIC_HOLDS = frozenset({HoldCause.FULL, HoldCause.UNREACHABLE, HoldCause.REFUSED})
-"""The causes of holds that the system opens and ends automatically.
+"""The causes for which a hold on a partner starts and ends automatically.
 
-A destination has at most one open hold per cause.
+A partner has at most one active hold for each of these causes.
 """
 
 

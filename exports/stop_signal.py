@@ -1,7 +1,10 @@
-"""The in-process signal that stops an attempt.
+"""The in-process signal that stops a running export attempt.
 
-It is set when the lease is lost, a stop is requested, or the drain timeout passes. The signal is only an optimization.
-Even without it, a stopped or superseded attempt would be refused delivery authorization (invariants I3 and I4).
+The signal is set in three cases: the worker loses its lease, a cancellation is requested, or a graceful
+shutdown times out.
+
+The signal only avoids wasted work. Safety does not depend on it, because the database refuses to authorize the
+delivery of a stopped or superseded attempt (invariants I3 and I4).
 """
 
 import logging
@@ -15,7 +18,10 @@ logger = logging.getLogger(__name__)
 
 @unique
 class StopReason(StrEnum):
-    """The reason why an attempt must stop before delivery authorization."""
+    """The reason why a worker must stop an export attempt.
+
+    A stop applies only while the delivery is not yet authorized.
+    """
 
     STOP_REQUESTED = "stop_requested"
     LEASE_LOST = "lease_lost"
@@ -38,11 +44,11 @@ class StopSignal:
 
     @property
     def is_set(self) -> bool:
-        """Whether the attempt has to stop."""
+        """Whether the export attempt has been signaled to stop."""
         return self._set.is_set()
 
     def set(self, reason: StopReason) -> None:
-        """Set the signal and run its callbacks in the calling thread. Later calls have no effect."""
+        """Set the stop signal, and run its callbacks in the calling thread. Only the first call has an effect."""
         with self._lock:
             if self._reason is not None:
                 return
@@ -58,13 +64,15 @@ class StopSignal:
         return self._set.wait(timeout_seconds)
 
     def on_set(self, callback: Callable[[], object]) -> Callable[[], None]:
-        """Run a callback when the signal is set, or immediately if it already is.
+        """Register a callback that runs when the stop signal is set.
+
+        If the signal is already set, the callback runs immediately.
 
         Args:
-            callback: Must not block, because it may run in the thread that renews other attempts' leases.
+            callback: Must not block. It may run in the thread that renews the leases of other export attempts.
 
         Returns:
-            A function that unregisters the callback, without waiting for a call in progress.
+            A function that unregisters the callback. Unregistering does not wait for a running callback to finish.
         """
         with self._lock:
             if self._reason is None:

@@ -29,7 +29,10 @@ def begin_drain(**_: object) -> None:
 
 @signals.worker_shutdown.connect
 def wait_for_retries(**_: object) -> None:
-    """Delay the worker's exit until deliveries in background retry threads have recorded their outcomes."""
+    """Before the worker exits, wait for the threads that are retrying deliveries.
+
+    This gives those deliveries time to record their outcomes.
+    """
     worker = get_worker_process()
     worker.drain.begin()
     worker.retries.join(deadline=worker.drain.ends_at + FINISH_TIMEOUT_SECONDS)

@@ -1,7 +1,10 @@
-"""Collects partners' acknowledgments and rejections as evidence (invariant I6).
+"""Reads partners' acknowledgment and rejection files, and records them as delivery evidence (invariant I6).
 
-A response file proves a delivery only if it refers unambiguously to that delivery, is in the delivery's folder, and
-appeared after the delivery.
+Such a file proves a delivery only if all of the following are true:
+
+- It refers unambiguously to that delivery.
+- It is in the delivery's folder.
+- It appeared after the delivery.
 """
 
 import re
@@ -42,9 +45,12 @@ MAX_EXPORTS_PER_POLL: Final = 500
 If more exports are waiting, the poll takes a random sample, so that every export is eventually checked.
 """
 MAX_RESPONSE_BYTES: Final = 16_384
-"""The maximum size of an acknowledgment or rejection file that is searched for SHA-256 hashes."""
+"""The size limit for reading a partner's acknowledgment or rejection file.
+
+A file within the limit is searched for SHA-256 hashes. The content of a larger file is ignored.
+"""
 COLLECTOR: Final = "rule:acknowledgment"
-"""The actor recorded in the events that this module writes."""
+"""The name that identifies this module in the `observed_by` and `reconciled_by` fields."""
 
 _HASH: Final = re.compile(rb"(?<![0-9A-Za-z])[0-9A-Fa-f]{64}(?![0-9A-Za-z])")
 
@@ -61,9 +67,12 @@ class AwaitedResponse:
 def find_unacknowledged(destination_id: UUID, since: datetime) -> list[ExportJob]:
     """Return the exports that the partner may still acknowledge or reject.
 
-    Exports with an unknown outcome are always included. A completed export is included until the partner's final
-    response arrives or the contract's response deadline passes. The deadline is compared with `since`, the time of the
-    previous poll, so that a rejection is not missed after a pause in polling.
+    An export with an unknown outcome always qualifies. A completed export qualifies until the partner sends
+    a final response, or until the contract's response deadline passes. If more than `MAX_EXPORTS_PER_POLL`
+    exports qualify, a random sample of that size is returned.
+
+    The `since` argument is the time of the previous poll. Deadlines are compared with that time rather than
+    the current time, so that a rejection is not missed after a pause in polling.
     """
     version_ids: dict[tuple[int, bool], list[str]] = defaultdict(list)
     for version_id in DestinationContract.objects.filter(destination_id=destination_id).values_list("id", flat=True):
@@ -83,10 +92,12 @@ def find_unacknowledged(destination_id: UUID, since: datetime) -> list[ExportJob
 
 
 def list_awaited_responses(jobs: list[ExportJob], now: datetime) -> dict[Account, list[AwaitedResponse]]:
-    """Return the acknowledgment and rejection files that these exports still await, grouped by SFTP account.
+    """Return the responses that are still expected from partners, grouped by SFTP account.
+
+    A response is an acknowledgment file or a rejection file for one export.
 
     Args:
-        jobs: The result of `find_unacknowledged`.
+        jobs: The exports to consider, as returned by `find_unacknowledged()`.
         now: The current time on the database clock.
     """
     by_account: dict[Account, list[AwaitedResponse]] = defaultdict(list)
@@ -99,7 +110,10 @@ def list_awaited_responses(jobs: list[ExportJob], now: datetime) -> dict[Account
 
 
 def collect_responses(session: SftpSession, responses: list[AwaitedResponse]) -> None:
-    """Look for acknowledgment and rejection files on the partner's server, and record them as evidence."""
+    """Look on the partner's server for files that acknowledge or reject a delivery.
+
+    Each acknowledgment or rejection is recorded as delivery evidence.
+    """
     by_folder: dict[str, list[AwaitedResponse]] = defaultdict(list)
     for response in responses:
         by_folder[response.file.folder].append(response)
@@ -112,18 +126,21 @@ def collect_responses(session: SftpSession, responses: list[AwaitedResponse]) ->
 
 
 def _has_response(**fields: object) -> Exists:
-    """Return a query filter for exports that have an `Acknowledged` evidence record with these field values."""
+    """Return a query filter for exports with a matching partner response.
+
+    A response is an `Acknowledged` evidence record. It matches if it has the values given in `fields`.
+    """
     events = ExportAttemptEvent.objects.filter(job_id=OuterRef("id"), attempt_id=OuterRef("attempt_id"))
     evidence = events.filter(kind=EventKind.DELIVERY_EVIDENCE).alias(record=EvidenceJSON("detail"))
     return Exists(evidence.filter(Q(record__contains={"kind": "acknowledged", **fields})))
 
 
 def _list_awaited(job: ExportJob, case: Case, now: datetime) -> Iterator[ResponseFile]:
-    """Yield the acknowledgment and rejection files that an export still awaits from the partner.
+    """Yield the partner responses (acknowledgments and rejections) that an export is still waiting for.
 
-    Some partners respond by removing a delivered file from their server. A removal counts as a response only if the
-    file was published and the acknowledgment deadline has not passed. After the deadline, a removal may be routine
-    cleanup.
+    Some partners respond by removing the delivered file from their server. This kind of response is
+    yielded only if the file was published and the acknowledgment deadline has not passed. After the
+    deadline, a removal may just be routine cleanup.
     """
     cutoff = now - timedelta(hours=case.contract.acknowledgment_hours)
     is_in_time = job.delivery_authorized_at is not None and job.delivery_authorized_at > cutoff
@@ -139,7 +156,10 @@ def _was_published(case: Case, name: str) -> bool:
 
 
 def _append(session: SftpSession, awaited: AwaitedResponse, stat: StatResult) -> None:
-    """Store a partner's acknowledgment or rejection as evidence, unless it refers to a different delivery."""
+    """Store a partner's acknowledgment or rejection as delivery evidence.
+
+    Nothing is stored if the partner's response is about a different delivery.
+    """
     job = awaited.job
     case = awaited.case
     file = awaited.file
@@ -164,10 +184,12 @@ def _append(session: SftpSession, awaited: AwaitedResponse, stat: StatResult) ->
 
 
 def _read_hashes(session: SftpSession, awaited: AwaitedResponse, stat: StatResult) -> set[str]:
-    """Return the SHA-256 hashes that appear in an acknowledgment or rejection file.
+    """Return the SHA-256 hashes that appear in a partner's acknowledgment or rejection file.
 
-    The file's content is never stored, because it can be contact data: some partners respond by moving the exported
-    file to another folder. In that case, return the hash of the exported file.
+    Some partners respond by moving the exported file itself to another folder. In that case, return the hash of
+    the exported file.
+
+    The partner's file may contain contact data, so its content is never stored.
     """
     data = awaited.case.files[0]
     file = awaited.file
@@ -178,9 +200,10 @@ def _read_hashes(session: SftpSession, awaited: AwaitedResponse, stat: StatResul
 
 
 def _is_stale(session: SftpSession, awaited: AwaitedResponse, hashes: set[str]) -> bool:
-    """Return whether an acknowledgment or rejection file was already on the server before the delivery.
+    """Return whether an acknowledgment or rejection file already existed before this delivery.
 
-    The file is not stale if the partner has since rewritten it with the hash of the delivered file.
+    As an exception, return False if the partner later rewrote that file to contain the hash of the
+    delivered data file.
     """
     case = awaited.case
     file = awaited.file
@@ -194,10 +217,10 @@ def _is_stale(session: SftpSession, awaited: AwaitedResponse, hashes: set[str]) 
 
 
 def _is_for_other_export(awaited: AwaitedResponse, hashes: set[str]) -> bool:
-    """Return whether an ambiguous acknowledgment or rejection refers to another delivery with the same file name.
+    """Return whether a partner's response is about a different delivery that had the same file name.
 
-    If the response contains SHA-256 hashes, the hashes determine which delivery it refers to. A response without hashes
-    is assumed to refer to the most recent delivery.
+    The response is an acknowledgment or rejection file. If it contains SHA-256 hashes, they identify the
+    delivery. Otherwise, the response is assumed to be about the most recent delivery.
     """
     if hashes:
         return awaited.case.files[0].sha256 not in hashes
@@ -208,8 +231,10 @@ def _is_for_other_export(awaited: AwaitedResponse, hashes: set[str]) -> bool:
 def _find_binding(awaited: AwaitedResponse, hashes: set[str]) -> Binding:
     """Determine which delivery a partner's acknowledgment or rejection refers to (invariant I8).
 
-    Return `ATTEMPT` if the response refers to `awaited.job`, `ORIGINAL` if it refers to the export that `awaited.job`
-    replaces, or `KEY` if the response is ambiguous.
+    Returns:
+        - `ATTEMPT` if the response refers to the delivery of `awaited.job`.
+        - `ORIGINAL` if `awaited.job` is a replacement, and the response refers to the original export.
+        - `KEY` if the response could refer to more than one delivery, or is otherwise unclear.
     """
     case = awaited.case
     others = {file.sha256 for other in _find_other_candidates(awaited) if (file := read_expected_file(other))}
@@ -224,9 +249,14 @@ def _find_binding(awaited: AwaitedResponse, hashes: set[str]) -> Binding:
 def _find_other_candidates(awaited: AwaitedResponse) -> QuerySet[ExportJob]:
     """Return the other deliveries that a partner's acknowledgment or rejection could refer to.
 
-    If the contract reuses file names, the candidates are the deliveries with the same file name that have not failed:
-    all later ones and, unless the partner responds by removing a file, earlier ones that still await a response.
-    Otherwise, the candidates are the deliveries with the same delivery key.
+    If the contract does not reuse file names, these are the deliveries with the same delivery key.
+
+    If the contract reuses file names, a delivery must have the same file name and must not have failed. In
+    addition:
+
+    - A later delivery always qualifies.
+    - An earlier delivery qualifies only if it still awaits a response. It never qualifies if the partner
+      responds by removing a file.
     """
     job = awaited.job
     contract = awaited.case.contract

@@ -1,6 +1,7 @@
-"""Actions of reconciliation staff: reconcile an unknown outcome, correct a wrong outcome, and add evidence.
+"""Functions that let staff reconcile an unknown outcome, correct a wrong outcome, and add evidence.
 
-An attempt can be reconciled once and corrected once. Each decision records its evidence and reason.
+An attempt can be reconciled once and corrected once. Each decision is stored with its evidence and
+reason.
 """
 
 import logging
@@ -28,9 +29,9 @@ from reconciliation.managers import outcomes
 logger = logging.getLogger(__name__)
 
 STATUS_BY_CONCLUSION: Final = {Conclusion.COMPLETED: Status.COMPLETED, Conclusion.NOT_DELIVERED: Status.FAILED}
-"""Maps each definite conclusion about a delivery to the export status that is recorded for it."""
+"""The export status to record when the evidence shows that a file was delivered, or that it was not."""
 RETRY_TIMEOUT_SECONDS: Final = 5.0
-"""How long a write to a locked row is retried. It is short because a user is waiting."""
+"""How long to keep retrying a write to a locked row. The time is short because a user is waiting."""
 
 
 UserEvidence = PartnerStatement | AccessRevoked | Document
@@ -48,15 +49,19 @@ class DecisionResult(Enum):
     NEW_EVIDENCE = auto()
     """Evidence was added after the user loaded the page."""
     AGAINST_EVIDENCE = auto()
-    """The evidence does not prove the chosen status, so a justification is required."""
+    """The user must give a justification, because the delivery evidence does not prove the chosen status."""
     NOT_PROVED = auto()
     """The export cannot be corrected to `Completed`, because no evidence proves that its file arrived."""
     NOT_AUTHORIZED = auto()
     """Delivery was never authorized, so there is no outcome to correct."""
     SAME_USER = auto()
-    """The correction was refused because the same user reconciled the attempt."""
+    """The user cannot correct this outcome, because the same user reconciled it."""
     REPLACEMENT_EXISTS = auto()
-    """The export is a replacement, and another replacement for the same export is in progress or was delivered."""
+    """The decision was refused because the original export already has another replacement.
+
+    This export and the other replacement both replace that original. The other replacement is in progress
+    or was delivered.
+    """
     NO_RESPONSE = auto()
     """The database did not respond, so the user's decision may or may not be recorded. Retrying is safe."""
 
@@ -129,9 +134,9 @@ def correct_outcome(decision: Decision) -> DecisionResult:
 
 
 def list_failure_reasons(job: ExportJob, status: Status) -> tuple[FailureReason | None, ...]:
-    """Return the failure reasons that a user may choose when correcting an export to `status`.
+    """Return the failure reasons that a user may choose when correcting an export's outcome to `status`.
 
-    For `Completed`, the only valid value is None.
+    A completed export has no failure reason, so the result for `Completed` is `(None,)`.
     """
     if status is Status.COMPLETED:
         return (None,)
@@ -141,13 +146,13 @@ def list_failure_reasons(job: ExportJob, status: Status) -> tuple[FailureReason 
 def add_evidence(tenant_id: UUID, job_id: UUID, attempt_id: UUID, record: UserEvidence) -> bool:
     """Store delivery evidence entered by a user, without changing the export's status (invariant I6).
 
-    Return False if the tenant has no such attempt.
+    Return False if the export attempt does not exist or belongs to another tenant.
     """
     return find_export(tenant_id, job_id) is not None and append_record(job_id, attempt_id, record)
 
 
 def append_record(job_id: UUID, attempt_id: UUID, record: UserEvidence) -> bool:
-    """Store evidence that a user entered about an export attempt. Return False if there is no such attempt.
+    """Store user-entered evidence about an export attempt. Return False if there is no such attempt.
 
     The caller must have checked that the user may access the export's tenant.
     """
@@ -160,9 +165,9 @@ def append_record(job_id: UUID, attempt_id: UUID, record: UserEvidence) -> bool:
 
 
 def find_other_replacement(job: ExportJob) -> ExportJob | None:
-    """Given a replacement export, return another replacement of the same original export, if there is one.
+    """Return another export that replaces the same original as `job`, or None.
 
-    Only a replacement that is in progress or may have been delivered is returned.
+    Only exports that are in progress or may have been delivered are considered.
     """
     others = ExportJob.objects.filter(tenant_id=job.tenant_id, replaces_job_id=job.replaces_job_id)
     return others.exclude(id=job.id).exclude(status__in=UNDELIVERED).first()
@@ -174,9 +179,10 @@ def find_export(tenant_id: UUID, job_id: UUID) -> ExportJob | None:
 
 
 def evaluate_for_user(job: ExportJob) -> Verdict | None:
-    """Evaluate an export's evidence with the proof rules for manual reconciliation.
+    """Evaluate an export's delivery evidence, and return the verdict.
 
-    Return the verdict, or None if the attempt's contract or file is not recorded.
+    The proof rules for users apply, rather than those for background processes. Return None if the
+    attempt's contract or file was never recorded.
     """
     case = load_case(job)
     return evaluate(case, Evaluator.USER) if case else None
@@ -254,7 +260,10 @@ def _correct(decision: Decision) -> WriteResult:
 
 
 def _read_result(decision: Decision, kind: EventKind) -> DecisionResult:
-    """Re-read the export to determine whether a decision was recorded and, if not, why."""
+    """Reread the database to find out whether a decision about an export's outcome was saved.
+
+    If the decision was not saved, the result gives the reason.
+    """
     # After a lost response, only the reconciler's connection is reopened. The default connection may still be broken.
     job = ExportJob.objects.using(ALIAS).get(id=decision.job_id)
     events = ExportAttemptEvent.objects.using(ALIAS).filter(job_id=job.id, attempt_id=decision.attempt_id)

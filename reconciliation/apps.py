@@ -15,7 +15,10 @@ class ReconciliationConfig(AppConfig):
     name = "reconciliation"
 
     def ready(self) -> None:
-        """Register the app's SQL statements, and its console pages if the reconciler's database alias exists."""
+        """Register the app's SQL statements and console pages.
+
+        The pages are registered only if `settings.DATABASES` has a connection for the reconciler role.
+        """
         import_module("reconciliation.sql")
         if ALIAS in settings.DATABASES:
             admin.register()

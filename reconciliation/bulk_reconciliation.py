@@ -24,11 +24,12 @@ BATCH_SIZE: Final = 500
 class Group(StrEnum):
     """The category of an export in a bulk reconciliation.
 
-    The category depends on the export's evidence and on the partner's list of received files.
+    The partner provides a list of the files that it received. To choose the category, that list is compared with
+    the export's delivery evidence.
 
     Attributes:
-        NAMED: The list has the file's name, but does not prove that the partner received the right content.
-        MISSING: The list does not have the file's name.
+        NAMED: The file's name is on the list, but the list does not prove that the content was right.
+        MISSING: The file's name is not on the list.
         UNCLEAR: The list is ambiguous or contradicts the evidence, or the export's outcome was already decided.
     """
 
@@ -45,14 +46,15 @@ STATUS_BY_GROUP: Final = {
     Group.NOT_DELIVERED: Status.FAILED,
     Group.MISSING: Status.FAILED,
 }
-"""Maps each group of a bulk reconciliation to the status that its exports receive.
+"""The status that a bulk reconciliation assigns to the exports in each `Group`.
 
 Exports in the `UNCLEAR` group are skipped.
 """
 PROVED: Final = frozenset({Group.DELIVERED, Group.NOT_DELIVERED})
-"""The groups of a bulk reconciliation in which evidence proves each export's outcome.
+"""The categories of exports whose outcome is proved by evidence.
 
-The `NAMED` and `MISSING` groups need the user's explicit confirmation instead.
+A bulk reconciliation sorts its exports into categories. Exports in the `NAMED` and `MISSING` categories lack
+proof, so the user must confirm them explicitly.
 """
 
 # Results of items that were not reconciled. The result of a reconciled item is its new status.
@@ -61,10 +63,14 @@ CHANGED = "ChangedMeanwhile"
 
 
 class Proposal(TypedDict):
-    """The proposed reconciliation of one export in a bulk action, stored as JSON.
+    """The proposed outcome for one export in a bulk reconciliation, stored as JSON.
 
-    `group` is the export's classification, which was based on the attempt `attempt_id` and its `evidence_count`
-    evidence records. `size` and `sha256` come from the partner's list of received files.
+    Attributes:
+        group: How the export was classified.
+        attempt_id: The export attempt that was examined.
+        evidence_count: The number of evidence records that the attempt had when it was examined.
+        size: The file size that the partner reported in its list of received files.
+        sha256: The file hash from the same list.
     """
 
     group: str
@@ -77,11 +83,11 @@ class Proposal(TypedDict):
 
 
 def classify_exports(action: BulkAction, listed: Mapping[str, set[ListedFile]], reference: str) -> None:
-    """Classify each export of a bulk reconciliation, and store the proposed outcome for the user to confirm.
+    """Classify each export in a bulk reconciliation, and store a proposed outcome for the user to confirm.
 
     Args:
         action: An unconfirmed bulk action.
-        listed: The entries of the partner's list, by file name.
+        listed: The partner's list of received files, keyed by file name.
         reference: The source of the list, such as a ticket number.
     """
     items = list(action.items.order_by("id").values_list("id", "job_id"))
@@ -121,9 +127,9 @@ def _propose(
 
 
 def _classify(case: Case, entries: set[ListedFile], statement: PartnerStatement | None) -> tuple[Group, str]:
-    """Classify an export for bulk reconciliation, and return its `Group` with an explanation.
+    """Return the `Group` that an export belongs to in a bulk reconciliation, and an explanation.
 
-    The classification uses the entries for the export's file name in the partner's list of received files.
+    `entries` contains the lines in the partner's list of received files that match the export's file name.
     """
     if len(entries) > 1:
         return Group.UNCLEAR, "The partner's list names this file twice, with different sizes or content."
@@ -168,14 +174,15 @@ def _make_statement(file: ListedFile, action: BulkAction, reference: str, *, rec
 
 
 def choose_groups(action: BulkAction, groups: Sequence[Group]) -> None:
-    """Limit a bulk reconciliation to the exports in `groups`, by marking all its other exports as skipped."""
+    """Limit a bulk reconciliation to the exports in `groups`, and mark all its other exports as skipped."""
     action.items.exclude(proposal__group__in=groups).update(outcome=SKIPPED)
 
 
 def reconcile_item(item: BulkActionItem) -> str:
-    """Record the proposed outcome for one export of a bulk reconciliation. This function is idempotent.
+    """Apply a bulk reconciliation to one export by recording the outcome in `item.proposal`.
 
-    Return the export's new status, or the reason why it was not changed.
+    Return the export's new status, or the reason why the status was not changed. This function is
+    idempotent.
     """
     proposal: Proposal = item.proposal
     action = item.action
@@ -210,10 +217,12 @@ def reconcile_item(item: BulkActionItem) -> str:
 
 
 def _make_record(group: Group, action: BulkAction, proposal: Proposal) -> PartnerStatement | Document:
-    """Build the evidence record to store for one export of a bulk reconciliation.
+    """Build the delivery evidence to store for one export of a bulk reconciliation.
 
-    The record is normally a `PartnerStatement`. If the outcome is already proved and the partner's list has no size or
-    hash for the file, the record is a `Document` that only cites the list's source, such as a ticket number.
+    The evidence is normally a `PartnerStatement`, based on the partner's list of received files.
+
+    Sometimes the list adds nothing: the outcome is already proved, and the list gives no size or hash. The
+    evidence is then a `Document` that only cites the source of the list, such as a ticket number.
     """
     file = ListedFile(proposal["size"], proposal["sha256"])
     if group is Group.NAMED or file != ListedFile():

@@ -17,7 +17,7 @@ logger = logging.getLogger(__name__)
 
 
 def run_connection_tests(destination_id: UUID) -> None:
-    """Run each of a destination's pending connection tests once."""
+    """Run the pending connection tests for a destination. Each test runs only once."""
     pending = ConnectionTest.objects.filter(contract__destination_id=destination_id, started_at=None)
     while test := claim_next(pending.select_related("contract"), started_at=ClockTimestamp()):
         _save_report(test, _test_connection(test))
@@ -43,7 +43,7 @@ def _save_report(test: ConnectionTest, report: ConnectionReport) -> None:
 
 
 def end_interrupted_tests() -> None:
-    """Mark the connection tests of crashed workers as failed, so that users can start them again."""
+    """Record a failure for each connection test whose worker crashed, so that users can run the test again."""
     cutoff = ClockTimestamp() - timedelta(seconds=2 * MAX_TEST_SECONDS)
     report = ConnectionReport(problem="The test was interrupted. Start it again.").model_dump(mode="json")
     interrupted = ConnectionTest.objects.filter(finished_at=None, started_at__lt=cutoff)

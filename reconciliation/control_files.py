@@ -25,10 +25,12 @@ from exports.delivery.verdicts.proof_rules import find_missing_files
 
 
 def are_control_files_missing(case: Case | None) -> bool:
-    """Return whether the partner has reported that control files are missing.
+    """Return whether the partner has reported that a delivery's control files are missing.
 
-    The partner's report is ignored if the files have since been checked or published, or if a later export has fenced
-    the attempt (prevented it from publishing).
+    The partner's report is ignored in either of these cases:
+
+    - The files were checked or published after the report.
+    - A later export has fenced this delivery, so the delivery can no longer publish files.
     """
     records = case.evidence if case and not case.is_fenced else ()
     relevant = [each for each in records if isinstance(each, PartnerStatement | Published | LaterCheck)]

@@ -9,10 +9,14 @@ from exports.states import FailureReason, Status, WriteResult
 
 
 class OutcomeManager(StatementManager[ExportJob]):
-    """The model manager that takes over expired attempts (invariant I3), and reconciles or corrects outcomes.
+    """The model manager that the recovery job and the reconciliation staff use to change exports.
 
-    Methods that take `evidence_count` return `REFUSED` unless the attempt has exactly that many evidence records, so a
-    decision is refused if new evidence has arrived since the caller evaluated the attempt.
+    Its methods take over an export attempt after the attempt's lease has expired (invariant I3). They
+    also reconcile and correct the outcomes of exports.
+
+    Some methods have an `evidence_count` argument: the number of evidence records on which the caller
+    based its decision. If the current number is different, these methods return `REFUSED`. This
+    prevents a decision from overlooking new evidence.
     """
 
     def __init__(self) -> None:
@@ -22,7 +26,7 @@ class OutcomeManager(StatementManager[ExportJob]):
     def requeue(
         self, *, job_id: UUID, expired_attempt_id: UUID, max_attempts: int, recovery_run_id: str
     ) -> WriteResult:
-        """Requeue a running export whose lease has expired, and write its wake-up."""
+        """Requeue a running export whose lease has expired, and add a wake-up message for it to the outbox."""
         return self._write(
             "requeue",
             job_id=job_id,
@@ -34,7 +38,10 @@ class OutcomeManager(StatementManager[ExportJob]):
     def exhaust(
         self, *, job_id: UUID, expired_attempt_id: UUID, max_attempts: int, recovery_run_id: str
     ) -> WriteResult:
-        """Mark a running export as `Failed` if its lease has expired and it has reached the attempt limit."""
+        """Mark a running export as `Failed` because it has used up its attempts.
+
+        The write applies only if the export's lease has expired and the attempt limit has been reached.
+        """
         return self._write(
             "exhaust",
             job_id=job_id,
@@ -44,7 +51,10 @@ class OutcomeManager(StatementManager[ExportJob]):
         )
 
     def stop_expired(self, *, job_id: UUID, expired_attempt_id: UUID, recovery_run_id: str) -> WriteResult:
-        """Mark a running export as `Stopped` if its lease has expired and a stop was requested."""
+        """Mark a running export as `Stopped` after its worker's lease has expired.
+
+        This applies only if the export has a pending cancellation request.
+        """
         return self._write(
             "stop_expired",
             job_id=job_id,
@@ -61,7 +71,10 @@ class OutcomeManager(StatementManager[ExportJob]):
         evidence_summary: str,
         recovery_run_id: str,
     ) -> WriteResult:
-        """Record the outcome of a delivery whose lease has expired, with a summary of the evidence."""
+        """Record a delivery's outcome on behalf of a worker whose lease has expired.
+
+        A summary of the delivery evidence is stored with the outcome.
+        """
         return self._write(
             "resolve",
             job_id=job_id,
@@ -124,7 +137,8 @@ class OutcomeManager(StatementManager[ExportJob]):
         Only the reconciler database role may run this statement.
 
         Raises:
-            IntegrityError: The export is a replacement, and another replacement is active or has been delivered.
+            IntegrityError: The export is a replacement, and another replacement of the same original is already
+                active or delivered.
         """
         return self._write(
             "correct",
@@ -155,7 +169,7 @@ class OutcomeManager(StatementManager[ExportJob]):
     ) -> WriteResult:
         """Change an export from `OutcomeUnknown` to `Completed` after the partner has acknowledged the file.
 
-        Only the acknowledger database role may run this statement.
+        Only the database role `exports_acknowledger` may run this statement.
         """
         return self._write(
             "complete_acknowledged",

@@ -1,4 +1,7 @@
-"""Removes the temporary files that killed workers and broken connections leave on a partner's server."""
+"""Removes leftover temporary files from a partner's server.
+
+Such files are left behind when a worker is killed or a connection breaks.
+"""
 
 import logging
 from datetime import timedelta
@@ -26,7 +29,7 @@ MAX_REMOVALS_PER_POLL: Final = 200
 def remove_orphaned_files(session: SftpSession, contract: Contract, destination: Destination) -> None:
     """Remove leftover files from the temporary folder on the partner's server.
 
-    A file is removed only if it belongs to an attempt of this tenant and that attempt has ended.
+    A file is removed only if its export attempt has ended. Other tenants' files are never removed.
     """
     removed = 0
     for name in session.list_names(contract.temporary_folder) or {}:
@@ -43,9 +46,11 @@ def remove_orphaned_files(session: SftpSession, contract: Contract, destination:
 
 
 def _has_ended(attempt_id: UUID, contract: Contract, destination: Destination) -> bool:
-    """Return whether an attempt belongs to the destination's tenant, has ended, and is past its delivery deadline.
+    """Return whether an export attempt has ended, so that its temporary files can be removed.
 
-    An attempt with an unknown outcome does not count as ended, because its temporary file is evidence.
+    The attempt must belong to the destination's tenant, and its delivery deadline must have passed.
+
+    Return False while the attempt's outcome is unknown, because its temporary file is then delivery evidence.
     """
     attempt_events = ExportAttemptEvent.objects.filter(attempt_id=attempt_id)
     jobs = attempt_events.filter(kind=EventKind.CLAIMED, job__tenant_id=destination.tenant_id).values("job_id")

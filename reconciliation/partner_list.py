@@ -1,4 +1,7 @@
-"""Reads a partner's list of received files, either as CSV with a header row or as text with one file per line."""
+"""Parses a partner's list of received files.
+
+The list is either CSV with a header row, or plain text with one file name per line.
+"""
 
 import csv
 import re
@@ -16,9 +19,9 @@ HEADERS: Final = {
     "size": re.compile(r"(file|datei|content)?(size|length|grösse|groesse|bytes)((in)?bytes?)?"),
     "sha256": re.compile(r"(file)?(sha256(sum|hash|checksum)?|(hash|checksum|prüfsumme)(sha256)?)"),
 }
-"""The patterns that recognize the column headers in a partner's list of received files.
+"""The regular expressions that recognize the column headers in a partner's list of received files.
 
-They match headers that have been lowercased and stripped of spaces and punctuation.
+Before matching, each header is lowercased and stripped of spaces and punctuation.
 """
 _SIZE: Final = re.compile(r"\d+|\d{1,3}([\s.,']\d{3})+")
 _LONG_LISTING: Final = re.compile(r"\s*-[-rwxsStT]{9}\S*(?:\s+\S+){3}\s+(?P<size>\S+)\s")
@@ -79,7 +82,10 @@ def _decode(content: bytes) -> str:
 
 
 def _read_columns(lines: list[str]) -> list[tuple[str, str, str]] | None:
-    """Return the file name, size and hash from each CSV row, or None if no header names a file name column."""
+    """Parse CSV lines into tuples `(file name, size, hash)`.
+
+    Return None if the header row has no column for the file name.
+    """
     lines = [line for line in lines if line.strip()]
     first = lines[0] if lines else ""
     reader = partial(csv.reader, delimiter=max(",;\t|", key=first.count), skipinitialspace=True)
@@ -104,9 +110,9 @@ def _read_columns(lines: list[str]) -> list[tuple[str, str, str]] | None:
 
 
 def _read_free_text(lines: list[str], wanted: frozenset[str]) -> Iterator[tuple[str, str, str]]:
-    """Yield (name, size, hash) for each wanted file name that appears in free text.
+    """Search unstructured text for the file names in `wanted`, and yield (name, size, hash) for each match.
 
-    Sizes are recognized in `ls -l` output, and hashes in `sha256sum` output.
+    The size is read from lines in `ls -l` format. The hash is read from lines in `sha256sum` format.
     """
     for line in lines:
         words = [word for word in _SEPARATORS.split(line) if word]

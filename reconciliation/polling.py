@@ -1,7 +1,10 @@
-"""Polls partners' servers: ends outage holds, collects acknowledgments and removes orphaned files.
+"""Connects periodically to partners' servers to do background work.
 
-A periodic job finds the destinations that are due. Each is polled by a separate task, so that an unresponsive server
-does not delay the others.
+A poll ends the hold on a partner whose server is reachable again. It also reads acknowledgment files and removes
+orphaned files.
+
+A periodic job finds the partners that are due for a poll. Each partner is polled by a separate task, so that an
+unresponsive server does not delay the others.
 """
 
 import io
@@ -45,16 +48,19 @@ from reconciliation.uncollected import POLL_INTERVAL, find_waiting_exports, rele
 logger = logging.getLogger(__name__)
 
 RESPONSE_POLL_INTERVAL: Final = timedelta(minutes=1)
-"""The poll interval for partners that acknowledge or reject files."""
+"""How often a partner's server is checked for acknowledgment or rejection files, if the contract defines them."""
 IDLE_POLL_INTERVAL: Final = timedelta(hours=1)
-"""The interval for polling partners that neither acknowledge nor reject files."""
+"""How often a partner's server is polled if the contract defines no acknowledgment or rejection files."""
 SESSION_DEADLINE_SECONDS: Final = 120.0
 MIN_RETRY_DELAY: Final = timedelta(seconds=15)
-"""The first delay before an unreachable destination is retried. Later delays are a quarter of the outage's length."""
+"""The minimum delay before retrying the connection to an unreachable partner.
+
+The delay grows during an outage: it is a quarter of the outage's duration so far.
+"""
 MAX_RETRY_DELAY: Final = timedelta(seconds=45)
 """The longest delay before an unreachable destination is retried.
 
-It is short enough for waiting exports to be delivered within a minute of the partner's recovery.
+The delay is short so that waiting exports are delivered within a minute after the server is back online.
 """
 MAX_AUTHENTICATION_RETRY_DELAY: Final = timedelta(minutes=15)
 """The longest retry delay after an authentication failure.
@@ -62,7 +68,7 @@ MAX_AUTHENTICATION_RETRY_DELAY: Final = timedelta(minutes=15)
 It is long because many servers block an IP address after repeated failures.
 """
 HOLD_EXTENSION_MARGIN: Final = timedelta(seconds=5)
-"""How long before its expiry the hold on an unreachable partner's exports is extended."""
+"""An unreachable partner's hold is extended when its remaining time falls below this margin."""
 MAX_DUE_DESTINATIONS: Final = 100
 """The maximum number of partners that are polled in one cycle."""
 
@@ -78,8 +84,11 @@ def poll_due_destinations() -> dict[str, int]:
 def start_poll_cycle() -> list[UUID]:
     """Start a round of partner polls, and return the IDs of the destinations to poll.
 
-    This also records a heartbeat, marks interrupted connection tests as failed, and requests any server searches that a
-    database rewind requires.
+    Before choosing the destinations, this function also:
+
+    - Records a heartbeat.
+    - Marks interrupted connection tests as failed.
+    - Schedules any scans of partner servers that are needed after a database restore or failover.
     """
     record_heartbeats({"partner_poll"})
     end_interrupted_tests()
@@ -96,10 +105,10 @@ def find_due_destinations() -> list[UUID]:
 
 
 def poll_destination(destination_id: UUID) -> None:
-    """Connect to a partner's server and run the pending work, such as collecting acknowledgments.
+    """Connect to a partner's server and run the pending work, such as checking for acknowledgments.
 
-    Of several concurrent calls for the same partner, only one does the work. If the work fails, a later poll retries
-    it.
+    If several processes call this for the same partner at once, only one does the work. Failed work is retried
+    by a later poll.
     """
     run_connection_tests(destination_id)
     run_scans(destination_id)
@@ -152,9 +161,10 @@ def _connect(destination: Destination, contract: Contract, outage: Hold | None, 
 
 
 def _poll_former_account(destination: Destination, responses: list[AwaitedResponse]) -> None:
-    """Collect acknowledgments and rejections from an SFTP account that the partner's contract no longer uses.
+    """Fetch the partner's acknowledgments and rejections from a former SFTP account.
 
-    The connection uses the last credential that was approved for that account.
+    The current contract no longer uses this account. The connection therefore uses the account's most recently
+    approved credential.
     """
     original = responses[0].case.contract
     approved = (find_contract(version.id) for version in load_versions(destination).approved)
@@ -172,8 +182,8 @@ def _poll_former_account(destination: Destination, responses: list[AwaitedRespon
 def _act_on_evidence(unknown: list[ExportJob]) -> None:
     """Act on new evidence about exports whose outcome is unknown.
 
-    Mark an export as `Completed` if the evidence now proves its delivery. Deliver any control files that the partner
-    has reported missing.
+    If the evidence now proves that an export was delivered, mark the export as `Completed`. If the partner has
+    reported that control files are missing, deliver those files.
     """
     for job in unknown:
         complete_if_proved(job)
@@ -184,7 +194,8 @@ def _act_on_evidence(unknown: list[ExportJob]) -> None:
 def _is_due() -> Q:
     """Return a query filter for the active destinations that are due to be polled.
 
-    A destination is due when its poll interval has elapsed or, during an outage, when its retry delay has elapsed.
+    Normally, a destination is due when its poll interval has elapsed. If its server is unreachable, the
+    retry delay is used instead of the poll interval.
     """
     now = ClockTimestamp()
     outages = _find_outages(OuterRef("pk"))
@@ -208,16 +219,17 @@ def _find_outages(destination_id: UUID | OuterRef) -> QuerySet[Hold]:
 
 
 def _claim(destination: Destination) -> bool:
-    """Record that this process has started to poll a destination.
+    """Record that this process is starting to poll a partner's server.
 
-    Return False if another process has started a poll since the destination was loaded.
+    Return False if another process has started a poll in the meantime. This is detected by a change in the
+    destination's `polled_at`.
     """
     unchanged = Destination.objects.filter(id=destination.id, polled_at=destination.polled_at)
     return bool(unchanged.update(polled_at=ClockTimestamp()))
 
 
 def _extend_hold(outage: Hold, now: datetime, max_delay: timedelta = MAX_RETRY_DELAY) -> bool:
-    """Extend the hold on an unreachable partner's exports until the next connection attempt.
+    """Keep an unreachable partner on hold until the next connection attempt.
 
     Return False if another process changed the hold first.
     """
@@ -230,7 +242,10 @@ def _extend_hold(outage: Hold, now: datetime, max_delay: timedelta = MAX_RETRY_D
 
 
 def _end_outage(session: SftpSession, contract: Contract, outage: Hold) -> bool:
-    """Return whether the partner's server accepts files again and, if so, end the hold on the partner's exports."""
+    """End an outage hold if the partner's server accepts files again.
+
+    Return whether the server accepts files.
+    """
     if not _accepts_files(session, contract):
         return False
     held = Hold.objects.filter(id=outage.id, ended_at=None)
@@ -239,9 +254,10 @@ def _end_outage(session: SftpSession, contract: Contract, outage: Hold) -> bool:
 
 
 def _accepts_files(session: SftpSession, contract: Contract) -> bool:
-    """Upload an empty temporary file as a test, and return whether the partner's server accepts files.
+    """Return whether the partner's server accepts files.
 
-    The upload is skipped if the contract writes files directly under their final names.
+    To test this, upload an empty temporary file. Skip the upload if the contract specifies direct uploads,
+    which use no temporary files.
     """
     name = contract.temporary_name.replace("{name}", f"reconnect-{uuid.uuid4()}")
     if contract.needs_visible_files and session.stat_many([name])[name].found is Found.HIDDEN:

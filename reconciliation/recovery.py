@@ -1,7 +1,7 @@
-"""Takes over attempts whose lease has expired.
+"""The recovery job, which takes over export attempts whose lease has expired.
 
-Each takeover is a single conditional statement, so any number of runs can be concurrent (invariants I1 and I3).
-Recovery never uploads or removes a file.
+Each takeover is a single conditional SQL statement, so any number of recovery jobs can run at the same
+time (invariants I1 and I3). The recovery job never uploads or removes a file.
 """
 
 import logging
@@ -38,26 +38,29 @@ logger = logging.getLogger(__name__)
 
 MAX_ATTEMPTS_PER_RUN = 10_000
 MAX_RUN_SECONDS = 60.0
-"""The time limit of one recovery run.
+"""The time limit for a single run of the recovery job.
 
-It equals the default lease duration, because the list of expired attempts is outdated after that time.
+Each run first lists the attempts whose leases have expired. The limit equals the default lease
+duration, because the list is out of date after that time.
 """
 LOCK_TIMEOUT_MS = 100
-"""How long recovery waits for a row lock before leaving the export to the next run.
+"""How long the recovery job waits for the lock on an export's row.
 
-A cancellation locks a row only for milliseconds.
+After this time, the job skips the export until its next run. A short wait is enough, because a cancellation
+locks the row only for milliseconds.
 """
 RETURNED_LEASE = datetime.fromtimestamp(0, UTC)
-"""The special expiry time that indicates that a worker released its lease voluntarily."""
+"""A sentinel value for a lease's expiry time. It means that the worker released the lease voluntarily."""
 
 
 class Result(StrEnum):
-    """The result of processing one expired attempt.
+    """The result of trying to take over one attempt whose lease has expired.
 
     Attributes:
-        RETURNED: The worker had released the lease, and the export was requeued without counting the attempt.
+        RETURNED: The worker had released the lease. The export was requeued, and the attempt was not
+            counted.
         WAITING: The partner's server has not responded yet.
-        CHANGED: The attempt renewed its lease or ended after it was listed.
+        CHANGED: Recovery found the expired attempt, but then the lease was renewed or the attempt ended.
         SKIPPED: A transient error, such as a lock timeout, prevented the takeover.
         FAILED: A permanent database error prevented the takeover. This indicates a bug.
     """
@@ -80,11 +83,11 @@ for _result in Result:
 
 
 def recover() -> dict[str, int]:
-    """Process every expired attempt once.
+    """Make one recovery pass over all export attempts whose leases have expired.
 
     Returns:
-        The number of attempts for each `Result`. The additional key `unfinished` is 1 if the run timed out or lost its
-        database connection, and otherwise 0.
+        A dictionary with the number of attempts for each `Result`. It also has an `unfinished` entry,
+        which is 1 if the pass timed out or lost its database connection, and 0 otherwise.
     """
     run = _Run()
     try:
@@ -109,7 +112,7 @@ def find_expired_attempts() -> list[ExportJob]:
 
 
 class _Takeover(TypedDict):
-    """The parameters shared by the SQL statements that take over an expired attempt."""
+    """The parameters shared by the SQL statements that recover an export after its lease has expired."""
 
     job_id: UUID
     expired_attempt_id: UUID
@@ -126,9 +129,12 @@ class _Run:
         self._deadline = time.monotonic() + MAX_RUN_SECONDS
 
     def process_all(self) -> bool:
-        """Process all expired attempts, and return whether the run finished in time.
+        """Process all export attempts whose leases have expired.
 
-        Deliveries with inconclusive evidence are evaluated again after a check of the partner's server.
+        If the recorded evidence does not show whether a file was delivered, this method checks the partner's
+        server and then evaluates the delivery again.
+
+        Return True if the work finished before the deadline.
         """
         execute(f"SET lock_timeout = {LOCK_TIMEOUT_MS}")
         if waiting := self._process(find_expired_attempts()):
@@ -139,9 +145,9 @@ class _Run:
         return time.monotonic() < self._deadline
 
     def _process(self, jobs: list[ExportJob]) -> list[ExportJob]:
-        """Take over these expired attempts where possible.
+        """Try to take over the expired attempt of each export in `jobs`.
 
-        Return the attempts that cannot be resolved until the partner's server has been checked.
+        Some exports cannot be resolved until the partner's server has been checked. Return those exports.
         """
         waiting = []
         for job in jobs:
@@ -181,9 +187,10 @@ class _Run:
         return result
 
     def _take_over(self, job: ExportJob) -> Result:
-        """End an expired attempt in the `Running` status by stopping, requeuing or failing its export.
+        """Take over a `Running` export after its lease has expired.
 
-        This is safe because an attempt in that status has not sent its file.
+        The export is then stopped, requeued or marked as failed. This is safe because a `Running` export has not
+        yet sent its file.
         """
         attempt = _Takeover(job_id=job.id, expired_attempt_id=job.get_attempt_id(), recovery_run_id=self._name)
         if job.stop_request_id is not None:
@@ -198,9 +205,9 @@ class _Run:
         )
 
     def _resolve(self, job: ExportJob) -> Result:
-        """End a `Delivering` attempt.
+        """End an export attempt that was interrupted in the status `Delivering`.
 
-        The evidence determines the outcome: delivered, not published or unknown (invariant I6).
+        The delivery evidence determines the outcome: delivered, not delivered or unknown (invariant I6).
         """
         case = load_case(job)
         if case is None:
@@ -222,7 +229,8 @@ class _Run:
     def _record_lost_history(self, job: ExportJob, case: Case) -> Case:
         """Add `HistoryLost` evidence if a database rewind was detected after the delivery was authorized.
 
-        After a rewind, a file may have been published even though the database has no record of its publication.
+        The rewind may have erased the record that the file was published. A missing record therefore does not
+        prove that the file was never published.
         """
         record = HistoryLost()
         rewinds = DatabaseRewind.objects.filter(detected_at__gt=job.delivery_authorized_at)
@@ -265,6 +273,9 @@ def _was_checked(case: Case) -> bool:
 
 
 def _is_overdue(job: ExportJob) -> bool:
-    """Return whether the lease expired so long ago that recovery no longer waits for the partner's server."""
+    """Return whether the recovery job should stop waiting for the partner's server.
+
+    The wait ends `resolve_after_seconds` after the export's lease expired.
+    """
     cutoff = ClockTimestamp() - timedelta(seconds=get_settings().resolve_after_seconds)
     return ExportJob.objects.filter(id=job.id, lease_expires_at__lte=cutoff).exists()

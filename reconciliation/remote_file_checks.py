@@ -1,9 +1,11 @@
-"""Checks partners' servers for the files of interrupted attempts, and records the results as evidence.
+"""Searches partners' servers for the files of interrupted export attempts.
 
-Before checking a server, this module delivers any control files that the partner has reported missing.
+The results are recorded as delivery evidence. If a partner has reported a missing control file, the
+check first delivers the control file and then searches the server.
 
-Each destination is checked in its own thread, so that an unresponsive server does not delay the others. If a check
-outlasts the recovery run that started it, the next run uses the check's results.
+The recovery job starts one check per destination. Each check runs in its own thread, so that an
+unresponsive server does not delay the others. A check may finish after the job has ended. Its results
+are then used the next time the job runs.
 """
 
 import logging
@@ -26,18 +28,22 @@ from reconciliation.control_files import are_control_files_missing, deliver_miss
 logger = logging.getLogger(__name__)
 
 MAX_WAIT_SECONDS = 10.0
-"""How long the caller waits for the checks of partners' servers to finish.
+"""How long the recovery job waits while partners' servers are checked for delivered files.
 
-This is much shorter than a lease, and much longer than a server normally needs to respond.
+This is much shorter than an export attempt's lease, and much longer than a server's normal response
+time.
 """
 MAX_THREADS = 50
-"""The maximum number of partners' servers that are checked concurrently.
+"""The maximum number of partner servers that are checked concurrently.
 
-Later recovery runs check the remaining servers.
+Any remaining servers are checked the next time the recovery job runs.
 """
 
 _threads: dict[UUID, threading.Thread] = {}
-"""The thread that most recently checked each destination's server. Access requires `_threads_lock`."""
+"""Maps each destination ID to the latest thread that was started to check the destination's server.
+
+Acquire `_threads_lock` before using this dictionary.
+"""
 _threads_lock = threading.Lock()
 
 
@@ -109,8 +115,10 @@ def _check_destination(jobs: list[ExportJob], observed_by: str) -> None:
 def _record_intent(job: ExportJob, record: AboutToPublish, observed_by: str) -> bool:
     """Record that a temporary file is about to be published, and return whether publishing is still allowed.
 
-    Publishing is forbidden once a later export has fenced the attempt. This function writes the record before it checks
-    for a fence, so that an export that fences the attempt afterwards can find and remove the temporary file.
+    A later export can forbid publishing by fencing the current export attempt.
+
+    This function writes the record first, and then checks whether the attempt has been fenced. If fencing
+    starts after the check, the later export will find the record and can remove the temporary file.
     """
     _append(job, record, observed_by)
     case = load_case(job)

@@ -1,7 +1,9 @@
-"""Searches partners' servers for delivered files whose records may have been lost in a database rewind.
+"""Searches partners' servers for files that were delivered but are not recorded in the database.
 
-The search changes nothing on the server. It runs as part of the partner poll, because the console cannot decrypt
-credentials.
+The record of a delivery can be lost in a database rewind, such as a restore from backup.
+
+The search changes nothing on the server. The admin console cannot decrypt SFTP credentials, so the
+search runs when the servers are periodically polled.
 """
 
 from collections.abc import Iterable
@@ -32,13 +34,14 @@ from exports.states import Status, derive_delivery_key
 
 MAX_SCAN_SECONDS = 60.0
 LEASE = timedelta(minutes=3)
-"""How long a worker may take to search a partner's server before another worker repeats the search."""
+"""The time allowed for scanning a partner's server. When it expires, another worker may repeat the scan."""
 
 
 def create_scans() -> None:
-    """Request a search of each partner's server for files whose records were lost in a database rewind.
+    """Request a scan of each partner's server after a database rewind, such as a restore from backup.
 
-    A server that has already been searched is searched again only if the partner's contract has changed.
+    The scans find files that were sent but whose records were lost in the rewind. Once a scan has finished,
+    it is repeated only if the partner's contract has changed.
     """
     if rewind := find_open_rewind():
         missing = find_scanned_destinations().exclude(id__in=rewind.scans.values("destination_id"))
@@ -49,13 +52,20 @@ def create_scans() -> None:
 
 
 def find_due_scans() -> QuerySet[RewindScan]:
-    """Return the pending searches of partners' servers that no worker is currently running."""
+    """Return the scans that are waiting to run. Scans in progress are excluded.
+
+    A scan lists the files on a partner's server after a database rewind, such as a restore from backup.
+    """
     is_free = Q(started_at=None) | Q(started_at__lt=ClockTimestamp() - LEASE)
     return RewindScan.objects.filter(is_free, finished_at=None)
 
 
 def run_scans(destination_id: UUID) -> None:
-    """Run the searches of a partner's server that were requested after a database rewind, and record the results."""
+    """Run the pending scans of a partner's server, and record the results.
+
+    A scan searches the server for exported files. Scans are requested after a database rewind, such as a
+    restore from backup.
+    """
     due = find_due_scans().filter(destination_id=destination_id)
     while scan := claim_next(due.select_related("destination", "rewind"), started_at=ClockTimestamp()):
         names, error = _search(scan)
@@ -64,7 +74,7 @@ def run_scans(destination_id: UUID) -> None:
 
 
 def _search(scan: RewindScan) -> tuple[set[str], str]:
-    """Search a partner's server for exported files that the database does not record as delivered.
+    """Search a partner's server for delivered files that are missing from the database's records.
 
     Return the file names and an error message. The message is empty if the search was complete.
     """
@@ -83,9 +93,10 @@ def _search(scan: RewindScan) -> tuple[set[str], str]:
 
 
 def _search_under(contract: Contract | None, scan: RewindScan) -> tuple[set[str], str]:
-    """Search the remote folders of one contract version for files that are not recorded as delivered.
+    """Search the partner's server for delivered files that are missing from the database's records.
 
-    Return the file names and an error message. The message is empty if the search was complete.
+    Only the folders named in `contract` are searched. Return (file names, error message). The error message is
+    empty if the search was complete.
     """
     if contract is None:
         return set(), "The contract is no longer valid."
@@ -112,10 +123,10 @@ def _search_under(contract: Contract | None, scan: RewindScan) -> tuple[set[str]
 
 
 def _list_locations(contract: Contract) -> list[tuple[str, str]]:
-    """Return the (folder, file name pattern) pairs to search for on a partner's server.
+    """Return the locations to search on a partner's server, as (folder, file name pattern) pairs.
 
-    Control, acknowledgment and rejection files are included, because they may remain after the partner has picked up
-    the data file.
+    The patterns match data files, control files, acknowledgment files and rejection files. The last three
+    may remain after the partner has picked up the data file.
     """
     pattern = contract.file_name
     return [
@@ -126,9 +137,10 @@ def _list_locations(contract: Contract) -> list[tuple[str, str]]:
 
 
 def _predict_names(scan: RewindScan, contract: Contract) -> list[str]:
-    """Return the file names that a destination's unfinished exports and missed scheduled runs would use.
+    """Predict the file names of a partner's unfinished exports and missed scheduled runs.
 
-    The list is empty if the contract's name pattern depends on anything other than the delivery key.
+    Names are predictable only if the name pattern depends on nothing but the delivery key. For any other
+    pattern, return an empty list.
     """
     if not depends_only_on_key(contract.file_name):
         return []
@@ -140,7 +152,12 @@ def _predict_names(scan: RewindScan, contract: Contract) -> list[str]:
 
 
 def _filter_unrecorded(names: Iterable[str], scan: RewindScan, contract: Contract) -> set[str]:
-    """Return the file names that match the contract's pattern but do not belong to a completed export."""
+    """Return the file names that cannot be attributed to a completed export.
+
+    Names that do not match the contract's file name pattern are never returned. If the pattern allows names
+    to be reused, a name is attributed to an export only if the name contains a date well before the period
+    lost in the database rewind.
+    """
     days = {name: parsed.day for name in names if (parsed := parse_name(contract.file_name, name))}
     completed = ExportJob.objects.filter(status=Status.COMPLETED, expected_file_name__in=days)
     if "key" not in list_parts(contract.file_name):  # Keys are unique even among destinations that share a folder.

@@ -7,14 +7,14 @@ from celery import shared_task
 from reconciliation import polling
 
 CYCLE_EXPIRY_SECONDS = 2.0
-"""How long the task that starts the partner polls may wait in the queue.
+"""How long the `poll_due_destinations` task may wait in the queue before Celery discards it.
 
-This equals the interval at which the task is sent, so at most one such task is waiting.
+A new task is sent at this same interval, so these tasks never pile up.
 """
 POLL_EXPIRY_SECONDS = 10.0
-"""How long a task that polls a partner may wait in the queue before Celery discards it.
+"""How long a polling task may stay in the queue before Celery discards it.
 
-The partner remains due, so a later task polls it.
+Discarding the task is harmless. The poll remains due, so a later task polls the partner's server.
 """
 
 

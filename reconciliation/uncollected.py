@@ -1,4 +1,8 @@
-"""Ends the hold on an export once the partner has picked up the earlier file with the same name."""
+"""Ends the hold on an export when its file name becomes free on the partner's server.
+
+An export is put on hold if an earlier file has the same name. The name becomes free when the partner
+downloads and removes that file.
+"""
 
 from datetime import timedelta
 from typing import Final
@@ -19,15 +23,22 @@ POLL_INTERVAL: Final = timedelta(seconds=15)
 
 
 def find_waiting_exports(destination_id: UUID | OuterRef) -> QuerySet[ExportJob]:
-    """Return the exports that wait for the partner to collect an earlier file, oldest first."""
+    """Return a partner's exports that are waiting for their file name to become free, oldest first.
+
+    The name is still in use by an earlier file. It becomes free when the partner downloads and removes that file.
+    """
     jobs = ExportJob.objects.filter(id__in=_find_holds().values("job_id"))
     return jobs.filter(destination_id=destination_id).order_by("created_at")
 
 
 def release_waiting_exports(session: SftpSession, destination_id: UUID, contract: Contract) -> None:
-    """Release the oldest waiting export whose file name is now free, and end any obsolete holds.
+    """End the hold on the next export whose file name is free again on the partner's server.
 
-    Only one export is released per poll, because the others would find the name taken again.
+    An export is on hold until the partner removes an earlier file with the same name. The waiting exports
+    are checked oldest first. Only the first one whose name is free may proceed in each call, because a
+    second export would find the name in use again.
+
+    This function also ends the hold on any export that no longer needs to wait for its file name.
     """
     jobs = ExportJob.objects.filter(destination_id=destination_id)
     is_busy = jobs.filter(status__in=(Status.RUNNING, Status.DELIVERING)).exists()

@@ -42,7 +42,7 @@ def shared_rows(django_db_setup: None, django_db_blocker: Any) -> Iterator[None]
 
 
 def empty_tables_after(case: Any) -> None:
-    """Empty the tables of every database that a test used."""
+    """Empty all tables in the test case's databases."""
     for alias in case._databases_names(include_mirrors=False):
         empty_tables(alias)
 

@@ -18,7 +18,10 @@ appendfsync everysec
 maxmemory-policy noeviction
 """
 _ARCHITECTURE_ALIASES = {("linux", "amd64"): "x86_64", ("linux", "arm64"): "aarch64", ("darwin", "aarch64"): "arm64"}
-"""Maps (system, architecture) to the architecture name in the Valkey wheel, if the wheel uses a different name."""
+"""Maps a (system, architecture) pair to the architecture's name in the Valkey wheel.
+
+A pair is listed only if the wheel uses a different name.
+"""
 
 
 def find_valkey_server() -> Path:

@@ -21,9 +21,10 @@ STANDARD_PORTS = frozenset({22, 2022, 2222, 5432, 5433, 5671, 5672, 6379, 6380, 
 
 CONSOLE_PORTS = range(8000, 8100)
 SETTINGS_FILE = "settings.env"
-"""The settings file of `make run`.
+"""The name of the file in which `make run` stores its settings.
 
-Its presence marks a real installation, whose data must never be deleted or mixed with sample data.
+A directory that contains this file holds real data. That data must never be deleted or mixed with
+sample data.
 """
 
 _STATE_FILE = "passwords-and-ports.json"
@@ -39,10 +40,10 @@ def is_listening(port: int) -> bool:
 
 
 def is_ready(host: str, port: int) -> bool:
-    """Return whether the web process at this address reports that all servers and processes are up.
+    """Return whether the health check at `host:port` reports that all servers and processes are up.
 
-    A database restore or failover that awaits review does not affect the result, because the review takes place in the
-    console.
+    The `database_history` check is ignored. It fails until a user has reviewed a database restore or
+    failover, and that review requires a running console.
     """
     with (
         contextlib.suppress(OSError, ValueError),
@@ -64,7 +65,11 @@ def find_free_port() -> int:
 
 
 def listen_on_free_port(ports: Iterable[int]) -> socket.socket:
-    """Return a listening socket on the first free port. Passing the socket to a server avoids a race for the port."""
+    """Return a socket that listens on the first free port in `ports`.
+
+    Pass the socket itself to the server. If only the port number were passed, another process could take the port
+    first.
+    """
     for port in ports:
         with contextlib.suppress(OSError):
             if not is_listening(port):  # some systems let two servers listen on one port
@@ -118,12 +123,12 @@ class StackDirectory:
     ) -> int:
         """Start a server, preferably on its previous port, and return the port.
 
-        A failed start is retried on another port. A start can fail because another program has taken the port, or
-        because the sessions of a crashed PostgreSQL server have not yet exited.
+        If the server fails to start, try again on another port. This can happen if another program has taken
+        the port, or if the sessions of a crashed PostgreSQL server have not yet exited.
 
         Args:
             name: The name of the process and of its log file.
-            command: Returns the command line for a given port.
+            command: A function that takes a port and returns the command line.
             ready: Text that the server prints once it accepts connections.
             **options: Passed to `Processes.start()`.
 
@@ -164,7 +169,10 @@ class StackDirectory:
 
 
 def main() -> None:
-    """Delete a stack directory for `make clean`. Real installations and unrelated directories are rejected."""
+    """Delete the data directory of a development stack, for `make clean`.
+
+    Refuse to delete a real installation or an unrelated directory.
+    """
     path = Path(sys.argv[1])
     if (path / SETTINGS_FILE).exists():
         sys.exit(f"{path} holds a real installation; nothing was deleted.")

@@ -1,4 +1,7 @@
-"""Implements `make run`, which starts a persistent installation with production settings on the embedded servers."""
+"""Implements `make run`, which starts a persistent installation with production settings.
+
+The installation uses embedded servers for the database and the broker.
+"""
 
 import os
 import secrets
@@ -37,7 +40,10 @@ MASTER_SECRET={secret}
 
 
 def run_installation(path: Path, report: Report) -> NoReturn:
-    """Create or upgrade the installation in `path`, and serve until a signal raises ShutdownRequestedError."""
+    """Create or upgrade the installation in `path`, then run its console and workers.
+
+    This function never returns. A shutdown signal ends it with ShutdownRequestedError.
+    """
     is_new = not (path / SETTINGS_FILE).exists()
     if is_new and (path / "postgres").exists():
         raise DevstackError(f"{path} has a database but no {SETTINGS_FILE}. Restore it, or choose another RUN_DIR.")

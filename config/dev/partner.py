@@ -47,10 +47,12 @@ class PartnerServer:
         self.port = self._directory.start_server("partner", lambda port: (*command, str(port)), ready="listening")
 
     def add_account(self, name: str, stat_delay_seconds: float = 0) -> PartnerAccount:
-        """Return the account `name` (letters, digits and hyphens), creating it if necessary.
+        """Return the SFTP account called `name`, creating it if necessary.
 
-        `stat_delay_seconds` delays the server's response when a worker checks whether an export's file exists, so that
-        a user has time to stop the export.
+        Args:
+            name: The account name, made of letters, digits and hyphens.
+            stat_delay_seconds: How long the server delays its response when a worker checks whether an export's
+                file exists. The delay gives a user time to stop the export.
         """
         key = self._get_key(f"{name}.key")
         password = self._directory.get_password(f"partner {name}")

@@ -1,7 +1,7 @@
-"""The embedded SFTP server's process: `python -m config.dev.partner_server DIR PORT`.
+"""The program that runs the embedded SFTP server: `python -m config.dev.partner_server DIR PORT`.
 
-The server offers only SFTP version 3 and logs every file operation. Tests use the log to verify that no file is
-published twice, or appears under its final name before it is complete.
+The server offers only SFTP version 3 and logs every file operation. Tests use this log to verify that each
+file is published at most once, and is complete before it gets its final name.
 """
 
 import asyncio
@@ -40,7 +40,9 @@ class FileOperation(StrEnum):
 class Event:
     """An entry in the embedded SFTP server's log of file operations.
 
-    `existed` means that the path was already in use, and `half_written` that the file was still open for writing.
+    Attributes:
+        existed: Whether a file already existed at the path.
+        half_written: Whether the file was still open for writing.
     """
 
     operation: FileOperation
@@ -120,7 +122,7 @@ class JournalingSFTPServer(asyncssh.SFTPServer):
 
 
 class _SlowSFTPServer(JournalingSFTPServer):
-    """An SFTP session that delays `lstat` of export files that do not exist yet."""
+    """An SFTP session that delays its response to `lstat` if the requested export file does not exist."""
 
     def __init__(
         self,
@@ -168,7 +170,7 @@ class _AuthenticatingServer(asyncssh.SSHServer):
 
 
 async def serve(directory: Path, port: int) -> None:
-    """Serve the accounts of a stack's directory until SIGTERM or SIGINT."""
+    """Run the development SFTP server until SIGTERM or SIGINT. Its accounts and files are in `directory`."""
     stop_requested = asyncio.Event()
     for number in (signal.SIGTERM, signal.SIGINT):
         asyncio.get_running_loop().add_signal_handler(number, stop_requested.set)

@@ -44,7 +44,10 @@ _stop_requested = threading.Event()
 
 
 def handle_stop_signals() -> None:
-    """Install handlers that defer stop signals to the next `wait_until()` call, so that no operation is interrupted."""
+    """Install signal handlers that only record a request to stop.
+
+    The next call to `wait_until()` acts on the request. A signal therefore never interrupts an operation.
+    """
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda *_: _stop_requested.set())
 
@@ -147,7 +150,11 @@ class Processes:
         return process.read_output()
 
     def stop(self, names: Iterable[str], grace_seconds: float | None = None) -> None:
-        """Send each named process its stop signal, then kill its process group after the grace period."""
+        """Stop the processes listed in `names`.
+
+        First, send each process the stop signal that is configured for it. Then wait until all the processes
+        exit or the grace period ends. Finally, kill their process groups.
+        """
         names = list(names)
         running = {name: found for name in names if (found := self._find(name))}
         for pid, stop_signal in running.values():
@@ -174,9 +181,9 @@ class Processes:
                 raise DevstackError(f"{name} exited unexpectedly: {process.read_last_lines()}")
 
     def _find(self, name: str) -> tuple[int, signal.Signals] | None:
-        """Return the PID and stop signal of a recorded process, or None if it has exited.
+        """Return the PID and stop signal of the process that was started as `name`, or None if it has exited.
 
-        The start time is compared to detect a reused PID.
+        The process's start time is checked too, because its PID may since have been reused.
         """
         with contextlib.suppress(FileNotFoundError, psutil.NoSuchProcess):
             record = json.loads(self._get_record(name).read_text())

@@ -1,4 +1,7 @@
-"""Runs the three embedded servers together, and builds the environment variables that connect to them."""
+"""Runs the embedded PostgreSQL, broker and SFTP servers together.
+
+Also builds the environment variables that the application needs to connect to these servers.
+"""
 
 import secrets
 import sys
@@ -59,7 +62,7 @@ class Stack:
         self.directory.close()
 
     def remove(self) -> None:
-        """Stop every process and delete the directory."""
+        """Stop all of the stack's processes, and delete its data directory."""
         self.directory.remove()
 
     def __enter__(self) -> Self:
@@ -72,7 +75,7 @@ class Stack:
         self.stop()
 
     def get_environment(self, settings: str = "config.settings.local") -> dict[str, str]:
-        """Return the environment variables for using these servers, and create the spool directory."""
+        """Create the spool directory, and return the environment variables needed to use this stack."""
         spool = self.directory.path / "spool"
         spool.mkdir(mode=0o700, exist_ok=True)
         get_password = self.directory.get_password
@@ -96,7 +99,7 @@ class Stack:
         self.manage(environment, "migrate", "--no-input", "--skip-checks")
 
     def prepare(self) -> dict[str, str]:
-        """Provision the database, write the environment variables to DIR/env and return them."""
+        """Provision the database, write the environment variables to DIR/env, and return them."""
         environment = self.get_environment() | {"EXPORT_DRAIN_SECONDS": _DRAIN_SECONDS}
         account = self.partner.add_account("partner")
         for name in ("host", "port", "host_key", "username", "password", "directory"):
@@ -120,7 +123,10 @@ def make_environment(
     get_url: Callable[[str], str] = lambda role: f"postgresql://{role}@127.0.0.1:1/nowhere",
     **values: str,
 ) -> dict[str, str]:
-    """Return all required environment variables. The defaults are placeholders for commands that use no server."""
+    """Return all required environment variables.
+
+    The default values are placeholders. They are sufficient for commands that never connect to a server.
+    """
     return {
         **{variable: get_url(f"exports_{role}") for role, variable in URL_VARIABLE.items()},
         "ADMIN_DATABASE_URL": get_url(ADMIN),

@@ -1,4 +1,4 @@
-"""The local settings, plus the guided scenarios that `make demo` adds to the overview."""
+"""Settings for `make demo`. They extend the local settings and add guided scenarios to the overview page."""
 
 from pathlib import Path
 from typing import Any

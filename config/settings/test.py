@@ -1,4 +1,8 @@
-"""Test settings. `default` connects as the table owner; every other role has an alias for the same database."""
+"""Settings for tests.
+
+The `default` database alias connects as the owner of the tables. Each other database role has its own alias for the
+same database.
+"""
 
 from __future__ import annotations
 

@@ -1,1 +1,4 @@
-"""Actions of users and API clients. Each action manages its own transaction and returns a typed result."""
+"""Actions that users and API clients can perform.
+
+Each action manages its own transaction and returns a typed result.
+"""

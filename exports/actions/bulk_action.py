@@ -42,11 +42,17 @@ NOT_REPLACEABLE = "NotReplaceable"
 _ANSWERS: TypeAdapter[Answers | None] = TypeAdapter(Answers | None)
 BATCH_SIZE = 200
 MAX_BATCH_SECONDS = 5.0
-"""The time after which a worker ends the current batch and releases its lease on the bulk action."""
+"""The time limit for one batch of a bulk action.
+
+After each batch, the worker releases its lease on the action.
+"""
 LEASE = timedelta(seconds=30)
 """The duration of a worker's lease on a bulk action. It must exceed MAX_BATCH_SECONDS plus the lock timeout."""
 MAX_RUN_SECONDS = 20.0
-"""The time limit of one task that processes bulk actions. The next task starts within a second."""
+"""The time limit of one Celery task that processes bulk actions.
+
+Any remaining work is continued by the next task, which starts within a second.
+"""
 
 
 def _cancel(item: BulkActionItem) -> str:
@@ -107,7 +113,10 @@ def _derive_request_id(action: BulkAction, job_id: UUID) -> UUID:
 _INSERT_ITEMS = """
     INSERT INTO bulk_action_items (action_id, job_id, proposal)
     SELECT %(action_id)s::uuid, unnest(%(job_ids)s::uuid[]), '{}'"""
-"""The SQL that inserts a bulk action's items. The ORM would build thousands of instances while the user waits."""
+"""The SQL that inserts a bulk action's items.
+
+Raw SQL is used for speed. The ORM would build thousands of model instances while the user waits.
+"""
 
 
 def plan(
@@ -131,7 +140,8 @@ def plan(
 def confirm(action: BulkAction, reason: str, proposal: dict[str, Any] | None = None) -> None:
     """Confirm and queue a bulk action. Idempotent.
 
-    If `proposal` is given, it is stored on every item as input for the action's handler.
+    `proposal` is optional input that is stored on every item of the bulk action. It is used later, when each
+    export is processed. For replacements, for example, it contains the approver's answers.
     """
     unconfirmed = BulkAction.objects.filter(id=action.id, confirmed_at=None)
     with transaction.atomic():
@@ -151,7 +161,11 @@ def run() -> None:
 
 
 def run_batch() -> bool:
-    """Process one batch of the oldest confirmed bulk action. Return False if no bulk action is available."""
+    """Process the next batch of items in the oldest confirmed bulk action.
+
+    Bulk actions that are finished or currently leased are skipped. Return False if there is no bulk action
+    to process.
+    """
     pending = BulkAction.objects.filter(confirmed_at__isnull=False, finished_at=None)
     action = lease_next(pending.order_by("confirmed_at"), LEASE)
     if action is None:

@@ -1,6 +1,9 @@
-"""Contract changes: one user proposes a version, its connection is tested, and a second user approves it.
+"""Actions for changing a contract.
 
-Every version is kept permanently (invariant I7). The database ensures that only an approved version can be active.
+One user proposes a version, the SFTP connection is tested, and a second user approves the version.
+
+Every version is kept permanently (invariant I7). The database ensures that only an approved version
+can be active.
 """
 
 from enum import Enum, auto
@@ -35,13 +38,16 @@ def store_credential(destination: Destination, secret: Secret, created_by: str) 
 def propose_contract(
     destination: Destination, contract: Contract, *, expected_version: int, reason: str, proposed_by: str
 ) -> DestinationContract | None:
-    """Propose a new contract version, numbered `expected_version` + 1, and request a connection test for it.
+    """Propose a new version of a contract, and request a connection test for that version.
 
-    If the test would send a stored credential to a different server, it is deferred until approval. A repeated
-    request returns the same version. The caller must check the user's permission.
+    The new version's number is `expected_version + 1`. Repeating the call returns the same version. The
+    caller must check the user's permission.
+
+    If the new version would send a stored credential to a different server or account than before, the
+    connection test is deferred until the version is approved.
 
     Returns:
-        The version, or None if another version was proposed in the meantime.
+        The new version, or None if another version was proposed in the meantime.
     """
     terms = contract.model_dump(mode="json")
     with transaction.atomic(durable=True):
@@ -66,10 +72,12 @@ def propose_contract(
 
 
 def request_connection_test(version: DestinationContract, requested_by: str) -> bool:
-    """Request a connection test of a contract version, unless a test is already pending.
+    """Request a connection test of a contract version, unless a test of that version is already pending.
 
-    Return False if the version is neither active nor proposed, or if the test would send a stored credential to a
-    different server or account.
+    Return False if the test is not allowed, which happens in two cases:
+
+    - The version is neither active nor proposed.
+    - The test would send a stored credential to a different server or account.
     """
     with transaction.atomic():
         if not _lock_versions(version.destination).may_test(version):
@@ -88,11 +96,14 @@ class ApprovalResult(Enum):
     SUPERSEDED = auto()
     """A later version exists. Only the latest version can be approved or declined."""
     SAME_USER = auto()
-    """The approver is an author of this contract version, or of an unapproved version that it is based on."""
+    """The user is an author of this contract version, and therefore may not approve it.
+
+    A version may be based on an earlier, unapproved version. The authors of both versions then count as authors.
+    """
     BASELINE_NOT_CHOSEN = auto()
-    """The contract change affects delta files, but the approver did not choose a valid option for the baseline."""
+    """A valid choice between keeping and resetting the delta baseline is required, but none was given."""
     NOT_TESTED = auto()
-    """The version has no successful connection test."""
+    """The contract version has not passed a connection test."""
 
 
 def decide_contract(
@@ -154,9 +165,10 @@ def decide_contract(
 
 
 def list_baseline_choices(versions: Versions) -> tuple[BaselineChoice, ...]:
-    """Return the options for keeping or resetting the delta baseline when the latest contract version is approved.
+    """Return the delta baseline options for the user who approves the latest contract version.
 
-    The result is empty if the contract change requires no decision about the baseline.
+    For example, the user may keep the baseline or reset it. The result is empty if no decision about the
+    baseline is needed.
     """
     old, new = _load_change(versions)
     if new is None or versions.active is None:
@@ -180,7 +192,8 @@ def is_tested(version: DestinationContract) -> bool:
 def _lock_versions(destination: Destination) -> Versions:
     """Lock a destination and return its contract versions.
 
-    The lock does not block the creation of exports, whose foreign key needs only FOR KEY SHARE.
+    Exports can still be created while the destination is locked, because the foreign key check needs only
+    a FOR KEY SHARE lock.
     """
     rows = Destination.objects.select_for_update(no_key=True)
     return load_versions(rows.get(id=destination.id))

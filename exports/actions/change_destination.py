@@ -8,10 +8,14 @@ from exports.models import Destination, Tenant
 
 
 def create_destination(tenant: Tenant, name: str, *, destination_id: UUID) -> Destination | None:
-    """Create a destination, idempotently by ID. Its exports wait until a contract is approved.
+    """Create a destination. Repeating the call with the same arguments returns the same destination.
 
-    Return None if the tenant has another destination with this name, or if the ID belongs to a destination with a
-    different tenant or name. The caller must check access to the tenant.
+    Exports to the new destination wait until it has an approved contract. The caller must check access to the
+    tenant.
+
+    Returns:
+        The destination, or None if the name or the ID is taken. The name is taken if another of the tenant's
+        destinations has it. The ID is taken if it belongs to a destination with a different tenant or name.
     """
     try:
         return Destination.objects.get_or_create(id=destination_id, tenant=tenant, name=name)[0]

@@ -1,7 +1,10 @@
 """Change the destination of a queued export (invariants I1, I5).
 
-One SQL statement updates the export, increments its version, adds an outbox message and records the change. A worker
-that read the export before the change can no longer claim it. The new message makes a worker evaluate the export again.
+One SQL statement updates the export, increments its version, adds a wake-up message to the outbox and records
+the change.
+
+A worker may have read the export before the change. Because the version has changed, that worker cannot claim
+the export. The wake-up message makes a worker evaluate the export again.
 """
 
 from __future__ import annotations
@@ -27,7 +30,10 @@ RETRY_AFTER_SECONDS = 1
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TermsEdit:
-    """A request to change an export's destination, valid only while the export has `expected_version`."""
+    """A request to change an export's destination.
+
+    The request is refused if the export's version differs from `expected_version`.
+    """
 
     tenant_id: UUID
     job_id: UUID
@@ -46,10 +52,14 @@ class Changed:
 
 @dataclass(frozen=True, slots=True)
 class NotChanged:
-    """Returned when a request to change an export's destination is rejected. `job` is the export's current state.
+    """Returned when a request to change an export's destination is rejected.
 
-    The request is rejected if the export is no longer queued, is not at `expected_version`, is a replacement, or cannot
-    use the new destination.
+    `job` is the export in its current state. The possible reasons for the rejection are:
+
+    - The export is no longer queued.
+    - The export's version differs from `expected_version`.
+    - The export is a replacement for another export.
+    - The export cannot use the new destination.
     """
 
     job: ExportJob
@@ -62,9 +72,9 @@ class ExportNotFound:
 
 @dataclass(frozen=True, slots=True)
 class TermsBusy:
-    """Returned when it is unknown whether an export's new destination was saved.
+    """Returned when a change of an export's destination may or may not have been saved.
 
-    Retry with the same `expected_version`.
+    The caller should retry with the same `expected_version`.
     """
 
     retry_after_seconds: int = RETRY_AFTER_SECONDS

@@ -1,7 +1,10 @@
 """Idempotent creation of exports.
 
-One statement writes the export, its delivery key, its creation request and its first outbox message. A retry with the
-same ID, actor and terms returns the same export, whatever its current status.
+A single SQL statement writes the export, its delivery key, its creation request and its first outbox
+message.
+
+Repeating a request with the same ID, actor and terms returns the existing export, even if the export's
+status has changed since.
 """
 
 from __future__ import annotations
@@ -35,7 +38,7 @@ logger = logging.getLogger(__name__)
 
 MAX_DELAY = timedelta(days=90)
 RETRY_TIMEOUT_SECONDS = 2.0
-"""How long transient database errors are retried. The period is short, because the caller is waiting."""
+"""How long to keep retrying after transient database errors. The time is short because the caller is waiting."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,18 +95,23 @@ def create_export(
     not_before: datetime | None = None,
     from_console: bool = False,
 ) -> CreationResult:
-    """Create an export. The caller has checked that `created_by` may export this tenant's contacts.
+    """Create an export.
+
+    The caller must already have checked that `created_by` may export this tenant's contacts.
 
     Args:
-        destination: The partner, which determines the tenant.
-        created_by: The actor recorded in the history.
+        destination: The partner. The export belongs to this partner's tenant.
+        created_by: The actor to record in the export's history.
         job_id: The idempotency key, which becomes the export's ID. Generated if omitted.
-        selection: Narrows the export; see `build_selection()`.
-        not_before: The earliest start time. A past time is accepted, so that a delayed retry does not fail.
-        from_console: Whether the request came from the console. This determines which cancellation window applies.
+        selection: Limits the export to some of the contract's contacts. See `build_selection()`.
+        not_before: The earliest start time. A time in the past is accepted, so that a delayed retry does
+            not fail.
+        from_console: Whether the request came from the console. The contract has a separate cancellation
+            window for such requests. The cancellation window is the delay before the export starts.
 
     Raises:
-        SelectionError: The selection does not suit the partner or the tenant's fields. Nothing was written.
+        SelectionError: The selection is not valid for the partner or the tenant's fields. Nothing was
+            written.
     """
     request = _Request(
         job_id=job_id or uuid.uuid4(),
@@ -170,7 +178,7 @@ def _write(request: _Request) -> CreationResult:
 
 
 def _reread(request: _Request) -> CreationResult:
-    """Determine whether the export was created, after the database's response to the insert was lost."""
+    """Check whether the export was created. Called when the database's response to the INSERT was lost."""
     found = _check_replay(request)
     if isinstance(found, Repeated):
         recorded = CreationRequest.objects.get(job_id=request.job_id)
@@ -180,9 +188,13 @@ def _reread(request: _Request) -> CreationResult:
 
 
 def _check_replay(request: _Request) -> CreationResult:
-    """Return `Repeated` if an identical request created the export with the requested ID, otherwise `IdReused`.
+    """Handle a creation request whose export ID is already in use.
 
-    The comparison uses the stored `CreationRequest`, because the export's destination may have changed after creation.
+    Return `Repeated` if the existing export was created by an identical request. Otherwise return
+    `IdReused`.
+
+    The request is compared with the stored `CreationRequest` rather than with the export, because the
+    export's destination may have changed since the export was created.
     """
     recorded = CreationRequest.objects.filter(
         job_id=request.job_id,

@@ -1,11 +1,11 @@
-"""Creates a replacement for an export that failed or whose outcome is unknown.
+"""Creates a replacement for an export that failed or has an unknown outcome.
 
-A replacement is a new export that reuses the original export's delivery key (invariant I8). A named user must approve
-the replacement, and the original never changes. The SQL statement that inserts the replacement checks the original's
-status under a row lock.
+A replacement is a new export that reuses the original export's delivery key (invariant I8). A named user
+must approve the replacement. The original export never changes. The INSERT statement locks the original
+export's row and checks its status.
 
-If the original's records cannot rule out a duplicate delivery, the approver answers questions about that risk. The
-answers are saved with the reason for the replacement.
+Sometimes the partner may already have the original file. The approver must then answer questions about the
+risk of a duplicate delivery. The answers are saved with the reason for the replacement.
 """
 
 from __future__ import annotations
@@ -36,13 +36,16 @@ if TYPE_CHECKING:
 logger = logging.getLogger(__name__)
 
 RETRY_TIMEOUT_SECONDS = 5.0
-"""How long transient database errors, such as a lock timeout on the original export, are retried."""
+"""How long to keep retrying after a transient database error, such as a lock timeout on the original export."""
 ONE_REPLACEMENT_CONSTRAINT = "uq_export_jobs_one_replacement"
 
 
 @dataclass(frozen=True, slots=True)
 class Answer:
-    """An approver's answer to a yes-or-no question about a replacement export, and the source of that answer."""
+    """A user's answer to one of the yes-or-no questions on the form for replacing an export.
+
+    `source` describes where the user got the information.
+    """
 
     yes: bool
     source: str
@@ -50,9 +53,10 @@ class Answer:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Answers:
-    """The approver's answers about the risk of a duplicate delivery.
+    """A user's answers to the questions that are asked before an export is replaced.
 
-    If `list_objections()` finds a risk, `why_nevertheless` must justify the replacement.
+    The questions assess the risk of a duplicate delivery. If `list_objections()` finds a risk, the user must
+    also give a justification in the `why_nevertheless` field.
     """
 
     original_may_still_upload: Answer
@@ -77,7 +81,11 @@ class ReplacementRequest:
     overwrite_agreement_ref: str | None = None
     job_id: UUID | None = None
     from_console: bool = False
-    """Whether the request came from the console. If so, the partner's cancellation window delays the export."""
+    """Whether the request came from the console.
+
+    If true, the replacement export waits for the contract's `console_cancellation_seconds` before it
+    starts. Otherwise, it waits for `cancellation_seconds`.
+    """
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,8 +107,11 @@ class ReplacementRefused:
 class ReplacementExists:
     """Returned when an export cannot be replaced because it already has a replacement.
 
-    An existing replacement blocks a new one if it is in progress or delivered. It also does so if it failed because the
-    original export's file was already on the partner's server.
+    A new replacement is refused in three cases:
+
+    - The existing replacement is in progress.
+    - The existing replacement was delivered.
+    - The existing replacement failed because the original export's file was already on the partner's server.
     """
 
     job_id: UUID | None
@@ -115,7 +126,10 @@ class JustificationRequired:
 
 @dataclass(frozen=True, slots=True)
 class AgreementNotFound:
-    """Returned when a replacement request cites an overwrite agreement that the destination does not have."""
+    """Returned when a replacement request cites an agreement, but the destination has no such agreement.
+
+    An agreement records the partner's consent to overwriting files.
+    """
 
 
 @dataclass(frozen=True, slots=True)
@@ -140,8 +154,10 @@ ReplacementResult = (
 def create_replacement(request: ReplacementRequest) -> ReplacementResult:
     """Create a replacement for an export that failed or whose outcome is unknown.
 
-    If the requested export is itself a replacement, the original export is replaced instead. The caller must check that
-    `request.decided_by` may approve replacements in the export's tenant.
+    Replacements do not form chains. If the given export is itself a replacement, the new export replaces
+    the original export instead.
+
+    The caller must check that `request.decided_by` may approve replacements in the export's tenant.
     """
     original = find_original(request.tenant_id, request.replaced_job_id)
     if original is None:
@@ -158,9 +174,10 @@ def create_replacement(request: ReplacementRequest) -> ReplacementResult:
 
 
 def find_original(tenant_id: UUID, job_id: UUID) -> ExportJob | None:
-    """Return the export with ID `job_id` or, if that export is a replacement, the original that it replaces.
+    """Return the original export for `job_id`.
 
-    Return None if the tenant has no export with that ID.
+    If `job_id` is the ID of a replacement, return the export that was replaced. Otherwise, return the export with
+    that ID. Return None if the tenant has no such export.
     """
     jobs = ExportJob.objects.filter(tenant_id=tenant_id)
     job: ExportJob | None = jobs.filter(id=job_id).first()
@@ -171,15 +188,19 @@ def find_original(tenant_id: UUID, job_id: UUID) -> ExportJob | None:
 
 
 def find_refusal(job: ExportJob) -> str:
-    """Return why the active contract rules out replacing this export, or an empty string."""
+    """Check whether the partner's active contract allows this export to be replaced.
+
+    Return the reason if it does not. Otherwise, return an empty string.
+    """
     contract = find_contract(job.destination.active_contract_id)
     return find_replacement_conflict(job, contract) if contract else ""
 
 
 def list_objections(original: ExportJob, answers: Answers) -> tuple[str, ...]:
-    """Return a message for each risk of a duplicate delivery.
+    """Return one message for each reason why a replacement could cause a duplicate delivery.
 
-    The risks are derived from the approver's answers and the original export's status.
+    The reasons depend on the status of the original export, and on the answers that the approver gave
+    when requesting the replacement.
     """
     is_unreconciled = original.status == Status.OUTCOME_UNKNOWN
     statements = {
@@ -200,9 +221,11 @@ class _PlannedReplacement:
     job_id: UUID
 
     def find_replay(self) -> ReplacementResult | None:
-        """Return `Repeated` or `IdReused` if an export with the requested ID exists, otherwise None.
+        """Check whether the requested export ID is already in use.
 
-        A repeated request is not validated again.
+        Returns:
+            `Repeated` if this request repeats an earlier one, `IdReused` if the ID belongs to a different request,
+            or None if the ID is unused. A repeated request is not validated again.
         """
         if self.request.job_id is None or not ExportJob.objects.filter(id=self.job_id).exists():
             return None
@@ -250,7 +273,10 @@ class _PlannedReplacement:
         return Created(ExportJob.objects.get(id=self.job_id))
 
     def reread(self) -> ReplacementResult:
-        """Determine whether the replacement was created, after the database's response to the insert was lost."""
+        """Check whether the replacement was created.
+
+        This method is called when the database's response to the INSERT statement was lost.
+        """
         return self._check_replay() if ExportJob.objects.filter(id=self.job_id).exists() else ResultUnknown(self.job_id)
 
     def _handle_conflict(self, error: IntegrityError) -> ReplacementResult:
@@ -261,9 +287,10 @@ class _PlannedReplacement:
         return ReplacementExists(self._find_existing_replacement())
 
     def _find_existing_replacement(self) -> UUID | None:
-        """Return the ID of the existing replacement that prevents the original export from being replaced again.
+        """Return the ID of the replacement that prevents the original export from being replaced again, or None.
 
-        Return None if the conflicting replacement has meanwhile ended without a delivery.
+        A replacement that ended without being delivered is ignored, unless it failed because the original
+        export had been delivered.
         """
         others = ExportJob.objects.filter(tenant_id=self.original.tenant_id, replaces_job_id=self.original.id)
         found_original = others.filter(failure_reason=FailureReason.ORIGINAL_DELIVERED)
@@ -279,7 +306,10 @@ class _PlannedReplacement:
         )
 
     def _check_replay(self) -> ReplacementResult:
-        """Return `Repeated` if the same replacement request created the export `job_id`, otherwise `IdReused`."""
+        """Distinguish a repeated request from an ID conflict when the export `job_id` already exists.
+
+        Return `Repeated` if an earlier copy of this request created the export. Otherwise, return `IdReused`.
+        """
         recorded = CreationRequest.objects.filter(
             job_id=self.job_id,
             tenant_id=self.original.tenant_id,
@@ -290,9 +320,9 @@ class _PlannedReplacement:
 
 
 def _format_reason(request: ReplacementRequest) -> str:
-    """Format the reason for a replacement, followed by the approver's answers about duplicate delivery.
+    """Format the reason for a replacement, and append the approver's answers about duplicate delivery.
 
-    Each answer includes its source, if the approver gave a source.
+    If the approver stated how an answer was verified, that statement follows the answer in parentheses.
     """
     answers = request.answers
     if answers is None:

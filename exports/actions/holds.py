@@ -18,14 +18,19 @@ if TYPE_CHECKING:
 
 
 MANUALLY_ENDED_CAUSES = frozenset({HoldCause.PAUSED, HoldCause.FROZEN, HoldCause.GUARD, HoldCause.UNREACHABLE})
-"""The hold causes that users can end. Capacity holds are excluded, because they would be recreated immediately."""
+"""The kinds of hold that a user can end manually.
+
+`Full` (the partner is at capacity) is excluded, because the system would recreate such a hold
+immediately.
+"""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PauseRequest:
-    """A request to pause a tenant or a destination.
+    """A request to pause the exports of a tenant, of a destination, or of the whole installation.
 
-    If neither is given, all exports are frozen. `id` becomes the hold's ID.
+    If neither `tenant_id` nor `destination_id` is given, all exports are paused, which is called a freeze.
+    `id` becomes the ID of the new hold.
     """
 
     id: UUID
@@ -43,7 +48,11 @@ class PauseRequest:
 
 @dataclass(frozen=True, slots=True)
 class HoldOpened:
-    """Returned when the hold has been saved. If the request was a retry, the hold may already have ended."""
+    """Returned when exports were successfully put on hold.
+
+    If the pause request is a duplicate, `hold` is the hold that the first request created. That hold may
+    already have ended.
+    """
 
     hold: Hold
 
@@ -76,7 +85,10 @@ class EndHoldRequest:
 
 @dataclass(frozen=True, slots=True)
 class HoldEnded:
-    """Returned when the request ended the hold. The held exports are woken within seconds."""
+    """Returned when `end_hold()` has ended the hold.
+
+    Within seconds, workers are notified of the exports that were on hold.
+    """
 
     hold: Hold
 
@@ -107,7 +119,9 @@ def end_hold(request: EndHoldRequest) -> HoldEnded | AlreadyEnded | NotEndable:
 
 
 def send_now(job: ExportJob, requested_by: str) -> bool:
-    """End the hold that delays an export until its planned start time. Other holds on the export still apply.
+    """Let a delayed export start now instead of at its planned start time.
+
+    Only the delay is ended. Any other holds on the export still apply.
 
     Return whether the export was waiting for its start time.
     """

@@ -1,4 +1,4 @@
-"""Record a partner's consent to overwriting a file (invariant I8)."""
+"""Record that a partner agrees to have a file overwritten (invariant I8)."""
 
 from __future__ import annotations
 
@@ -18,9 +18,10 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Agreement:
-    """A partner's consent to overwriting a file. Replacement exports refer to the agreement by `ref`.
+    """A partner's consent to have a file overwritten.
 
-    `agreed_by` is the person at the partner, and `recorded_by` is the console user.
+    Replacement exports refer to the agreement by `ref`. `agreed_by` is the partner's representative who
+    gave the consent. `recorded_by` is the console user who recorded it.
     """
 
     ref: str
@@ -34,14 +35,20 @@ class Agreement:
 
 @dataclass(frozen=True, slots=True)
 class AgreementRecorded:
-    """Returned when the overwrite agreement was saved, either by this call or by an identical earlier call."""
+    """Returned when an overwrite agreement (a partner's consent to overwrite a file) has been recorded.
+
+    Repeating the call with the same arguments returns the same result.
+    """
 
     ref: str
 
 
 @dataclass(frozen=True, slots=True)
 class ReferenceReused:
-    """Returned when the reference already belongs to a different overwrite agreement. Nothing was written."""
+    """Returned when a different agreement already has the given reference. Nothing was written.
+
+    An agreement records a partner's consent to overwriting a file.
+    """
 
 
 def record_agreement(agreement: Agreement) -> AgreementRecorded | ReferenceReused:

@@ -1,6 +1,10 @@
-"""Cancellation requests, which are decided under the export's row lock and recorded with their outcome (invariant I9).
+"""Handles requests to cancel an export (invariant I9).
 
-The lock blocks workers, so the transaction is short: a locking read, a lookup, at most one update, and one insert.
+The export's row is locked while the outcome of a request is decided. The request and its outcome are
+recorded together.
+
+The lock blocks workers, so the transaction is kept short. It consists of a SELECT that locks the row, a
+lookup, at most one UPDATE, and one INSERT.
 """
 
 from __future__ import annotations
@@ -28,7 +32,10 @@ logger = logging.getLogger(__name__)
 access_log = logging.getLogger("exports.access")
 
 RETRY_AFTER_SECONDS = 1
-"""The delay that clients are advised to wait before retrying. Row locks normally last only milliseconds."""
+"""How long a client should wait before retrying a cancellation that returned `Busy`.
+
+The delay is short because a row is normally locked for only milliseconds.
+"""
 
 
 class ChangedUnderLockError(ExportError):
@@ -48,7 +55,10 @@ class CancellationInput:
 
 @dataclass(frozen=True, slots=True)
 class Recorded:
-    """Returned when a cancellation request and its outcome are saved. `repeated` is true for an idempotent replay."""
+    """Indicates that a cancellation request and its outcome were saved.
+
+    `repeated` is true if an identical request had already been saved.
+    """
 
     request: CancellationRequest
     repeated: bool
@@ -69,12 +79,16 @@ class RequestIdReused:
 
 
 class BusyCause(StrEnum):
-    """The reason why a cancellation request has no confirmed outcome."""
+    """Why a request to cancel an export got no definite result."""
 
     REFUSED = "Refused"
-    """The cancellation request's transaction was rolled back."""
+    """The transaction was rolled back, so the cancellation request had no effect."""
     UNKNOWN = "Unknown"
-    """The cancellation may have been applied: the database's response was lost, and no record of it could be read."""
+    """The cancellation may or may not have been applied.
+
+    The response from the database was lost. A later query for the cancellation request either failed or
+    found no record.
+    """
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,9 +104,12 @@ CancellationResult = Recorded | NotFound | RequestIdReused | Busy
 
 
 def request_cancellation(request: CancellationInput) -> CancellationResult:
-    """Cancel or stop an export if possible, and record the outcome. Idempotent by request ID.
+    """Process a request to cancel an export, and record the outcome.
 
-    The caller must check the actor's permission and access to the tenant.
+    A queued export is canceled. For a running export, a stop is requested. The call is idempotent:
+    repeating it with the same request ID returns the original outcome.
+
+    The caller must check that the actor has the required permission and can access the tenant.
 
     Raises:
         ChangedUnderLockError: The export changed despite the row lock, which indicates a bug.

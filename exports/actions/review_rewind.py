@@ -1,4 +1,4 @@
-"""Records the review decisions after a database restore or failover, and unfreezes exports.
+"""Actions for reviewing a database restore or failover: recording decisions and unfreezing exports.
 
 The caller must check the user's permission.
 """
@@ -21,13 +21,17 @@ from exports.states import Status
 
 
 class ReviewError(ExportError):
-    """A step in the review of a database restore or failover could not be completed. The message is shown to users."""
+    """Raised when a user cannot proceed with the review that follows a database restore or failover.
+
+    The message is shown to users.
+    """
 
 
 def send_item(rewind: DatabaseRewind, item: ReviewItem, actor: str) -> None:
-    """Record the decision to send an export or a missed scheduled run after a database rewind. Idempotent.
+    """Record a user's decision to send an item that was listed for review after a database rewind.
 
-    Nothing is sent until exports are unfrozen.
+    `item` is either an export or a scheduled run that was missed. This function is idempotent. Nothing is
+    sent while exports are frozen.
     """
     if item.schedule is not None:
         _record_missed_run(item.schedule, item, RunOutcome.STARTED)
@@ -36,9 +40,12 @@ def send_item(rewind: DatabaseRewind, item: ReviewItem, actor: str) -> None:
 
 
 def drop_item(rewind: DatabaseRewind, item: ReviewItem, actor: str) -> None:
-    """Record the decision not to send an export or a missed scheduled run after a database rewind. Idempotent.
+    """Record a user's decision not to send an export or a scheduled run.
 
-    For an export, this requests cancellation. For a scheduled run, it records the run as missed.
+    Users make this decision during the review that follows a database restore or failover. If `item` is an
+    export, request its cancellation. If `item` is a scheduled run, record the run as missed.
+
+    This function is idempotent.
 
     Raises:
         ReviewError: The export's cancellation was not recorded.
@@ -84,10 +91,12 @@ def finish_review(
 ) -> None:
     """Finish the review that follows a database restore or failover.
 
-    One transaction advances the file sequence numbers, empties the delta baselines and unfreezes exports.
+    Advance the file sequence numbers, reset the delta baselines and unfreeze exports, all in a single
+    transaction.
 
     Raises:
-        ReviewError: The review is incomplete, already finished, or superseded by a later restore or failover.
+        ReviewError: The review is incomplete, already finished, or superseded by a later restore or
+            failover.
     """
     with transaction.atomic():
         freeze = Hold.objects.filter(id=rewind.hold_id, ended_at=None)

@@ -20,7 +20,10 @@ MAX_RUN_SECONDS = 20.0
 
 
 def run() -> None:
-    """Process all schedules that are due. A schedule that raises an error is retried later and blocks no others."""
+    """Process all schedules that are due.
+
+    If one schedule raises an error, the other schedules still run. The failed schedule is retried later.
+    """
     deadline = time.monotonic() + MAX_RUN_SECONDS
     due = Schedule.objects.filter(next_run_at__lte=ClockTimestamp()).order_by("next_run_at")
     for schedule_id in list(due.values_list("id", flat=True)):
@@ -34,10 +37,11 @@ def run() -> None:
 def run_next(schedule_id: UUID) -> bool:
     """Process a schedule's next run.
 
-    One transaction creates the export, records the run and advances the schedule, using the database's clock.
+    A single transaction creates the export, records the run and advances the schedule. Times come from the
+    database's clock.
 
     Returns:
-        False if no run is due, the run must wait, or another worker has locked the schedule.
+        False in three cases: no run is due, the run must wait, or another worker has locked the schedule.
     """
     with transaction.atomic(durable=True):
         due = Schedule.objects.filter(id=schedule_id, next_run_at__lte=ClockTimestamp())
@@ -63,12 +67,13 @@ def run_next(schedule_id: UUID) -> bool:
 
 
 def decide(*, is_late: bool, is_blocked: bool, waits: bool) -> RunOutcome | None:
-    """Decide whether a scheduled run is started, missed or skipped. Return None if the run should wait.
+    """Return the outcome of a scheduled run (started, missed or skipped), or None if the run should wait.
 
     Args:
-        is_late: The maximum delay has passed, or the following run is also due.
-        is_blocked: The schedule's previous export is unfinished.
-        waits: The schedule waits for the previous export instead of skipping the run.
+        is_late: Whether the run is later than the schedule allows, or the next run is already due.
+        is_blocked: Whether the schedule's previous export is still unfinished.
+        waits: Whether the schedule is configured to wait for its previous export instead of skipping
+            the run.
     """
     if is_blocked:
         return None if waits and not is_late else RunOutcome.SKIPPED

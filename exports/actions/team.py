@@ -1,8 +1,10 @@
 """Manage console users: first-run setup, invitations and changes of access.
 
-Users can grant only the permissions and tenant access that they have themselves. An owner (a Django superuser) has
-every permission and access to every tenant. Every change runs under one lock, is checked against the granting user's
-current access, and is audited.
+Users can grant only the permissions and tenant access that they have themselves. An owner (a Django superuser)
+has every permission and access to every tenant.
+
+All changes share one lock. Each change is checked against the acting user's current access and written to the
+audit log.
 """
 
 from collections.abc import Collection, Iterator
@@ -34,7 +36,10 @@ class InvalidLinkError(ExportError):
 
 
 class UnconfirmedAccountError(ExportError):
-    """The inviter might control this account. An owner must confirm its email address before granting more access."""
+    """A user with an unconfirmed email address would get more access than their inviter may grant.
+
+    Until an owner confirms the address, the inviter might be in control of the user's account.
+    """
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,10 +54,10 @@ class InvitationLink:
 
     @property
     def confirms_address(self) -> bool:
-        """Whether an account created through this link gets the invited email address.
+        """Whether the invited email address is trusted. A trusted address is saved on the new account.
 
-        True if the link was emailed, which proves control of the address. Also true if the inviter is an owner, because
-        owners may set any user's address.
+        The address is trusted if the invitation link was emailed, because only the recipient could open the link.
+        The address is also trusted if the inviter is an owner, because owners may set any user's address.
         """
         return self.is_emailed or self.invitation.invited_by.is_superuser
 
@@ -72,7 +77,7 @@ class Access:
 
     @classmethod
     def of_invitation(cls, invitation: Invitation) -> Self:
-        """Return the access that accepting an invitation grants."""
+        """Return the access that a user gets by accepting `invitation`."""
         return cls(list(invitation.roles.all()), list(invitation.tenants.all()), invitation.is_owner)
 
     def includes(self, other: Self) -> bool:
@@ -85,7 +90,7 @@ class Access:
 
 
 def get_grantable_roles(user: User) -> QuerySet[Group]:
-    """Return the roles that `user` may grant. The user must have every permission in the role."""
+    """Return the roles that `user` may grant. Granting a role requires having all of its permissions."""
     roles = Group.objects.order_by("id")
     if user.is_superuser:
         return roles
@@ -105,10 +110,11 @@ def may_grant(user: User, access: Access) -> bool:
 
 
 def may_manage(user: User, member: User) -> bool:
-    """Return whether `user` may change the access of `member`.
+    """Return whether `user` may change the roles and tenants of `member`.
 
-    `user` must be allowed to grant all the access that `member` already has. This is because every role applies in
-    every tenant of a member: a new role takes effect in the existing tenants, and the existing roles in a new tenant.
+    `user` must be allowed to grant every role and tenant that `member` already has, because each role
+    applies in all of a member's tenants. Adding a role grants it in every tenant that the member belongs
+    to. Adding a tenant grants all of the member's roles in that tenant.
     """
     return may_grant(user, Access.of_user(member)) and (user.is_superuser or not member.user_permissions.exists())
 
@@ -147,7 +153,7 @@ def complete_setup(token: str, user: User, tenant: Tenant) -> None:
 
 
 def audit_tenant(user: User, action: str, tenant: Tenant) -> None:
-    """Write an audit log entry that states whether a tenant is active and whether it allows self-approval."""
+    """Record a tenant's `is_active` and `allows_self_approval` settings in the audit log."""
     state = "Active" if tenant.is_active else "Inactive"
     detail = f"{state}. Self-approval is {'on' if tenant.allows_self_approval else 'off'}."
     AuditEntry.objects.record(actor_name(user), action, tenant, detail=detail, tenant_id=tenant.id)
@@ -175,7 +181,10 @@ def invite(inviter: User, email: str, access: Access) -> Invitation:
 
 
 def make_invitation_token(invitation: Invitation, *, is_emailed: bool) -> str:
-    """Return the token for an invitation link. The token is signed, so it cannot be derived from the database alone."""
+    """Return the token for an invitation link.
+
+    The token is signed with a secret key, so read access to the database is not enough to forge it.
+    """
     return signing.Signer(salt=_INVITATION_SALT).sign_object([str(invitation.id), is_emailed])
 
 
@@ -183,8 +192,11 @@ def read_invitation_token(token: str) -> InvitationLink:
     """Validate the token of an invitation link.
 
     Raises:
-        InvalidLinkError: The token is forged, expired, revoked or used; an account already has the invited email
-            address; or the inviter is no longer allowed to grant the invitation's roles and tenants.
+        InvalidLinkError: One of the following is true:
+
+            - The token is forged, expired, revoked or already used.
+            - An account already has the invited email address.
+            - The inviter may no longer grant the invitation's roles and tenants.
     """
     try:
         invitation_id, is_emailed = signing.Signer(salt=_INVITATION_SALT).unsign_object(token)
@@ -200,10 +212,12 @@ def read_invitation_token(token: str) -> InvitationLink:
 def accept_invitation(token: str, user: User) -> None:
     """Create the invited user with the invitation's roles and tenants, or raise InvalidLinkError.
 
-    An invitation has an emailed link and a link that the inviter can copy. The copied link does not prove control of
-    the invited email address, because the inviter could have opened that link. An account created with the copied link
-    therefore gets no email address, unless the inviter is an owner. Without an address, the account cannot block other
-    invitations to the invited address or be matched by single sign-on.
+    An invitation has two links: one that is emailed, and one that the inviter can copy. The inviter could
+    open the copied link, so using it does not prove ownership of the invited email address.
+
+    An account created through the copied link therefore has no email address, unless the inviter is an
+    owner. Single sign-on cannot match an account that has no address. Such an account also does not
+    prevent the same address from being invited again.
     """
     with lock_team():
         link = read_invitation_token(token)
@@ -221,7 +235,10 @@ def accept_invitation(token: str, user: User) -> None:
 
 
 def set_email(owner: User, member: User, email: str) -> None:
-    """Set a member's email address, which also confirms their account. The caller checks the permission."""
+    """Set a team member's email address and mark the member's account as confirmed.
+
+    The caller must check that `owner` has permission to do this.
+    """
     with lock_team():
         User.objects.filter(id=member.id).update(email=email)
         UnconfirmedAccount.objects.filter(user=member).delete()
@@ -240,14 +257,14 @@ def revoke_invitation(user: User, invitation: Invitation) -> None:
 
 
 def change_access(user: User, member: User, access: Access, *, is_active: bool) -> None:
-    """Replace a member's roles and tenants. The change applies from the member's next HTTP request.
+    """Replace a member's roles and tenants. The change takes effect on the member's next HTTP request.
 
-    Users cannot deactivate themselves or give up ownership, so an active owner always remains.
+    Users cannot deactivate themselves or remove their own owner role, so an active owner always remains.
 
     Raises:
         PermissionDenied: `user` is not allowed to make this change.
-        UnconfirmedAccountError: The member's email address is unconfirmed, and the change adds access that the user
-            who invited the member is not allowed to grant.
+        UnconfirmedAccountError: The member has not confirmed their email address, and would gain access
+            that the user who invited them is not allowed to grant.
     """
     with lock_team():
         # Reload both users: two owners may be demoting each other.

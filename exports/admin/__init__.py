@@ -1,1 +1,4 @@
-"""The operator console. Each subpackage is a section of the navigation; site.py registers their pages."""
+"""The admin console for operators.
+
+Each subpackage is one section of the navigation menu. The pages are registered in site.py.
+"""

@@ -15,13 +15,16 @@ from exports.conf import get_settings
 from exports.models import AuditEntry, Tenant
 
 TENANT_FIELD = "_tenant"
-"""The session key and form field that hold the ID of the selected tenant."""
+"""The name under which the selected tenant's ID is stored in the session and submitted in forms."""
 
 Result = TypeVar("Result")
 
 
 class TenantRequiredError(Exception):
-    """A page requires a single tenant, but no tenant is selected. The console then shows a tenant chooser."""
+    """Raised if a page requires a single tenant and none is selected.
+
+    The console then prompts the user to choose a tenant.
+    """
 
 
 def per_request(function: Callable[[HttpRequest], Result]) -> Callable[[HttpRequest], Result]:
@@ -45,7 +48,10 @@ def current_user(request: HttpRequest) -> User:
 
 
 def public_url(request: HttpRequest, path: str) -> str:
-    """Return an absolute URL for an email or a link to copy. PUBLIC_URL takes precedence over the Host header."""
+    """Return the absolute URL of `path`, for use in an email or in a link that the user copies.
+
+    The host comes from PUBLIC_URL if that is set, and from the Host header otherwise.
+    """
     return (get_settings().public_url or request.build_absolute_uri("/")).rstrip("/") + path
 
 
@@ -87,9 +93,9 @@ def selected_scope(request: HttpRequest) -> TenantScope:
 
 
 def current_tenant(request: HttpRequest) -> Tenant:
-    """Return the selected tenant or, if none is selected, the user's only tenant.
+    """Return the tenant that the user has selected in the console.
 
-    Raise TenantRequiredError if no tenant is selected and the user does not have exactly one tenant.
+    If no tenant is selected and the user has exactly one, return that tenant. Otherwise, raise TenantRequiredError.
     """
     if tenant := selected_tenant(request):
         return tenant

@@ -42,11 +42,17 @@ COUNT_CACHE_SECONDS: Final = 30
 MAX_UNDECIDED: Final = 1_000
 MAX_LISTED_EXPORTS: Final = 25
 MAX_NORMAL_WAIT: Final = timedelta(minutes=5)
-"""The longest normal wait for an export without a hold. A longer wait indicates too few workers, or a fault."""
+"""The longest normal wait in the queue for an export that is not on hold.
+
+A longer wait means that there are too few workers or that something is broken.
+"""
 
 
 def _list_blocked_partners(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
-    """Yield contracts that await approval, and partners whose exports are held or late."""
+    """Yield "Needs attention" items about partners.
+
+    There is an item for each contract version that awaits approval, and for each partner with late or held exports.
+    """
     if not request.user.has_perms(["exports.view_exportjob", "exports.view_destinationcontract"]):
         return
     queues = {each.destination.id: each for each in find_waiting(scope)}
@@ -158,7 +164,7 @@ def _run_providers(request: HttpRequest) -> list[AttentionItem]:
 
 
 def count_items(request: HttpRequest) -> int:
-    """Return the number of "Needs attention" items. Exports are counted only up to `MAX_UNDECIDED`."""
+    """Return the number of items on the "Needs attention" list. At most `MAX_UNDECIDED` exports are counted."""
     return len(_run_providers(request)) + len(find_undecided(request))
 
 
@@ -176,8 +182,8 @@ def refresh_item_count(request: HttpRequest) -> str:
 def get_cached_item_count(request: HttpRequest) -> str | None:
     """Return the cached "Needs attention" count for the sidebar's badge, or None if it is not cached.
 
-    If the count is not cached, the browser loads it from `count_view()`. Counting is slower than rendering most pages,
-    so only the pages that list the items wait for the count.
+    Counting the items takes longer than rendering a typical page. If the count is not cached, most pages
+    are therefore rendered without it. The browser then fetches the count from `count_view()`.
     """
     text: str | None = cache.get(_get_cache_key(request))
     return text
@@ -208,9 +214,13 @@ def find_undecided(request: HttpRequest) -> list[UUID]:
 
 
 def list_items(request: HttpRequest, max_exports: int) -> list[AttentionItem]:
-    """Return the items of "Needs attention" in display order.
+    """Return the entries of the "Needs attention" list in display order.
 
-    Errors from `PROVIDERS` come first, then the oldest exports that need a decision, then all remaining items.
+    The order is:
+
+    1. Errors reported by the functions in `PROVIDERS`.
+    2. Exports that need a user's decision, oldest first. At most `max_exports` are listed.
+    3. All other entries from `PROVIDERS`.
     """
     jobs = ExportJob.objects.select_related("destination").filter(any_of("id", find_undecided(request)))
     exports = []

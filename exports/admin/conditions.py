@@ -36,7 +36,7 @@ class ConditionForm(RowForm):
         return row | {"value": join_values(values) if row.get("operator") == Operator.ONE_OF else "".join(values)}
 
     def to_row(self) -> Row:
-        """Convert the form's inputs to a condition, splitting the entered text into a list of values."""
+        """Return the form's data as a condition. For the `ONE_OF` operator, split the text into separate values."""
         row = super().to_row()
         values = [row.pop("value")]
         if row["operator"] == Operator.ONE_OF:

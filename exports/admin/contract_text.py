@@ -1,4 +1,4 @@
-"""Readable descriptions of contract terms, and of the counts recorded when an export file is built."""
+"""Readable descriptions of contract terms and of an export file's statistics (`BuildCounts`)."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from enum import StrEnum
@@ -166,7 +166,10 @@ def list_changes(
 
 
 def describe_counts(counts: BuildCounts, fields: Fields) -> Iterator[str]:
-    """Yield lines that report how many contacts a file omits and how many values are invalid (invariant I13)."""
+    """Yield lines that describe the omitted contacts and invalid values of an export file (invariant I13).
+
+    Example: "3 left out: duplicate key".
+    """
     reasons = (
         (counts.suppressed, "suppressed"),
         (counts.unmatched_invalid, "a condition tests an invalid value"),

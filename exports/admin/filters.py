@@ -20,13 +20,16 @@ Choices = list[tuple[str, "StrOrPromise"]]
 
 
 def export_list_links(request: HttpRequest, **filters: object) -> list[tuple[str, str]]:
-    """Return a link to the filtered export list, or no link if the user may not view exports."""
+    """Return a list with one link to the filtered export list. The result is empty if the user may not view exports."""
     url = f"{reverse('admin:exports_exportjob_changelist')}?{urlencode(filters)}"
     return [(_("View exports"), url)] if request.user.has_perm("exports.view_exportjob") else []
 
 
 class ChoiceFilter(SimpleListFilter):
-    """A single-choice filter. The value in the URL is applied and shown even if it is not among the choices."""
+    """A list filter that lets the user select one value.
+
+    The URL may contain a value that is not among the choices. That value is still applied and displayed.
+    """
 
     def __init__(
         self, request: HttpRequest, params: dict[str, list[str]], model: type[Model], model_admin: "ModelAdmin[Any]"
@@ -47,7 +50,7 @@ class ChoiceFilter(SimpleListFilter):
 
 
 class KindFilter(ChoiceFilter):
-    """Filters attempt events by kind."""
+    """A list filter for choosing one kind of attempt event."""
 
     title = gettext_lazy("kind")
     parameter_name = "kind"
@@ -68,7 +71,7 @@ class OpenHoldFilter(ChoiceFilter):
         return [("open", gettext_lazy("Active")), ("ended", gettext_lazy("Ended"))]
 
     def filter_by(self, rows: Rows, value: str) -> Rows:
-        """Return the active or the ended holds."""
+        """Filter the holds by whether they are active or have ended."""
         if value not in {"open", "ended"}:
             return rows.none()
         return rows.filter(ended_at__isnull=value == "open")

@@ -1,4 +1,4 @@
-"""Formats times and counts for the console. Every time carries its exact UTC value as a tooltip."""
+"""Formatting of timestamps and counts for the console. Each timestamp has a tooltip with the UTC time."""
 
 from datetime import UTC, datetime, timedelta
 
@@ -30,7 +30,10 @@ def format_duration(duration: timedelta) -> str:
 
 
 def time_tag(at: datetime) -> SafeString:
-    """Return a time relative to now. Printed pages also show the exact time."""
+    """Return HTML for a relative time, such as "5 min ago".
+
+    When the page is printed, the exact time is also shown.
+    """
     age = timezone.now() - at
     template = _("{} ago") if age > timedelta() else _("in {}")
     text = _("now") if abs(age) < MINUTE else template.format(format_duration(abs(age)))
@@ -38,13 +41,16 @@ def time_tag(at: datetime) -> SafeString:
 
 
 def moment_tag(at: datetime) -> SafeString:
-    """Return a local time to the minute, with the date unless it is today."""
+    """Format a time in the user's time zone, to the minute. The date is omitted for times on the current day."""
     local = timezone.localtime(at)
     return _wrap_time(at, date_format(local, "H:i" if local.date() == timezone.localdate() else "j M Y, H:i"))
 
 
 def clock_tag(at: datetime, same_day_as: datetime | None = None) -> SafeString:
-    """Format a local time to the second. The date is omitted if `at` and `same_day_as` fall on the same day."""
+    """Format `at` as a local date and time, including seconds.
+
+    The date is omitted if `at` and `same_day_as` fall on the same day.
+    """
     local = timezone.localtime(at)
     is_same_day = same_day_as is not None and timezone.localdate(same_day_as) == local.date()
     return _wrap_time(at, date_format(local, "H:i:s" if is_same_day else "j M Y, H:i:s"))
@@ -76,7 +82,7 @@ def format_count(count: int, limit: int) -> str:
 
 
 def format_row_count(rows: QuerySet[Model], limit: int) -> str:
-    """Count up to `limit` rows and format the result."""
+    """Return the number of rows as text for display. Counting stops at `limit`."""
     return format_count(rows.order_by().values("pk")[:limit].count(), limit)
 
 

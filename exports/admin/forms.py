@@ -27,13 +27,16 @@ MAX_CHOICES = 500
 """The maximum number of partners shown in a select box."""
 CONFIRMED = "confirmed"
 CHANGE = "change"
-"""The name of the confirmation page's button that returns the user to the form."""
+"""The `name` attribute of the button that leads from a confirmation page back to the form."""
 DEFAULT_REQUIRED_MESSAGE = forms.Field().error_messages["required"]
 INCOMPLETE_FORM = gettext_lazy("This page is incomplete. Nothing was changed. Reload it and try again.")
 
 
 class FormStep(Enum):
-    """The steps of a form with a confirmation page: filling in the form, reviewing it and executing the action."""
+    """The steps of a form that has a confirmation page.
+
+    The user fills in the form and then reviews it. Finally, the action is executed.
+    """
 
     FILL_IN = auto()
     REVIEW = auto()
@@ -92,7 +95,7 @@ def posted_data(request: HttpRequest) -> QueryDict | None:
 
 
 def current_step(request: HttpRequest, form: ActionForm) -> FormStep:
-    """Return the form's current step: showing the form, asking for confirmation, or performing the action."""
+    """Return the step that a form has reached: fill in, review or execute."""
     if request.method != "POST" or CHANGE in request.POST or not form.is_valid():
         return FormStep.FILL_IN
     return FormStep.EXECUTE if CONFIRMED in request.POST else FormStep.REVIEW
@@ -140,7 +143,10 @@ def radio_choice(
 
 
 def past_time(label: "StrOrPromise") -> forms.DateTimeField:
-    """Return a field for a past time in the user's time zone, defaulting to now."""
+    """Return a date and time form field that rejects future times.
+
+    The field uses the user's time zone and defaults to the current time.
+    """
     widget = forms.DateTimeInput({"type": "datetime-local"}, format="%Y-%m-%dT%H:%M")
     return forms.DateTimeField(label=label, widget=widget, initial=timezone.now, validators=[_check_past])
 

@@ -27,7 +27,10 @@ PAGE_SIZE = 50
 
 
 def paginate(request: HttpRequest, rows: QuerySet[ModelT], keyset: Keyset, size: int = PAGE_SIZE) -> Page[ModelT]:
-    """Return the requested page of `rows`, for `{% pagination page %}`. An invalid cursor raises BadRequest."""
+    """Return the requested page of `rows`, for use with the `{% pagination %}` template tag.
+
+    Raise BadRequest if the request has an invalid cursor.
+    """
     try:
         return keyset.page(rows, size, request.GET.get(CURSOR_VAR))
     except InvalidCursorError as error:
@@ -137,5 +140,8 @@ class ConsoleAdmin(RecordAdmin):
     has_change_permission = has_delete_permission = has_add_permission
 
     def has_view_permission(self, request: HttpRequest, obj: Model | None = None) -> bool:  # noqa: ARG002 - the framework's signature
-        """Check the view permission. `get_queryset()` restricts the tenants."""
+        """Return whether the user may view this model.
+
+        This method does not check tenants. `get_queryset()` limits the records to the user's tenants.
+        """
         return request.user.has_perm(self.view_permission)

@@ -1,11 +1,15 @@
-"""Decides whether a user who may not view contacts can see how many contacts match a selection.
+"""Decides whether to show a user how many contacts match a selection.
 
-A count can reveal personal data. For example, the count for "email is X and birthday is before 1980" discloses whether
-that person was born before 1980. Hiding small counts would not help, because the difference between two large counts
-reveals the same information.
+A count can reveal personal data to a user who lacks permission to view contacts. For example, the
+count for "email is X and birthday is before 1980" discloses whether that person was born before 1980.
+Hiding small counts would not help, because the difference between two large counts reveals the same
+information.
 
-A count is therefore withheld if the selection identifies a person. Any other count is shown and recorded in the audit
-log, up to a daily limit for each user. A count that uses only the approved contract's conditions is not recorded.
+For a user without that permission, the first matching rule applies:
+
+- If the selection uses only the approved contract's conditions, the count is shown but not logged.
+- If the selection can identify a person, for example by name or email address, the count is hidden.
+- Otherwise, the count is shown and recorded in the audit log, up to a daily limit for each user.
 """
 
 import json
@@ -34,12 +38,16 @@ _IDENTIFYING_TYPES: Final = frozenset({FieldType.EMAIL, FieldType.PHONE})
 
 
 def authorize_count(user: User, query: ContactQuery, approved: Contract | None) -> str:
-    """Decide whether a user may see how many contacts a query selects, and audit the count if necessary.
+    """Decide whether a user may see the number of contacts that match a query.
+
+    A count can reveal facts about individual people. Some counts are therefore withheld, and some are
+    shown but recorded in the audit log.
 
     Args:
         user: The user who would see the count.
         query: The selection to count.
-        approved: The partner's active contract. A count that uses only this contract's conditions is always allowed.
+        approved: The partner's active contract. A count is always allowed if the query uses only this
+            contract's conditions.
 
     Returns:
         A message that explains why the count is withheld, or an empty string if it may be shown.

@@ -24,7 +24,7 @@ class Entry:
 
     @cached_property
     def url(self) -> str:
-        """The path of the entry's page."""
+        """The URL path of the page that this sidebar entry links to."""
         return reverse(f"admin:{self.url_name}")
 
 
@@ -83,7 +83,10 @@ def build_sidebar(request: HttpRequest) -> dict[str, Any]:
 
 @require_POST
 def switch_tenant(request: HttpRequest) -> HttpResponse:
-    """Store the posted tenant in the session (empty for all tenants) and redirect to `next`."""
+    """Switch the console to the tenant that the user chose, and redirect to the `next` URL.
+
+    The choice is stored in the session. An empty value selects all tenants.
+    """
     tenant = selected_tenant(request)
     request.session[TENANT_FIELD] = str(tenant.id) if tenant else ""
     url = request.GET.get("next", "")

@@ -1,4 +1,7 @@
-"""The overview page: a setup checklist, items that need attention, statistics and recent exports by partner."""
+"""The overview page.
+
+It shows a setup checklist, items that need attention, statistics, and each partner's recent exports.
+"""
 
 from dataclasses import dataclass
 from datetime import timedelta
@@ -64,7 +67,8 @@ def overview_context(request: HttpRequest) -> dict[str, Any]:
 def _count_contacts(tenant_id: UUID, _revision: int) -> int:
     """Return the number of contacts in a tenant.
 
-    The count is cached per revision of the contact store, because the overview refreshes every few seconds.
+    The count is cached, because the overview page refreshes every few seconds. `_revision` changes
+    whenever the tenant's contacts change, and serves only as part of the cache key.
     """
     return Contact.objects.filter(tenant_id=tenant_id).count()
 

@@ -8,20 +8,24 @@ from django.http import HttpRequest
 from exports.admin.keyed_hashes import make_keyed_hash
 
 REQUEST_NUMBER = "request"
-"""The name of the query parameter that distinguishes a new request from a retry of an earlier request."""
+"""The name of the query parameter that holds the request number on a console page.
+
+If a user submits the page again with the same number, the submission is a retry. With a different
+number, it is a new request.
+"""
 MAX_REQUEST_NUMBER_DIGITS = 3
 
 
 def request_id_for(request: HttpRequest, action: str, subject: object) -> UUID:
-    """Return an idempotency key that is the same each time a user opens an action's page (invariant I9).
+    """Return the idempotency key for a console action (invariant I9).
 
-    A second tab, a double click and a retry therefore count as the same request. The key is derived from the session,
-    so other users cannot guess it.
+    A user gets the same key each time they open the action's page. A second tab, a double click and a retry
+    therefore count as one request. The key is derived from the session, so other users cannot guess it.
 
     Args:
-        request: The request for the action's page.
+        request: The HTTP request for the action's page.
         action: The name of the action.
-        subject: The target of the action; its string form is part of the key.
+        subject: The object that the action applies to. Its string form is part of the key.
     """
     key = ":".join((str(request.session.session_key), action, str(subject), str(_request_number(request))))
     digest = make_keyed_hash(__name__, key)

@@ -1,4 +1,7 @@
-"""Limits the size of request bodies that are parsed before a view can check who sent them."""
+"""Middleware that limits the size of request bodies.
+
+The limit is needed because a request body may be parsed before the view has authenticated the sender.
+"""
 
 from collections.abc import Callable
 from http import HTTPStatus
@@ -10,13 +13,16 @@ from django.utils.translation import gettext as _
 from exports.contacts.values import MAX_FILE_BYTES
 
 MAX_ACCOUNT_BYTES: Final = 16 * 1024
-"""The size limit on the sign-in and account pages.
+"""The maximum size of a request to the sign-in and account pages.
 
-Their libraries parse submitted URLs, such as `next` and a passkey's origin. For a host name of combining marks, that
-takes quadratic time and holds the GIL.
+These pages use libraries that parse submitted URLs, such as `next` and a passkey's origin. The parser takes
+quadratic time on a host name made of Unicode combining marks, and holds the GIL throughout.
 """
 MAX_FORM_BYTES: Final = 32 * 1024 * 1024
-"""The size limit of a form with files, which Django writes to disk. Importers can send a contact file in addition."""
+"""The size limit for a form with file uploads. Django writes the uploaded files to disk.
+
+For users who may import contacts, the maximum size of a contact file is added to this limit.
+"""
 
 
 def limit_request_size(get_response: Callable[[HttpRequest], HttpResponse]) -> Callable[[HttpRequest], HttpResponse]:

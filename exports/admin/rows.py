@@ -14,7 +14,7 @@ from exports.errors import SelectionError
 from exports.files.conditions import Fields
 
 Row = dict[str, Any]
-"""The JSON of one record, which may be incomplete or invalid."""
+"""The JSON data of one row of a formset. The data may be incomplete or invalid."""
 
 
 class TypedSelect(forms.Select):
@@ -75,11 +75,11 @@ class RowForm(forms.Form):
         self.fields["field"] = forms.ChoiceField(choices=choices, required=False, widget=widget)
 
     def from_row(self, row: Row) -> dict[str, Any]:
-        """Convert a record's JSON to the values of the form's inputs."""
+        """Convert one row of JSON data to values for the form's inputs."""
         return row
 
     def to_row(self) -> Row:
-        """Convert the submitted inputs, including invalid ones, to the JSON data of a pydantic record."""
+        """Return the form's values as JSON data for a pydantic model. Invalid values are kept as submitted."""
         return {name: self[name].data if name in self.errors else self.cleaned_data[name] for name in self.fields}
 
     def check_record(self, record: Any) -> None:
@@ -106,7 +106,10 @@ class RowForm(forms.Form):
 
 
 class RowFormSet(forms.BaseFormSet):  # type: ignore[type-arg] # generic to the type checker only
-    """A list of RowForms. Its buttons submit `edit=<prefix>-add` or `edit=<prefix>-<index>-<remove|up|down>`."""
+    """A formset whose rows the user can add, remove and reorder.
+
+    Each button submits an `edit` value: `<prefix>-add`, or `<prefix>-<index>-<remove|up|down>`.
+    """
 
     form: type[RowForm]
 
@@ -124,7 +127,7 @@ class RowFormSet(forms.BaseFormSet):  # type: ignore[type-arg] # generic to the 
 
     @property
     def items(self) -> list[Any]:
-        """The pydantic records parsed from the rows. The formset must be valid."""
+        """The formset's rows, each parsed into a pydantic model. The formset must be valid."""
         return [self.form.model.model_validate(row) for row in self.rows]
 
     def edit(self, command: str) -> list[Row]:

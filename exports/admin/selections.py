@@ -31,8 +31,11 @@ MAX_SHOWN_IDS: Final = 50
 def describe_selection(selection: Selection) -> list[str]:
     """Describe a contact selection as lines of text.
 
-    Each condition has one line. Further lines give the number of contacts listed by ID, of IDs that matched no contact,
-    and of values that erasure requests have removed from the selection.
+    There is one line for each condition. Up to three more lines give the number of:
+
+    - contacts that are listed by ID
+    - IDs that matched no contact
+    - values that were removed from the selection because a person was erased
     """
     fields = get_fields(selection.tenant_id)
     try:
@@ -107,12 +110,12 @@ class SelectionForm(ActionForm):
 
     @property
     def unknown_ids_message(self) -> str:
-        """A message that lists the first few entered IDs that match no contact."""
+        """An error message about entered IDs that match no contact. It lists the first few of them."""
         shown = ", ".join(self.unknown_ids[:MAX_SHOWN_IDS]) + (", …" if len(self.unknown_ids) > MAX_SHOWN_IDS else "")
         return _("Unknown IDs ({:,}): {}").format(len(self.unknown_ids), shown)
 
     def clean(self) -> None:
-        """Build the contact selection from the conditions and IDs, and check it against the partner's contract."""
+        """Build a selection from the entered conditions and contact IDs, and validate it against the contract."""
         super().clean()
         if self.errors or self.partner is None:
             return
@@ -131,10 +134,10 @@ class SelectionForm(ActionForm):
             raise ValidationError(str(error)) from error
 
     def _get_external_ids(self, partner: Destination) -> set[str] | None:
-        """Return the contact IDs to export, or None if the export is not restricted by ID.
+        """Return the IDs of the contacts to export, or None if the export is not restricted by ID.
 
-        If the user reuses an earlier selection's ID list and all of its contacts have been deleted, that list yields an
-        empty set rather than None.
+        The user may reuse the ID list of an earlier selection. If every contact on that list has since been deleted,
+        the result is an empty set, not None.
         """
         ids = {line.strip() for line in self.cleaned_data["external_ids"].splitlines()} - {""}
         if self.previous is not None and self.cleaned_data.get("keep_list"):
@@ -149,7 +152,10 @@ class SelectionForm(ActionForm):
 
 
 class SelectionFormView(ConsoleFormView):
-    """A page with a SelectionForm. Conditions are added and removed by posting the form with `edit`."""
+    """A page with a SelectionForm.
+
+    A POST request that includes the `edit` parameter adds or removes a filter condition.
+    """
 
     def get_partners(self) -> QuerySet[Destination]:
         """Return the partners that the user may export to."""

@@ -70,7 +70,7 @@ MODEL_ADMINS: Final[dict[type[Model], type[ConsoleAdmin]]] = {
 }
 
 HIDDEN_APPS: Final = frozenset({"account", "auth", "mfa", "socialaccount", "usersessions"})
-"""Apps whose admin pages would expose credentials and sessions."""
+"""The apps that are hidden from the admin, because their pages would expose credentials and sessions."""
 REMOVED_URLS: Final = frozenset({"index", "login", "app_list", "autocomplete", "view_on_site", "password_change_done"})
 """The names of admin URLs that the console replaces or omits.
 
@@ -80,10 +80,11 @@ account pages. No form uses autocomplete, whose queries would count the rows of 
 
 
 class ConsoleSite(AdminSite):
-    """The operator console.
+    """The Django admin site that serves as the operators' console.
 
-    Pages are registered in the constructor. Django creates the site while this package is being imported, so
-    `@admin.register` would create a second site.
+    The `ModelAdmin` classes are registered in the constructor, because `@admin.register` cannot be used
+    here. Django creates the site while this package is still being imported, so the decorator would create
+    a second site.
     """
 
     site_title = site_header = "Contact exports"
@@ -98,7 +99,7 @@ class ConsoleSite(AdminSite):
             self.register(model, model_admin)
 
     def register(self, model_or_iterable: type[Model] | Iterable[type[Model]], *args: Any, **kwargs: Any) -> None:
-        """Register models, except those of `HIDDEN_APPS`."""
+        """Register models with the admin site, skipping any model from an app in `HIDDEN_APPS`."""
         models = [model_or_iterable] if isinstance(model_or_iterable, type) else list(model_or_iterable)
         super().register([each for each in models if each._meta.app_label not in HIDDEN_APPS], *args, **kwargs)  # noqa: SLF001 - documented by Django
 
@@ -192,7 +193,7 @@ class ConsoleSite(AdminSite):
 
 
 def _get_time_zone(request: HttpRequest) -> tzinfo:
-    """Return the time zone that console.js stores in a cookie, or UTC."""
+    """Return the time zone from the cookie set by console.js, or UTC if the cookie is missing or invalid."""
     try:
         return ZoneInfo(request.COOKIES["timezone"])
     except (KeyError, ValueError, OSError):  # the cookie is missing or invalid

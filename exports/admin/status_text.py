@@ -119,9 +119,10 @@ def describe_status(history: History, held: ActiveHold | None = None) -> StatusT
 
 
 def describe_page_status(history: History, held: ActiveHold | None) -> StatusText:
-    """Describe an export's status for the export's detail and action pages.
+    """Describe an export's status for the export's detail page and action pages.
 
-    Unlike `describe_status()`, this function warns if a database rewind may have erased the record of a delivery.
+    The text comes from `describe_status()`. After a database rewind, such as a restore from backup, the record
+    of the export's delivery may have been lost. In that case, the text includes a warning.
     """
     status = describe_status(history, held)
     if warning := _describe_lost_delivery(history):
@@ -130,7 +131,10 @@ def describe_page_status(history: History, held: ActiveHold | None) -> StatusTex
 
 
 def _describe_lost_delivery(history: History) -> str:
-    """Return a warning if an export is recorded as not sent, but may have been sent before a database rewind."""
+    """Return a warning if this export may have been sent before a database rewind.
+
+    A rewind, such as a restore from backup, can erase the record of a delivery.
+    """
     job = history.job
     if job.status not in (Status.QUEUED, Status.RUNNING, Status.CANCELED, Status.STOPPED):
         return ""
@@ -264,7 +268,7 @@ CANCEL_PROMPTS: Mapping[CancellationOutcome, tuple[Promise, Promise]] = {
         gettext_lazy("Record my request"),
     ),
 }
-"""The message and button label of the cancel page, keyed by the predicted outcome of the cancellation."""
+"""The message and button label shown before a user cancels an export, keyed by the predicted outcome."""
 
 OUTCOMES: Mapping[str, Promise] = {
     CancellationOutcome.CANCELED_WHILE_QUEUED: gettext_lazy("Cancelled while waiting"),
@@ -285,7 +289,7 @@ REQUEST_ID_REUSED = gettext_lazy("This request ID was already used for another r
 
 
 def describe_cancellation(request: CancellationRequest, history: History) -> Notice:
-    """Describe a cancellation request's recorded outcome for the user who made the request (invariant I9)."""
+    """Return a notice that shows the requester the recorded outcome of a cancellation (invariant I9)."""
     warning = _describe_lost_delivery(history)
     match CancellationOutcome(request.outcome):
         case CancellationOutcome.CANCELED_WHILE_QUEUED | CancellationOutcome.STOP_REQUESTED if warning:
@@ -340,7 +344,10 @@ END_HOLD: Mapping[HoldCause, Promise] = {
     HoldCause.UNREACHABLE: gettext_lazy("Try again now"),
     HoldCause.GUARD: gettext_lazy("Release"),
 }
-"""The button label for each kind of hold that users may end."""
+"""Maps a hold's cause to the label of the button that ends the hold.
+
+A user can end a hold only if its cause is listed here.
+"""
 
 
 def label_hold(hold: Hold | ActiveHold) -> str:

@@ -25,7 +25,7 @@ from exports.api.strict import HeaderNegotiation, StrictSerializer, validate_que
 from exports.models import Client, ClientScope, ClientToken, Tenant
 
 LAST_USE_INTERVAL: Final = timedelta(minutes=1)
-"""The minimum interval between updates of the time at which a token was last used."""
+"""The minimum time between updates of a token's `used_at` timestamp."""
 MAX_BODY_BYTES: Final = 1024 * 1024
 """The maximum size of a JSON request body. It is large enough for the longest list of contact IDs."""
 
@@ -39,7 +39,7 @@ class ClientTokenAuthentication(TokenAuthentication):
     def authenticate_credentials(self, key: str) -> tuple[Client, ClientToken]:
         """Return the API client and its token.
 
-        The time at which the token was last used is updated at most once a minute.
+        Also update the token's `used_at` timestamp, at most once a minute.
         """
         rows = ClientToken.objects.select_related("client").annotate(tenant_ids=ArrayAgg("client__tenants", default=[]))
         token = rows.filter(digest=ClientToken.digest_of(key)).first()
@@ -52,9 +52,10 @@ class ClientTokenAuthentication(TokenAuthentication):
 
 
 class StrictJSONParser(BaseParser):
-    """Parses size-limited JSON as UTF-8, ignoring any charset in the Content-Type header.
+    """A JSON parser that limits the body size and always decodes the body as UTF-8.
 
-    REST framework's parser turns deep nesting and escaped lone surrogates into server errors.
+    Any charset in the Content-Type header is ignored. REST framework's own parser is not used, because it causes
+    a server error for deeply nested JSON or for an unpaired Unicode surrogate.
     """
 
     media_type = "application/json"
@@ -109,8 +110,10 @@ class ClientViewSet(GenericViewSet[Any]):
 
     Attributes:
         required_scopes: The token scope that each action requires.
-        throttle_scopes: Maps an action to its own rate limit. Other write actions share the limit "write".
-        queries: The query string serializer of each action. Other actions accept no query parameters.
+        throttle_scopes: Maps an action to the name of its rate limit. Write actions that are not listed
+            share the rate limit named "write".
+        queries: Maps an action to the serializer for its query string. Actions that are not listed
+            accept no query parameters.
         query: The validated query parameters of the current request.
     """
 
@@ -125,7 +128,7 @@ class ClientViewSet(GenericViewSet[Any]):
     content_negotiation_class = HeaderNegotiation
 
     def initial(self, request: Request, *args: Any, **kwargs: Any) -> None:
-        """Authenticate and authorize the client, then reject input that the action would ignore."""
+        """Authenticate and authorize the client, then reject unexpected query parameters or an unexpected body."""
         super().initial(request, *args, **kwargs)
         if not self.action:
             return  # 405 takes precedence
@@ -158,7 +161,10 @@ class ClientViewSet(GenericViewSet[Any]):
 
     @property
     def approver(self) -> User | None:
-        """The user on whose behalf the request's API token may replace exports, if any."""
+        """The user who is recorded as the approver if this request creates a replacement export.
+
+        The value comes from the API token. It is None if the token has no approver.
+        """
         return cast("ClientToken", self.request.auth).approver
 
     @cached_property
@@ -181,5 +187,5 @@ class ClientViewSet(GenericViewSet[Any]):
 
     @property
     def actor(self) -> str:
-        """The actor name that history records use for this API client."""
+        """The name that identifies this API client in history entries, in the form `client:<name>`."""
         return f"client:{self.client.name}"

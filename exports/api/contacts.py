@@ -66,7 +66,7 @@ class ContactBody(StrictSerializer):
 
 
 class ContactSerializer(serializers.Serializer[Any]):
-    """A contact, with its values by field key."""
+    """A contact and its values. Each value is listed under the key of its contact field."""
 
     external_id = serializers.CharField()
     values = serializers.DictField(child=serializers.CharField(allow_null=True), help_text="As they were submitted.")
@@ -105,7 +105,7 @@ class ContactViewSet(ClientViewSet):
 
     @schema.operation("put_contact", PUT_RESPONSES, PATH_ID, ParseQuery, request=ContactBody)
     def update(self, _request: Request, external_id: str) -> Response:
-        """Add a contact or replace all its values. A value that cannot be parsed is kept, and listed as invalid."""
+        """Add a contact, or replace all its values. Unparsable values are stored but listed as invalid."""
         if not is_valid_id(external_id):
             message = f"Use up to {MAX_ID_LENGTH} printable characters, without surrounding spaces."
             raise exceptions.ValidationError({EXTERNAL_ID: [message]})

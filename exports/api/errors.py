@@ -58,7 +58,7 @@ def handle(error: Exception, context: dict[str, Any]) -> Response | None:
 
     For an unexpected exception, return None, so that Django logs the exception and responds with 500.
 
-    A database connection error or timeout returns 503, and the request can be retried.
+    For a database connection error or timeout, return a 503 response. The client can retry the request.
     """
     if isinstance(error, (OperationalError, InterfaceError)):
         logger.warning("database_unavailable", extra={"error": type(error).__name__})

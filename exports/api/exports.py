@@ -105,12 +105,15 @@ class ExportViewSet(ClientViewSet):
 
     @schema.READ
     def retrieve(self, _request: Request, job_id: str) -> Response:
-        """Read an export. `cancellable` predicts the outcome of cancelling it now."""
+        """Return an export. The `cancellable` field shows what would happen if the export were cancelled now."""
         return Response(represent_in_detail(self.find(job_id)))
 
     @schema.READ_RECEIPT
     def read_receipt(self, _request: Request, job_id: str) -> Response:
-        """Read the delivery receipt: file, hash, server, host key, times, evidence and approvals."""
+        """Read an export's delivery receipt.
+
+        The receipt lists the file, hash, server, host key, timestamps, evidence and approvals.
+        """
         receipt = build_receipt(load_history(self.find(job_id)))
         return Response(receipt) if receipt else error_response(409, "NoReceipt", NO_RECEIPT)
 
@@ -268,7 +271,8 @@ class ExportViewSet(ClientViewSet):
 def respond_busy(retry_after: int = RETRY_AFTER_SECONDS, **fields: str) -> Response:
     """Return a 503 response for a write that may or may not have been committed.
 
-    `fields` is added to the response body. Pass `id` to give the client the idempotency key for its retry.
+    Extra keyword arguments are added to the response body. For example, pass `id` so that the client can
+    retry with the same idempotency key.
     """
     detail = "The result is not known. Retry the request with the same IDs and version."
     return error_response(503, "Busy", detail, retry_after=retry_after, **fields)

@@ -1,4 +1,4 @@
-"""The event feed, with which a client catches up after downtime."""
+"""The event feed endpoint. An API client uses it to catch up on events that it missed while it was down."""
 
 from typing import ClassVar
 
@@ -22,6 +22,9 @@ class FeedViewSet(ClientViewSet):
 
     @schema.READ_FEED
     def read(self, _request: Request) -> Response:
-        """List events, oldest first. Pass the last event's `id` as `after` until the list is empty."""
+        """List events, oldest first.
+
+        To get the next page, pass the `id` of the last event as `after`. Repeat until the list is empty.
+        """
         events = self.scope.narrow(FeedEvent.objects.filter(number__gt=self.query["after"]))
         return Response({"results": [as_json(event) for event in events.order_by("number")[:PAGE_SIZE]]})

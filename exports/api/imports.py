@@ -37,7 +37,7 @@ CSV_OPTIONS: Final = ("encoding", "delimiter", "header_line", "decimal_separator
 class ImportQuery(ParseQuery):
     """The query parameters of a contact import.
 
-    An omitted option is detected from the file or taken from an earlier import.
+    If an option is omitted, its value is inferred from the file or copied from an earlier import.
     """
 
     id = serializers.UUIDField(required=False, help_text="Becomes the import's ID, and makes the request idempotent.")
@@ -77,7 +77,10 @@ class ImportProblemSerializer(serializers.Serializer[Any]):
 
 
 class ImportSerializer(serializers.ModelSerializer[ContactImport]):
-    """A contact import. Its counts are a preview while the status is `Waiting`, and final once it is `Completed`."""
+    """A contact import.
+
+    The counts are a preview while the status is `Waiting`. They are final when the status is `Completed`.
+    """
 
     tenant = serializers.SlugField(source="tenant.slug")
     status = serializers.CharField(help_text=f"One of {', '.join(ImportStatus.values)}.")
@@ -174,9 +177,9 @@ class ImportViewSet(ClientViewSet):
 
     @schema.operation("confirm_import", DECISION_RESPONSES, IMPORT_ID, request=ImportConfirmation)
     def confirm(self, _request: Request, import_id: str) -> Response:
-        """Confirm a waiting import that was created through the API.
+        """Confirm an import that was created through the API and is waiting for confirmation.
 
-        If the import would now make different changes than its preview showed, you must confirm it again.
+        If the actual changes turn out to differ from the preview, you must confirm the import again.
         """
         record = self._find(import_id, source=ImportSource.API)
         digest = self.read_body(ImportConfirmation)["preview_digest"]

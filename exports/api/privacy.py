@@ -67,7 +67,11 @@ class PrivacyRequestViewSet(ClientViewSet):
 
     @schema.operation("read_privacy_request", {200: PrivacyRequestDetailSerializer, **schema.LOOKUP_ERRORS}, REQUEST_ID)
     def retrieve(self, _request: Request, request_id: str) -> Response:
-        """Read a privacy request, with its notices to partners and the exports that contained the person's data."""
+        """Read a privacy request.
+
+        The response includes the notices to partners. It also lists the exports that contained the person's
+        data.
+        """
         return Response(self._represent(as_uuid(request_id)))
 
     @schema.operation("find_person", {200: PersonSerializer, **schema.WRITE_ERRORS}, TenantQuery, request=SubjectBody)
@@ -92,9 +96,10 @@ class PrivacyRequestViewSet(ClientViewSet):
         "create_privacy_request", CREATE_RESPONSES, TenantQuery, schema.LOCATION, request=PrivacyRequestBody
     )
     def create(self, request: Request) -> Response:
-        """Record a person's objection or erasure, even if no contact matches the person.
+        """Record a privacy request, which is either an objection or an erasure request.
 
-        A retry with the same `id` returns the privacy request that was already recorded.
+        The request is recorded even if the person is not among the contacts. A retry with the same `id`
+        returns the privacy request that was already recorded.
         """
         body = self.read_body(PrivacyRequestBody)
         subject = Subject(body.pop("external_id", ""), body.pop("email", ""))
@@ -122,10 +127,10 @@ class PrivacyRequestViewSet(ClientViewSet):
 
 
 def _choose_contacts(kind: str, matches: list[Match]) -> list[int] | None:
-    """Choose the contacts that a privacy request applies to, when the client has not listed them.
+    """Choose the contacts for a privacy request that an API client submitted without a list of contacts.
 
-    Return None if the client must choose. An erasure cannot be undone, so it is applied automatically only to a contact
-    that matches unambiguously.
+    An objection applies to all matching contacts. An erasure cannot be undone, so it needs an unambiguous
+    match. If the match is ambiguous, return None. The client must then list the contacts explicitly.
     """
     if kind == RequestKind.OBJECTION:
         return [each.contact.id for each in matches]

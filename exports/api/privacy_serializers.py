@@ -17,7 +17,10 @@ class SubjectBody(StrictSerializer):
 
 
 class PrivacyRequestBody(SubjectBody):
-    """A person's objection or erasure. Pass the contact ID, the email address or both."""
+    """A person's request to be excluded from exports (an objection) or to have their data erased.
+
+    Identify the person by contact ID, email address or both.
+    """
 
     id = RequestIdField(required=False, help_text="The idempotency key, which becomes the request's ID.")
     kind = serializers.ChoiceField(RequestKind.values)
@@ -39,7 +42,7 @@ class MatchSerializer(serializers.Serializer[Any]):
 
 
 class DisclosedColumnSerializer(serializers.Serializer[Any]):
-    """A column of an exported file that contained the person's data."""
+    """A column in which the person's data was exported."""
 
     field = serializers.CharField()
     header = serializers.CharField(source="title")
@@ -72,7 +75,10 @@ class PossibleDisclosureSerializer(serializers.Serializer[Any]):
 
 
 class DisclosureGapSerializer(serializers.Serializer[Any]):
-    """A period for which the disclosure list may be incomplete because of a database restore or failover."""
+    """A period for which the records of exported contacts may be incomplete.
+
+    Such a gap results from a database restore or failover.
+    """
 
     start = serializers.DateTimeField()
     end = serializers.DateTimeField()

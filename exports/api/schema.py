@@ -42,7 +42,7 @@ def response(description: str, body: Any = ErrorSerializer) -> OpenApiResponse:
 
 
 def error_schema(name: str, **fields: serializers.Field[Any, Any, Any, Any]) -> Any:
-    """Return the schema of an error with additional fields."""
+    """Return the OpenAPI schema of an error response that has `fields` in addition to `code` and `detail`."""
     return inline_serializer(name, {"code": serializers.CharField(), "detail": serializers.CharField(), **fields})
 
 
@@ -166,7 +166,7 @@ REPLACE = operation(
 
 
 class SchemaQuery(StrictSerializer):
-    """The query string of the OpenAPI document."""
+    """The query parameters of a request for the OpenAPI document."""
 
     format = serializers.ChoiceField(["json", "yaml"], required=False)
 

@@ -1,4 +1,4 @@
-"""Serializers for the selection that narrows the contacts of a single export."""
+"""Serializers for one-off selections. A selection limits a single export to a subset of the contacts."""
 
 from typing import Any
 
@@ -13,7 +13,10 @@ from exports.states import Operator
 
 
 class ConditionSerializer(StrictSerializer):
-    """A condition that a contact must meet to be exported. An invalid contact value never matches."""
+    """A condition that a contact must meet to be exported.
+
+    If the contact has an invalid value in the tested field, the condition is not met.
+    """
 
     field = serializers.CharField(help_text="The key of a contact field, or `external_id`.")
     operator = serializers.ChoiceField([operator.value for operator in Operator])
@@ -25,7 +28,7 @@ class ConditionSerializer(StrictSerializer):
     include_empty = serializers.BooleanField(required=False, help_text="Also match contacts without a value.")
 
     def validate(self, attrs: dict[str, Any]) -> Condition:
-        """Return the condition. Raise ValidationError if its values do not suit its operator."""
+        """Return `attrs` as a `Condition`. Raise ValidationError if the values are invalid for the operator."""
         try:
             return Condition.model_validate(attrs)
         except pydantic.ValidationError as error:
@@ -34,7 +37,7 @@ class ConditionSerializer(StrictSerializer):
 
 
 class SelectionBody(StrictSerializer):
-    """A selection that narrows the contacts of an export.
+    """A selection that restricts which contacts an export includes.
 
     A contact is sent only if it matches both the contract's filter and every part of this selection.
     """
@@ -49,7 +52,10 @@ class SelectionBody(StrictSerializer):
     )
 
     def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
-        """Reject an empty selection, which would export every contact although the client meant to send only some."""
+        """Reject a selection that has no conditions and no contact IDs.
+
+        Such a selection would export every contact. A client that sends a selection wants only some contacts.
+        """
         if not any(attrs.values()):
             raise serializers.ValidationError("Give `conditions` or `external_ids`, or omit `selection`.")
         return attrs

@@ -29,20 +29,27 @@ DESTINATION_ID = "5b0c9f0e-0d0a-4f0c-8a56-1f6f1c1de5a2"
 
 
 def _one_of(values: type[StrEnum]) -> dict[str, Any]:
-    """Return an OpenAPI schema that lists an enum's values in a regular expression.
+    """Return an OpenAPI schema for a string that must be one of an enum's values.
 
-    This avoids the warning that drf-spectacular emits when one enum is used under two field names.
+    The schema uses a regular expression instead of `enum`. Otherwise, drf-spectacular would warn when two
+    fields with different names use the same enum.
     """
     return {"type": "string", "pattern": f"^({'|'.join(each.value for each in values)})$"}
 
 
 def _example(name: str, **value: Any) -> Any:
-    """Return a decorator that adds an example request to the OpenAPI document. Tests send every example."""
+    """Return a decorator that adds an example request to the OpenAPI document.
+
+    The test suite sends each example request to the API.
+    """
     return extend_schema_serializer(examples=[OpenApiExample(name, value=value, request_only=True)])
 
 
 class AwareDateTimeField(serializers.DateTimeField):
-    """A timestamp field that requires a UTC offset. REST framework would silently read a local time as UTC."""
+    """A timestamp field that requires a UTC offset.
+
+    By default, REST framework silently treats a timestamp without an offset as UTC.
+    """
 
     def to_internal_value(self, value: datetime | str) -> datetime:
         """Parse a timestamp, and reject it if it has no UTC offset."""
@@ -120,9 +127,10 @@ class AnswerBody(StrictSerializer):
 
 
 class AnswersBody(StrictSerializer):
-    """The approver's answers about the risk that a replacement delivers a file twice.
+    """The approver's answers to questions about the risk of a duplicate delivery.
 
-    Unless the answers rule out that risk, `why_nevertheless` must give a justification.
+    A replacement export might deliver a file that the partner already has. If the answers do not rule
+    this out, the `why_nevertheless` field must contain a justification.
     """
 
     original_may_still_upload = AnswerBody()
@@ -184,7 +192,8 @@ class HeldSerializer(serializers.Serializer[ActiveHold]):
 class ExportSerializer(serializers.ModelSerializer[ExportJob]):
     """An export.
 
-    `cancellable` predicts the outcome of cancelling the export now. `held` explains why the export is waiting.
+    `cancellable` is the outcome to expect if you cancel the export now. If the export is on hold, `held`
+    gives the reason.
     """
 
     tenant = serializers.SlugRelatedField[Any](slug_field="slug", read_only=True)
@@ -266,13 +275,16 @@ class DestinationSerializer(serializers.ModelSerializer[Destination]):
         fields = ("id", "name", "tenant", "tenant_id", "is_enabled", "contract_version", "accepts_selection")
 
     def get_accepts_selection(self, destination: Destination) -> bool:
-        """Return whether an export to this destination may have a `selection` that narrows its contacts."""
+        """Return whether the destination accepts exports that are limited to a selection of contacts."""
         contract = find_contract(destination.active_contract_id)
         return contract is None or not contract.is_sequential
 
 
 class EventSerializer(serializers.ModelSerializer[ExportAttemptEvent]):
-    """An event of an export attempt. In a `DeliveryEvidence` event, `detail` is a JSON object encoded as a string."""
+    """An event in the history of an export attempt.
+
+    For a `DeliveryEvidence` event, `detail` is a string that contains a JSON object.
+    """
 
     class Meta:
         model = ExportAttemptEvent
@@ -285,7 +297,7 @@ class EventSerializer(serializers.ModelSerializer[ExportAttemptEvent]):
 
 @extend_schema_field(_one_of(Status))
 class FoundStatusField(serializers.CharField):
-    """A serializer field for the status that an export had when its cancellation was requested."""
+    """A serializer field for an export's status at the time of the cancellation request."""
 
 
 class CancellationRequestSerializer(serializers.ModelSerializer[CancellationRequest]):
@@ -375,7 +387,10 @@ def represent(jobs: Iterable[ExportJob]) -> list[dict[str, Any]]:
 
 
 def represent_in_detail(job: ExportJob) -> dict[str, Any]:
-    """Serialize one export with its failure details and its hold. Holds imposed by a custom policy are included."""
+    """Serialize one export, including its failure details and any hold on the export.
+
+    Holds from a custom export policy are included.
+    """
     attach_summaries([job])
     held, _rejections = find_hold(job)
     return dict(ExportDetailSerializer(job, context={"held": {job.id: held} if held else {}}).data)

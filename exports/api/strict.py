@@ -17,7 +17,7 @@ _STRICT_MARKER = "x-strict"
 
 @extend_schema_serializer(extensions={_STRICT_MARKER: True})
 class StrictSerializer(serializers.Serializer[Any]):
-    """Base class for request bodies, their nested objects and query strings. Undeclared keys are rejected."""
+    """Base serializer for query strings, request bodies and nested objects. It rejects undeclared keys."""
 
     def to_internal_value(self, data: Any) -> Any:
         """Validate `data`, reporting unknown keys together with the errors of declared fields."""
@@ -58,7 +58,10 @@ class PageQuery(StrictSerializer):
 
 
 class TenantQuery(StrictSerializer):
-    """The query string of an endpoint that works on one tenant; see `ClientViewSet.tenant`."""
+    """The query parameters of an endpoint that operates on a single tenant.
+
+    `ClientViewSet.tenant` uses them to select the tenant.
+    """
 
     tenant = serializers.SlugField(required=False, help_text="The tenant's slug. Required if the client has several.")
 

@@ -30,7 +30,7 @@ class LockoutAdapter(DefaultAccountAdapter):
     """A base account adapter that lets subclasses choose the rate limit key for failed sign-ins."""
 
     def get_lockout_key(self, request: HttpRequest, username: str) -> str:
-        """Return the rate limit key under which a failed sign-in is counted."""
+        """Return the key that the rate limiter uses to count failed sign-ins."""
         raise NotImplementedError
 
     def on_sign_in_failed(self, request: HttpRequest) -> None:

@@ -1,9 +1,11 @@
-"""Keeps database connections open between tasks, through Celery's undocumented setting `CELERY_DB_REUSE_MAX`.
+"""Keeps database connections open between Celery tasks.
 
-By default, Celery ignores `CONN_MAX_AGE` and reconnects for each task, which repeats authentication, query planning
-and the check for a database rewind.
+By default, Celery ignores `CONN_MAX_AGE` and reconnects for each task. Each new connection repeats
+authentication, query planning and the check for a database rewind (such as a restore from backup).
+To reuse connections, this module sets Celery's undocumented `CELERY_DB_REUSE_MAX` setting.
 
-Contract test: tests/integration/budgets/test_session_counts.py. Upper bound: celery in requirements/base.in.
+tests/integration/budgets/test_session_counts.py checks that the setting still works.
+requirements/base.in sets an upper bound on the Celery version.
 """
 
 import sys

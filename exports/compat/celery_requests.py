@@ -1,13 +1,15 @@
-"""Lets a Celery task acknowledge its message while it is still running.
+"""Lets a running Celery task acknowledge its message.
 
-Reason: Celery acknowledges either before or after a task, but a wake-up message must be acknowledged right after the
-worker claims the export. With an earlier acknowledgment, a crash would lose the wake-up. With a later one, the broker
-would redeliver the wake-up during a long export (invariant I5).
+Reason: Celery acknowledges a message either before or after the task runs, but a wake-up message must
+be acknowledged right after the worker claims the export. If it were acknowledged earlier, a crash would
+lose the message. If it were acknowledged later, the broker would redeliver the message during a long
+export (invariant I5).
 
-Custom request classes are public API. This module also relies on the undocumented fact that the thread pool calls
-`on_accepted` in the thread that then runs the task.
+This module uses a custom request class, which is part of Celery's public API. It also relies on
+undocumented behavior: the thread pool calls `on_accepted` and runs the task in the same thread.
 
-Contract tests: tests/integration/queue/test_broker.py. Upper bound: celery in requirements/base.in.
+The tests in tests/integration/queue/test_broker.py check this behavior. The Celery version has an upper
+bound in requirements/base.in.
 """
 
 import threading
@@ -27,7 +29,10 @@ class _ThreadLocalRequest(Request):
 
 
 class ManualAckTask(Task[..., None]):
-    """A task that acknowledges its own message by calling `get_current_request().acknowledge()`."""
+    """A Celery task that must acknowledge its broker message itself.
+
+    To do so, the task calls `get_current_request().acknowledge()`.
+    """
 
     Request = _ThreadLocalRequest  # type: ignore[assignment] # Celery accepts a class as well as a dotted path
     acks_late = True

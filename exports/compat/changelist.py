@@ -1,9 +1,10 @@
-"""A change list that never counts rows, built on the undocumented internals of Django's `ChangeList`.
+"""An admin `ChangeList` that never counts its rows.
 
-`ModelAdmin.paginator` supports only numbered pages, and counting or skipping millions of rows takes seconds. Django is
-pinned to one feature release.
+It takes seconds to count or skip millions of rows, and `ModelAdmin.paginator` supports only numbered
+pages. This module therefore uses undocumented internals of Django's `ChangeList`.
 
-Contract test: tests/integration/admin/test_system_lists.py.
+Because these internals can change, Django is pinned to one feature release. The tests in
+tests/integration/admin/test_system_lists.py check that the internals still behave as expected.
 """
 
 from typing import Any, ClassVar
@@ -19,7 +20,10 @@ __all__ = ["CursorChangeList", "IncorrectLookupParameters"]
 
 
 class CursorChangeList(ChangeList):
-    """The base class for change lists that are paginated by the query parameter `cursor_parameter`."""
+    """The base class for change lists that use cursor pagination.
+
+    Subclasses set `cursor_parameter` to the name of the query parameter that contains the cursor.
+    """
 
     cursor_parameter: ClassVar[str]
 
@@ -32,7 +36,10 @@ class CursorChangeList(ChangeList):
         raise NotImplementedError
 
     def load_page(self, request: HttpRequest, rows: QuerySet[Model]) -> list[Model]:
-        """Return the requested page of `rows`, which match the filters and the search term but are unordered."""
+        """Return the requested page of `rows`.
+
+        `rows` has already been filtered and searched, but it is not sorted yet.
+        """
         raise NotImplementedError
 
     def get_queryset(self, request: HttpRequest, exclude_parameters: list[str | None] | None = None) -> QuerySet[Model]:

@@ -1,10 +1,13 @@
-"""Expires a single Django database connection, through the undocumented attribute `close_at`.
+"""Marks one Django database connection to be closed after the current task.
 
-If a connection could not be fully checked for a database restore or failover, it must be closed after the current task.
-`CONN_MAX_AGE` applies to all connections, and calling `close()` would break the query for which the connection was
-opened. Django is pinned to one feature release.
+The application checks each new connection for signs of a database restore or failover. If the check
+cannot be completed, the connection must not be used for later tasks.
 
-Contract test: tests/integration/resilience/test_connection_expiry.py.
+Django has no public API for retiring a single connection. `CONN_MAX_AGE` applies to all connections,
+and `close()` would break the query that is about to run. This module therefore sets the undocumented
+attribute `close_at`. The attribute could change, so Django is pinned to one feature release.
+
+Contract test for this attribute: tests/integration/resilience/test_connection_expiry.py.
 """
 
 import time

@@ -1,9 +1,13 @@
-"""Reads a Django connection's psycopg parameters, through the undocumented method `get_connection_params()`.
+"""Reads the parameters that a Django database connection passes to psycopg.
 
-The pooler and privilege checks must connect exactly as Django does, but without the `connection_created` receivers,
-which would leak session settings through a transaction pooler. Django is pinned to one feature release.
+The application checks for a connection pooler and for excessive database privileges. Both checks must
+connect exactly as Django does. They cannot use Django's own connection, because the receivers of the
+`connection_created` signal change its session settings. A pooler in transaction mode would leak those
+settings to other clients.
 
-Contract test: tests/integration/config/test_connection_params.py.
+This module relies on Django's undocumented `get_connection_params()`, so Django is pinned to one
+feature release. tests/integration/config/test_connection_params.py checks that the method behaves as
+expected.
 """
 
 from typing import Any

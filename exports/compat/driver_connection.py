@@ -1,7 +1,9 @@
-"""Exposes the psycopg connection of a Django connection, through the undocumented attribute `connection`.
+"""Gives access to the psycopg connection behind a Django database connection.
 
-Builds, response timeouts and the handling of lost responses need psycopg features that Django does not wrap. A cursor
-cannot provide the connection, because creating one may reconnect. Django is pinned to one feature release.
+We need psycopg features that Django does not wrap. They are used to build export files, set response timeouts
+and handle lost responses. This module therefore reads Django's undocumented `connection` attribute. Going
+through a cursor is not an option, because creating a cursor may reconnect. Django is pinned to one feature
+release.
 
 Contract test: tests/integration/database/test_driver_connection.py.
 """

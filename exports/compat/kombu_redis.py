@@ -1,9 +1,11 @@
-"""Exposes the Redis client of a kombu channel, which is not part of kombu's transport-independent API.
+"""Gives access to the Redis client of a kombu channel, which kombu's transport-independent API does not expose.
 
-Reason: the checks that detect lost database transactions and lost broker messages store keys in Redis, and must use the
-same server as the messages. A separate client would have to duplicate kombu's handling of Sentinel and TLS.
+Two checks store keys in Redis: one detects lost database transactions, and the other detects lost broker
+messages. Both must use the same Redis server as the broker. A separate client would have to duplicate
+kombu's handling of Sentinel and TLS.
 
-Contract tests: tests/integration/queue/test_broker.py. Upper bound: kombu in requirements/base.in.
+tests/integration/queue/test_broker.py checks that kombu still behaves as expected. requirements/base.in sets
+an upper bound on kombu's version.
 """
 
 from typing import Any

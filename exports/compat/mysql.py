@@ -1,6 +1,7 @@
-"""Discards the rest of a streamed MySQL result. PyMySQL has no public API for this.
+"""Discards the unread rows of a streamed MySQL result. PyMySQL has no public API for this.
 
-The contract test is tests/unit/contacts/test_mysql_compat.py. requirements/base.in has the upper bound.
+tests/unit/contacts/test_mysql_compat.py checks that the private API still behaves as expected.
+requirements/base.in sets an upper bound on PyMySQL's version.
 """
 
 from typing import Any

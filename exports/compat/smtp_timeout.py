@@ -1,9 +1,11 @@
-"""Adds a total timeout to Django's SMTP backend, through the undocumented property `connection_class`.
+"""Adds a total timeout to Django's SMTP backend.
 
-`EMAIL_TIMEOUT` applies to each socket operation, so a server that responds slowly could block a worker forever.
-Django is pinned to one feature release.
+`EMAIL_TIMEOUT` applies to each socket operation separately, so a server that responds slowly could
+block a worker forever. This module adds the timeout through the undocumented property
+`connection_class`. The property could change, so Django is pinned to one feature release.
 
-Contract test: `test_email_is_retried_after_server_failure` in tests/integration/notifications/test_mail.py.
+Contract test for this property: `test_email_is_retried_after_server_failure` in
+tests/integration/notifications/test_mail.py.
 """
 
 import smtplib

@@ -1,11 +1,12 @@
-"""A paramiko transport with four fixes that need private APIs.
+"""A paramiko transport that works around four problems by using private APIs.
 
-- paramiko waits forever if the server does not respond to the authentication service request.
-- It misses an authentication response that arrives before it starts waiting.
-- It supports Curve25519 key exchange only by its pre-standard name, not by the name in RFC 8731.
-- It discards the server's algorithm lists, which are needed to explain a failed negotiation.
+- paramiko waits forever if the server does not respond to the request for the authentication service.
+- paramiko misses an authentication response that arrives before paramiko starts waiting for it.
+- paramiko supports Curve25519 key exchange only by its pre-standard name, not by the name in RFC 8731.
+- paramiko discards the server's algorithm lists, which are needed to explain a failed negotiation.
 
-The contract tests are in tests/integration/delivery/test_ssh_transport.py. requirements/base.in has the upper bound.
+tests/integration/delivery/test_ssh_transport.py checks that the private APIs still behave as expected.
+requirements/base.in sets an upper bound on paramiko's version.
 """
 
 import socket
@@ -44,7 +45,10 @@ class _AuthHandler(AuthOnlyHandler):
 
 
 class Transport(paramiko.ServiceRequestingTransport):  # type: ignore[name-defined,misc] # not in the stubs
-    """An SSH transport that requests the authentication service only once. Servers written in Go require this."""
+    """An SSH transport that sends the request for the authentication service only once.
+
+    Servers written in Go do not accept a second request.
+    """
 
     def __init__(self, sock: socket.socket) -> None:
         super().__init__(sock)
@@ -57,7 +61,10 @@ class Transport(paramiko.ServiceRequestingTransport):  # type: ignore[name-defin
         self._service_accepted = threading.Event()
 
     def ensure_session(self) -> None:
-        """Request the authentication service, and stop waiting if the connection ends."""
+        """Request the SSH authentication service, and wait until the server accepts the request.
+
+        Raise an exception if the connection closes first.
+        """
         if self._service_accepted.is_set():
             return
         request = paramiko.Message()

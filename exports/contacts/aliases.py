@@ -32,11 +32,17 @@ _ALIASES: Final[dict[str, str]] = {
 
 
 def simplify(header: str) -> str:
-    """Normalize a header for comparison by removing case, accents, punctuation and Pipedrive's "Person - " prefix."""
+    """Normalize a column header for comparison.
+
+    Convert it to lowercase, and remove accents, spaces, punctuation and Pipedrive's "Person - " prefix.
+    """
     return re.sub(r"[\W_]+", "", fold(header).removeprefix("person - "))
 
 
 ALIASES: Final = {key: [simplify(name) for name in names.split()] for key, names in _ALIASES.items()}
-"""Simplified headers by field key, best match first. They cover Salesforce, HubSpot, Pipedrive, Zoho, Mailchimp,
-Google Contacts, Outlook and Thunderbird."""
+"""The column headers that other products use for each contact field, keyed by field key.
+
+The headers are normalized with `simplify()`, and the best match comes first. They cover Salesforce, HubSpot,
+Pipedrive, Zoho, Mailchimp, Google Contacts, Outlook and Thunderbird.
+"""
 KNOWN_HEADERS: Final = frozenset(name for names in ALIASES.values() for name in names)

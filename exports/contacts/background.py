@@ -18,7 +18,7 @@ from exports.models.imports import PAUSED_STATUSES
 
 MAX_INTERRUPTIONS: Final = 2
 MAX_PAUSE: Final = timedelta(days=7)
-"""How long an uploaded file is kept while the import waits for a user's confirmation."""
+"""How long an uploaded file is kept while its import is waiting for a user's confirmation."""
 
 
 def run_queued_imports() -> None:

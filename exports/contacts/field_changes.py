@@ -1,6 +1,9 @@
-"""Renames, converts and deletes contact fields, provided that no contract uses them (invariant I11).
+"""Renames contact fields, changes their types and deletes them.
 
-A conversion or deletion rewrites stored values, so it runs as an import whose input is the field's current values.
+These changes are refused while a contract uses the field (invariant I11).
+
+A type change or a deletion must rewrite the values stored in contacts. Both operations therefore run as a
+contact import, with the field's current values as the input.
 """
 
 from collections.abc import Iterator
@@ -38,7 +41,7 @@ _OUTDATED: Final = "The field has been renamed or deleted since this change was 
 
 
 def find_partners_using(field: ContactField) -> list[str]:
-    """Return the names of the partners with any contract version that uses a field."""
+    """Return the names of the partners that use a contact field in any version of their contract."""
     uses = Q()
     for part in ("columns", "filters"):
         uses |= Q(terms__contains={part: [{"field": field.key}]}) | Q(terms__contains={part: [field.key]})
@@ -70,27 +73,30 @@ def rename_field(field: ContactField, key: str) -> None:
 def request_conversion(
     field: ContactField, field_type: FieldType, settings: ImportSettings, created_by: str
 ) -> ContactImport:
-    """Queue a preview of changing a contact field's type. The preview runs as an import.
+    """Queue a preview that shows the effect of converting a contact field to `field_type`.
 
-    `settings` specifies how to parse the field's stored values.
+    The preview is processed as a `ContactImport`, which this function returns. `settings` specifies how
+    to parse the field's stored values.
     """
     settings = settings.replace(field_types={field.key: field_type})
     return _queue_preview(field, f"Change {field.label} to {field_type}", settings, created_by)
 
 
 def request_deletion(field: ContactField, created_by: str) -> ContactImport:
-    """Queue a preview of deleting a contact field. The preview runs as an import.
+    """Queue a preview that shows the effect of deleting a contact field.
 
-    Raise ContactDataError if the field is in use.
+    The preview is processed as a `ContactImport`, which this function returns. Raise ContactDataError if the
+    field is in use.
     """
     _require_unused(field)
     return _queue_preview(field, f"Delete the field {field.label}", ImportSettings(deletes_field=True), created_by)
 
 
 def read_field(tenant_id: UUID, settings: ImportSettings) -> Table:
-    """Return a field's stored values as a `Table`, which the import pipeline reads to convert or delete the field.
+    """Return the stored values of a contact field as a `Table`, as if they came from an imported file.
 
-    The table has a row for each contact that has a value. For a deletion, the value cells are empty.
+    A field is converted or deleted by passing this table through the import pipeline. The table has one row for each
+    contact that has a value. If the field is being deleted, the values are replaced with empty strings.
     """
     field = _get_unused_field(tenant_id, settings)
     contacts = Contact.objects.filter(tenant_id=tenant_id).order_by("external_id")
@@ -113,12 +119,13 @@ def read_field(tenant_id: UUID, settings: ImportSettings) -> Table:
 
 @contextmanager
 def changing_field(tenant_id: UUID, settings: ImportSettings) -> Iterator[None]:
-    """Change a contact field's type, or delete the field. The `with` block must rewrite the field's values.
+    """Change a contact field's type, or delete the field.
 
-    The caller must already have called `lock_fields` and `lock_store`.
+    The body of the `with` block must rewrite the field's stored values. The caller must already have called
+    `lock_fields` and `lock_store`.
 
     Raises:
-        ContactDataError: The field is in use, or a suppressed contact could be exported after the change.
+        ContactDataError: The field is in use, or the change would allow a suppressed contact to be exported.
     """
     field = _get_unused_field(tenant_id, settings)
     suppressed = _find_suppressed(tenant_id)
@@ -146,7 +153,10 @@ def _find_suppressed(tenant_id: UUID) -> set[int]:
 
 
 def _update_conditions(field: ContactField, changes: dict[str, Any]) -> None:
-    """Apply `changes` to every filter condition that uses a field, both in selections and in contract drafts."""
+    """Merge the `changes` dict into every filter condition that refers to `field`.
+
+    Conditions are updated in both contact selections and draft contracts.
+    """
 
     def update(conditions: list[dict[str, Any]]) -> list[dict[str, Any]]:
         return [each | changes if each.get("field") == field.key else each for each in conditions]
@@ -173,9 +183,9 @@ def _queue_preview(field: ContactField, name: str, settings: ImportSettings, cre
 
 
 def _remap_columns(field: ContactField, key: str) -> None:
-    """Replace a contact field's key with `key` in the column mappings saved by earlier imports.
+    """Replace the old key of `field` with `key` in the column mappings saved by earlier imports.
 
-    If `key` is empty, later imports ignore the columns that were mapped to the field.
+    If `key` is empty, later imports will ignore the columns that were mapped to this field.
     """
     imports = ContactImport.objects.filter(tenant_id=field.tenant_id, settings__has_key="columns")
     for record in imports.exclude(source=ImportSource.FIELD).only("settings"):

@@ -19,7 +19,10 @@ _KEY: Final = re.compile(r"[a-z][a-z0-9_]{0,59}")
 
 
 class ContactDataError(ExportError):
-    """Contact data or a field definition was rejected. The message is for users and quotes no contact's values."""
+    """Raised when contact data or a field definition is invalid.
+
+    The message is shown to users. It never includes values from a contact.
+    """
 
 
 def get_fields(tenant_id: UUID) -> dict[str, ContactField]:
@@ -71,9 +74,10 @@ def original_sql(field: ContactField, table: str = "contact") -> sql.Composable:
 
 
 def normalized_sql(field: ContactField, table: str = "contact") -> sql.Composable:
-    """Return the SQL expression for a field's normalized value, which is NULL if the value is empty or invalid.
+    """Return the SQL expression for a contact field's normalized value.
 
-    The external ID is not converted to lower case.
+    The expression is NULL if the stored value is empty or invalid. For `external_id`, the value keeps its original
+    letter case.
     """
     return _element_sql("normalized", field, table)
 

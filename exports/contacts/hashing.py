@@ -1,4 +1,7 @@
-"""Keyed hashes, by which an ID or email address can be recognized after the value itself has been deleted."""
+"""Keyed hashes of contact IDs and email addresses.
+
+A hash makes it possible to recognize a value after the value itself has been deleted.
+"""
 
 import secrets
 from hashlib import blake2b
@@ -15,7 +18,7 @@ HASH_BYTES: Final = 16
 class Hasher:
     """Hashes contact IDs and email addresses with one tenant's secret key.
 
-    The same text has a different hash as an ID than as an email address.
+    An ID and an email address get different hashes, even if their text is identical.
     """
 
     def __init__(self, key: bytes) -> None:

@@ -38,9 +38,12 @@ class ImportSettings(BaseModel):
     columns: dict[str, str] = {}
     """Maps each column header to a field key. A column that maps to an empty key is ignored."""
     field_types: dict[str, FieldType] = {}
-    """The types of the fields that the import adds or converts, by key."""
+    """Maps the key of each contact field that the import adds or converts to the field's new type."""
     deletes_field: bool = False
-    """Whether the purpose of this import is to delete a field. The import clears the field's values first."""
+    """Whether this import exists only to delete a contact field.
+
+    Such an import first clears the field's values and then deletes the field.
+    """
     unknown_columns: UnknownColumns = UnknownColumns.IGNORE
 
     date_order: DateOrder | None = None
@@ -49,7 +52,7 @@ class ImportSettings(BaseModel):
 
     @property
     def parse_options(self) -> ParseOptions:
-        """The parsing conventions, with defaults for those that are not set."""
+        """The options for parsing imported values. Options that are not set get their default."""
         return ParseOptions(**self.model_dump(include=set(PARSE_SETTINGS), exclude_none=True))
 
     def replace(self, **changes: Any) -> Self:

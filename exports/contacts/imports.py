@@ -120,9 +120,10 @@ def check_file(
 
 
 def run_import(record: ContactImport, file: IO[bytes] | None = None, on_progress: Progress | None = None) -> None:
-    """Run an import that this process has claimed, and record the result.
+    """Run a contact import that this process has claimed, and record the result.
 
-    `file` is required unless the data is already stored or comes from a database sync.
+    `file` contains the data to import. Omit this argument if the data comes from a stored upload or a
+    database sync.
     """
     with ImportLease(record, on_progress) as lease, ExitStack() as files:
         try:
@@ -188,7 +189,10 @@ def _import_transaction(tenant_id: UUID, checkpoint: Progress) -> Iterator[None]
 
 
 def _apply(record: ContactImport, table: Table, settings: ImportSettings, checkpoint: Progress) -> _Result:
-    """Apply an import to the fields and contacts. Return the results as field values for `ContactImport`."""
+    """Apply an import to the tenant's contact fields and contacts.
+
+    Return the results as a dictionary of values to save on the `ContactImport`.
+    """
     tenant_id = record.tenant_id
     if record.source == ImportSource.FIELD:
         # The table is read from the store, so a write during the scan would be lost.
@@ -235,9 +239,11 @@ def _add_fields(tenant_id: UUID, table: Table, settings: ImportSettings) -> None
 
 
 def _find_confirmation_warning(record: ContactImport, result: _Result) -> str | None:
-    """Return the warning to show if the import needs a user's confirmation, or None if it may commit.
+    """Decide whether a contact import must wait for a user's confirmation.
 
-    An empty string means that confirmation is needed but there is nothing to warn about.
+    Returns:
+        None if the import may commit now, or a string if it must wait. The string is a warning to show to
+        the user. It is empty if the import must wait but there is no warning.
     """
     risk = _describe_risk(result)
     if not record.confirmed_by:

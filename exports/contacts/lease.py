@@ -1,4 +1,4 @@
-"""Keeps a running import's lease alive, publishes its progress, and detects its cancellation."""
+"""Renews the lease of a running import, publishes progress, and detects when the import is canceled."""
 
 import threading
 from collections.abc import Callable
@@ -24,18 +24,19 @@ class ImportStoppedError(ExportError):
 
 
 def lease_expiry() -> Expression:
-    """Return the end of a lease that starts now, by the database's clock."""
+    """Return the expiry time of a lease that starts at the database's current time."""
     return ClockTimestamp() + timedelta(seconds=get_settings().lease_seconds)
 
 
 class ImportLease:
     """A worker's lease on a running import.
 
-    A thread renews the lease on a separate database connection, because the import's own transaction is uncommitted.
+    A background thread renews the lease. The thread uses a separate database connection, because renewals
+    must commit while the import's own transaction is still open.
 
     Attributes:
-        owned: A queryset that contains the import only while this lease is in force. Every status change goes through
-            this queryset, so a worker that has lost its lease changes nothing.
+        owned: A queryset that matches the import only while this worker has the lease. All status changes
+            are made through this queryset, so they have no effect once the lease is lost.
     """
 
     def __init__(self, record: ContactImport, on_progress: Progress | None = None) -> None:

@@ -1,9 +1,10 @@
-"""Changes the status of imports, for example to queue, confirm or cancel them.
+"""Functions that change the status of an import, for example to queue, confirm or cancel it.
 
-Each change is a conditional update, so only one of two competing changes succeeds.
+Each change is a conditional update. If two changes compete, only one succeeds.
 
-Mapping -> Queued -> Running -> Completed or Failed. A run can also pause in Mapping or Waiting until a user queues the
-import again. Any unfinished import can become Canceled.
+The usual order of statuses is `Mapping` -> `Queued` -> `Running` -> `Completed` or `Failed`. An import
+that needs user input pauses with the status `Mapping` or `Waiting` until a user queues it again. Any
+unfinished import can become `Canceled`.
 """
 
 from typing import IO, Any
@@ -20,7 +21,10 @@ from exports.models.imports import PAUSED_STATUSES
 
 
 def submit_import(record: ContactImport, file: IO[bytes]) -> None:
-    """Save a new import together with its file. Raise IntegrityError if its ID is taken."""
+    """Save a new contact import and its uploaded file.
+
+    Raise IntegrityError if an import with the same ID already exists.
+    """
     with transaction.atomic():
         record.save(force_insert=True)
         record.size = store_upload(record.id, file)
@@ -28,9 +32,9 @@ def submit_import(record: ContactImport, file: IO[bytes]) -> None:
 
 
 def start_sync(sync: DatabaseSync, created_by: str, *, needs_review: bool = False) -> ContactImport:
-    """Queue an import for a database sync, or return the import that is already in progress.
+    """Queue an import for a `DatabaseSync`, or return the import that is already in progress.
 
-    The first import of a database sync waits for a user to map the columns to contact fields.
+    The first import for each `DatabaseSync` waits until a user maps the columns to contact fields.
     """
     with transaction.atomic():
         DatabaseSync.objects.select_for_update(no_key=True).get(id=sync.id)
@@ -56,15 +60,19 @@ def start_sync(sync: DatabaseSync, created_by: str, *, needs_review: bool = Fals
 
 
 def request_preview(record: ContactImport, settings: ImportSettings) -> bool:
-    """Save a paused import's new column mapping and queue a preview. Return False if the import is no longer paused."""
+    """Save a new column mapping for a paused import, and queue a preview of the import.
+
+    Return False if the import is no longer paused.
+    """
     paused = ContactImport.objects.filter(id=record.id, status__in=PAUSED_STATUSES)
     return _queue(paused, settings=settings.as_json(), needs_review=True, preview_digest="", confirmed_by="")
 
 
 def confirm_import(record: ContactImport, preview_digest: str, confirmed_by: str) -> bool:
-    """Confirm a waiting import's preview, and queue the import.
+    """Queue an import after a user has confirmed its preview.
 
-    Return False if the import is no longer waiting or `preview_digest` does not match its current preview.
+    Return False if the import is no longer waiting for confirmation. Also return False if the preview has
+    changed and no longer matches `preview_digest`.
     """
     waiting = ContactImport.objects.filter(id=record.id, status=ImportStatus.WAITING, preview_digest=preview_digest)
     with transaction.atomic():

@@ -1,7 +1,9 @@
-"""The two advisory locks of a tenant's contact store. Each lasts until the transaction ends, and blocks no reader.
+"""The two advisory locks on a tenant's contacts: the field lock and the store lock.
 
-A transaction that needs both takes the field lock first. OperationalError is raised if a lock is not acquired within
-the database role's lock timeout.
+Each lock is held until the transaction ends. Neither lock blocks readers. A transaction that needs both must
+take the field lock first.
+
+If a lock cannot be acquired within the database role's lock timeout, OperationalError is raised.
 """
 
 import time
@@ -15,7 +17,10 @@ from exports.sql import execute
 
 
 def lock_fields(tenant_id: UUID) -> None:
-    """Lock a tenant's field definitions. An import holds this lock for its whole run, which also serializes imports."""
+    """Lock the definitions of a tenant's contact fields.
+
+    An import keeps this lock until it ends, so a tenant's imports run one at a time.
+    """
     _lock(f"exports.fields:{tenant_id}")
 
 

@@ -1,6 +1,7 @@
-"""Maps a table's columns to contact fields.
+"""Decides which column of an imported file goes into which contact field.
 
-Explicit settings are used first, then the mappings of earlier imports, and finally the header names.
+The import's explicit settings take priority. Next come the mappings used by earlier imports. The remaining columns are
+matched by their header names.
 """
 
 import re
@@ -20,9 +21,12 @@ from exports.states import FieldType
 
 MAX_EARLIER_IMPORTS: Final = 50
 MIN_TYPE_SHARE: Final = 0.8
-"""The minimum fraction of a column's sample values that must be valid for a field type to be suggested."""
+"""The threshold for suggesting a field type for an imported column.
+
+At least this fraction of the column's sample values must be valid for that type.
+"""
 FALLBACK_TYPES: Final = (FieldType.EMAIL, FieldType.PHONE)
-"""The field types that accept several imported columns per field. The first non-empty value is used."""
+"""The types of contact field that can be imported from several columns. The first non-empty value is used."""
 
 _HEADER_HINTS: Final = {
     FieldType.PHONE: re.compile(r"phone|mobil|^tel|fax"),
@@ -32,10 +36,12 @@ _HEADER_HINTS: Final = {
 
 
 def suggest_settings(record: ContactImport, header: Sequence[str]) -> ImportSettings:
-    """Complete an import's settings as far as possible. Columns that match no field are left out of `columns`.
+    """Return the import's settings, with missing choices filled in from `header` and from earlier imports.
+
+    A column that matches no contact field is left out of the `columns` setting.
 
     Raises:
-        ContactDataError: The import's own settings name a column that is not in `header`.
+        ContactDataError: `record.settings` refers to a column that is not in `header`.
     """
     given = ImportSettings.model_validate(record.settings)
     fields = get_fields(record.tenant_id)
@@ -57,7 +63,9 @@ def suggest_settings(record: ContactImport, header: Sequence[str]) -> ImportSett
 
 
 def resolve_settings(record: ContactImport, table: Table) -> ImportSettings:
-    """Return an import's settings, with the column mapping for `table` completed and validated.
+    """Complete and validate an import's column mapping, and return the resulting import settings.
+
+    The mapping assigns the columns of `table` to contact fields.
 
     Raises:
         ContactDataError: The column mapping is incomplete or inconsistent.
@@ -97,9 +105,12 @@ def validate_columns(settings: ImportSettings, fields: Mapping[str, ContactField
 
 
 def with_new_fields(settings: ImportSettings, types: Mapping[str, FieldType], taken: Collection[str]) -> ImportSettings:
-    """Return a copy of the import settings in which each column in `types` is mapped to a new contact field.
+    """Return a copy of `settings` in which the columns in `types` are mapped to new contact fields.
 
-    `taken` lists the existing field keys, which are not reused.
+    Args:
+        settings: The import settings to copy.
+        types: The type of each new field, by column name.
+        taken: The keys of the existing fields. The new fields do not reuse these keys.
     """
     columns = dict(settings.columns)
     field_types = dict(settings.field_types)
@@ -115,7 +126,7 @@ def with_new_fields(settings: ImportSettings, types: Mapping[str, FieldType], ta
 
 
 def suggest_types(header: Sequence[str], sample: Sequence[Sequence[str]]) -> dict[str, FieldType]:
-    """Return the most likely field type of each column, by header."""
+    """Return a dictionary that maps each column name to the column's most likely field type."""
     return {
         name: _suggest_type(name, [row[index] for row in sample if row[index]]) for index, name in enumerate(header)
     }
@@ -159,9 +170,10 @@ def _make_key(name: str) -> str:
 
 
 def _get_earlier_imports(record: ContactImport) -> QuerySet[ContactImport]:
-    """Return the completed imports that are comparable to `record`, newest first.
+    """Return the completed imports that are of the same kind as `record`, newest first.
 
-    For a database sync, these are the runs of the same sync. Otherwise they are the tenant's file imports.
+    If `record` comes from a database sync, return the other runs of that sync. Otherwise, return the tenant's
+    file imports.
     """
     completed = ContactImport.objects.filter(tenant_id=record.tenant_id, status=ImportStatus.COMPLETED)
     if record.sync_id:
@@ -170,18 +182,23 @@ def _get_earlier_imports(record: ContactImport) -> QuerySet[ContactImport]:
 
 
 def _find_earlier_settings(record: ContactImport, header: Sequence[str]) -> ImportSettings:
-    """Return the settings of the recent import whose columns best match `header`."""
+    """Return the `ImportSettings` of the recent import whose columns best match `header`."""
     stored = _get_earlier_imports(record).values_list("settings", flat=True)[:MAX_EARLIER_IMPORTS]
     candidates = [each for each in map(ImportSettings.model_validate, stored) if each.id_column in header]
     return max(candidates, key=lambda each: len({*each.columns, each.id_column} & set(header)), default=AUTOMATIC)
 
 
 def describe_missing_columns(record: ContactImport, settings: ImportSettings, header: Sequence[str]) -> str:
-    """Return a warning about columns that the previous import mapped but this import lacks, or an empty string.
+    """Return a warning if this import lacks columns that the previous import used, or else an empty string.
 
-    The fields of those columns keep their old values, so a field such as consent could go stale unnoticed. For a
-    database sync, the previous import is that sync's last run. For a full import, it is the last full import. For any
-    other import that a user reviews, it is the recent import with the most similar header.
+    If a column is missing, the contact field that it used to fill is not updated. A field such as consent
+    could then become outdated without anyone noticing.
+
+    The previous import is chosen as follows:
+
+    - For a database sync, it is the last run of that sync.
+    - For a full import, it is the last full import.
+    - For any other import that a user reviews, it is whichever recent import has the most similar header.
     """
     earlier = _get_earlier_imports(record)
     previous = None
@@ -202,9 +219,9 @@ def describe_missing_columns(record: ContactImport, settings: ImportSettings, he
 
 
 def _find_column(name: str, header: Sequence[str], columns: Mapping[str, str] | None = None) -> str:
-    """Return the header that matches a column name entered by a user.
+    """Return the entry of `header` that matches `name`, a column name entered by a user.
 
-    If the mapping `columns` is given, `name` can also be a field key.
+    If `columns` is given, `name` can also be the key of the contact field that a column is mapped to.
     """
     matches = [each for each in header if each == name]
     matches += [each for each in header if simplify(each) == simplify(name)]
@@ -217,7 +234,10 @@ def _find_column(name: str, header: Sequence[str], columns: Mapping[str, str] | 
 def match_headers(
     header: Sequence[str], fields: Mapping[str, ContactField], mapped: Mapping[str, str]
 ) -> dict[str, str]:
-    """Match unmapped columns to unused contact fields, first by field key or label and then by alias."""
+    """Match the file columns that are not yet in `mapped` to unused contact fields.
+
+    Each column header is first compared with the fields' keys and labels, and then with their aliases.
+    """
     columns = dict(mapped)
     for key, field in fields.items():
         names = [name for name in header if simplify(name) in {simplify(key), simplify(field.label)}]

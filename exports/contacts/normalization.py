@@ -54,7 +54,7 @@ _COUNTRY_ALIASES: Final = {
     "TR": ("Turkey",),
     "XK": ("XK", "Kosovo"),
 }
-"""Everyday names and postal prefixes that ISO 3166 does not list."""
+"""Maps a country code to common names and postal prefixes that are not in ISO 3166."""
 
 
 class DateOrder(StrEnum):
@@ -83,7 +83,7 @@ Parser = Callable[[str], str | None]
 
 
 def normalize(field_type: str, text: str, options: ParseOptions = DEFAULT_OPTIONS) -> str | None:
-    """Return the canonical form of a value of a `FieldType`, or None if the value is empty or invalid."""
+    """Return the canonical form of `text` for the given field type, or None if `text` is empty or invalid."""
     return get_parser(field_type, options)(text) or None
 
 
@@ -137,7 +137,10 @@ def normalize_phone(text: str, country: str = "") -> str | None:
 
 
 def normalize_country(text: str) -> str | None:
-    """Return the ISO alpha-2 code for a country's code, English name or name in another major language."""
+    """Convert a country code or country name to an ISO alpha-2 code.
+
+    The name can be in English or in another major language.
+    """
     name = _simplify_country(text)
     return _english_countries().get(name) or _translated_countries().get(name)
 
@@ -169,7 +172,10 @@ def normalize_number(text: str, decimal_separator: str = ".") -> str | None:
 
 
 def normalize_boolean(text: str) -> str | None:
-    """Return "true" or "false" for the spellings that spreadsheets, databases and CRMs use."""
+    """Convert a boolean value from a spreadsheet, database or CRM to "true" or "false".
+
+    Return None if the text is not a recognized boolean value.
+    """
     return _BOOLEANS.get(normalize_text(text))
 
 
@@ -181,11 +187,12 @@ def fold(text: str) -> str:
 
 
 def _normalize_unicode(form: Literal["NFC", "NFKC", "NFKD"], text: str) -> str:
-    """Apply Unicode normalization to text, splitting long text into pieces to limit the running time.
+    """Apply Unicode normalization to text. Long text is normalized in pieces.
 
-    Python sorts a run of combining marks in quadratic time without releasing the GIL, so a megabyte of them would block
-    every thread for minutes. Where possible, the text is split before an ASCII character, because a split there does
-    not affect the result.
+    Python takes quadratic time to sort consecutive combining marks, and it holds the GIL while it does so.
+    Without the splitting, a megabyte of such marks would block every thread for minutes.
+
+    Where possible, the text is split before an ASCII character, because a split there does not affect the result.
     """
     if len(text) <= _MAX_PIECE_LENGTH or text.isascii():
         return unicodedata.normalize(form, text)

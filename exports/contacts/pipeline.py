@@ -1,8 +1,10 @@
 """Imports rows into a tenant's contacts in two steps: first find the changed rows, then save them.
 
-Each contact stores a hash of its source row. The first step discards the rows with an unchanged hash and writes the
-other rows to a temporary file. A daily import therefore costs little more than reading the file, and locks the contacts
-only briefly. Memory use is limited to a few batches of rows, plus a few bits per contact.
+Each contact stores a hash of the row that it was imported from. The first step discards every row whose hash
+is unchanged, and writes the remaining rows to a temporary file.
+
+A daily import therefore costs little more than reading the imported file, and it locks the contacts only
+briefly. Memory use is limited to a few batches of rows, plus a few bits per contact.
 """
 
 import json
@@ -31,7 +33,10 @@ from exports.states import FieldType
 
 COUNTS: Final = ("added", "changed", "unchanged", "deleted", "invalid", "skipped", "unreadable")
 MAX_LISTED_PROBLEMS: Final = 100
-"""The maximum number of listed rows per kind of problem. Further rows are only counted."""
+"""The maximum number of rows that an import report lists for each kind of problem.
+
+Further rows are counted but not listed.
+"""
 MAX_BATCH_BYTES: Final = 4 * 1024 * 1024
 
 _SCAN_PERCENT: Final = 50
@@ -49,17 +54,17 @@ FROM (SELECT id, external_id FROM contacts WHERE tenant_id = %(tenant_id)s AND e
 """
 
 _Batch = dict[str, tuple[int, bytes, bytes]]
-"""Maps each external ID to its row's line number, hash and data.
+"""A batch of imported rows, as `{external ID: (line number, row hash, data)}`.
 
-The data is the ID cell and the mapped cells, joined into one byte string.
+`data` is one byte string that contains the row's ID and the values of its mapped columns.
 """
 
 
 @dataclass(slots=True)
 class Report:
-    """The counts and problems of an import (invariant I13).
+    """The report of a contact import: row counts and a list of problems (invariant I13).
 
-    The keys of `counts` are listed in COUNTS. Problems refer to line numbers and never quote values.
+    `COUNTS` lists the keys of `counts`. Each problem gives a line number, and never includes contact data.
     """
 
     counts: Counter[str] = field(default_factory=Counter)
@@ -67,7 +72,10 @@ class Report:
     deleted_hash: blake2b = field(default_factory=lambda: blake2b(digest_size=16))
 
     def add_problem(self, kind: str, line: int, message: str) -> None:
-        """Count a row that has a problem. Only the first MAX_LISTED_PROBLEMS rows of each kind are also listed."""
+        """Count a problem of the given `kind`, and add its line number and message to `problems`.
+
+        After MAX_LISTED_PROBLEMS problems of one kind, further problems of that kind are only counted.
+        """
         self.counts[kind] += 1
         if self.counts[kind] <= MAX_LISTED_PROBLEMS:
             self.problems.append({"line": line, "message": message})
@@ -79,14 +87,18 @@ class Report:
     def reject(self, line: int, reason: str) -> None:
         """Count an unreadable row as skipped, and record it as a problem.
 
-        Unlike a row that is skipped on purpose, an unreadable row may describe an existing contact. A full import would
-        delete that contact, because the contact appears to be missing from the data.
+        Unlike a deliberately skipped row, an unreadable row can cause data loss. If the row belongs to an
+        existing contact, that contact appears to be missing from the data, and a full import would delete it.
         """
         self.counts["skipped"] += 1
         self.add_problem("unreadable", line, f"Unreadable: {reason}.")
 
     def get_digest(self, settings: ImportSettings) -> str:
-        """Return a digest that covers the import's settings, its counts and the contacts that it deletes."""
+        """Return a hash of the import's effect.
+
+        The hash covers the import settings, the row counts (added, changed and so on), and the contacts that
+        the import deletes.
+        """
         digest = self.deleted_hash.copy()
         digest.update(json.dumps([settings.as_json(), [self.counts[name] for name in COUNTS]], sort_keys=True).encode())
         return digest.hexdigest()
@@ -95,15 +107,17 @@ class Report:
 class Pipeline:
     """Imports the rows of one `Table` as contacts.
 
-    Call `scan` while holding the field lock, then call `apply` inside `changing_contacts`.
+    The import has two steps. First call `scan` while holding the lock from `lock_fields`. Then call `apply`
+    inside `changing_contacts`.
 
-    Other writers can change a contact between the two steps. The import overwrites such a change only if `scan` had
-    already marked that contact for an update or deletion.
+    Another process can change a contact between the two steps. That change is kept, unless `scan` had
+    already marked the contact for an update or deletion.
 
     Args:
-        settings: The complete import settings. Every field that the settings name must already exist.
-        is_full: Whether contacts that are missing from the table are deleted.
-        checkpoint: Called after each batch with the rows read and the percentage done. It raises to abort the import.
+        settings: The complete import settings. All contact fields used in them must already exist.
+        is_full: Whether to delete contacts that are missing from the table.
+        checkpoint: Called after each batch with the number of rows read and the percentage done. It may
+            raise an exception to abort the import.
     """
 
     def __init__(
@@ -171,7 +185,9 @@ class Pipeline:
         pickle.dump(pending, spool)
 
     def apply(self, spool: IO[bytes]) -> Report:
-        """Save the rows that `scan` wrote to `spool`. A full import also deletes the contacts missing from its data.
+        """Save the contact rows that `scan()` wrote to the temporary file `spool`.
+
+        A full import also deletes existing contacts that are not in the imported data.
 
         Raises:
             ContactDataError: Two different rows have the same ID.
@@ -191,7 +207,10 @@ class Pipeline:
         return self._report
 
     def report_progress(self) -> None:
-        """Pass the current progress to the checkpoint callback, which raises if the import must stop."""
+        """Report the import's progress to the checkpoint callback.
+
+        The callback raises an exception if the import must stop.
+        """
         self._checkpoint(self._rows_read, self._percent)
 
     def _read_batches(self) -> Iterator[_Batch]:
@@ -259,7 +278,7 @@ class Pipeline:
         self._report.counts["unchanged"] += len(unchanged)
 
     def _remove_duplicates(self, batch: _Batch) -> None:
-        """Remove a row from `batch` if an earlier batch of the same import had a row with the same external ID."""
+        """Remove the rows from `batch` whose external ID already appeared earlier in this import."""
         for external_id, number, stored_hash, _ in self._query(_FIND, ids=json.dumps(list(batch))):
             if number in self._finished:
                 line, row_hash, _ = batch.pop(external_id)
@@ -282,9 +301,9 @@ class Pipeline:
                 self._report.add_problem("invalid", line, f"Invalid value in: {', '.join(saved.invalid)}.")
 
     def _decode_cells(self, line: int, data: bytes) -> list[str] | None:
-        """Return the cells of a row's mapped columns.
+        """Decode one imported row into a list of cells, one for each mapped column.
 
-        If the row is unreadable, record the problem in the import report.
+        If the row is unreadable, record the problem in the import report and return None.
         """
         try:
             _, *cells = data.decode().split(_CELL_SEPARATOR)

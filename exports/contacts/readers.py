@@ -18,13 +18,19 @@ from exports.contacts.values import MAX_LINE_LENGTH, UNREADABLE, to_text
 from exports.isolation import IsolatedError, run_isolated
 
 Row = tuple[int, list[str]]
-"""A record of an imported file: the one-based number of its first line, and its cells."""
+"""One row of an imported file, as (line number, cells).
+
+Line numbers start at 1. A row that spans several lines has the number of its first line.
+"""
 
 MAX_COLUMNS: Final = 1_000
 MAX_SAMPLE_ROWS: Final = 100
 
 ABSENT: Final = "\uffff"
-"""A sentinel cell value for a key that is missing from a JSON object. Unicode reserves it for internal use."""
+"""The placeholder value for a key that is missing from an imported JSON object.
+
+Unicode reserves U+FFFF for internal use, so it can serve as a sentinel.
+"""
 
 _MAX_RATED_LENGTH: Final = 32 * 1024
 """How much of each line is used to detect the delimiter."""
@@ -34,7 +40,11 @@ _DELIMITER_HINT: Final = re.compile(r"sep=([,;\t|])\s*")
 
 
 def read_csv(file: IO[bytes], settings: ImportSettings) -> Iterator[Row]:
-    """Yield the records of a CSV file. Undecodable bytes become lone surrogates, which make a row unreadable."""
+    """Yield the rows of a CSV file.
+
+    Bytes that cannot be decoded are replaced with Unicode surrogate characters. A row that contains such a
+    character is treated as unreadable.
+    """
     csv.field_size_limit(MAX_LINE_LENGTH)
     lines = _read_lines(file, _detect_encoding(file, settings.encoding))
     first_lines = list(islice(lines, MAX_SAMPLE_ROWS))
@@ -68,7 +78,8 @@ def read_csv(file: IO[bytes], settings: ImportSettings) -> Iterator[Row]:
 def _rate_delimiter(lines: Sequence[str], delimiter: str) -> tuple[int, int]:
     """Score a candidate delimiter by how consistently it splits the lines.
 
-    Find the most common number of cells per record, and return (number of such records, number of cells).
+    Group the records by their number of cells, and return (number of records, cells per record) for the
+    largest group. For example, (40, 5) means that 40 records have five cells each.
     """
     widths: Counter[int] = Counter()
     with suppress(csv.Error):
@@ -112,7 +123,10 @@ def _read_lines(file: IO[bytes], encoding: str) -> Iterator[str]:
 
 
 def read_json_lines(file: IO[bytes]) -> Iterator[Row]:
-    """Yield the rows of a JSON Lines file. The first row, numbered 0, is a header made of all the objects' keys."""
+    """Yield the rows of a JSON Lines file as (line number, cells).
+
+    The first row is a generated header with the line number 0. It lists every key that occurs in any object.
+    """
     keys: dict[str, None] = {}
     for _, record in _read_objects(file):
         if record.keys() <= keys.keys():
@@ -142,7 +156,10 @@ def _read_objects(file: IO[bytes]) -> Iterator[tuple[int, dict[str, object]]]:
 
 
 def read_xlsx(file: IO[bytes], decimal_separator: str) -> Iterator[Row]:
-    """Yield the rows of a workbook's first sheet without trailing empty cells. Formulas yield their saved results."""
+    """Yield the rows of the first sheet of an XLSX workbook.
+
+    Empty cells at the end of a row are dropped. A formula is read as its last saved result.
+    """
     failure = "The file is not a readable XLSX workbook, or it is too large. Save it again, or as CSV."
     file.seek(0)
     try:

@@ -32,12 +32,18 @@ SELECT id FROM matching LIMIT %(limit)s
 
 
 def is_searchable(field: ContactField) -> bool:
-    """Return whether a field is in the search index. Indexing every field would make imports several times slower."""
+    """Return whether a contact field is included in the search index.
+
+    Indexing every field would make imports several times slower.
+    """
     return field.type in {FieldType.EMAIL, FieldType.PHONE} or field.key.endswith(("name", "company"))
 
 
 def split_terms(text: str) -> list[str]:
-    """Split text into search terms: email addresses and words, without case and accents."""
+    """Split text into words and email addresses to use as search terms.
+
+    The terms are case-folded, and their accents are removed.
+    """
     return [term[:MAX_TERM_LENGTH] for term in _WORD.findall(fold(text))]
 
 

@@ -1,4 +1,7 @@
-"""Writes contacts. All writes go through `ContactWriter`, so values are parsed the same way whatever their source."""
+"""Saves contacts to the database.
+
+Every write goes through `ContactWriter`, so values from all sources are parsed the same way.
+"""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
@@ -33,7 +36,7 @@ from exports.states import FieldType
 BATCH_SIZE: Final = 2_000
 """The number of contacts per SQL statement.
 
-A batch saves round trips but finishes well within the statement timeout.
+Batching saves round trips. A batch of this size still finishes well within the statement timeout.
 """
 MAX_ID_LENGTH: Final = 255
 MAX_CACHED_VALUES: Final = 1_024
@@ -86,7 +89,10 @@ class Outcome(StrEnum):
 
 
 class Change(NamedTuple):
-    """New values for one contact, by field key. Other fields keep their values, and blank text clears a value."""
+    """New values for one contact, keyed by field key.
+
+    A field that is not listed keeps its current value. A blank string clears a field.
+    """
 
     external_id: str
     values: Mapping[str, str]
@@ -164,10 +170,10 @@ class ContactWriter:
         return list(results.values())
 
     def _skip_erased(self, rows: list[_ContactRow], results: dict[str, Saved]) -> list[_ContactRow]:
-        """Filter out the rows that would re-create an erased person, and set their results to ERASED.
+        """Filter out the rows that would re-create an erased person, and mark them as ERASED in `results`.
 
-        A row that updates an existing contact is kept, even if the row contains an erased person's email address. That
-        contact is updated, but is excluded from exports.
+        A row that updates an existing contact is always kept. If that row has an erased person's email address,
+        the contact is updated but excluded from exports.
         """
         additions = {
             row["external_id"]: [row["id_hash"], *row["email_hashes"]]
@@ -179,7 +185,10 @@ class ContactWriter:
         return [row for row in rows if results[row["external_id"]].outcome is not Outcome.ERASED]
 
     def _prepare(self, change: Change, id_hash: bytes, stored: _Stored) -> tuple[Saved, _ContactRow]:
-        """Compute the result of changing one contact, and the database row to write."""
+        """Compute a contact's new values from `change`, without saving them.
+
+        Return a `Saved` result and the row to write.
+        """
         originals, normalized = self._parse(change.values, stored)
         if not stored.is_live:
             outcome = Outcome.ADDED
@@ -204,7 +213,7 @@ class ContactWriter:
         return Saved(outcome, stored.number, invalid), row
 
     def _list_addresses(self, external_id: str, originals: Values, normalized: Values) -> Iterator[str]:
-        """Yield a contact's email addresses, which are used to match the contact to privacy requests."""
+        """Yield a contact's email addresses, so that privacy requests can be matched to the contact."""
         for index in self._emails:
             if address := normalized[index]:
                 yield address
@@ -215,7 +224,7 @@ class ContactWriter:
             yield address
 
     def _parse(self, values: Mapping[str, str], stored: _Stored) -> tuple[Values, Values]:
-        """Return a contact's original and normalized values after a change."""
+        """Apply new `values` to a stored contact, and return the resulting pair `(originals, normalized)`."""
         if unknown := values.keys() - self._fields.keys():
             raise ContactDataError(f"Unknown fields: {', '.join(sorted(unknown))}.")
         originals = self._pad(stored.originals)
@@ -238,9 +247,9 @@ class ContactWriter:
         return originals, normalized
 
     def _get_own_country(self, originals: Values, normalized: Values) -> str | None:
-        """Return a contact's country code.
+        """Return the country code that is stored with a contact.
 
-        Return None if the contact has no country, or an empty string if the stored country is invalid.
+        Return None if the contact has no country. Return an empty string if the stored country is invalid.
         """
         if self._country is None or originals[self._country] is None:
             return None
@@ -254,13 +263,13 @@ class ContactWriter:
 
 
 def _make_parser(field_type: str, options: ParseOptions) -> Parser:
-    """Return the parser of a field type, with a cache if values of that type often repeat."""
+    """Return the parser for a field type. The parser caches its results if the type's values often repeat."""
     parser = get_parser(field_type, options)
     return lru_cache(MAX_CACHED_VALUES)(parser) if field_type in _REPETITIVE_TYPES else parser
 
 
 def is_valid_id(text: str) -> bool:
-    """Return whether text can be an external ID."""
+    """Return whether `text` is a valid external ID for a contact."""
     return 0 < len(text) <= MAX_ID_LENGTH and text.isprintable() and text == text.strip()
 
 
@@ -270,9 +279,9 @@ def _bytea(value: bytes) -> str:
 
 @contextmanager
 def changing_contacts(tenant_id: UUID) -> Iterator[None]:
-    """Run a block in one transaction that locks the tenant's contacts.
+    """Run the `with` block in one transaction, and lock the tenant's contacts against other writers.
 
-    An export that is built at the same time sees either all of the block's changes or none.
+    An export that is built at the same time sees either all of the changes made in the block or none.
     """
     with transaction.atomic():
         lock_store(tenant_id)
@@ -294,7 +303,10 @@ def save_contacts(
 
 
 def delete_contacts(tenant_id: UUID, numbers: Collection[int]) -> int:
-    """Replace contacts with tombstones, and return how many were deleted."""
+    """Delete contacts by clearing their data, and return how many were deleted.
+
+    Each contact's row remains as a tombstone.
+    """
     with changing_contacts(tenant_id):
         return Contact.objects.filter(tenant_id=tenant_id, id__in=numbers).update(
             external_id=None,

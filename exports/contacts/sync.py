@@ -1,6 +1,7 @@
-"""Downloads the result of a database sync's query.
+"""Runs the query for a database sync and downloads the resulting rows.
 
-The query runs in a child process, because a remote server can make a database driver use unlimited memory and time.
+A remote server could cause the database driver to use unlimited memory or time. To protect against
+this, the query runs in a child process.
 """
 
 import io
@@ -21,7 +22,7 @@ RESOLVE_TIMEOUT_SECONDS: Final = 10
 
 
 def download(sync: DatabaseSync, file: IO[bytes], checkpoint: Progress) -> None:
-    """Write the complete result of a database sync's query to `file`, as UTF-8 CSV with a header.
+    """Run the query of a `DatabaseSync`, and write all rows to `file` as UTF-8 CSV with a header.
 
     Raises:
         ContactDataError: The server is not allowed or not reachable, or the query did not complete.
@@ -42,7 +43,10 @@ def download(sync: DatabaseSync, file: IO[bytes], checkpoint: Progress) -> None:
 
 
 def _build_request(sync: DatabaseSync) -> dict[str, object]:
-    """Return the `SyncRequest` arguments for a database sync, including the server's SSRF-checked IP addresses."""
+    """Return the arguments for the `SyncRequest` of a database sync.
+
+    The arguments include the database server's IP addresses. To prevent SSRF, these addresses are validated first.
+    """
     settings = get_settings()
     password = decrypt(bytes(sync.ciphertext), settings.credential_keys).password
     addresses = resolve(

@@ -1,4 +1,4 @@
-"""Finds the table in a file: its header, its rows, and any title or footer lines around them."""
+"""Finds the header row and data rows in an imported file, and any title or footer lines around them."""
 
 import io
 import re
@@ -46,7 +46,10 @@ class Table:
     may_have_footer: bool = False
 
     def read_body(self, id_index: int, on_footer: Callable[[int], None]) -> Iterator[Row]:
-        """Yield the rows above the footer, then call `on_footer` with each line of the footer."""
+        """Yield the table's data rows, without any footer rows.
+
+        Afterward, call `on_footer` with the line number of each footer row.
+        """
         last_rows = deque(islice(self.rows, MAX_FOOTER_ROWS))
         for row in self.rows:
             last_rows.append(row)
@@ -60,9 +63,11 @@ class Table:
     def _find_footer(self, rows: Sequence[Row], id_index: int) -> int:
         """Return the index in `rows` at which the file's footer starts, or `len(rows)` if there is no footer.
 
-        A row with a single value could be a report's title or a contact with only an ID. Such a row counts as part of
-        the footer if it has only one cell and is directly above another footer row. It also counts if it follows a
-        blank line and a later row starts with a word such as "Total".
+        A row with only one non-empty cell is ambiguous. It could be a report's title, or a contact that has
+        only an ID. Such a row is treated as part of the footer in two cases:
+
+        - It has no other cells, not even empty ones, and the next row is part of the footer.
+        - It follows a blank line, and a later row starts with a word such as "Total".
         """
         start = len(rows)
         has_keyword = False
@@ -83,9 +88,9 @@ class Table:
         return start
 
     def _is_footer(self, cells: list[str], id_index: int) -> bool:
-        """Return whether a row is a footer, such as a total or a remark.
+        """Return whether a row belongs to the file's footer, such as a total or a remark.
 
-        Missing cells alone do not make a row a footer, because the file may be truncated.
+        Having too few cells is not enough to make a row a footer. Such a row may be a contact in a truncated file.
         """
         filled = _get_filled(cells)
         if not filled:
@@ -97,7 +102,7 @@ class Table:
 
 
 def _is_separated(above: Row, below: Row) -> bool:
-    """Return whether there is a blank line between two consecutive rows, or the upper row is itself blank."""
+    """Return whether the row `above` is blank, or a blank line separates it from the next row, `below`."""
     line, cells = above
     last_line = line + sum(cell.count("\n") for cell in cells)
     return below[0] > last_line + 1 or not _get_filled(cells)
@@ -157,8 +162,11 @@ def _limit_width(rows: Iterable[Row]) -> Iterator[Row]:
 def _find_header(rows: Sequence[Row], settings: ImportSettings) -> int:
     """Return the index of the header row.
 
-    If the settings specify no header line, the header is the first row with several recognized column names. If there
-    is no such row, it is the first row that is as wide as the table.
+    These candidates are tried in order:
+
+    1. The header line that the import settings specify.
+    2. The first row that contains at least two known column names.
+    3. The first row that has at least as many filled cells as a typical row.
     """
     filled = [_get_filled(cells) for _, cells in rows]
     if not any(filled):
@@ -178,9 +186,9 @@ def _find_header(rows: Sequence[Row], settings: ImportSettings) -> int:
 
 
 def _is_contact(header: Sequence[str], sample: Sequence[list[str]], settings: ImportSettings) -> bool:
-    """Return whether a candidate header row appears to contain a contact's data instead of column names.
+    """Return whether the presumed header row looks like a contact's data instead of column names.
 
-    Column names are kept in the import history, so they must not contain personal data.
+    This matters because the header is saved in the import history, which must not contain personal data.
     """
     known_count = len(KNOWN_HEADERS.intersection(map(simplify, header)))
     if known_count > 1:

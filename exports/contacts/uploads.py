@@ -17,7 +17,10 @@ INSERT INTO contact_import_chunks (contact_import_id, index, data) VALUES (%(id)
 
 
 def store_upload(import_id: UUID, file: IO[bytes]) -> int:
-    """Store a whole file and return its size in bytes. Call it in the transaction that sets `ContactImport.size`."""
+    """Store an uploaded contact file in the database, and return its size in bytes.
+
+    Call this in the same transaction that sets `ContactImport.size`.
+    """
     file.seek(0)
     for index, data in enumerate(iter(partial(file.read, CHUNK_BYTES), b"")):
         execute(_INSERT, {"id": import_id, "index": index, "data": data})

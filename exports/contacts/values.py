@@ -1,4 +1,7 @@
-"""The limits and the text form of imported data. Isolated readers use this module, so it must not import Django."""
+"""Size limits for imported data, and the conversion of imported values to text.
+
+This module must not import Django, because it is used by the child processes that parse untrusted input.
+"""
 
 from decimal import Decimal
 from typing import Final

@@ -12,9 +12,9 @@ from exports.errors import ExportError
 from exports.isolation import limit_cpu
 
 MAX_LOADED_BYTES: Final = 50 * 1024 * 1024
-"""The size limit for the parts of a workbook that must be loaded into memory, mainly its string table."""
+"""The size limit for the parts of an XLSX file that must be loaded into memory, mainly its shared strings."""
 MAX_ROWS: Final = 1_048_576
-"""Excel's own limit."""
+"""The maximum number of rows in an imported worksheet. This is the same as Excel's limit."""
 MAX_CPU_SECONDS: Final = 60
 """The CPU time for loading the workbook, and then for every ROWS_PER_CPU_LIMIT rows with values."""
 ROWS_PER_CPU_LIMIT: Final = 1_000

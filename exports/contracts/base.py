@@ -1,4 +1,4 @@
-"""Base classes and value types shared by the four groups of contract terms."""
+"""Base classes and value types shared by a contract's connection, selection, file and delivery terms."""
 
 from collections.abc import Iterator
 from typing import Annotated, Self

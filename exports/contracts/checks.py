@@ -57,7 +57,10 @@ def check_folder(value: str) -> str:
 
 
 def check_notices_to(value: str) -> str:
-    """Validate where privacy notices go: an email address, an HTTP(S) URL, an absolute path, or an empty string."""
+    """Validate the address to which privacy notices are sent.
+
+    The value must be an email address, an HTTP(S) URL, an absolute folder path, or an empty string.
+    """
     if value.startswith("/"):
         return check_folder(value)
     if value and not _URL_OR_EMAIL.fullmatch(value):
@@ -75,7 +78,10 @@ def check_suffix(value: str) -> str:
 
 
 def check_file_name(value: str) -> str:
-    """Require a portable file name in which each placeholder is known and appears at most once."""
+    """Validate a file name pattern.
+
+    The name must be portable. It may use only known placeholders, and each of them only once.
+    """
     parts = name_patterns.list_parts(value)
     example = name_patterns.PLACEHOLDER.sub("x", value)
     if not value.strip("."):
@@ -95,7 +101,7 @@ def list_time_zones() -> frozenset[str]:
 
 
 def check_time_zone(value: str) -> str:
-    """Require the name of a time zone."""
+    """Validate that `value` is the name of a time zone."""
     if value != "UTC" and value not in list_time_zones():
         raise ValueError("Enter a time zone such as Europe/Berlin.")
     return value
@@ -109,7 +115,10 @@ def check_temporary_name(value: str) -> str:
 
 
 def check_acknowledgment_name(value: str) -> str:
-    """Validate an optional acknowledgment file path. Its last segment must contain {name} or {stem} once."""
+    """Validate the path pattern of an acknowledgment file. An empty value is allowed.
+
+    The file name part of the path must contain {name} or {stem} exactly once.
+    """
     if value:
         folder, _, name = value.rpartition("/")
         check_folder(folder)
@@ -118,7 +127,12 @@ def check_acknowledgment_name(value: str) -> str:
 
 
 def _check_pattern(value: str, placeholder: str) -> str:
-    """Validate that a name pattern contains `placeholder` once, and that all other characters are portable."""
+    """Validate a pattern for file names.
+
+    The pattern must contain `placeholder` exactly once, unless `placeholder` is empty. The rest may contain
+    only ASCII letters, digits, dots, hyphens and underscores, and must not contain "..". The maximum length
+    is `_MAX_PATTERN_LENGTH` characters.
+    """
     rest = value.replace(placeholder, "x", 1) if placeholder else value
     if placeholder not in value:
         raise ValueError(f"The name must contain {placeholder}.")
@@ -130,7 +144,10 @@ def _check_pattern(value: str, placeholder: str) -> str:
 
 
 def find_missing_character(text: str, encoding: str) -> str:
-    """Describe the first character that `encoding` cannot represent, or return an empty string."""
+    """Return a description of the first character in `text` that `encoding` cannot represent.
+
+    Return an empty string if all characters can be encoded.
+    """
     try:
         text.encode(encoding)
     except UnicodeEncodeError as error:
@@ -145,14 +162,17 @@ def describe_character(character: str) -> str:
 
 
 def drop_comments(lines: object) -> object:
-    """Return a list of host keys without the comment lines that ssh-keyscan adds."""
+    """Remove the comment lines from a list of SSH host keys. ssh-keyscan includes such lines in its output."""
     if isinstance(lines, list | tuple):
         return [line for line in lines if not str(line).lstrip().startswith("#")]
     return lines
 
 
 def check_host_key(value: str) -> str:
-    """Require an OpenSSH public key of an accepted type, and return it without its host name and comment."""
+    """Validate an OpenSSH public key, and return only its type and Base64 text.
+
+    The key type must be in HOST_KEY_TYPES. Any host name or comment in `value` is dropped.
+    """
     parts = value.split()
     if len(parts) > 1 and parts[1].startswith(("ssh-", "ecdsa-")):
         del parts[0]  # ssh-keyscan and known_hosts put the host name first.

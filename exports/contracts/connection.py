@@ -18,11 +18,11 @@ class ConnectionTerms(Terms):
     host: Host
     """Host name or IP address of the partner's SFTP server."""
     port: int = Field(22, ge=1, le=65_535)
-    """Usually 22."""
+    """The server's SSH port, usually 22."""
     user: Line = Field(min_length=1)
     """Our user name on the partner's server."""
     credential_id: UUID | None = Field(None, title="Password or key")
-    """The stored password or private key. It is encrypted and kept outside the contract."""
+    """The password or private key. It is stored encrypted, and the contract contains only its ID."""
     host_keys: Annotated[tuple[HostKey, ...], BeforeValidator(checks.drop_comments)] = Field(
         min_length=1, max_length=10
     )
@@ -30,14 +30,17 @@ class ConnectionTerms(Terms):
     folder: Folder = Field(min_length=1)
     """The folder in which the partner expects the files."""
     contact: Line = Field("", title="Contact at the partner")
-    """Shown to operators when a problem needs the partner's help."""
+    """The partner's contact person. Operators see this when they need the partner's help with a problem."""
     test_writes_files: bool = Field(default=True, title="The connection test uploads files")
-    """Clear this if the partner processes every upload and has no test folder. The test then only authenticates."""
+    """Whether the connection test uploads files. If this is off, the test only authenticates.
+
+    Turn it off if the partner processes every upload and has no test folder.
+    """
     test_folder: Folder = ""
     """The folder for the connection test's files. Leave empty to use the delivery folder."""
     timeout_seconds: int = Field(60, ge=1, le=600, title="Response timeout (seconds)")
     """How long to wait for one response from the server."""
 
     def add_contact(self, message: str) -> str:
-        """Append the partner's contact details to an error message, if the contract has any."""
+        """Return the error `message` with the partner's contact details appended, if the contract includes them."""
         return f"{message} Ask {self.contact}." if self.contact else message

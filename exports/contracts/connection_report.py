@@ -35,7 +35,10 @@ class Step(_FrozenModel):
 
 
 class Findings(_FrozenModel):
-    """The SFTP server capabilities that a connection test observed. Attributes are named after contract fields."""
+    """The capabilities of an SFTP server, as detected by a connection test.
+
+    Each attribute has the same name as the corresponding contract field.
+    """
 
     publishing: Publishing = Publishing.RENAME
     immediate_pickup: bool = False
@@ -69,7 +72,10 @@ class ConnectionReport(_FrozenModel):
         return [step for step in self.steps if step.passed or step.name is not self.problem_step]
 
     def suggest_changes(self, contract: Contract) -> dict[str, Any]:
-        """Return a suggested value for each contract field that conflicts with the connection test's findings."""
+        """Suggest contract changes based on the results of the connection test.
+
+        The result maps each field that should change to its suggested value.
+        """
         found = dict(self.findings) if self.findings else {}
         if not found.get("immediate_pickup"):
             found.pop("immediate_pickup", None)  # The partner's importer may ignore test files.

@@ -58,7 +58,8 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
     def _find_related_name_conflicts(self) -> Iterator[tuple[str, str]]:
         """Yield conflicts in the names of the control, acknowledgment and rejection files.
 
-        Each name must be distinct, and must contain every placeholder in the data file's name pattern.
+        These names must differ from each other and from the name of the data file. Each one must also contain
+        all the placeholders that appear in the data file's name pattern.
         """
         patterns = [("control_files", control.pattern) for control in self.control_files]
         if self.acknowledgment_name and self.acknowledged_by is AcknowledgedBy.APPEARS:
@@ -94,7 +95,10 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
 
     @property
     def waits_for_collection(self) -> bool:
-        """Whether an export must wait until the partner has collected the previous file of the same name."""
+        """Whether an export must wait while the previous file with the same name is still on the partner's server.
+
+        The wait ends when the partner downloads and removes that file.
+        """
         return self.has_reusable_name and not self.overwrites
 
     @property
@@ -114,7 +118,10 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
 
     @property
     def account(self) -> Account:
-        """The SFTP account's host, port and user. Remote paths are comparable only within the same account."""
+        """The SFTP account's host, port and user.
+
+        The same path can be assumed to refer to the same file only within one account.
+        """
         return self.host.lower(), self.port, self.user
 
     @property
@@ -131,7 +138,11 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
         return name_patterns.format_name(self.file_name, delivery_key, local_time, number)
 
     def list_responses(self, file_name: str) -> Iterator[ResponseFile]:
-        """Yield the acknowledgment file and rejection file of a data file, if the contract defines them."""
+        """Yield the response files that the partner may use to accept or reject the data file `file_name`.
+
+        There are two kinds: an acknowledgment file and a rejection file. Each is yielded only if the
+        contract defines it.
+        """
         for pattern, accepted in ((self.acknowledgment_name, True), (self.rejection_name, False)):
             if pattern:
                 folder, name = posixpath.split(posixpath.join(self.folder, expand_name(pattern, file_name)))

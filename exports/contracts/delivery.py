@@ -20,7 +20,8 @@ _EXTENSION: Final = re.compile(r"(?<=.)\.[^.]+(\.(gz|zip|pgp|gpg|asc))*$", re.IG
 def expand_name(pattern: str, data_name: str) -> str:
     """Fill in the {name} and {stem} placeholders of a pattern.
 
-    {name} is the data file's name. {stem} is that name without its extension, such as .csv or .csv.gz.pgp.
+    {name} is the name of the data file, such as contacts.csv or contacts.csv.gz.pgp. {stem} is the name
+    without its extensions: "contacts" in both examples.
     """
     return pattern.replace("{stem}", _EXTENSION.sub("", data_name)).replace("{name}", data_name)
 
@@ -70,15 +71,18 @@ class ControlFile(ContractPart):
     """
 
     suffix: Annotated[str, AfterValidator(checks.check_suffix)]
-    """Added to the data file's name."""
+    """The text that is appended to the data file's name to form the control file's name."""
     content: ControlContent = ControlContent.EMPTY
-    """The content of the file."""
+    """What the control file contains."""
     replaces_extension: bool = False
-    """Name the file x.fin instead of x.csv.fin."""
+    """Whether the control file's suffix replaces the data file's extension (x.fin instead of x.csv.fin)."""
 
     @property
     def pattern(self) -> str:
-        """The control file's name pattern, in which {name} or {stem} refers to the data file."""
+        """The pattern for the name of the control file.
+
+        `{name}` stands for the data file's name, and `{stem}` for that name without its extension.
+        """
         return ("{stem}" if self.replaces_extension else "{name}") + self.suffix
 
     def get_name(self, data_name: str) -> str:
@@ -90,45 +94,64 @@ class DeliveryTerms(Terms):
     """How files are published and acknowledged. The defaults suit an ordinary OpenSSH server."""
 
     publishing: Publishing = Publishing.RENAME
-    """Write directly if the server cannot rename files, or if the partner collects each file when its upload ends."""
+    """How a file gets its final name: by renaming a temporary file, or by a direct write to that name.
+
+    Use a direct write if the server cannot rename files. Also use it if the partner picks up each file as soon
+    as its upload ends.
+    """
     temporary_folder: Folder = ""
-    """A folder for incomplete uploads, on the same file system. Leave empty to use the delivery folder."""
+    """A folder for incomplete uploads. Leave empty to use the delivery folder.
+
+    Both folders must be on the same file system.
+    """
     temporary_name: Annotated[str, AfterValidator(checks.check_temporary_name)] = ".{name}.part"
-    """The name of an incomplete upload. The partner must ignore such names."""
+    """The name that a file has while it is being uploaded. The partner must ignore files with such names."""
     existence_check: ExistenceCheck = Field(ExistenceCheck.STAT, title="Checking for files")
     """How to check that a file exists. Some upload-only servers allow neither a stat request nor a listing."""
     immediate_pickup: bool = Field(default=False, title="Immediate pickup")
-    """The partner collects files as soon as they appear."""
+    """Whether the partner downloads and removes files as soon as they appear on its server."""
     may_read: bool = Field(default=False, title="Read files back")
-    """Verify the content of a delivered file as well as its size."""
+    """Read each delivered file back to verify its content, instead of checking only its size."""
     may_remove: bool = Field(default=True, title="Remove temporary files")
-    """The server allows us to remove our own temporary files."""
+    """Whether the server allows this application to remove its own temporary files."""
     accepted_is_delivered: bool = Field(default=False, title="The server's response proves delivery")
     """Count a file as delivered once the server accepts it. Use this if the server hides delivered files."""
     size_identifies: bool = Field(default=False, title="Name and size identify a file")
-    """The partner agrees that no other file can have the same name and size."""
+    """The partner agrees that a file can be identified by its name and size.
+
+    This means that two different files never have both the same name and the same size.
+    """
     control_files: tuple[ControlFile, ...] = Field((), max_length=MAX_CONTROL_FILES)
-    """Small files that are published after the data file, in this order."""
+    """Small files that are published after the data file. They are published in the order listed."""
     if_name_taken: IfNameTaken = Field(IfNameTaken.WAIT, title="If a reusable name is taken")
-    """Whether to wait until the partner collects the previous file of the same name, or to overwrite that file."""
+    """What to do if the server still has an earlier file of the same name.
+
+    Either wait for the partner to remove that file, or overwrite it.
+    """
     overwrite_agreement: Line = ""
     """Who at the partner agreed that files may be overwritten, and where that is recorded."""
 
     acknowledgment_name: ResponseName = Field("", title="Acknowledgment file")
-    """The file with which the partner confirms receipt, such as done/{name}, or {stem}.ok to drop the extension."""
+    """The name of the file with which the partner confirms receipt, such as done/{name} or {stem}.ok.
+
+    {name} is the name of the delivered file. {stem} is that name without its extension.
+    """
     acknowledged_by: AcknowledgedBy = Field(AcknowledgedBy.APPEARS, title="Acknowledged when that file")
-    """Whether the acknowledgment file appears or disappears on receipt."""
+    """How the partner confirms receipt: by creating the acknowledgment file, or by removing it."""
     rejection_name: ResponseName = Field("", title="Rejection file")
-    """The file with which the partner rejects a delivery, such as {name}_rejected."""
+    """The name of the file that the partner creates to reject a delivery, such as {name}_rejected."""
     acknowledgment_hours: int = Field(24, ge=1, le=720, title="Acknowledgment deadline (hours)")
     """How long the partner may take to acknowledge a file."""
     acknowledgment_completes: bool = Field(default=False, title="Acknowledgments reconcile unknown outcomes")
-    """An acknowledgment automatically completes an export whose outcome is unknown."""
+    """Whether a partner's acknowledgment automatically completes an export whose outcome is unknown."""
 
     console_cancellation_seconds: int = Field(60, ge=0, le=86_400, title="Cancellation window in the console (seconds)")
-    """How long an export created in the console waits before it starts, so that a mistake can be canceled."""
+    """How long an export created in the console waits before it starts, so that a user can cancel it."""
     cancellation_seconds: int = Field(0, ge=0, le=86_400, title="Cancellation window for API and schedules (seconds)")
-    """How long an export created by an API client or a schedule waits before it starts."""
+    """The delay before an export starts, which leaves time to cancel it.
+
+    The delay applies to exports created by an API client or a schedule.
+    """
 
     max_running: int = Field(4, ge=1, le=1_000, title="Concurrent exports")
     """The maximum number of simultaneous exports to this partner. Many servers limit connections."""
@@ -136,24 +159,30 @@ class DeliveryTerms(Terms):
     """How long a delivery may take, including reconnections."""
 
     keep_days: int = Field(1_095, ge=30, le=36_500, title="Retention (days)")
-    """How long to keep a file's delivery evidence and the record of which contacts the file contained."""
+    """How long to keep two records of each file: the evidence of its delivery, and the list of its contacts."""
     notices_to: Annotated[Line, AfterValidator(checks.check_notices_to)] = Field("", title="Privacy notices")
-    """Where to report objections and erasures (GDPR, Article 19): an email address, an https:// webhook URL, or a
-    folder on the partner's server, such as /privacy."""
+    """Where to notify the partner of a person's objection or erasure (GDPR, Article 19).
+
+    Enter an email address, an https:// webhook URL, or a folder on the partner's server, such as /privacy.
+    """
 
     @property
     def needs_visible_files(self) -> bool:
-        """Whether finding the file on the server is the only way to prove its delivery."""
+        """Whether finding the file on the server is the only way to prove a delivery."""
         return not (self.accepted_is_delivered or self.acknowledgment_name)
 
     @property
     def can_check_files(self) -> bool:
-        """Whether any check of a remote file is allowed: a stat request, a listing or a download."""
+        """Whether the contract allows at least one way to check a remote file: `stat`, listing or downloading."""
         return self.existence_check is not ExistenceCheck.NOT_ALLOWED or self.may_read
 
     @property
     def can_fence(self) -> bool:
-        """Whether a later attempt can remove an interrupted attempt's temporary files to prevent their publication."""
+        """Whether the contract makes it possible to fence an interrupted export attempt.
+
+        Fencing removes the attempt's temporary files, so that the attempt cannot publish anything if it
+        resumes. The contract must allow file removal, and it must specify that files are published by renaming.
+        """
         return self.may_remove and self.publishing is Publishing.RENAME
 
     @property

@@ -1,4 +1,7 @@
-"""Drafts of a contract. Each belongs to one user, so a proposal never contains another user's unsubmitted edits."""
+"""Drafts of a contract.
+
+Each draft belongs to one user, so a proposal never contains another user's unsubmitted edits.
+"""
 
 import hashlib
 import json
@@ -23,7 +26,7 @@ GROUPS: Final[tuple[type[Terms], ...]] = (ConnectionTerms, SelectionTerms, FileT
 DEFAULTS: Final = {
     name: "" if info.is_required() else to_jsonable_python(info.default) for name, info in Contract.model_fields.items()
 } | {"host_keys": [], "columns": []}
-"""The JSON of a contract in which nothing has been entered."""
+"""The terms of a blank contract, as JSON."""
 
 _SERVER_TERMS: Final = ("host", "port", "user", "host_keys")
 
@@ -62,9 +65,9 @@ class Draft:
         return hashlib.sha256(content.encode()).hexdigest()
 
     def save(self, terms: Mapping[str, Any]) -> None:
-        """Save the draft, storing only the terms that differ from the contract version it is based on.
+        """Save the draft. Only the terms that differ from the draft's base version of the contract are stored.
 
-        An omitted term is reset to its default.
+        If a term is missing from `terms`, it is reset to its default.
         """
         values = {name: _normalize(name, terms.get(name, default)) for name, default in DEFAULTS.items()}
         changes = {name: value for name, value in values.items() if value != self._base[name]}
@@ -81,17 +84,19 @@ class Draft:
 
 
 def find_problems(terms: Mapping[str, Any]) -> list[tuple[str, str]]:
-    """Return (term name, message) for each validation error in the draft contract.
+    """Return a pair `(term name, error message)` for each validation error in a draft contract.
 
-    Rules that involve several groups of terms are checked only after every group is valid on its own.
+    The contract's terms are divided into groups, and each group is first validated on its own. Rules that span
+    several groups are checked only if all groups are valid.
     """
     return _validate(GROUPS, terms) or _validate([Contract], terms)
 
 
 def make_preview_contract(terms: Mapping[str, Any]) -> Contract:
-    """Build a contract from only the selection and file terms, for use in a preview.
+    """Build a partial contract for previewing an export file.
 
-    Raise ValidationError if those terms are invalid.
+    Only the terms that define the contact selection and the file format are used. Raise ValidationError if they
+    are invalid.
     """
     return Contract.model_construct(**dict(_parse(SelectionTerms, terms)), **dict(_parse(FileTerms, terms)))
 

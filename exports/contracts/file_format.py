@@ -40,7 +40,7 @@ class LineEnd(StrEnum):
 
 
 class LineBreaks(StrEnum):
-    """What replaces line breaks inside a value."""
+    """How line breaks inside a value are written: kept, or replaced by a space or a comma."""
 
     KEEP = "keep"
     SPACE = "space"
@@ -59,17 +59,22 @@ class FileTerms(Terms):
     """How files are named and written."""
 
     file_name: Annotated[str, AfterValidator(checks.check_file_name)] = "contacts-{key}.csv"
-    """Placeholders: {key} (delivery key), {nnn} (sequence number), {yyyy} {yy} {mm} {dd} (date), {hh} {mi} {ss} (time)
-    and {unix}. A name without {key} or a number is reusable, so files are sent one at a time."""
+    """Placeholders: {key} (delivery key), {nnn} (sequence number), {yyyy} {yy} {mm} {dd} (date),
+    {hh} {mi} {ss} (time) and {unix}. If the name has neither {key} nor a sequence number, two files can get
+    the same name. Files are then sent one at a time.
+    """
     time_zone: Annotated[str, AfterValidator(checks.check_time_zone)] = "UTC"
-    """The time zone of the file's date and time, such as Europe/Berlin."""
+    """The time zone for dates and times in the file name, such as Europe/Berlin.
+
+    It also determines the current date for header records, trailer records and date filters.
+    """
 
     delimiter: Delimiter = Delimiter.COMMA
     """The character between columns."""
     encoding: Encoding = Encoding.UTF_8
-    """An export fails if a value cannot be represented in this encoding."""
+    """The file's character encoding. An export fails if a value cannot be represented in this encoding."""
     line_end: LineEnd = Field(LineEnd.LF, title="Line ending")
-    """Windows programs usually expect CRLF."""
+    """The characters that end each line. Windows programs usually expect CRLF."""
     header: bool = Field(default=True, title="Header row")
     """Write the column names above the data."""
     quote_all: bool = Field(default=False, title="Quote every value")
@@ -77,7 +82,10 @@ class FileTerms(Terms):
     unquoted_header: bool = Field(default=False, title="Do not quote the header row")
     """Leave the column names unquoted, even if every value is quoted."""
     line_breaks: LineBreaks = Field(LineBreaks.KEEP, title="Line breaks in values")
-    """Replace line breaks inside values if the partner reads the file line by line."""
+    """Whether line breaks in values are kept or replaced.
+
+    Choose a space or a comma if the partner reads the file line by line.
+    """
     header_record: Record = ""
     """An extra first line, such as HDR|{yyyy}{mm}{dd}. It may also contain {name}, {rows} and {tab}."""
     trailer_record: Record = ""
@@ -86,9 +94,9 @@ class FileTerms(Terms):
     """Put an apostrophe before values that a spreadsheet would run as formulas."""
 
     compression: Compression = Compression.NONE
-    """Give the file name the matching extension, such as .csv.gz or .zip."""
+    """How the file is compressed. The file name needs a matching extension, such as .csv.gz or .zip."""
     pgp_keys: Annotated[str, AfterValidator(check_keys)] = Field("", title="The partner's PGP keys")
-    """Files are encrypted to these public keys. Verify the fingerprint with the partner."""
+    """The public keys used to encrypt files. Verify each key's fingerprint with the partner."""
     signed: bool = Field(default=False, title="Sign with our key")
     """Sign encrypted files, so that the partner can verify their origin."""
 
@@ -107,7 +115,7 @@ class FileTerms(Terms):
         return "{rows" in self.header_record
 
     def find_conflicts(self) -> Iterator[tuple[str, str]]:
-        """Yield conflicts between the file terms."""
+        """Yield a (term name, error message) pair for each conflict in the contract's file format."""
         yield from super().find_conflicts()
         for name in ("header_record", "trailer_record"):
             if missing := checks.find_missing_character(getattr(self, name), self.encoding):

@@ -24,9 +24,10 @@ class ParsedName:
 
 
 def list_parts(pattern: str) -> list[str]:
-    """Return the pattern's placeholders in order.
+    """Return the placeholders of a file name pattern, in order.
 
-    Year and sequence placeholders of any width are returned as `year` and `number`.
+    Both `{yy}` and `{yyyy}` are returned as `year`. A placeholder for the sequence number, such as
+    `{nnn}`, is returned as `number`.
     """
     return [_get_part(placeholder) for placeholder in PLACEHOLDER.findall(pattern)]
 
@@ -52,7 +53,10 @@ def has_full_date(pattern: str) -> bool:
 
 
 def format_name(pattern: str, key: str, local_time: datetime, number: int) -> str:
-    """Return the file name. A number is padded with zeros to the width of its placeholder, and never truncated."""
+    """Fill in the placeholders of a file name pattern, and return the file name.
+
+    `number` is padded with zeros to the width of its placeholder. It is never truncated.
+    """
 
     def format_part(match: re.Match[str]) -> str:
         match _get_part(match[1]):
@@ -69,7 +73,10 @@ def format_name(pattern: str, key: str, local_time: datetime, number: int) -> st
 
 
 def parse_name(pattern: str, name: str) -> ParsedName | None:
-    """Return the values in a file name, or None if the pattern cannot produce that name."""
+    """Extract the delivery key, date and sequence number from a file name.
+
+    Return None if `pattern` cannot produce `name`.
+    """
     match = _match(pattern, name)
     if match is None:
         return None

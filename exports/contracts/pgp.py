@@ -1,7 +1,9 @@
 """Parses and validates OpenPGP keys (RFC 9580).
 
-Validation depends on neither the clock nor installed programs, because it also runs when a stored contract is loaded.
-The encryption backend verifies a key's signatures before it uses the key.
+Keys are validated again every time a stored contract is loaded. Validation therefore must not depend on the
+current time or on installed programs.
+
+A key's signatures are verified later, by the encryption backend, before the key is used.
 """
 
 from collections.abc import Iterator
@@ -154,7 +156,10 @@ def describe_keys(text: str) -> Iterator[str]:
 
 
 def find_expiry(text: str) -> datetime | None:
-    """Return the latest expiry time of the PGP keys, or None if a key is valid beyond EXPIRY_WARNING_PERIOD."""
+    """Return the time at which the last of the PGP keys expires, if that time is near or has passed.
+
+    Return None if at least one key stays valid for longer than EXPIRY_WARNING_PERIOD.
+    """
     last = max((key.expires_at for key in read_keys(text)), default=_NEVER)
     return last if last < datetime.now(UTC) + EXPIRY_WARNING_PERIOD else None
 

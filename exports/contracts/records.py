@@ -8,7 +8,10 @@ _PLACEHOLDER: Final = re.compile(r"\{(?:(?P<part>yyyy|yy|mm|dd|name|tab)|rows(?:
 
 
 def check_record(template: str) -> str:
-    """Validate and return a header or trailer template. Raise ValueError if it has an unknown placeholder."""
+    """Validate the template for a file's header or trailer, and return the template unchanged.
+
+    Raise ValueError if the template has an unknown placeholder.
+    """
     if {"{", "}"} & set(_PLACEHOLDER.sub("", template)):
         raise ValueError("Use only {yyyy}, {yy}, {mm}, {dd}, {name}, {tab}, {rows}, or {rows:9} for nine digits.")
     return template

@@ -17,18 +17,22 @@ MAX_COLUMNS: Final = 200
 
 
 class Condition(ContractPart):
-    """A filter condition that a contact must match to be exported.
+    """A filter condition. Only contacts that match the condition are exported.
 
-    Conditions fail closed: an invalid value never matches, and an empty value matches only the `empty` operator or a
-    condition with `include_empty`.
+    An invalid value never matches. An empty value matches only in two cases: the operator is `empty`, or
+    `include_empty` is set.
     """
 
     field: Line = Field(min_length=1)
-    """The key of a contact field, or `external_id`."""
+    """The contact field to compare. This is either a field's key or the string "external_id"."""
     operator: Operator = Operator.IS
     """The comparison to apply."""
     values: tuple[Line, ...] = Field((), max_length=1_000)
-    """The values to compare with. `empty` and `not_empty` take none, `one_of` one or more, and others exactly one."""
+    """The values to compare the field with.
+
+    The operators `empty` and `not_empty` take no values. `one_of` takes one or more. Every other operator takes
+    exactly one.
+    """
     include_empty: bool = False
     """Also match contacts that have no value in the field."""
 
@@ -46,7 +50,10 @@ class Condition(ContractPart):
 
 
 class ColumnFormat(StrEnum):
-    """How a column's values are written. The `_DIGITS` formats omit the plus sign of an E.164 number."""
+    """The format in which a column's values are written to the export file.
+
+    The formats that end in `_DIGITS` omit the leading plus sign of an E.164 phone number.
+    """
 
     AS_STORED = "as_stored"
     NORMALIZED = "normalized"
@@ -65,16 +72,28 @@ class ColumnFormat(StrEnum):
 
 
 class Column(ContractPart):
-    """One column of the export file. A plain field key is shorthand for a column with default settings."""
+    """One column of the export file.
+
+    As a shorthand, a contract can specify a column by its field key alone, as a string. The column then
+    has the default settings.
+    """
 
     field: Line = ""
-    """The key of a contact field, or `external_id`. Empty for a constant or a change marker."""
+    """The contact field that fills this column: a field key, or `external_id`.
+
+    This is empty for a constant column. It is also empty for a column that shows whether each row was
+    added, changed or removed.
+    """
     header: Line = ""
     """The column's name in the file. Defaults to the field key."""
     format: ColumnFormat = ColumnFormat.AS_STORED
-    """How values are written."""
+    """The format of this column's values in the export file."""
     value: Line = ""
-    """The text of a constant column, or the words to write in place of `true/false` or `added/changed/removed`."""
+    """Custom text for the column.
+
+    In a constant column, every cell contains this text. In a boolean column, it specifies the words to
+    write instead of `true/false`. In a change column, it replaces `added/changed/removed`.
+    """
 
     @property
     def title(self) -> str:
@@ -83,26 +102,31 @@ class Column(ContractPart):
 
     @property
     def has_contact_data(self) -> bool:
-        """Whether the column contains contact data, as opposed to text from the contract."""
+        """Whether the column contains contact data, rather than a constant or a delta file's change marker."""
         return self.format not in (ColumnFormat.CONSTANT, ColumnFormat.CHANGE)
 
     @property
     def words(self) -> list[str]:
-        """The labels that a boolean column or a change marker column writes to the file.
+        """The strings that represent this column's possible values in the export file.
 
-        The order is (true, false) for a boolean column, and (added, changed, removed) for a change marker column.
+        For a boolean column, these are the strings for true and false, in that order. For the `change` column
+        of a delta file, they are the strings for added, changed and removed, in that order.
         """
         return self.value.split("/")
 
     @model_validator(mode="before")
     @classmethod
     def expand_shorthand(cls, value: object) -> object:
-        """Convert a field key to a column with default settings."""
+        """If `value` is a string, treat it as the field key of a column with default settings."""
         return {"field": value} if isinstance(value, str) else value
 
     @model_validator(mode="after")
     def check_field(self) -> Self:
-        """Validate that a column with contact data names a field, and that any other column has a header."""
+        """Validate `field` and `header` against the column's format.
+
+        If the column contains contact data, `field` is required. If the column is a constant or a change
+        marker, `header` is required and `field` must be empty.
+        """
         if self.has_contact_data and not self.field:
             raise ValueError("Choose a field.")
         if not self.has_contact_data and (self.field or not self.header):
@@ -111,7 +135,11 @@ class Column(ContractPart):
 
     @model_validator(mode="after")
     def check_value(self) -> Self:
-        """Validate `value` against the column's format. Some formats require a value, and the others forbid it."""
+        """Validate the column's `value` attribute against its format.
+
+        Boolean and change columns require a `value`. It is optional for a constant column, and must be empty
+        for any other column.
+        """
         match self.format, self.words:
             case ColumnFormat.BOOLEAN, [true, false] if true != false:
                 pass
@@ -134,21 +162,32 @@ class SelectionTerms(Terms):
     columns: tuple[Column, ...] = Field(min_length=1, max_length=MAX_COLUMNS)
     """The columns of the file, in order. No other field is ever sent."""
     only_changes: bool = Field(default=False, title="Send deltas")
-    """Send only contacts that were added, changed or removed since the last delivery. Removals need a change marker
-    column."""
+    """Send only the contacts that were added, changed or removed since the last delivery.
+
+    Removed contacts are sent only if the file has a column that marks the kind of change.
+    """
     key_column: Line = ""
-    """For deltas: the header of the column by which the partner identifies a contact."""
+    """The header of the column that identifies each contact to the partner. Used only for delta files."""
 
     send_empty: bool = Field(default=False, title="Send empty files")
     """Send a file even if no contacts are selected. By default, such an export is held for review."""
     check_size_change: bool = Field(default=True, title="Hold on a large change in size")
-    """Hold an export if it selects less than half or more than twice as many contacts as the last delivery."""
+    """Hold an export if the number of contacts falls by more than half or more than doubles.
+
+    The number of contacts that the contract selects is compared with that of the previous delivery.
+    """
     max_contacts: int | None = Field(None, ge=1, title="Maximum contacts in a file")
     """An export with more contacts than this is held for review. Leave empty for no limit."""
     max_removed_percent: int = Field(20, ge=0, le=100, title="Maximum removals in a delta (%)")
-    """Hold a delta for review if it removes more than this share of the partner's list. 100 turns the check off."""
+    """The largest percentage of the partner's contacts that one delta file may remove without a review.
+
+    If a delta file removes more, its export is put on hold. A value of 100 turns this check off.
+    """
     max_invalid_percent: int = Field(10, ge=0, le=100, title="Maximum invalid values in a column (%)")
-    """Hold an export for review if the share of invalid values exceeds this limit. 100 turns the check off."""
+    """An export is held for review if a column's percentage of invalid values exceeds this limit.
+
+    Enter 100 to turn the check off.
+    """
     max_import_age_hours: int | None = Field(None, ge=1, title="Maximum age of the last import (hours)")
     """Hold an export for review if the last import is older than this. Leave empty for no limit."""
 
@@ -160,11 +199,14 @@ class SelectionTerms(Terms):
 
     @property
     def key_index(self) -> int:
-        """The index in `columns` of the key column, which identifies contacts. Valid only for delta contracts."""
+        """The key column's index in `columns`. Valid only for delta contracts.
+
+        The key column is the column that identifies each contact.
+        """
         return [column.title for column in self.columns].index(self.key_column)
 
     def find_conflicts(self) -> Iterator[tuple[str, str]]:
-        """Yield conflicts between the selection terms."""
+        """Yield `(term name, error message)` for each contract term that conflicts with another term."""
         yield from super().find_conflicts()
         if not any(column.has_contact_data for column in self.columns):
             yield "columns", "Add at least one column with a contact field."

@@ -58,13 +58,13 @@ class Versions:
     def authors(self) -> tuple[str, ...]:
         """The authors of the proposed contract version, newest first.
 
-        This includes the authors of earlier undecided versions on which the proposal is based.
+        A proposal can build on earlier proposals that are still undecided. The authors of those proposals are included.
         """
         return tuple(dict.fromkeys(version.created_by for version in takewhile(self._is_undecided, self.all)))
 
     @property
     def approved(self) -> list[DestinationContract]:
-        """The current and former active contract versions, newest first."""
+        """The active contract version and all previously active versions, newest first."""
         return [
             version
             for version in self.all
@@ -74,8 +74,9 @@ class Versions:
     def redirects_credential(self, terms: Mapping[str, Any]) -> bool:
         """Return whether `terms` would send a stored credential to a different server or account.
 
-        Each credential is tied to the host, port, user and host keys of one contract version. That is the active
-        version if it uses the credential, and otherwise the earliest version that uses the credential.
+        The host, port, user and host keys in `terms` are compared with those of a trusted contract version.
+        If the active version uses the same credential, it is the trusted version. Otherwise, the trusted
+        version is the earliest one that used the credential.
         """
         credential_id = terms.get("credential_id")
         with_credential = [version for version in self.all if version.terms.get("credential_id") == credential_id]
@@ -86,9 +87,10 @@ class Versions:
         return not (is_same_account and set(terms["host_keys"]) <= set(trusted["host_keys"]))
 
     def may_test(self, version: DestinationContract) -> bool:
-        """Return whether a connection test is allowed for a contract version.
+        """Return whether a connection test may be run for a contract version.
 
-        The version must be active or proposed, and must not send a stored credential to a different server or account.
+        The version must be active or proposed. In addition, a stored credential may be sent only to the server and
+        account for which it was stored.
         """
         return version in (self.active, self.proposed) and not self.redirects_credential(version.terms)
 
@@ -97,7 +99,7 @@ class Versions:
 
 
 def load_versions(destination: Destination) -> Versions:
-    """Read all versions of a destination's contract with their decisions, in one query."""
+    """Load all versions of a destination's contract, and each version's approval decision, in one query."""
     rows = DestinationContract.objects.filter(destination_id=destination.id)
     versions = tuple(rows.select_related("decision").order_by("-version"))
     active = next((each for each in versions if each.id == destination.active_contract_id), None)

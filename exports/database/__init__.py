@@ -1,1 +1,4 @@
-"""Database roles, grants, provisioning, session timeouts and recovery from lost responses."""
+"""Database roles, grants, provisioning and session timeouts.
+
+This package also handles writes whose outcome is unknown because the database's response was lost.
+"""

@@ -1,4 +1,7 @@
-"""Compare the database's privileges with `exports.database.grants`, and repair differences (invariants I7 and I10)."""
+"""Finds and repairs differences between the actual and the expected database privileges.
+
+The expected privileges are defined in `exports.database.grants` (invariants I7 and I10).
+"""
 
 from collections.abc import Iterator
 from typing import NamedTuple
@@ -62,10 +65,10 @@ def find_differences(connection: Connection) -> list[str]:
 
 
 def apply_grants(connection: Connection) -> list[str]:
-    """Repair the privileges of the application's roles and PUBLIC, and return the differences found.
+    """Repair the privileges of the application's roles and of PUBLIC. Return the differences that were found.
 
-    The connection must use the table owner's role. Roles and tables that do not exist yet are skipped. Privileges of
-    unrelated roles are reported but not revoked.
+    The connection must use the table owner's role. Roles and tables that do not exist yet are skipped.
+    Privileges held by other roles are reported but not revoked.
     """
     with connection.transaction():
         if not (differences := find_differences(connection)):

@@ -10,18 +10,18 @@ Privileges = dict[str, str]
 """Maps SELECT, INSERT, UPDATE or DELETE to a space-separated list of columns, or to ALL."""
 
 ALL = ""
-"""A marker that replaces a column list to grant a privilege on the whole table, including future columns."""
+"""Used in place of a column list to grant a privilege on the whole table, including future columns."""
 READ: Privileges = {"SELECT": ALL}
 EDIT: Privileges = {"SELECT": ALL, "INSERT": ALL, "UPDATE": ALL, "DELETE": ALL}
 
 
 def insert(columns: str) -> Privileges:
-    """Return the privileges SELECT (on all columns of a table) and INSERT (on the given columns)."""
+    """Return privileges that allow SELECT on all columns of a table, and INSERT on the given columns."""
     return {"SELECT": ALL, "INSERT": columns}
 
 
 def update(columns: str) -> Privileges:
-    """Return the privileges SELECT (on all columns of a table) and UPDATE (on the given columns)."""
+    """Return table privileges that allow SELECT on all columns and UPDATE only on `columns`."""
     return {"SELECT": ALL, "UPDATE": columns}
 
 

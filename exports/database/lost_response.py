@@ -22,26 +22,30 @@ logger = logging.getLogger(__name__)
 TRANSIENT_SQLSTATES = frozenset({"55P03", "57014", "40001", "40P01"})
 """The transient errors: lock_not_available, query_canceled, serialization_failure and deadlock_detected."""
 REREAD_TIMEOUT_SECONDS = 5.0
-"""How long to keep trying to read the result of an unconfirmed write while the database is unreachable."""
+"""How long to keep trying to find out whether a database write was applied.
+
+If the response to a write is lost, a query checks the result. That query is retried while the database is
+unreachable.
+"""
 PAUSE_SECONDS = 0.1
 """The delay before a failed database query is retried."""
 
 
 class Failure(Enum):
-    """What a database error reveals about whether the write was applied."""
+    """The ways in which a database write can fail, classified by whether the write may have been applied."""
 
     NOT_APPLIED = auto()
     """The write was not applied because of a transient error, and can be retried."""
     NO_RESPONSE = auto()
     """The response was lost, so the write may have been applied."""
     ERROR = auto()
-    """The write was not applied, and a retry would fail again, as with a constraint violation."""
+    """The write was not applied, and a retry would also fail. One example is a constraint violation."""
 
 
 def classify_failure(error: Exception, using: str = DEFAULT_DB_ALIAS) -> Failure:
-    """Classify a database error by whether the write may have been applied.
+    """Classify a database error according to whether the write may have been applied.
 
-    The write is known to have failed only if PostgreSQL returned an error and the connection is still open.
+    The write has certainly failed only if PostgreSQL returned an error and the connection is still open.
     """
     cause = error.__cause__
     raw = get_driver_connection(connections[using])

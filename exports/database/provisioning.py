@@ -2,8 +2,9 @@
 
 Provisioning is idempotent, and can run both before and after migrations.
 
-Provisioning cannot be a migration, because the table owner may not create roles. The administrator needs CREATEROLE but
-does not have to be a superuser, so provisioning also works on managed PostgreSQL services.
+Provisioning cannot be a migration, because migrations run as the table owner, which is not allowed to
+create roles. It runs as a database administrator instead. That account needs CREATEROLE but does not
+have to be a superuser, so provisioning also works on managed PostgreSQL services.
 """
 
 import logging
@@ -68,7 +69,7 @@ class ConnectionUrls:
 
     @property
     def passwords(self) -> dict[Role, str]:
-        """The password of each role whose connection string has one."""
+        """The passwords found in the connection strings of the database roles, keyed by role."""
         found = {role: conninfo_to_dict(url).get("password") for role, url in self.role_urls.items()}
         return {role: str(password) for role, password in found.items() if password}
 
@@ -121,10 +122,10 @@ def _connect(url: str, **overrides: Any) -> Connection:
 
 
 def _connect_to_any_database(url: str) -> Connection:
-    """Connect as the database administrator, trying `postgres`, then the database in `url`, then `template1`.
+    """Connect as the database administrator to whichever database is available.
 
-    Several databases are tried, because hosting providers may block `postgres` and the database in `url` may not exist
-    yet.
+    The order is `postgres`, then the database named in `url`, then `template1`. The fallbacks are needed because
+    a hosting provider may block `postgres`, and the database in `url` may not exist yet.
     """
     with suppress(psycopg.OperationalError):
         return _connect(url, dbname="postgres")
@@ -171,9 +172,10 @@ def _check_prerequisites(admin: Connection, urls: ConnectionUrls) -> None:
 
 
 def _check_same_installation(admin: Connection, urls: ConnectionUrls) -> None:
-    """Raise ProvisioningError if the PostgreSQL server already has an installation with different passwords.
+    """Raise ProvisioningError if the PostgreSQL server already hosts an installation that uses different passwords.
 
-    All databases of a server share their roles, so changing the passwords would lock that installation out.
+    Roles are shared by all databases on a server. Setting our passwords would therefore lock out the other
+    installation.
     """
     if not _fetch_value(admin, "SELECT true FROM pg_shdepend WHERE refobjid = to_regrole(%s) LIMIT 1", Role.OWNER):
         return
@@ -221,9 +223,9 @@ def _ensure_schema(owner: Connection, urls: ConnectionUrls) -> list[str]:
 
 
 def _transfer(admin: Connection, target: sql.Composable) -> bool:
-    """Transfer ownership of a database or schema to the table owner's role, and return whether that succeeded.
+    """Try to transfer a database or schema to the role that owns the tables. Return True on success.
 
-    If PostgreSQL denies the transfer, try to grant the role all privileges on the object instead.
+    If PostgreSQL denies the transfer, try to grant that role all privileges on the database or schema instead.
     """
     try:
         admin.execute(sql.SQL("ALTER {} OWNER TO {}").format(target, _OWNER))
@@ -237,9 +239,10 @@ def _transfer(admin: Connection, target: sql.Composable) -> bool:
 
 @contextmanager
 def _as_member_of_owner(admin: Connection) -> Iterator[None]:
-    """Make the database administrator a member of the table owner's role for the duration of the `with` block.
+    """Make the database administrator a member of the owner role for the duration of the `with` block.
 
-    A non-superuser needs this membership to transfer objects to the role.
+    The owner role owns the tables. An administrator who is not a superuser must be a member of this role
+    to transfer database objects to it.
     """
     if _fetch_value(admin, "SELECT rolsuper FROM pg_roles WHERE rolname = current_user"):
         yield

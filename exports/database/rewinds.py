@@ -1,16 +1,18 @@
-"""Detects a database rewind (a loss of committed transactions), and freezes all exports pending a user's review.
+"""Detects a database rewind, and freezes all exports until a user has reviewed the rewind.
 
-Every invariant assumes that a committed transaction stays committed. After a restore, or a failover to a lagging
-replica, a delivered or canceled export can appear as queued again. Four signals reveal a rewind:
+A rewind is a loss of committed transactions, caused by a restore or by a failover to a lagging replica. A
+delivered or canceled export can then appear as queued again. Every invariant assumes that this never happens.
 
-* the system identifier changes when the data is loaded into another cluster;
-* the WAL timeline changes with a promotion or a point-in-time recovery;
-* the OID of `export_jobs` changes when a dump is restored;
-* after a disk snapshot is restored, the time of the last rewind check is older in the database than in Redis, which
-  keeps a copy (the high-water mark).
+Four signals reveal a rewind:
 
-The check runs on every new connection, before the application can use it. Workers repeat it every second to keep the
-mark current.
+* The system identifier changes when the data is loaded into another cluster.
+* The WAL timeline changes with a promotion or a point-in-time recovery.
+* The OID of `export_jobs` changes when a dump is restored.
+* The time of the last check is stored in both the database and Redis (the high-water mark). After a disk
+  snapshot is restored, the database has an older time than Redis.
+
+The check runs on every new connection, before the application can use that connection. Workers repeat the check
+every second to keep the high-water mark current.
 """
 
 import logging
@@ -39,14 +41,15 @@ logger = logging.getLogger(__name__)
 
 MARK_KEY = "exports:high-water-mark"
 REDIS_TIMEOUT_SECONDS = 0.5
-"""The Redis timeout of the rewind check.
+"""The Redis timeout used when checking for a database rewind, such as a restore from backup.
 
-It is short because cancellations and lease renewals wait for the check, even while Redis is down.
+Cancellations and lease renewals wait for this check. The timeout is short so that a Redis outage delays
+them only briefly.
 """
 CHECKED_ROLES = frozenset({Role.API, Role.WORKER, Role.ACKNOWLEDGER})
-"""The database roles whose connections are checked for lost transactions.
+"""The database roles that check for a database rewind, such as a restore from backup.
 
-These are the roles that create exports or connect to partners.
+These roles belong to the processes that create exports or connect to partners.
 """
 
 _CHECK = "SELECT * FROM exports_check_rewind(%(installation_id)s, %(checked_at)s, %(is_mark_read)s, %(is_synchronous)s)"
@@ -54,9 +57,9 @@ _REDIS_ERRORS = (KombuError, RedisError, OSError)
 
 
 class Mark(BaseModel):
-    """The time of the last check for lost database transactions, as stored in Redis (the high-water mark).
+    """A marker in Redis that records when the database was last checked for lost transactions.
 
-    If the mark is empty or was written by another installation, it is not treated as a sign of lost transactions.
+    The check ignores a marker that is empty or that belongs to another installation.
     """
 
     installation_id: UUID | None = None
@@ -64,10 +67,14 @@ class Mark(BaseModel):
 
 
 def check_on_connect(connection: BaseDatabaseWrapper, **_: object) -> None:
-    """Check on each new connection whether the database has lost transactions (receiver of `connection_created`).
+    """Check each new connection for a database rewind (a loss of committed transactions).
 
-    If the check raises an exception, the connection is closed. The check writes to the database, so it always fails on
-    a standby. This ensures that no unchecked connection is open when a standby is promoted.
+    This function receives Django's `connection_created` signal. If the check raises an exception, the
+    connection is closed.
+
+    The check writes to the database, so it always fails on a standby server. As a result, no checked
+    connection to a standby stays open. After the standby is promoted, each process must connect again,
+    and the check runs on the new connection.
     """
     role = get_role_name(connection)
     if connection.alias != DEFAULT_DB_ALIAS or role not in CHECKED_ROLES:
@@ -83,11 +90,15 @@ def check_on_connect(connection: BaseDatabaseWrapper, **_: object) -> None:
 
 
 def check_for_rewind() -> bool:
-    """Freeze all exports if the database has lost committed transactions, and advance the high-water mark.
+    """Check for a database rewind: a restore or failover that lost committed transactions.
 
-    The mark is the time of the last check, as stored in Redis. The mark is read before the database is queried, and
-    written after the commit. Concurrent checks therefore never make the mark newer than the time stored in an intact
-    database.
+    If a rewind is detected, freeze all exports.
+
+    The time of the last check is stored both in the database and in Redis. The value in Redis is called the
+    high-water mark. If the mark is newer than the database's value, the database has been rewound.
+
+    This function reads the mark before it queries the database, and updates the mark only after the commit.
+    Concurrent checks therefore cannot cause a false alarm.
 
     Returns:
         False if the check is incomplete, because Redis is unreachable or the database has not been migrated.
@@ -113,9 +124,9 @@ def check_for_rewind() -> bool:
 
 
 def _read_mark() -> Mark | None:
-    """Read the high-water mark from Redis.
+    """Read the high-water mark from Redis. The mark is the time of the last check for a database rewind.
 
-    Return an empty mark if no valid mark is stored, or None if Redis is unreachable.
+    Return an empty `Mark` if Redis has no valid value. Return None if Redis is unreachable.
     """
     try:
         return Mark.model_validate_json(get_redis_client(_get_channel()).get(MARK_KEY) or "{}")
@@ -136,7 +147,10 @@ def _write_mark(installation_id: UUID, checked_at: datetime) -> None:
 
 @cache
 def _get_channel() -> object:
-    """Return a channel with the broker's TLS and Sentinel settings. Its Redis client is thread-safe and reconnects."""
+    """Return a Redis channel that uses the broker's TLS and Sentinel settings.
+
+    The channel's Redis client is thread-safe and reconnects automatically.
+    """
     timeouts = {"socket_timeout": REDIS_TIMEOUT_SECONDS, "socket_connect_timeout": REDIS_TIMEOUT_SECONDS}
     options = {
         **timeouts,

@@ -1,6 +1,6 @@
-"""Define and repair the attributes and session defaults of the database roles.
+"""Defines the attributes and session defaults of each database role, and restores them if they change.
 
-No role is a member of another, so a process cannot gain privileges with SET ROLE.
+No role is a member of another role, so a process cannot gain privileges with SET ROLE.
 """
 
 from collections.abc import Iterator, Mapping
@@ -110,12 +110,18 @@ WHERE rolname = ANY(%s)
 
 
 def find_differences(connection: Connection) -> list[str]:
-    """Describe each missing role, and each wrong attribute, membership or session default."""
+    """Return a message for each difference between the actual and the expected database roles.
+
+    A role may be missing, or may have a wrong attribute, membership or session default.
+    """
     return [problem for problem, _ in _find_problems(connection)]
 
 
 def repair_roles(connection: Connection, passwords: Mapping[Role, str]) -> list[str]:
-    """Create or repair the roles and return the differences found. Passwords not in `passwords` are unchanged."""
+    """Create or repair the database roles, and return the problems that were found.
+
+    A role's password is changed only if the role is in `passwords`.
+    """
     problems = list(_find_problems(connection))
     for _, repair in problems:
         connection.execute(repair.encode())

@@ -1,7 +1,8 @@
-"""Track, time out and terminate PostgreSQL sessions.
+"""Tracks PostgreSQL sessions, applies timeouts to them and terminates them.
 
-A connection can be lost while a write is waiting for a row lock. Re-reading that row would show no change, although the
-write can still commit later. The old session must therefore be terminated before a re-read is trusted (invariant I6).
+A connection can be lost while a write is waiting for a row lock. The row still looks unchanged, but the
+write could commit later. To find out whether the write was applied, the caller must first terminate the
+session of the lost connection. Only then may the caller read the row again (invariant I6).
 """
 
 from contextlib import closing
@@ -19,9 +20,12 @@ from exports.compat.psycopg_timeout import set_response_timeout
 from exports.sql import execute
 
 RESPONSE_MARGIN_SECONDS = 5.0
-"""How much longer than `statement_timeout` the client waits before it treats a database response as lost."""
+"""The extra time, beyond `statement_timeout`, that the client waits for a database response.
+
+After that, the response is treated as lost.
+"""
 FIRST_QUERY_TIMEOUT_SECONDS = 5.0
-"""The time allowed for a session's first query, which reads `statement_timeout`."""
+"""The timeout of the first query on a new database session. That query reads the `statement_timeout` setting."""
 TERMINATE_TIMEOUT_MS = 2_000
 """How long to wait for a terminated session to exit. This is much shorter than a lease."""
 POOLER_PROBES = 5
@@ -58,10 +62,10 @@ _sessions: WeakKeyDictionary[BaseDatabaseWrapper, DatabaseSession] = WeakKeyDict
 
 
 def prepare_session(connection: BaseDatabaseWrapper, **_: object) -> None:
-    """Identify the PostgreSQL session of a new connection, and set the connection's response timeout.
+    """Record the PostgreSQL session of a new connection, and set the connection's response timeout.
 
-    This is a receiver of `connection_created`. If it fails, the connection is closed, because an unidentified session
-    could not be terminated later.
+    This function is a receiver for the `connection_created` signal. If either step fails, it closes the
+    connection. Without a record of the session, the application could not terminate that session later.
     """
     raw = open_driver_connection(connection)
     try:
@@ -77,21 +81,30 @@ def prepare_session(connection: BaseDatabaseWrapper, **_: object) -> None:
 
 
 def apply_response_timeout(connection: psycopg.Connection, statement_seconds: float) -> None:
-    """Set a response timeout slightly above the server's statement timeout. Zero means no timeout."""
+    """Limit how long `connection` waits for a response from the database.
+
+    The limit is slightly longer than `statement_seconds`, the server's statement timeout. If `statement_seconds`
+    is zero, there is no limit.
+    """
     set_response_timeout(connection, statement_seconds + RESPONSE_MARGIN_SECONDS if statement_seconds else None)
 
 
 def get_session(using: str) -> DatabaseSession | None:
-    """Return the current or most recent session of this thread's connection, or None if it never connected."""
+    """Return the latest PostgreSQL session that this thread opened for the database alias `using`.
+
+    The session may already have ended. Return None if this thread has never connected.
+    """
     return _sessions.get(connections[using])
 
 
 def end_session(old: DatabaseSession | None, using: str) -> bool:
-    """Terminate `old`, a database session whose connection was lost, by using this thread's current connection.
+    """Terminate the database session `old`, after its client connection was lost.
+
+    The request is sent over this thread's current connection.
 
     Returns:
-        True if the old session can no longer commit. False if that is uncertain, because the session did not exit in
-        time or the current connection reached a different server.
+        True if the old session can no longer commit. False if that is uncertain: either the session did not exit
+        in time, or the current connection leads to a different server.
     """
     if old is None:
         return True
@@ -107,10 +120,13 @@ def end_session(old: DatabaseSession | None, using: str) -> bool:
 
 
 def is_transaction_pooler(**parameters: Any) -> bool:
-    """Return whether these libpq parameters connect to a pooler that runs in transaction or statement mode.
+    """Return whether these libpq parameters lead to a connection pooler in transaction or statement mode.
 
-    Such poolers break session settings, session locks and `end_session`. This function opens two connections, starts a
-    transaction on the second while the first is idle, and compares their backend PIDs.
+    Such poolers break session settings, session locks and `end_session`.
+
+    To detect a pooler, this function opens two connections. It starts a transaction on the second connection
+    while the first is idle. A pooler is present if both connections get the same backend PID, or if the first
+    connection's PID changes.
     """
     with (
         closing(psycopg.connect(**parameters, autocommit=True)) as first,

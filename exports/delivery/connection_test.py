@@ -1,7 +1,7 @@
-"""The connection test, which authenticates to a partner's server and tries each file operation on test files.
+"""Tests the connection to a partner's server by signing in and trying each file operation.
 
-The operations are write, stat, read, rename and remove. The test files contain random data and have temporary names,
-which the partner has agreed to ignore.
+The operations are write, stat, read, rename and remove. They use test files that contain random data.
+These files have temporary names, and the partner has agreed to ignore files with such names.
 """
 
 import hashlib
@@ -22,9 +22,9 @@ from exports.sftp.connection import ConnectError
 MAX_TEST_SECONDS = 60.0
 """The time limit for a whole connection test. Testing a nearby server takes less than three seconds."""
 MAX_RESPONSE_SECONDS = 20
-"""The longest that a connection test waits for a server response, even if the contract allows more.
+"""The maximum time to wait for a server response during a connection test.
 
-The limit is short because a user is waiting for the result.
+This limit applies even if the contract has a longer timeout, because a user is waiting for the result.
 """
 FILE_BYTES = 256 * 1024
 """The size of the connection test's file. It is large enough to need pipelined writes, like a real delivery."""
@@ -43,11 +43,13 @@ class _TestAbortedError(Exception):
 def run_connection_test(
     contract: Contract, open_session: Callable[[Contract], SftpSession], save: SaveReport = lambda _: None
 ) -> ConnectionReport:
-    """Test a contract over one connection and return the report. Server errors are reported, not raised.
+    """Test a contract's delivery settings over one SFTP connection, and return a report.
+
+    Server errors are recorded in the report instead of being raised.
 
     Args:
         contract: The contract to test.
-        open_session: Opens an SFTP session to a contract's server, or raises ConnectError.
+        open_session: A function that takes a contract and opens an SFTP session, or raises ConnectError.
         save: Called with the partial report after each step.
     """
     seconds = min(contract.timeout_seconds, MAX_RESPONSE_SECONDS)
@@ -97,7 +99,10 @@ class _TestRun:
         self._change(steps=(*self._report.steps, step))
 
     def finish(self, **found: object) -> ConnectionReport:
-        """Complete and return the connection test's report, adding the findings or the error that ended the test."""
+        """Return the final report of the connection test.
+
+        The keyword arguments are added to the report. They give either the findings or the error that ended the test.
+        """
         self._change(**found)
         return self._report
 
@@ -142,10 +147,13 @@ class _TestRun:
         return session.write(file, io.BytesIO(content), len(content))()
 
     def _check_visibility(self, session: SftpSession) -> bool:
-        """Find out how an uploaded file can be detected on the server, and add the finding to the test report.
+        """Test whether the server shows the uploaded test file, and add the result to the report.
 
-        The file may be visible to an SFTP stat request, visible only in a folder listing, or hidden. Return False if
-        the file is already gone, which means that the partner collected it immediately.
+        There are three possibilities: the file is visible to an SFTP `stat` request, it appears only in a folder
+        listing, or it is hidden.
+
+        Return False if the file is already gone. This means that the partner downloads and removes files as soon as
+        they appear.
         """
         found = self._find(session, self._first, self._temporary_folder)
         if found is Found.ABSENT:
@@ -192,9 +200,10 @@ class _TestRun:
             raise _TestAbortedError(f"{message} The partner has to repair the server.", StepName.READ)
 
     def _rename(self, session: SftpSession) -> bool:
-        """Rename the connection test's file to an unused name.
+        """Test whether the server can rename files, by giving the uploaded test file an unused name.
 
-        Return False if the rename fails or the partner collects the file immediately.
+        Return False if the rename fails. Also return False if the partner immediately downloads and removes the
+        renamed file.
         """
         response = session.rename(self._first, self._renamed, replace=False)
         _check_connection(session)

@@ -1,4 +1,7 @@
-"""Opens SFTP sessions under a contract, and pools them briefly for the next export to the same partner."""
+"""Opens SFTP sessions with the connection settings in a partner's contract.
+
+After use, a session stays in a pool for a short time, so that the next export to the same partner can reuse it.
+"""
 
 import threading
 import time
@@ -81,13 +84,13 @@ def _read_secret(contract: Contract) -> Secret:
 
 
 _pool: Final[defaultdict[UUID, list[SftpSession]]] = defaultdict(list)
-"""The idle sessions of this process, by contract version."""
+"""This process's idle SFTP sessions, keyed by contract version."""
 _pool_lock: Final = threading.Lock()
 
 
 @dataclass(frozen=True)
 class SessionPool:
-    """A pool of SFTP sessions for a partner's server. Sessions are reused only within one contract version."""
+    """A pool of SFTP sessions for a partner's server. Each contract version has its own pool."""
 
     contract_id: UUID
     contract: Contract

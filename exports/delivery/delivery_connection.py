@@ -21,9 +21,10 @@ BACKOFF_SECONDS: Final = (0.0, 1.0, 2.0, 5.0, 10.0, 20.0, 30.0)
 MAX_DISCONNECTED_SECONDS: Final = 600.0
 """How long the partner's server may be unreachable before a delivery is aborted."""
 GRACE_SECONDS: Final = 60.0
-"""Extra time after the delivery deadline for a final check of the remote files.
+"""How long the SFTP connection stays usable after the delivery deadline.
 
-The database does not allow publishing during this time.
+During this period, the worker can still check the remote files. The worker cannot publish a file,
+because the database does not permit publishing after the deadline.
 """
 SHUTDOWN_TIMEOUT_SECONDS: Final = 5.0
 """How long pending SFTP requests may take to finish when the worker shuts down.
@@ -66,19 +67,25 @@ class DeliveryRecorder(Protocol):
         """Store an evidence record about this attempt's delivery."""
 
     def record_intent(self, record: AboutToPublish) -> bool:
-        """Record that the files are about to be published, and return whether publishing is allowed."""
+        """Record that the delivery is about to publish its files, and return whether it may go ahead."""
 
     def confirm_ownership(self) -> bool:
-        """Return whether the attempt that runs this delivery still owns its export."""
+        """Return whether the current export attempt still owns its export."""
 
     def hold(self, cause: HoldCause, message: str) -> None:
-        """Put the partner's other exports on hold."""
+        """Put the partner on hold, so that its other exports wait."""
 
     def hold_unreachable(self, error: Exception) -> None:
-        """Put the partner's other exports on hold until a periodic check finds the partner's server usable again."""
+        """Put the partner on hold because its server is unreachable.
+
+        The partner's other exports wait until a periodic check finds that the server is working again.
+        """
 
     def end_hold(self) -> None:
-        """End the partner's `Refused` hold after a successful delivery."""
+        """End the hold that began when the partner's server refused a delivery (a `Refused` hold).
+
+        Call this after a successful delivery.
+        """
 
 
 class DeliveryConnection:
@@ -103,9 +110,11 @@ class DeliveryConnection:
         return self._session
 
     def open(self, stop: StopSignal) -> SftpSession:
-        """Open an SFTP session for preparing the delivery, before the delivery is authorized.
+        """Open an SFTP session for preparing a delivery. At this point, the delivery is not yet authorized.
 
-        Raise ConnectError if connecting fails, or BuildStoppedError if `stop` is set.
+        Raises:
+            ConnectError: Connecting failed.
+            BuildStoppedError: `stop` was set.
         """
         failpoint("connect.before")
         try:
@@ -143,7 +152,10 @@ class DeliveryConnection:
             self._is_held = True
 
     def back_off(self, error: RetryableError) -> None:
-        """Pause before a retry, longer each time. Raises DeliveryAbortedError at the deadline or on shutdown."""
+        """Pause before a retry. Later retries have longer pauses, up to a maximum.
+
+        Raise DeliveryAbortedError if the delivery's deadline passes or the worker shuts down.
+        """
         pause = BACKOFF_SECONDS[min(self._retries, len(BACKOFF_SECONDS) - 1)]
         self._retries += 1
         self.wait(pause, error.text)
@@ -151,8 +163,8 @@ class DeliveryConnection:
     def wait(self, seconds: float, text: str) -> None:
         """Sleep for `seconds`.
 
-        If the delivery's deadline passes or the worker shuts down first, raise DeliveryAbortedError with the message
-        `text`.
+        The sleep ends early if the delivery's deadline passes or the worker shuts down. DeliveryAbortedError is
+        then raised, with `text` as its message.
         """
         if self._shutdown.wait(max(0.0, min(seconds, self._deadline - time.monotonic()))):
             raise DeliveryAbortedError(NotPublishedReason.SHUTDOWN, text)
@@ -161,7 +173,7 @@ class DeliveryConnection:
 
     @contextmanager
     def publishing(self) -> Iterator[None]:
-        """Keep the session open during the block, even if the worker is shutting down.
+        """Keep the SFTP session open inside the `with` block, even if the worker is shutting down.
 
         Closing the session could lose the server's responses, which prove which files were published.
         """
@@ -178,7 +190,10 @@ class DeliveryConnection:
             self.session.set_deadline(SHUTDOWN_TIMEOUT_SECONDS)
 
     def end_hold(self) -> None:
-        """End the partner's `Refused` hold, if this delivery opened the hold."""
+        """End the hold that this delivery created, if any.
+
+        If the partner's server refuses a request, the delivery puts the partner's other exports on hold.
+        """
         if self._is_held:
             self._recorder.end_hold()
 
@@ -186,8 +201,8 @@ class DeliveryConnection:
         """Run a final clean-up on the partner's server, then return the SFTP session to the pool.
 
         Args:
-            clean_up: Called with the session, if one was ever opened.
-            reconnect: Whether to replace a broken session for the clean-up.
+            clean_up: A function that takes the session. It is not called if no session was ever opened.
+            reconnect: Whether to reconnect before the clean-up if the session is broken.
         """
         has_started = self._deadline > 0
         if reconnect and has_started and self.session.is_broken and not self._shutdown.is_set():

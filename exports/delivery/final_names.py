@@ -32,7 +32,10 @@ from exports.sftp.packets import PERMISSION_DENIED, UNSUPPORTED
 from exports.sftp.upload import Progress
 
 MIN_RENAME_WAIT_SECONDS: Final = 2.0
-"""The minimum wait after a rename gets no response. The server may still be processing the rename."""
+"""The minimum delay before checking the result of a rename request that received no response.
+
+The server may still be processing the request.
+"""
 
 NOT_OBSERVED: Final = StatResult(found=Found.NO_RESPONSE)
 _NOT_SENT: Final = ServerResponse(reply=Reply.NOT_SENT)
@@ -41,9 +44,10 @@ StatResults = dict[str, StatResult]
 
 
 class FinalNames:
-    """Publishes files, either by renaming them or by writing them directly under their final names.
+    """Publishes files on the partner's server under their final names.
 
-    The caller must first store an `AboutToPublish` evidence record.
+    A file is either renamed from its temporary name, or written directly under its final name. The caller
+    must first store an `AboutToPublish` evidence record.
     """
 
     def __init__(
@@ -54,7 +58,11 @@ class FinalNames:
         recorder: DeliveryRecorder,
     ) -> None:
         self.before: StatResults = {}
-        """The stat result of each final file name, taken before any file was published. Set by the caller."""
+        """The state of the partner's server before any file is published.
+
+        The caller sets this attribute. It maps the final name of each file to the result of an SFTP `stat`
+        request for that name.
+        """
         self._contract: Final = contract
         self._directly: Final = contract.publishing is Publishing.DIRECT
         self._connection: Final = connection
@@ -65,11 +73,11 @@ class FinalNames:
 
     @property
     def has_posix_rename(self) -> bool:
-        """Whether the server offers an atomic rename and has not refused it."""
+        """Whether the server advertises the atomic rename extension and has not refused a request to use it."""
         return self._connection.session.has_posix_rename and not self._is_posix_rename_refused
 
     def publish(self, files: Sequence[File], progress: Progress) -> dict[str, ServerResponse]:
-        """Publish files in order, and return the responses by final name.
+        """Publish files in order, and return a mapping from each final file name to the server's response.
 
         Publishing stops at the first failure, so that a control file never appears without its data file.
         """
@@ -84,7 +92,10 @@ class FinalNames:
         return responses
 
     def observe(self, files: Sequence[File], responses: dict[str, ServerResponse]) -> tuple[PublishedFile, ...]:
-        """Stat the files after `publish`, reconnecting if necessary, and return the evidence for each file."""
+        """Check on the server whether the files were published, and return an evidence record for each file.
+
+        Each file is looked up under its temporary name and its final name. This method reconnects if necessary.
+        """
         temporaries: StatResults = {}
         finals: StatResults = {}
         try:
@@ -108,10 +119,10 @@ class FinalNames:
         return self.before[name].found is Found.PRESENT
 
     def _rename(self, file: File, all_files: Sequence[File]) -> ServerResponse:
-        """Rename a temporary file to its final name.
+        """Rename a temporary file to its final file name.
 
-        The atomic posix-rename extension is preferred if the final name is taken or the partner collects files
-        immediately.
+        The atomic `posix-rename` extension is preferred in two cases: when the final file name is already taken, and
+        when the partner downloads and removes files as soon as they appear.
         """
         session = self._connection.session
         is_posix = (self._was_taken(file.expected.name) or self._contract.immediate_pickup) and self.has_posix_rename
@@ -126,7 +137,10 @@ class FinalNames:
         return response
 
     def _write_directly(self, file: File, progress: Progress) -> ServerResponse:
-        """Write a file under its final name. The reply is `NOT_SENT` if the server refused to create the file."""
+        """Upload a file directly under its final file name, and return the server's response.
+
+        If the server refuses to create the file, the response's `reply` is `NOT_SENT`.
+        """
         session = self._connection.session
         opened = session.create(file.expected.name, replace=self._was_taken(file.expected.name))
         if isinstance(opened, ServerResponse):
@@ -137,9 +151,10 @@ class FinalNames:
     def _stat(
         self, session: SftpSession, files: Sequence[File], responses: dict[str, ServerResponse]
     ) -> tuple[StatResults, StatResults]:
-        """Check which files exist on the server, first under their temporary names and then under their final names.
+        """Check which of the files exist on the server, under their temporary and final file names.
 
-        In the opposite order, a rename between the two checks would look like a lost file.
+        The temporary names are checked first. If the order were reversed, a file renamed between the two checks
+        would be found under neither name and would appear to be lost.
         """
         accepted = all(responses.get(file.expected.name, _NOT_SENT).reply is Reply.ACCEPTED for file in files)
         if not accepted:
@@ -159,9 +174,9 @@ class FinalNames:
         return temporaries, finals
 
     def _stat_finals(self, session: SftpSession, files: Sequence[File]) -> StatResults:
-        """Check which files exist on the server under their final names.
+        """Check which of `files` exist on the server under their final file names.
 
-        A file is also hashed if its size alone cannot prove that it is the file that was sent.
+        The result also includes a remote file's hash if the size alone cannot prove that we uploaded the file.
         """
         pending_session, wait = self._pending_stat or (None, None)
         self._pending_stat = None

@@ -21,11 +21,14 @@ class PartnerRefusedError(ExportError):
 
 @dataclass(frozen=True)
 class EarlierFile:
-    """A temporary file or trash folder left by an earlier attempt.
+    """A temporary file or trash folder that an earlier export attempt left on the partner's server.
 
-    Until the monotonic time `harmless_at`, that attempt could still publish the temporary file or move a file into the
-    trash folder. `folder` is the remote folder that contains the file or trash folder, or None if the current delivery
-    cannot remove anything there.
+    The earlier attempt may still be running. It could then publish the temporary file, or move a file into the
+    trash folder.
+
+    Attributes:
+        folder: The parent folder on the server, or None if the current delivery cannot remove anything there.
+        harmless_at: The monotonic time after which the earlier attempt can no longer publish or move a file.
     """
 
     name: str
@@ -42,12 +45,13 @@ class EarlierFile:
 def remove_earlier_files(
     session: SftpSession, contract: Contract, files: Sequence[EarlierFile], stop: StopSignal
 ) -> None:
-    """Remove the temporary files of earlier attempts, so that those attempts cannot publish (invariants I8 and I12).
+    """Remove the temporary files that earlier export attempts left on the server.
 
-    If a file cannot be removed, wait until the deadline of the attempt that created it has passed.
+    Removing a temporary file prevents the earlier attempt from publishing it (invariants I8 and I12). If a
+    file cannot be removed, wait until the earlier attempt's delivery deadline has passed.
 
     Raises:
-        BuildStoppedError: `stop` was set during a wait.
+        BuildStoppedError: The `stop` signal was set while this function was waiting.
     """
     for file in files:
         if contract.may_remove and (file.remove(session) or session.is_broken):
@@ -57,10 +61,13 @@ def remove_earlier_files(
 
 
 def require_visibility(contract: Contract, results: Collection[StatResult]) -> None:
-    """Raise PartnerRefusedError if the delivery folder cannot be checked as the contract requires.
+    """Check that the `stat` results from the partner's delivery folder allow a safe delivery.
 
-    A failed stat request is always an error. A server that hides its files causes an error only if the contract reuses
-    file names, or relies on finding the file as proof of delivery.
+    Raise PartnerRefusedError in any of these cases:
+
+    - A `stat` request failed.
+    - The server hides its files, and the contract reuses file names.
+    - The server hides its files, and the contract allows no proof of delivery other than finding the file.
     """
     for result in results:
         if result.found is Found.NO_RESPONSE:

@@ -1,11 +1,11 @@
 """Delivers the files of one export attempt to the partner's server.
 
-The files are uploaded under temporary names and verified. The attempt then records that it is about to publish them,
-and renames them.
+The worker uploads the files under temporary names and verifies them. It then records that it is about
+to publish the files. Finally, it publishes each file by renaming it.
 
-Repeating a rename cannot publish a file twice, because a successful rename removes the temporary name. Checking for
-that name therefore shows whether the rename happened. If the connection breaks, the delivery continues over a new
-connection.
+After a successful rename, the temporary file no longer exists. A repeated rename therefore cannot
+publish the file twice, and the worker can detect a successful rename by looking for the temporary
+file. If the connection breaks, the delivery continues over a new connection.
 """
 
 import time
@@ -67,7 +67,7 @@ from exports.states import HoldCause
 from exports.stop_signal import StopSignal
 
 MAX_PREPARE_TRIES: Final = 5
-"""The maximum number of SFTP connections that an attempt tries while preparing a delivery.
+"""The maximum number of SFTP connections that an export attempt may open while preparing a delivery.
 
 If all of them break, the attempt releases its lease.
 """
@@ -103,17 +103,25 @@ class PartnerDelivery:
         self._published_at = 0.0
         self._last_error: RetryableError | None = None
         self.last_evidence: Published | None = None
-        """The evidence that all files were delivered. The caller stores it together with the outcome."""
+        """The final record of delivery evidence. It shows that all files were delivered.
+
+        The caller saves this record together with the export's outcome.
+        """
 
     def prepare(self, stop: StopSignal, earlier: Sequence[EarlierFile] = ()) -> Verdict | None:
         """Prepare the partner's server for the delivery, without sending any contact data.
 
-        This prevents earlier attempts from publishing, checks whether the final file names are in use, and creates an
-        empty temporary file.
+        The steps are:
+
+        1. Prevent earlier export attempts from publishing their files.
+        2. Check whether the final file names are already in use.
+        3. Create an empty temporary file.
 
         Returns:
-            None if the delivery may proceed, and otherwise a verdict. The delivery cannot proceed if a final name is
-            taken, or if this export replaces an export whose file turns out to have arrived.
+            None if the delivery may proceed. Otherwise, a verdict with one of these reasons:
+
+            - A final file name is already in use.
+            - This export is a replacement, but the export that it replaces was delivered after all.
 
         Raises:
             ConnectError: There is no stable connection.
@@ -138,11 +146,16 @@ class PartnerDelivery:
         raise ConnectError(ConnectFailure.NO_RESPONSE, f"{self._contract.host} repeatedly drops the connection.")
 
     def advance(self) -> Verdict | None:
-        """Try once to upload, verify and publish the remaining files. Call only after authorization.
+        """Try once to upload, verify and publish the remaining files.
+
+        The delivery must already be authorized. If the previous call ended with a retryable error, this
+        method first waits briefly.
 
         Returns:
-            The verdict, which the caller must record together with `last_evidence`. None means that this try failed and
-            the caller must call again. The next call pauses first, and may come from another thread.
+            The verdict on the delivery. The caller must record it together with `last_evidence`.
+
+            None if a retryable error occurred. The caller must then call this method again, and may do so
+            from another thread.
         """
         try:
             if self._last_error is None:
@@ -164,9 +177,9 @@ class PartnerDelivery:
         return evaluate(self._case, Evaluator.ATTEMPT)
 
     def run(self, between_tries: Callable[[], None] = lambda: None) -> Verdict:
-        """Call `advance` repeatedly until it returns a verdict on the delivery.
+        """Call `advance()` repeatedly until it returns a verdict on the delivery.
 
-        This takes no longer than the contract's delivery deadline.
+        The time limit is the contract's delivery deadline plus `GRACE_SECONDS`.
         """
         while (verdict := self.advance()) is None:
             between_tries()
@@ -177,9 +190,10 @@ class PartnerDelivery:
         self._connection.request_shutdown()
 
     def close(self) -> None:
-        """Remove leftover temporary files and return the session to the pool.
+        """Remove leftover temporary files, and return the SFTP session to the pool.
 
-        If the delivery opened a `Refused` hold and then succeeded, also end that hold.
+        A delivery can put the partner on a `Refused` hold when the server refuses a request. If this delivery
+        did so and later succeeded, also end the hold.
         """
         if self.last_evidence is not None:
             self._connection.end_hold()
@@ -208,9 +222,10 @@ class PartnerDelivery:
         return evaluate(self._case, Evaluator.ATTEMPT)
 
     def _hash_existing_file(self, session: SftpSession, observed: dict[str, StatResult]) -> None:
-        """If the partner's server already has a file with the same name as the data file, compute that file's hash.
+        """If the data file's name is already taken on the server, hash the existing file.
 
-        If this export replaces an earlier export, the hash shows whether the earlier export delivered that file.
+        The hash is added to `observed`. For a replacement export, the hash shows whether the existing file came from
+        the original export.
         """
         data = self._case.files[0].name
         if data in observed and observed[data].found is Found.PRESENT:
@@ -219,7 +234,10 @@ class PartnerDelivery:
     # After authorization
 
     def _publish(self) -> bool:
-        """Publish the remaining files, and return whether the caller should try again immediately."""
+        """Try once to publish the files that are still unpublished.
+
+        Return True if the caller should try again immediately.
+        """
         files = self._unpublished
         before = self._complete(self._connection.connect())
         if not self._finals.before:
@@ -247,7 +265,10 @@ class PartnerDelivery:
         return self._may_retry(remaining, results)
 
     def _complete(self, session: SftpSession) -> dict[str, StatResult]:
-        """Finish all uploads, then check whether each file's final name is in use and return the stat results."""
+        """Finish all uploads, then check whether each final file name is already taken on the server.
+
+        Return a dict that maps each file name to a `StatResult`.
+        """
         files = self._unpublished
         if self._directly:
             observed = session.stat_many([file.expected.name for file in files])
@@ -263,9 +284,10 @@ class PartnerDelivery:
         return observed
 
     def _remove_old_control_files(self, session: SftpSession, observed: dict[str, StatResult]) -> dict[str, StatResult]:
-        """Remove the control files that an earlier delivery left on the server, in reverse order of publishing.
+        """Remove the control files that an earlier delivery left on the server.
 
-        Return an `ABSENT` stat result for each removed file.
+        The file that is published last is removed first. Return a dict that maps the name of each removed file
+        to `StatResult(found=Found.ABSENT)`.
         """
         names = [file.name for file in reversed(self._case.files[1:]) if observed[file.name].found is Found.PRESENT]
         for name in names:
@@ -294,7 +316,10 @@ class PartnerDelivery:
         failpoint("delivery.after_intent")
 
     def _list_remaining(self) -> list[Facts]:
-        """Return the `Facts` of each file that still has to be published, and stop tracking the delivered files."""
+        """Return the `Facts` about each file that is not yet delivered.
+
+        As a side effect, delivered files are removed from the list of files to publish.
+        """
         known = [(file, read_facts(self._case, file.expected)) for file in self._unpublished]
         remaining = [
             (file, facts) for file, facts in known if apply_rules(facts).conclusion is not Conclusion.COMPLETED
@@ -303,9 +328,9 @@ class PartnerDelivery:
         return [facts for _, facts in remaining]
 
     def _may_retry(self, remaining: Sequence[Facts], results: Sequence[PublishedFile]) -> bool:
-        """Return whether it is safe to retry publishing the remaining files.
+        """Return whether it is safe to retry publishing the files in `remaining`.
 
-        A request that the server has accepted is never repeated.
+        It is never safe to repeat a request that the server has accepted.
         """
         if not all(map(is_unpublished, remaining)):
             return False
@@ -334,16 +359,16 @@ class PartnerDelivery:
     def _record_end(self, reason: NotPublishedReason, text: str) -> None:
         """Record why the delivery was aborted.
 
-        If the attempt has already recorded `AboutToPublish`, a file may have arrived, so `Interrupted` is recorded.
-        Otherwise `NotPublished` is recorded.
+        Normally, this adds a `NotPublished` record. If the attempt has already recorded `AboutToPublish`, a file may
+        have reached the partner, so an `Interrupted` record is added instead.
         """
         is_announced = any(isinstance(each, AboutToPublish) for each in self._case.evidence)
         self._record(Interrupted(step=reason, text=text) if is_announced else NotPublished(reason=reason, text=text))
 
     def _record_collected_on_close(self) -> None:
-        """Record that the partner picked up a file while the file still had its temporary name.
+        """Record that the partner took a file too early, while the file still had its temporary name.
 
-        The partner's exports are paused until a user intervenes.
+        The partner's exports are then paused until a user intervenes.
         """
         collected_as = self._unpublished[0].temporary
         message = (

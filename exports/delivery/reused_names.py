@@ -1,6 +1,7 @@
-"""Handles files left on the partner's server by an earlier delivery that had the same file name.
+"""Handles the reuse of a file name from an earlier delivery.
 
-These include the partner's acknowledgment and rejection files.
+The files from that delivery may still be on the partner's server. The partner's acknowledgment or
+rejection files may also still be there.
 """
 
 from uuid import UUID
@@ -14,16 +15,21 @@ from exports.sftp.packets import NO_SUCH_FILE
 
 
 def stat_final_names(session: SftpSession, contract: Contract, name: str) -> set[Found]:
-    """Check whether the data file `name` and its control files exist on the server. Return the distinct results."""
+    """Check whether the data file `name` and its control files exist on the partner's server.
+
+    Return the set of results. For example, `{Found.ABSENT}` means that none of the files exists.
+    """
     names = [name, *(control.get_name(name) for control in contract.control_files)]
     return {result.found for result in session.stat_many(names).values()}
 
 
 def find_existing_responses(session: SftpSession, contract: Contract, name: str) -> dict[str, StatResult]:
-    """Return existing acknowledgment and rejection files for the data file `name`, keyed by path.
+    """Return the acknowledgment and rejection files that already exist for the data file `name`.
 
-    Call this before publishing. If the contract reuses file names, earlier deliveries are likely to have left such
-    files, so a file that cannot be checked is assumed to exist.
+    The result is keyed by path. Call this function before publishing the data file.
+
+    Some servers do not reveal whether a file exists. In that case, if the contract reuses file names, the
+    acknowledgment or rejection file is assumed to exist, because an earlier delivery probably left one.
 
     Raises:
         RetryableError: The connection was lost.
@@ -47,14 +53,20 @@ def make_trash_name(contract: Contract, attempt_id: UUID) -> str:
 def remove_control_file(
     session: SftpSession, contract: Contract, name: str, attempt_id: UUID, recorder: DeliveryRecorder
 ) -> None:
-    """Remove an earlier delivery's control file by moving it to a trash folder (invariant I12).
+    """Remove an earlier delivery's control file from the partner's server (invariant I12).
 
-    SFTP has no conditional removal, so a frozen worker could resume and remove a later export's file. To prevent that,
-    the attempt creates a trash folder, confirms that it still owns the export, and moves the file into that folder. A
-    later export removes the folder before it publishes, so a worker that resumes afterwards can no longer move a file.
+    Removing the file directly is unsafe. This worker could freeze, resume much later, and remove a file
+    that belongs to a newer export. SFTP has no conditional removal, so this function uses a trash folder:
+
+    1. Create the trash folder.
+    2. Confirm that this attempt still owns the export.
+    3. Move the control file into the trash folder.
+
+    A newer export deletes the trash folder before it publishes its own files. If the frozen worker then
+    resumes, step 3 fails.
 
     Raises:
-        RetryableError: A request failed.
+        RetryableError: An SFTP request failed.
         DeliveryAbortedError: The attempt no longer owns the export.
     """
     trash = make_trash_name(contract, attempt_id)

@@ -1,7 +1,8 @@
-"""An authenticated SFTP session with a partner's server. Its operations return evidence records.
+"""An authenticated SFTP session with a partner's server. Each operation returns its result as evidence.
 
-Server and network errors are returned, not raised. Once `is_broken` is true, every request results in `NO_RESPONSE`,
-and the caller must open a new session. Only `set_deadline` and `close_if_overdue` may be called from another thread.
+Server and network errors are returned, not raised. Once `is_broken` is true, the result of every
+request is `NO_RESPONSE`, and the caller must open a new session. Only `set_deadline` and
+`close_if_overdue` may be called from another thread.
 """
 
 import time
@@ -42,7 +43,10 @@ class OpenFile:
 
 
 class SftpSession:
-    """File operations at a partner's server. An empty `folder` argument means the contract's delivery folder."""
+    """An SFTP session for file operations on a partner's server.
+
+    In every method, an empty `folder` argument means the contract's delivery folder.
+    """
 
     def __init__(self, contract: Contract, connection: SftpConnection) -> None:
         self.server: Final = connection.server_version
@@ -70,34 +74,48 @@ class SftpSession:
         return POSIX_RENAME in self._channel.extensions
 
     def inspect(self, name: str, folder: str = "") -> StatResult:
-        """Return a remote file's stat result, including the file's SHA-256 if the contract allows reading files."""
+        """Return the `StatResult` for a remote file.
+
+        The result includes the file's SHA-256 hash if the contract allows reading files.
+        """
         return self.add_hash(name, self.stat_many([name], folder)[name], folder)
 
     def stat(self, name: str, folder: str = "") -> StatResult:
-        """Check one remote file with an SFTP stat request, even if the contract specifies another method."""
+        """Check whether a remote file exists, using an SFTP stat request.
+
+        This ignores the contract, which may specify another method such as listing the folder.
+        """
         return self._begin_stat(self._path(name, folder))()
 
     def add_hash(
         self, name: str, observed: StatResult, folder: str = "", opened: Callable[[], bytes] | None = None
     ) -> StatResult:
-        """Add a file's SHA-256 to its stat result, if the contract allows reading.
+        """Add a file's SHA-256 to its stat result, if the contract allows files on the server to be read.
 
         Args:
             name: The file name.
             observed: The file's stat result.
             folder: The file's folder.
-            opened: The pending handle from `open_early`, if any.
+            opened: The function that `open_early` returned for this file, if any. It waits for the handle.
         """
         if not self._contract.may_read or not observed.is_file or observed.found not in (Found.PRESENT, Found.HIDDEN):
             return observed
         return self._read_content(self._path(name, folder), observed, opened)
 
     def open_early(self, names: Sequence[str], folder: str = "") -> dict[str, Callable[[], bytes]]:
-        """Start opening files for reading. For each name, return a function that waits for the file's handle.
+        """Send requests to open files for reading, without waiting for the server's responses.
 
-        Opening the files early saves a round trip, because the requests are sent together with the stat requests. Files
-        are opened only if the contract allows reading and uses stat requests, and the server processes requests in
-        order.
+        The requests are sent together with the caller's `stat` requests, which saves a round trip.
+
+        Files are opened only if all of these conditions are met:
+
+        - The contract allows reading.
+        - The contract specifies `stat` as its existence check.
+        - The server processes requests in order.
+
+        Returns:
+            A dictionary that maps each file name to a function. The function waits for the file's handle. The
+            dictionary is empty if a condition is not met.
         """
         if not (
             self._contract.may_read
@@ -108,9 +126,9 @@ class SftpSession:
         return {name: self._requests.begin_open(self._path(name, folder)) for name in names}
 
     def close_unread(self, opened: Iterable[Callable[[], bytes]]) -> None:
-        """Close the unused file handles that `open_early` returned.
+        """Close every remote file that was opened by `open_early` but never read.
 
-        While a handle is open, the file occupies disk space on the server, even after it has been removed.
+        An open file occupies disk space on the server, even after it has been removed.
         """
         for wait in opened:
             with suppress(StatusError, ConnectionLostError):
@@ -119,7 +137,8 @@ class SftpSession:
     def stat_many(self, names: Sequence[str], folder: str = "") -> dict[str, StatResult]:
         """Check whether several remote files exist, and return the results by file name.
 
-        The contract specifies the method of checking. A file counts as absent only if its folder exists.
+        The contract specifies how to check, for example by listing the folder. If the folder itself is missing,
+        the result for each file is `NO_RESPONSE` rather than `ABSENT`.
         """
         match self._contract.existence_check:
             case ExistenceCheck.STAT:
@@ -133,9 +152,9 @@ class SftpSession:
                 return self._probe_hidden(dict.fromkeys(names, _NOT_ALLOWED), folder)
 
     def begin_stat_many(self, names: Sequence[str], folder: str = "") -> Callable[[], dict[str, StatResult]]:
-        """Start checking whether several remote files exist, and return a function that waits for the results.
+        """Start checking whether several remote files exist. Return a function that waits for the results.
 
-        The server processes the checks after all pending requests.
+        The checks run only after the server has handled all earlier requests of this session.
         """
         if self._contract.existence_check is not ExistenceCheck.STAT:
             return lambda: self.stat_many(names, folder)
@@ -149,15 +168,19 @@ class SftpSession:
         return collect
 
     def list_names(self, folder: str = "") -> dict[str, StatResult] | None:
-        """List a remote folder, and return the stat result of each file by name, or None if the listing fails.
+        """List a remote folder, and return a dict that maps each file name to its `StatResult`.
 
-        Names that contain non-ASCII characters are omitted.
+        Names that contain non-ASCII characters are omitted. Return None if the folder cannot be listed.
         """
         listed = self._list(folder)
         return None if isinstance(listed, StatResult) else listed
 
     def read(self, name: str, folder: str, max_bytes: int) -> bytes | None:
-        """Return a file's content, or None if reading is not allowed, fails, or exceeds `max_bytes`."""
+        """Return the content of a remote file.
+
+        Return None if the contract does not allow reading, the download fails, or the file is larger than
+        `max_bytes`.
+        """
         if not self._contract.may_read:
             return None
         with suppress(StatusError, ConnectionLostError):
@@ -179,16 +202,19 @@ class SftpSession:
     def create_unused(self, name: str, folder: str) -> OpenFile | ServerResponse:
         """Create an empty remote file and keep it open.
 
-        The caller must choose a name that no other file has, such as a new temporary name.
+        The caller must make sure that `name` is not in use, for example by generating a new temporary name.
         """
         return self._begin_create(name, folder, OPEN_WRITE_UNUSED)()
 
     def stat_and_create(
         self, finals: Sequence[str], temporary: str
     ) -> tuple[dict[str, StatResult], OpenFile | ServerResponse]:
-        """Check whether the remote files named in `finals` exist, and create the empty remote file `temporary`.
+        """Check whether each file in `finals` exists on the server, and create an empty temporary file.
 
-        If the contract specifies SFTP stat requests for checking files, both steps share one network round trip.
+        `finals` contains final file names. `temporary` is the name of the file to create.
+
+        If the contract specifies SFTP stat requests for existence checks, both steps share one network round
+        trip.
         """
         if self._contract.existence_check is not ExistenceCheck.STAT:
             return self.stat_many(finals), self.create_unused(temporary, self._contract.temporary_folder)
@@ -203,13 +229,14 @@ class SftpSession:
     def write(
         self, file: OpenFile, source: BinaryIO, size: int, progress: Progress = lambda _: None
     ) -> Callable[[], ServerResponse]:
-        """Write all `size` bytes of `source`, fsync if the server supports it, and close the file.
+        """Write all `size` bytes of `source`, fsync if the server supports it, and close the remote file.
 
         Returns:
-            A function that waits for all responses, and returns the first failure or else `ACCEPTED`.
+            A function that waits for the server's responses to these requests. Its result is the first failure,
+            or `ACCEPTED` if every request succeeded.
 
         Raises:
-            OSError: The local source is unreadable or has a different size.
+            OSError: `source` cannot be read, or its length differs from `size`.
         """
         steps = [begin_write(self._channel, file.handle, source, size, progress)]
         if FSYNC in self._channel.extensions:
@@ -227,12 +254,19 @@ class SftpSession:
         _to_response(self._requests.begin_close(file.handle))
 
     def put(self, name: str, folder: str, source: BinaryIO, size: int, *, replace: bool = False) -> ServerResponse:
-        """Create, write and close a small file. Return the first failure, or else `ACCEPTED`."""
+        """Create, write and close a small file on the SFTP server.
+
+        If a step fails, return the server's response for the first failure. Otherwise, return an `ACCEPTED`
+        response.
+        """
         file = self.create(name, folder, replace=replace)
         return file if isinstance(file, ServerResponse) else self.write(file, source, size)()
 
     def rename(self, temporary: str, final: str, *, replace: bool) -> ServerResponse:
-        """Rename a temporary file to its final name. If `replace` is true, use posix-rename where available."""
+        """Rename a temporary file to its final file name.
+
+        If `replace` is true, use the `posix-rename` extension when the server supports it.
+        """
         return self.begin_rename(temporary, final, replace=replace)()
 
     def begin_rename(self, temporary: str, final: str, *, replace: bool) -> Callable[[], ServerResponse]:
@@ -249,7 +283,7 @@ class SftpSession:
         return _ACCEPTED if response.code == NO_SUCH_FILE else response
 
     def create_trash(self, trash: str, folder: str) -> ServerResponse:
-        """Create a remote subfolder named `trash`, into which one discarded file can be moved."""
+        """Create the subfolder `trash` on the partner's server. An unwanted file can then be moved into it."""
         return _to_response(lambda: self._requests.mkdir(self._path(trash, folder)))
 
     def move_to_trash(self, name: str, trash: str, folder: str) -> ServerResponse:
@@ -266,9 +300,9 @@ class SftpSession:
         return _ACCEPTED if response.code == NO_SUCH_FILE else response
 
     def set_deadline(self, seconds: float) -> None:
-        """Schedule the connection to be closed after `seconds`, even if a request is then in progress.
+        """Set a deadline `seconds` from now, replacing any previous deadline.
 
-        This replaces the previous deadline.
+        At the deadline, the SFTP connection is closed, even if a request is in progress.
         """
         self._deadline = time.monotonic() + seconds
 
@@ -281,7 +315,8 @@ class SftpSession:
     def flush(self) -> None:
         """Send the buffered SFTP requests without waiting for their responses.
 
-        For example, the request that closes a downloaded file may still be in the buffer.
+        Some requests may stay in the buffer until it is flushed, such as the request to close a
+        downloaded file.
         """
         with suppress(ConnectionLostError):  # Reported by `is_broken`.
             self._channel.flush()
@@ -310,9 +345,9 @@ class SftpSession:
         return create
 
     def _probe_hidden(self, observed: dict[str, StatResult], folder: str) -> dict[str, StatResult]:
-        """Try to open each file whose stat result is `HIDDEN`, to find out whether the file exists.
+        """Try to open each file whose `stat` result is `HIDDEN`, to find out whether the file exists.
 
-        Nothing is opened unless the contract allows reading.
+        If the contract does not allow reading files, return `observed` unchanged.
         """
         if not self._contract.may_read:
             return observed
@@ -329,9 +364,11 @@ class SftpSession:
         return StatResult(found=Found.PRESENT)
 
     def _check_folder(self, observed: dict[str, StatResult], folder: str) -> dict[str, StatResult]:
-        """Return the stat results, changing `ABSENT` to `NO_RESPONSE` if the whole remote folder is missing.
+        """Check that the remote folder exists before trusting a stat result of `ABSENT`.
 
-        A missing folder, as on an unmounted disk, does not prove that the files are gone.
+        If the whole folder is missing, for example because a disk is not mounted, its files may still exist.
+        In that case, return a copy of `observed` with each `ABSENT` changed to `NO_RESPONSE`. Otherwise, return
+        `observed` unchanged.
         """
         found = {each.found for each in observed.values()}
         if Found.ABSENT not in found or Found.PRESENT in found:
@@ -343,9 +380,9 @@ class SftpSession:
         return {name: missing if each.found is Found.ABSENT else each for name, each in observed.items()}
 
     def _list(self, folder: str) -> dict[str, StatResult] | StatResult:
-        """List a remote folder, and return the stat result of each file by name.
+        """List a folder on the SFTP server, and return a dict that maps each file name to its `StatResult`.
 
-        If the listing fails, return a single stat result that describes the failure.
+        If the listing fails, return a single `StatResult` that describes the failure.
         """
         try:
             found = self._requests.list_names(folder or self._contract.folder)
@@ -359,7 +396,11 @@ class SftpSession:
         return {name.decode(): _describe(each) for name, each in found.items() if name.isascii()}
 
     def _read_content(self, path: str, observed: StatResult, opened: Callable[[], bytes] | None) -> StatResult:
-        """Add a file's hash to its stat result. A successful read also proves that a hidden file exists."""
+        """Add the remote file's hash to the stat result in `observed`, and return the new result.
+
+        The hash is added only if the file can be read. Some servers hide files from stat requests. If a
+        hidden file can be read, it is reported as present.
+        """
         try:
             digest = self._query_hash(path)
             if digest is None:
@@ -389,10 +430,10 @@ _open_sessions: Final[set[SftpSession]] = set()
 
 @cache
 def _watch_deadlines() -> PeriodicThread:
-    """Start the thread that closes SFTP sessions whose deadline has passed.
+    """Start the thread that closes SFTP sessions when their deadlines pass.
 
-    All sessions share the thread, because starting a timer for each deadline would cost as much time as a whole SFTP
-    request.
+    All sessions share this thread. A separate timer for each deadline would be too slow, because starting a
+    timer takes as long as an SFTP request.
     """
     return PeriodicThread("partner-deadlines", _close_overdue, DEADLINE_POLL_SECONDS).start()
 

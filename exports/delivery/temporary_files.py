@@ -33,15 +33,20 @@ STAT_INTERVAL_SECONDS: Final = 0.5
 
 
 class CollectedOnCloseError(Exception):
-    """Raised if the partner picks up each file as soon as its upload ends, even if the file has a temporary name."""
+    """The partner took a file too early, while the file still had its temporary name.
+
+    Such a partner picks up every file as soon as its upload ends.
+    """
 
 
 @dataclass
 class File:
-    """One file of a delivery, and the state of its upload.
+    """One file to deliver, and the state of its upload.
 
-    `open` opens the local content or raises OSError. `is_checked` is set once the upload has been verified. A verified
-    file is never uploaded again: if its temporary name disappears, the file must have been published.
+    Attributes:
+        open: A function that opens the local content. It can raise OSError.
+        is_checked: Whether the upload has been verified. A verified file is never uploaded again. If the
+            temporary file later disappears from the server, the file is assumed to have been published.
     """
 
     expected: ExpectedFile
@@ -80,10 +85,13 @@ class TemporaryFiles:
     def create_first(
         self, session: SftpSession, files: Sequence[File]
     ) -> tuple[dict[str, StatResult], ServerResponse | None]:
-        """Create an empty temporary file on the server for the data file.
+        """Create an empty temporary file on the server. The data file is later uploaded into it.
 
-        Return a pair: the stat result of each final file name, and the server's response if the creation failed
-        (otherwise None).
+        Also send a `stat` request for the final name of each file in `files`.
+
+        Returns:
+            A pair. The first item maps each final name to the result of its `stat` request. The second item is
+            the server's error response, or None if the temporary file was created.
         """
         file = files[0]
         file.temporary = self._allocate_name(file)
@@ -94,11 +102,14 @@ class TemporaryFiles:
         return observed, None
 
     def complete(self, session: SftpSession, files: Sequence[File], progress: Progress) -> dict[str, StatResult]:
-        """Upload and verify the unfinished files, and return a stat result for each file's final name.
+        """Upload and verify each file that is not yet complete on the server.
+
+        Returns:
+            The result of a stat request for each final file name, which shows whether that name is in use.
 
         Raises:
             RetryableError: A request failed, or an upload is damaged.
-            CollectedOnCloseError: The partner collected a temporary file.
+            CollectedOnCloseError: The partner downloaded and removed a temporary file.
             OSError: A local file is unreadable.
         """
         opened: dict[str, Callable[[], bytes]] = {}
@@ -121,10 +132,12 @@ class TemporaryFiles:
         progress: Progress,
         opened: dict[str, Callable[[], bytes]],
     ) -> dict[str, StatResult]:
-        """Upload the remaining files, and return the stat results of their temporary and final names.
+        """Upload the files that are not yet written, then stat each file's temporary name and final name.
 
-        This may also start opening the unverified files for reading. For each such file, `opened` receives a function
-        that waits for the file's handle.
+        Return the stat results by name.
+
+        To save time, this method may also start opening the files that still need verification. For each of
+        these files, it adds a function to `opened`. Call that function to wait for the file handle.
         """
         with ExitStack() as writing:  # Started uploads are finished even if a later file is refused.
             for file in files:
@@ -141,15 +154,15 @@ class TemporaryFiles:
         return {name: each for wait in waits for name, each in wait().items()}
 
     def stat(self, session: SftpSession, files: Sequence[File]) -> dict[str, StatResult]:
-        """Check whether the temporary files exist on the server.
+        """Check whether the temporary copy of each file in `files` exists on the server.
 
-        Files that are written directly under their final names are skipped.
+        A file that is written directly under its final name has no temporary copy, so it is skipped.
         """
         names = [file.temporary for file in files if file.temporary]
         return session.stat_many(names, self._folder) if names else {}
 
     def unregister(self, file: File) -> None:
-        """Remove a file from the list of temporary files to delete, because it now has its final name."""
+        """Stop tracking a temporary file for clean-up, because it has been renamed to its final file name."""
         self._leftovers.discard(file.temporary)
 
     def remove(self, session: SftpSession) -> None:
@@ -171,7 +184,10 @@ class TemporaryFiles:
         return name
 
     def _begin_write(self, session: SftpSession, file: File, progress: Progress) -> Callable[[], None]:
-        """Start an upload, and return a function that waits until the file is closed."""
+        """Start uploading a file, and return a function that waits for the upload to finish.
+
+        The upload is finished when the server has closed the remote file.
+        """
         started_at = time.monotonic()
         opened = self._take_empty_file(session)
         if opened is None or opened.name != file.temporary:
@@ -194,9 +210,10 @@ class TemporaryFiles:
         return finish
 
     def _take_empty_file(self, session: SftpSession) -> OpenFile | None:
-        """Return the handle of the empty file that `create_first` opened.
+        """Return the handle of the empty remote file that `create_first` opened.
 
-        Return None if the handle was already returned by an earlier call or belongs to another SFTP session.
+        The handle is returned at most once, and later calls return None. Also return None if the file was
+        opened in a different SFTP session.
         """
         opened_in, opened = self._empty or (None, None)
         self._empty = None
@@ -226,11 +243,16 @@ class TemporaryFiles:
         file.is_checked = True
 
     def _diagnose_missing(self, session: SftpSession, file: File) -> StatResult:
-        """Determine why an uploaded file is missing after it was closed.
+        """Find out why a file is missing from the server just after it was uploaded.
 
-        The server may show new files late, the quota may be exceeded, or the partner may have collected the file. To
-        distinguish the last two causes, a one-byte probe file is uploaded. If the probe file stays on the server, the
-        quota is assumed to be the cause.
+        There are three possible causes:
+
+        1. The server shows new files only after a delay.
+        2. The server deleted the file because our quota is exceeded.
+        3. The partner has already downloaded and removed the file.
+
+        To distinguish cause 2 from cause 3, upload a one-byte test file. If the test file stays on the server, assume
+        that the quota is the cause.
         """
         observed = self._poll_until_found(session, file.temporary)
         if observed.found is not Found.ABSENT:
@@ -261,10 +283,10 @@ def _require_written(response: ServerResponse) -> None:
 
 
 def explain_refusal(step: str, message: str, response: ServerResponse) -> RetryableError:
-    """Build the RetryableError for a failed SFTP request.
+    """Return a RetryableError that describes a failed SFTP request.
 
-    If the server refused the request, the error text is `message` followed by the server's reason. If there was no
-    response, `message` is not used.
+    If the server refused the request, the error text is `message` followed by the server's reason. If the server
+    did not respond, the error text is just `response.text`.
     """
     if response.reply is Reply.NO_RESPONSE:
         return RetryableError(step, response.text)
@@ -272,18 +294,20 @@ def explain_refusal(step: str, message: str, response: ServerResponse) -> Retrya
 
 
 def make_temporary_name(contract: Contract, final_name: str, attempt_id: UUID, number: int) -> str:
-    """Return the temporary name for upload `number` of an attempt.
+    """Return the temporary file name for one upload within an export attempt.
 
-    Each retry needs a new number: some servers forbid reopening a file, and earlier writes may still be in progress.
+    The `number` argument is part of the name, and must be different for each retry of the upload. Reusing a
+    name is unsafe for two reasons: some servers forbid reopening a file, and earlier writes may still be in
+    progress.
     """
     return contract.temporary_name.replace("{name}", f"{final_name}.{attempt_id}.{number}")
 
 
 def parse_temporary_name(contract: Contract, name: str) -> UUID | None:
-    """Return the attempt ID in a temporary name, or None if `name` is not a temporary name.
+    """Return the attempt ID contained in a temporary file name, or None for any other name.
 
-    A temporary name includes the file's final name. That part is not checked against the contract's pattern, because it
-    may come from an earlier contract version.
+    A temporary name also contains the file's final name. The final name is not checked against the
+    contract's naming pattern, because the file may have been written under an earlier contract version.
     """
     before, after = map(re.escape, contract.temporary_name.split("{name}"))
     found = re.fullmatch(rf"{before}[A-Za-z0-9._-]+\.({_UUID})\.[0-9]+{after}", name, re.ASCII)

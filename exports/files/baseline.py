@@ -1,8 +1,10 @@
-"""Updates a destination's delta baseline (invariant I12).
+"""Updates the delta baseline: our record of the contacts that a partner already has (invariant I12).
 
-The baseline records which contacts the partner has, according to the files sent so far. Each contact is identified by
-its value in the key column. These functions only set flags on whole files or on individual rows, so they are fast even
-if the partner has many contacts. Obsolete baseline rows are deleted by the next build or retention run.
+The baseline consists of the rows of all previously sent files. Each contact is identified by its value in the key
+column.
+
+These functions only set flags on whole files or on individual rows, so they run quickly even if the partner has
+many contacts. Obsolete rows are deleted later, when the next file is built or the retention job runs.
 """
 
 from collections.abc import Iterable
@@ -25,9 +27,11 @@ WHERE f.id = r.file_id AND f.destination_id = %(destination_id)s AND r.row_hash 
 
 
 def list_choices(old: Contract | None, new: Contract) -> tuple[BaselineChoice, ...]:
-    """Return the options for handling the delta baseline after a contract change.
+    """Return the delta baseline options for the user who approves replacing contract `old` with `new`.
 
-    The approver must choose among them.
+    If `new` switches to delta files or changes the key column, the only option is to reset the baseline.
+    Otherwise, if the account or folder changes, the baseline can be kept or reset. The result is empty if
+    no decision is needed.
     """
     if old is None or not new.only_changes:
         return ()
@@ -41,10 +45,12 @@ def list_choices(old: Contract | None, new: Contract) -> tuple[BaselineChoice, .
 def apply_contract_change(
     destination_id: UUID, old: Contract | None, new: Contract, choice: BaselineChoice | None
 ) -> None:
-    """Update the delta baseline after a contract change.
+    """Update the partner's delta baseline after a contract change.
 
-    Call this in the transaction that activates `new`. If the change selects a different key column, values from the old
-    column are never sent in the new one (invariant I11).
+    Call this in the transaction that activates the new contract.
+
+    If the new contract has a different key column, the baseline is reset. Without the reset, a delta file
+    could send the old keys in the new key column (invariant I11).
     """
     if old is None or not _has_same_key(old, new) or choice is BaselineChoice.NEW_LIST:
         reset_baseline(destination_id)
@@ -53,20 +59,24 @@ def apply_contract_change(
 
 
 def resend_all(destination_id: UUID) -> None:
-    """Make the next delta resend every selected contact.
+    """Make the partner's next delta file contain all selected contacts, including unchanged ones.
 
-    That delta also removes any previously sent contacts that the contract no longer selects.
+    As usual, the file also lists removals. A removal is a previously sent contact that is no longer selected.
     """
     _flag_files(destination_id, needs_resend=True)
 
 
 def resend_keys(destination_id: UUID, keys: Iterable[str]) -> None:
-    """Make a later delta resend each row whose key column value is in `keys`, if the row is still selected."""
+    """Mark the rows identified by `keys` so that a later delta file includes them again.
+
+    `keys` contains values from the key column of the partner's contract. A row is resent only if the
+    contract still selects its contact.
+    """
     execute(_RESEND_KEYS, {"destination_id": destination_id, "keys": list(keys)}, prepare=False)
 
 
 def reset_baseline(destination_id: UUID) -> None:
-    """Empty the delta baseline, so that the next delta file adds every selected contact and removes none."""
+    """Empty the delta baseline. The next delta file then lists every selected contact as added, and none as removed."""
     _flag_files(destination_id, is_discarded=True)
 
 

@@ -1,6 +1,7 @@
-"""Builds an attempt's file by streaming a COPY to a private local file, hashing it as it is written.
+"""Builds the file for an export attempt.
 
-A build sends nothing to the partner, and leaves no file behind if it fails.
+The output of a PostgreSQL COPY is streamed to a private local file, and is hashed as it is written.
+Nothing is sent to the partner during a build. A failed build leaves no file behind.
 """
 
 import errno
@@ -84,7 +85,7 @@ _INTERRUPTIONS: Final = {
     "55": "The contacts stayed locked by another session for too long.",
     "57": "The database was shut down, or ended the build's session.",
 }
-"""Error messages for transient database failures during a file build, by SQLSTATE class."""
+"""Maps a SQLSTATE class to an error message, for transient database errors while a file is being built."""
 _DISK_FAILURES: Final = {
     errno.ENOSPC: "The disk of the spool directory is full.",
     errno.EDQUOT: "The disk quota of the spool directory is used up.",
@@ -235,16 +236,16 @@ def _borrow_connection() -> Iterator[psycopg.Connection[Any]]:
 
 
 class _CopyReader:
-    """Streams the content of a file in blocks.
+    """Streams the content of an export file from PostgreSQL in blocks.
 
-    This uses `psycopg.pq`, psycopg's documented wrapper of libpq. `Cursor.copy()` can neither poll a stop signal while
-    it waits nor send the surrounding statements in the same round trip.
+    This class uses `psycopg.pq`, psycopg's documented wrapper of libpq, because `Cursor.copy()` has two
+    limitations. It cannot check for a stop signal while it waits. It also cannot send the COPY and the
+    build's other SQL statements in one round trip.
 
     Attributes:
         rows: The number of rows received so far.
-        contacts: The contact numbers of those rows.
-        statistics: The merged JSON objects of all result columns named `statistics`.
-
+        contacts: The internal IDs (contact numbers) of the contacts in those rows.
+        statistics: The JSON objects from all result columns named `statistics`, merged into one dictionary.
     """
 
     def __init__(self, contract: Contract, name: str, day: date, stop: StopSignal) -> None:
@@ -314,10 +315,12 @@ class _CopyReader:
         return lines, False
 
     def _finish_lines(self, lines: list[memoryview]) -> bytes:
-        r"""Convert COPY output to file content, with the contract's line endings and without contact numbers.
+        r"""Convert lines of COPY output into lines of the export file.
 
-        The numbers are added to `contacts`. Each number is the first cell of its line: \x and 16 hexadecimal digits, in
-        quotes if the contract quotes all cells.
+        Each input line starts with an extra cell that holds the contact number (the contact's primary key).
+        This method removes that cell, adds the number to `contacts`, and applies the contract's line ending.
+
+        The extra cell consists of \x and 16 hexadecimal digits. It is quoted if the contract quotes all cells.
         """
         quote_length = int(self._contract.quotes_all)
         digits = slice(2 + quote_length, 18 + quote_length)
@@ -329,7 +332,10 @@ class _CopyReader:
         return self._line_end.join([*[line[cells] for line in lines], b""])
 
     def _wait(self, server: PGconn, events: int = select.POLLIN) -> None:
-        """Wait briefly for the server's socket, then check the stop signal and receive any data."""
+        """Wait briefly for the PostgreSQL socket to be ready, then read any data that has arrived.
+
+        If the build has been signaled to stop, raise BuildStoppedError instead of reading.
+        """
         poller = select.poll()
         poller.register(server.socket, events)
         poller.poll(STOP_POLL_MS)
@@ -338,7 +344,10 @@ class _CopyReader:
 
 
 class _QueryError(Exception):
-    """PostgreSQL rejected a statement of the build. `message` may quote a contact, so it must not be logged."""
+    """PostgreSQL rejected an SQL statement while an export file was being built.
+
+    Do not log `message`, because it may contain contact data.
+    """
 
     def __init__(self, result: PGresult) -> None:
         self.sqlstate = (result.error_field(DiagnosticField.SQLSTATE) or b"").decode()
@@ -371,7 +380,7 @@ def _translate_error(error: Exception, contract: Contract, row: int) -> ExportEr
 def _find_character(message: bytes) -> str:
     """Describe the character that caused a PostgreSQL encoding error.
 
-    The character is decoded from the bytes listed in the error message, which works in every server language.
+    Only the byte values in the error message are parsed, so the language of the message does not matter.
     """
     found = bytes(int(byte, 16) for byte in re.findall(rb"0x([0-9a-f]{2})\b", message))
     return describe_character(found.decode()[0]) if found else "a character"

@@ -1,4 +1,7 @@
-"""Translate a contract's columns to SQL. Values were parsed at import, so formatting is plain string manipulation."""
+"""Translates a contract's columns to SQL expressions.
+
+Contact values were already parsed when they were imported, so formatting them needs only string operations.
+"""
 
 from typing import Final
 
@@ -37,8 +40,8 @@ _TEMPLATES: Final = {
 }
 """The SQL template for each column format.
 
-`{0}` is the normalized value. `{1}` and `{2}` are the column's words for true and false. Every template evaluates to
-NULL for a NULL value.
+`{0}` is the field's normalized value. For booleans, `{1}` and `{2}` are the texts to write for true and false.
+If the value is NULL, every template evaluates to NULL.
 """
 
 _COMMON_FORMATS: Final = (ColumnFormat.AS_STORED, ColumnFormat.NORMALIZED, ColumnFormat.SHA256)
@@ -69,14 +72,17 @@ def get_column_field(column: Column, fields: Fields) -> ContactField:
 
 
 def compose_cell(column: Column, fields: Fields, contract: Contract) -> sql.Composed:
-    """Return the SQL for a cell's exact text, before CSV quoting.
+    """Return the SQL expression that produces the text of one cell in the export file, before CSV quoting.
 
-    The expression reads `external_id`, `originals` and `normalized` from the alias `contact`. Every format except
-    `as_stored` writes an invalid value as empty. For a change marker column, the text is the column's word for an added
-    contact.
+    The expression reads `external_id`, `originals` and `normalized` from the table alias `contact`.
+
+    An invalid value produces an empty cell, unless the column's format is `as_stored`.
+
+    A column with the `ColumnFormat.CHANGE` format marks each row as added, changed or removed. For such a
+    column, this expression always produces the text for "added".
 
     Raises:
-        SelectionError: The field is unknown, or the format does not suit its type.
+        SelectionError: The field is unknown, or the format is not valid for the field's type.
     """
     if not column.has_contact_data:
         text = column.words[0] if column.format is ColumnFormat.CHANGE else column.value

@@ -1,6 +1,7 @@
-"""Translate typed conditions to SQL over the contact store (invariant I11).
+"""Translates filter conditions to SQL predicates on contacts (invariant I11).
 
-Comparisons use the normalized value, which is NULL for empty and invalid values, so they fail closed.
+Comparisons use a field's normalized value, which is NULL if the stored value is empty or invalid. A comparison
+with NULL never matches, so bad data excludes a contact instead of including it.
 """
 
 from collections.abc import Mapping
@@ -18,7 +19,7 @@ from exports.models import ContactField
 from exports.states import FieldType, Operator
 
 Fields = Mapping[str, ContactField]
-"""A tenant's fields by key."""
+"""A mapping of field keys to a tenant's contact fields."""
 
 MAX_DAYS: Final = 36_500
 
@@ -70,16 +71,17 @@ def get_field(key: str, fields: Fields) -> ContactField:
 
 
 def compose_condition(condition: Condition, fields: Fields, time_zone: str = "UTC") -> sql.Composed:
-    """Return an SQL predicate over the alias `contact`. It is true for a match, and false or NULL otherwise.
+    """Translate a filter condition to an SQL predicate on the table alias `contact`.
+
+    The predicate is true for a matching contact, and false or NULL otherwise.
 
     Args:
         condition: The condition to translate. Its values are normalized like imported values.
-        fields: The tenant's fields.
-        time_zone: Determines the current date for `within_days`.
+        fields: The tenant's contact fields.
+        time_zone: Determines the current date for the `within_days` operator.
 
     Raises:
-        SelectionError: The field is unknown, or the operator or a value does not suit its type.
-
+        SelectionError: The field is unknown, or the operator or a value is not valid for the field's type.
     """
     field = get_field(condition.field, fields)
     if condition.operator not in OPERATORS[field.type]:

@@ -1,6 +1,7 @@
-"""A bitmap of the contact numbers in a file, split into fixed-size parts that are stored as separate rows.
+"""A bitmap that records which contacts an export file contains, with one bit per contact number.
 
-Five million consecutive numbers take 77 parts of 8 KiB. Empty parts are omitted, and PostgreSQL compresses sparse ones.
+The bitmap is split into parts of 8 KiB, and each part is stored in its own row. Five million consecutive contact
+numbers need 77 parts. Empty parts are not stored, and PostgreSQL compresses sparse parts.
 """
 
 import struct
@@ -9,7 +10,7 @@ from collections.abc import Iterator
 from typing import Final
 
 PART_SIZE: Final = 1 << 16
-"""How many contact numbers one part of the bitmap covers."""
+"""The number of bits in one part of the contact bitmap. Each bit stands for one contact number."""
 
 
 class ContactSet:
@@ -19,7 +20,11 @@ class ContactSet:
         self._parts: dict[int, bytearray] = {}
 
     def add(self, numbers: bytes) -> None:
-        """Add contact numbers, given as concatenated groups of 16 hexadecimal digits. Duplicates are allowed."""
+        """Add contacts to the set, given their internal numbers.
+
+        `numbers` contains 16 hexadecimal digits per contact, with no separators. Adding a contact more than
+        once has no further effect.
+        """
         decoded = struct.unpack(f">{len(numbers) // 16}Q", unhexlify(numbers))
         if not decoded:
             return

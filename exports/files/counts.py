@@ -14,14 +14,14 @@ class BuildCounts(BaseModel):
     model_config = ConfigDict(frozen=True, extra="forbid")
 
     selected: int = 0
-    """The number of unsuppressed contacts that match all conditions.
+    """The number of contacts that match all filter conditions and are not suppressed.
 
-    For a delta, this includes unchanged contacts, which are not in the file.
+    For a delta file, this also counts unchanged contacts, although the file omits them.
     """
     before_narrowing: int | None = None
-    """The number of contacts that the contract selects, before the export's one-off selection narrows them.
+    """The number of contacts that match the contract's filter alone, ignoring the export's own selection.
 
-    None if the export has no one-off selection.
+    None if the export has no one-off contact selection.
     """
     suppressed: int = 0
     """The number of contacts that match the filters but are suppressed by a privacy request."""
@@ -30,23 +30,23 @@ class BuildCounts(BaseModel):
     invalid: dict[str, int] = {}
     """The number of invalid values in each exported field, counting only the selected contacts."""
     blanked: dict[str, int] = {}
-    """The number of invalid values that were exported as empty cells, by field key.
+    """Maps each field key to the number of invalid values that were exported as empty cells.
 
-    This happens in formatted and hashed columns.
+    An invalid value is exported as an empty cell in any column that is formatted or hashed.
     """
     imported_at: datetime | None = None
     """The time of the tenant's last successful import."""
 
     baseline: int = 0
-    """For a delta file, the number of contact keys in the partner's list before this file."""
+    """For a delta file, the size of the partner's list before the file is applied, counted in row keys."""
     removed: int = 0
-    """For a delta file, the number of rows that remove a contact from the partner's list."""
+    """The number of removal rows in a delta file. Each such row removes a contact from the partner's list."""
     empty_keys: int = 0
-    """The number of contacts left out of a delta file because their key column is empty."""
+    """The number of contacts that were left out of a delta file because their row key is empty."""
     duplicate_keys: int = 0
-    """The number of contacts left out of a delta file because an older contact has the same key."""
+    """The number of contacts that were left out of a delta file because an older contact has the same row key."""
 
     @property
     def contract_size(self) -> int:
-        """The number of contacts selected by the contract alone, ignoring the export's one-off selection."""
+        """The number of contacts selected by the contract, before any one-off selection is applied."""
         return self.selected if self.before_narrowing is None else self.before_narrowing

@@ -1,8 +1,12 @@
-"""Compose the SQL that builds a delta: the rows that bring the partner's list up to date (invariant I12).
+"""Compose the SQL that builds a delta file.
 
-Deltas compare row hashes, not timestamps, so a change that commits late is never missed. The baseline lists the key
-column values that the partner already has. Contacts are matched to the baseline by the exact text of the key column,
-because the partner sees only that text.
+A delta file contains only the contacts that were added, changed or removed (invariant I12). Changes are
+detected by comparing row hashes, not timestamps. A change is therefore never missed, even if its
+transaction is committed late.
+
+The comparison uses the delta baseline, which lists the row keys that the partner already has. A row key
+is the text in the file's identifier column. Keys must match exactly, because the partner sees only that
+text.
 """
 
 from typing import Final
@@ -15,9 +19,9 @@ from exports.files.columns import compose_cell, compose_constant
 from exports.files.source import ContactQuery
 
 REMOVAL_NUMBER: Final = b"0" * 16
-"""The hexadecimal placeholder that is used as the contact number when a delta row removes a contact.
+"""The placeholder for the internal contact number in delta file rows that remove a contact.
 
-The placeholder is left out of the record of exported contacts.
+The value is hexadecimal. It is not added to the record of exported contacts.
 """
 
 SETTINGS: Final = {
@@ -86,17 +90,21 @@ ORDER BY r.position""")
 
 
 def compose_preparation(job_id: UUID, attempt_id: UUID, settings: sql.Composable) -> sql.Composed:
-    """Return the SQL that prepares a delta build by adding a `delta_files` row and compacting the delta baseline."""
+    """Return the SQL that runs before a delta file is built.
+
+    The SQL adds a row to `delta_files`, and then removes obsolete rows from the delta baseline.
+    """
     return _PREPARE.format(job_id=job_id, attempt_id=attempt_id, settings=settings)
 
 
 def compose_comparison(query: ContactQuery, attempt_id: UUID) -> sql.Composed:
-    """Return the SQL that compares the current contacts with the partner's baseline.
+    """Return the SQL that computes a delta by comparing the current contacts with the partner's delta baseline.
 
-    The statement stores the delta's key column values in `delta_rows`, and returns counts in the column `statistics`.
+    The partner identifies each contact by a row key, which is the value in the contract's key column. The
+    statement stores the delta's row keys in the table `delta_rows`. It returns counts in the column `statistics`.
 
-    Contacts whose key column is empty are left out. If several contacts have the same value in that column, only the
-    one with the lowest contact number is sent.
+    Contacts with an empty row key are left out. If several contacts share a row key, only the contact with the
+    lowest contact number is sent.
     """
     contract = query.contract
     cells = [compose_cell(column, query.fields, contract) for column in contract.columns]
@@ -109,10 +117,10 @@ def compose_comparison(query: ContactQuery, attempt_id: UUID) -> sql.Composed:
 
 
 def compose_rows(query: ContactQuery, attempt_id: UUID) -> sql.Composed:
-    """Return the SELECT statement for the delta's rows.
+    """Return the SELECT statement that produces the rows of a delta file.
 
-    The first column is the contact number, or 0 for a removal. The statement must run in the same snapshot as the one
-    from `compose_comparison()`.
+    The first column is the contact number, or 0 if the row reports a removed contact. Run this statement in the
+    same database snapshot as the statement from `compose_comparison()`.
     """
     cells = [_compose_delta_cell(column, query) for column in query.contract.columns]
     return _ROWS.format(attempt_id=attempt_id, cells=sql.SQL(", ").join(cells))

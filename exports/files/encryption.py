@@ -32,12 +32,13 @@ encrypt_file("/dev/stdin", "/dev/stdout", recipients=keys, signer=signer, armor=
 
 @contextmanager
 def encrypt(target: IO[bytes], contract: Contract) -> Iterator[IO[bytes]]:
-    """Yield a writable stream that encrypts its input with the contract's unexpired PGP keys and writes to `target`.
+    """Yield a writable stream that encrypts data with PGP and writes the result to `target`.
+
+    The data is encrypted for each of the contract's PGP keys that has not expired.
 
     Raises:
-        ExportBuildError: The keys cannot be used.
+        ExportBuildError: The PGP keys cannot be used.
         BuildInterruptedError: The encryption process was killed.
-
     """
     keys = find_usable_keys(contract.pgp_keys)
     if not keys:

@@ -1,8 +1,10 @@
 """Chooses remote file names and allocates their sequence numbers (invariant I8).
 
-Until an export is authorized for delivery, its file name is generated from the current contract. After that, the name
-is fixed, and later exports with the same delivery key reuse it. Allocation takes no locks, so a frozen worker cannot
-block other workers. The unique indexes of `file_names` resolve races.
+An export's file name is generated from the current contract. The name becomes fixed when the delivery is
+authorized. Later exports with the same delivery key then reuse that name.
+
+Sequence numbers are allocated without locks, so a stalled worker cannot block other workers. If two workers
+race, the unique indexes on the `file_names` table determine the winner.
 """
 
 from datetime import date, datetime, time
@@ -31,11 +33,14 @@ RETURNING id
 
 
 def find_file_time(job: ExportJob, contract: Contract) -> datetime:
-    """Return the time for the date placeholders in an export's file name.
+    """Return the time that fills the date placeholders in an export's file name.
 
-    A scheduled export uses its due time, a delayed export uses its start time, and any other export uses its creation
-    time. A replacement uses the time of the export that it replaces. If a file with a later time has already been sent,
-    a delta uses the current time, so that names sort in the order in which the partner must apply the files.
+    A scheduled export uses its due time, and a delayed export uses its start time. Any other export uses
+    its creation time. A replacement uses the same time as the original export.
+
+    Delta files are a special case. The partner must apply them in order, so their names must sort in that
+    order. If these rules would date a delta file earlier than a file that has already been sent, the
+    current time is used instead.
     """
     original = job
     # A worker's export already carries its start time, which saves a query for each attempt.
@@ -53,10 +58,12 @@ def find_file_time(job: ExportJob, contract: Contract) -> datetime:
 
 
 def reserve_name(job: ExportJob, attempt_id: UUID, contract: Contract, file_time: datetime) -> str:
-    """Return the remote file name for a running attempt, reserving the name if necessary. Idempotent.
+    """Reserve and return the name that an export's file will have on the partner's server.
+
+    This function is idempotent. The export must be running.
 
     Raises:
-        BuildStoppedError: The attempt no longer owns the export.
+        BuildStoppedError: The attempt `attempt_id` no longer owns the export.
     """
     jobs = ExportJob.objects
     if job.replaces_job_id and (earlier := jobs.authorized_for_key(job.original_id).first()):
@@ -105,9 +112,9 @@ def next_sequence_number(destination_id: UUID, contract: Contract, day: date) ->
 
 
 def advance_sequence(destination_id: UUID, contract: Contract, day: date, next_number: int) -> None:
-    """Advance the sequence number of a destination's file names to at least `next_number`.
+    """Increase a destination's next file sequence number to at least `next_number`.
 
-    This is needed after a database restore, for example. The sequence never moves backward.
+    This is necessary after a database restore, for example. The number never decreases.
     """
     names = FileName.objects.filter(destination_id=destination_id)
     period = _get_period(contract, day)
@@ -131,11 +138,14 @@ def _get_period(contract: Contract, day: date) -> str:
 
 
 def _find_abandoned(job: ExportJob, contract: Contract) -> QuerySet[FileName]:
-    """Return the file name reservations that are no longer needed.
+    """Return the file name reservations that can be released.
 
-    These are the previous reservation of `job`, and the destination's unused reservations whose exports are no longer
-    running or queued. If files must arrive in order, the reservations of queued exports are included too, so that
-    sequence numbers follow the order of delivery.
+    A reservation can be released if it is unused and belongs to one of these exports:
+
+    - The given export, `job`.
+    - An export to the same destination that is neither running nor queued.
+    - A queued export to the same destination, if that destination's files must arrive in order.
+      Releasing these reservations keeps the sequence numbers in the order of delivery.
     """
     statuses = [Status.RUNNING] if contract.is_sequential else [Status.RUNNING, Status.QUEUED]
     holders = ExportJob.objects.filter(id=OuterRef("job_id"), destination_id=job.destination_id, status__in=statuses)

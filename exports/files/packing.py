@@ -13,7 +13,10 @@ from exports.errors import ExportBuildError
 from exports.files.encryption import encrypt
 
 COMPRESSION_LEVEL: Final = 4
-"""The compression level. It is nearly twice as fast as the default level 6, and makes files 10% larger."""
+"""The compression level.
+
+Compared with the default level 6, compression is nearly twice as fast, and files are 10% larger.
+"""
 MAX_ZIP_BYTES: Final = 2**31 - 1
 
 _ZIP_TOO_LARGE: Final = (
@@ -25,12 +28,12 @@ _PACKAGING_SUFFIXES: Final = (".pgp", ".gpg", ".asc", ".zip")
 
 @contextmanager
 def pack(target: IO[bytes], contract: Contract, name: str) -> Iterator[IO[bytes]]:
-    """Yield a stream whose content is compressed and encrypted as the contract specifies.
+    """Yield a writable stream that compresses and encrypts data as the contract specifies.
 
     Args:
         target: Receives the resulting bytes.
         contract: Defines the compression and the PGP keys.
-        name: The file's name at the partner, from which the name of a zip entry is derived.
+        name: The file's name on the partner's server. For a zip archive, the entry's name is derived from it.
     """
     with ExitStack() as layers:
         stream = target
@@ -49,7 +52,7 @@ def pack(target: IO[bytes], contract: Contract, name: str) -> Iterator[IO[bytes]
 
 
 def _get_entry_name(name: str) -> str:
-    """Return the name of the CSV entry in a zip archive."""
+    """Return the name that the CSV file has inside the zip archive called `name`."""
     while name.endswith(_PACKAGING_SUFFIXES):
         name = name.rpartition(".")[0]
     return name if "." in name else f"{name}.csv"

@@ -19,7 +19,7 @@ MAX_ROWS: Final = 3
 MAX_LISTED_CONTACTS: Final = 10
 """The maximum number of contacts that a preview lists for each problem."""
 EXAMPLE_KEY: Final = "…"
-"""A placeholder delivery key for previews. The real key differs for each export."""
+"""The text that replaces the delivery key in a preview of the file name. Each export has its own real key."""
 
 _SAMPLE_VALUES: Final = {
     "email": "zoe@example.org",
@@ -43,23 +43,32 @@ class Preview:
     is_sample: bool
     """Whether the preview shows a fictitious contact instead of real contacts."""
     unmatched_invalid: int | None
-    """The number of contacts that are excluded only because they have an invalid value in a filtered field."""
+    """The number of contacts that the filter excludes only because of an invalid value."""
     invalid_contacts: list[ContactReference]
-    """Examples of contacts that are excluded because of an invalid value. Empty unless the user may view contacts."""
+    """Examples of contacts that are left out of the file because they have an invalid value.
+
+    The list is empty if the user may not view contacts.
+    """
     has_unencodable: bool
-    """Whether a selected contact has a character that the contract's encoding cannot represent."""
+    """Whether any selected contact's data cannot be written in the contract's character encoding."""
     unencodable_contacts: list[ContactReference]
-    """Examples of contacts with a character that cannot be encoded. Empty unless the user may view contacts."""
+    """Examples of contacts with a character that cannot be encoded. Empty if the user may not view contacts."""
 
 
 def preview_file(query: ContactQuery, *, show_contacts: bool, show_count: bool = True) -> Preview:
-    """Preview an export file before compression and encryption. For a delta contract, preview the initial file.
+    """Return a preview of an export file, as it looks before compression and encryption.
 
-    If `show_contacts` is false or no contact matches, the preview contains one fictitious contact. If `show_count` is
-    false, no contacts are read, and a header or trailer shows a count of zero.
+    If the contract uses delta files, the preview shows the first file of the series, which contains all
+    selected contacts.
+
+    Args:
+        query: The query that selects the contacts.
+        show_contacts: Whether real contacts may be shown. If this is false or no contact matches, the
+            preview shows one fictitious contact.
+        show_count: If false, no contacts are read, and any row count in a header or trailer is zero.
 
     Raises:
-        SelectionError: The selection does not fit the tenant's fields.
+        SelectionError: The selection is not valid for the tenant's contact fields.
     """
     # The preview is displayed as text, so a character outside the contract's encoding must not break it.
     contract = query.contract.model_copy(update={"encoding": Encoding.UTF_8})

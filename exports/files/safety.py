@@ -14,9 +14,11 @@ from exports.contracts.selection import SelectionTerms
 from exports.files.counts import BuildCounts
 
 TOLERANCE_PERCENT: Final = 10
-"""How much the value in an accepted safety finding may change before a user must accept the finding again.
+"""The percentage by which a measured value may change after a user accepts a failed safety check.
 
-A released export is built again, and its contacts may have changed in the meantime.
+After the user accepts, the export's file is built again and the check is repeated. The contacts may
+have changed in the meantime. If the value has changed by more than this percentage, the user must
+accept the failed check again.
 """
 MAX_SIZE_FACTOR: Final = 2
 
@@ -24,7 +26,8 @@ MAX_SIZE_FACTOR: Final = 2
 class Check(StrEnum):
     """The safety checks that run before a file is sent.
 
-    The comment beside a member describes `Finding.value` and `Finding.reference` for that check.
+    A failed check produces a `Finding` with two numbers, `value` and `reference`. The inline comments below
+    give their meaning for each check.
     """
 
     NO_CONTACTS = "no_contacts"
@@ -47,7 +50,14 @@ class Finding(BaseModel):
     field: str = ""
 
     def covers(self, other: Self) -> bool:
-        """Return whether accepting this finding also accepts `other`, a finding from a later build."""
+        """Return whether accepting this safety finding also counts as accepting `other`.
+
+        `other` is a finding from a later build of the file. Both findings must concern the same safety check
+        and field. The new value must be within `TOLERANCE_PERCENT` of the accepted value.
+
+        For the `INVALID_VALUES` check, rates are compared instead of counts, and a lower rate always counts as
+        accepted.
+        """
         if (self.check, self.field) != (other.check, other.field):
             return False
         if self.check is Check.INVALID_VALUES:
@@ -80,13 +90,14 @@ class Finding(BaseModel):
 def run_checks(
     terms: SelectionTerms, counts: BuildCounts, *, rows: int, previous_size: int | None, now: datetime
 ) -> Iterator[Finding]:
-    """Run the safety checks on a built file, and yield a `Finding` for each failure.
+    """Run the safety checks on an export file, and yield a `Finding` for each check that fails.
 
     Args:
-        terms: The contract's thresholds.
-        counts: The build's statistics.
-        rows: The number of rows in the file. A delta without changes has no rows, which does not fail any check.
-        previous_size: How many contacts the contract selected at the last delivery, or None if there was none.
+        terms: The contract terms that set the limits for the checks.
+        counts: The statistics collected while the file was built.
+        rows: The number of rows in the file. Zero rows is not a failure for a delta without changes.
+        previous_size: The number of contacts that the contract selected for the previous delivery. None if this
+            is the first delivery.
         now: The current time.
     """
     if counts.selected == 0 and not terms.send_empty:

@@ -1,4 +1,7 @@
-"""Creates, validates and applies one-off selections, which narrow the contacts in an export."""
+"""Creates, validates and applies one-off selections.
+
+A one-off selection limits a single export to some of the contacts that the partner's contract selects.
+"""
 
 import json
 import uuid
@@ -66,9 +69,11 @@ def save_selection(selection: Selection) -> None:
 
 
 def get_conditions(selection: Selection) -> list[Condition]:
-    """Return a selection's conditions.
+    """Return the filter conditions of a one-off selection of contacts.
 
-    Raise SelectionError if a condition was emptied by a privacy erasure or by the deletion of a contact field.
+    Raises:
+        SelectionError: A condition is no longer valid. This happens when the condition has been cleared
+            because a person's data was erased or a contact field was deleted.
     """
     try:
         return [Condition.model_validate(condition) for condition in selection.conditions]
@@ -78,10 +83,10 @@ def get_conditions(selection: Selection) -> list[Condition]:
 
 
 def check_selection(selection: Selection, contract: Contract | None) -> None:
-    """Raise SelectionError if a one-off selection cannot be used.
+    """Raise SelectionError if a one-off selection of contacts cannot be used.
 
-    The selection's conditions must be valid for the tenant's fields, and the contract must not require files to arrive
-    in order.
+    The selection's filter conditions must be valid for the tenant's contact fields. A one-off selection
+    is never allowed for a partner whose files must arrive in order.
     """
     if contract is not None and contract.is_sequential:
         raise SelectionError(SEQUENTIAL)

@@ -1,6 +1,7 @@
 """SQL queries for the contacts that a contract selects or excludes (invariants I11, I13).
 
-COPY takes no parameters, so values are composed as literals. Execute these queries without parameters.
+Execute these queries without parameters. Their values are embedded as SQL literals, because PostgreSQL's
+COPY command does not accept parameters.
 """
 
 from collections.abc import Iterable, Sequence
@@ -20,7 +21,7 @@ from exports.sql import execute
 from exports.states import FieldType
 
 SUPPRESSED: Final = sql.SQL("SELECT exports_suppressed_contacts({tenant})")
-"""The SQL query for the numbers of a tenant's suppressed contacts."""
+"""An SQL query that returns the primary keys of a tenant's suppressed contacts."""
 
 # Indexes find the suppressed contacts and those with invalid values, so this does not scan the store a second time.
 _STATISTICS: Final = sql.SQL("""
@@ -49,13 +50,14 @@ class ContactReference(NamedTuple):
 
 @dataclass(frozen=True)
 class ContactQuery:
-    """Builds the SQL queries for the contacts that a contract selects.
+    """Builds the SQL queries that fetch the contacts selected by a contract.
 
-    Methods raise SelectionError if a column or condition is not valid for the tenant's fields.
+    Its methods raise SelectionError if a column or condition is not valid for the tenant's fields.
 
     Attributes:
-        conditions: Narrows the contract's selection with further conditions.
-        numbers: Narrows the selection to these contact numbers. None means no restriction; [] selects no contacts.
+        conditions: Conditions that a contact must meet in addition to those in the contract.
+        numbers: If given, only contacts with these numbers can be selected. None means no restriction.
+            An empty list selects no contacts.
     """
 
     tenant_id: UUID
@@ -72,7 +74,7 @@ class ContactQuery:
         conditions: Sequence[Condition] = (),
         numbers: Sequence[int] | None = None,
     ) -> Self:
-        """Create a `ContactQuery`, loading the tenant's current fields from the database."""
+        """Load the tenant's contact field definitions from the database, and return a new `ContactQuery`."""
         return cls(tenant_id, contract, get_fields(tenant_id), conditions, numbers)
 
     def cells(self) -> sql.Composed:
@@ -85,7 +87,10 @@ class ContactQuery:
         )
 
     def select(self, expressions: sql.Composable) -> sql.Composed:
-        """Return an unordered SELECT that evaluates the expressions for each selected contact (alias `contact`)."""
+        """Return a SELECT statement that evaluates `expressions` for each selected contact.
+
+        The contacts table has the alias `contact`. The statement has no ORDER BY clause.
+        """
         query = sql.SQL("SELECT {} FROM contacts contact WHERE {} AND {} AND contact.id NOT IN ({})")
         return query.format(expressions, self._in_scope(), self._matches(), SUPPRESSED.format(tenant=self.tenant_id))
 
@@ -98,19 +103,19 @@ class ContactQuery:
         self.select(self.cells())
 
     def count(self) -> int:
-        """Count the contacts that are selected now."""
+        """Return the number of contacts that the export would currently include."""
         ((count,),) = execute(self.select(sql.SQL("count(*)")).as_string(), prepare=False)
         return int(count)
 
     def count_unmatched_invalid(self) -> int:
-        """Count the contacts that are excluded only because they have an invalid value in a filtered field."""
+        """Count the contacts that the filter excludes only because of an invalid value."""
         # PostgreSQL does not compute the subquery's unused columns.
         query = sql.SQL("SELECT unmatched_invalid FROM ({}) counts").format(self.statistics(count_selected=False))
         ((count,),) = execute(query.as_string(), prepare=False)
         return int(count)
 
     def find_unmatched_invalid(self, limit: int) -> list[ContactReference]:
-        """Return up to `limit` of the contacts that `count_unmatched_invalid()` counts."""
+        """Return up to `limit` contacts that fail the filters only because a field has an invalid value."""
         query = sql.SQL("""
             SELECT {} FROM contacts contact
             WHERE contact.has_invalid AND {} AND {} AND ({}) IS NOT TRUE AND contact.id NOT IN ({})""")
@@ -119,7 +124,7 @@ class ContactQuery:
         return _find_contacts(select, limit)
 
     def find_unencodable(self, limit: int) -> list[ContactReference]:
-        """Return up to `limit` selected contacts whose rows the contract's encoding cannot represent."""
+        """Return up to `limit` selected contacts whose data cannot be written in the contract's character encoding."""
         if self.contract.encoding in {Encoding.UTF_8, Encoding.UTF_8_SIG}:
             return []
         # The other encodings have one byte per character, and include ASCII.
@@ -129,10 +134,10 @@ class ContactQuery:
         return _find_contacts(query.format(self.select(_REFERENCE), cells, f"[^\x01-\x7f{non_ascii}]"), limit)
 
     def statistics(self, *, count_selected: bool) -> sql.Composed:
-        """Return a SELECT statement that computes the build's statistics as one row.
+        """Return a SELECT statement that computes the statistics of a file build, as one row.
 
-        The row contains the contact store's `revision`, and columns named after the fields of BuildCounts. `selected`
-        needs a full scan, so it is NULL unless `count_selected` is true.
+        The row has a `revision` column with the contact store's revision. The other columns are named after fields
+        of `BuildCounts`. The `selected` column requires a full scan, so it is NULL unless `count_selected` is true.
         """
         count = sql.SQL("count(*)")
         whole = replace(self, conditions=(), numbers=None)

@@ -1,7 +1,8 @@
-"""The spool: a private local directory that holds built files until they are uploaded.
+"""The spool: a private local directory that stores export files until they are uploaded.
 
-The directory is opened without following symlinks and validated through its descriptor. Files are created and removed
-relative to that descriptor, which prevents a swap between the check and the use.
+The directory is opened without following symlinks, and is then validated through its file descriptor. Files
+are created and removed relative to the same descriptor. An attacker therefore cannot swap the directory
+after it has been validated.
 """
 
 import errno
@@ -24,7 +25,10 @@ from exports.files.counts import BuildCounts
 logger = logging.getLogger(__name__)
 
 Digest = bytes
-"""A SHA-256 digest. The alias is needed because the field `ExportFile.bytes` shadows the built-in type."""
+"""A SHA-256 digest.
+
+This type alias exists because, inside `ExportFile`, a field named `bytes` shadows the built-in type.
+"""
 
 _UUID: Final = r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}"
 _NAME: Final = re.compile(rf"({_UUID})\.({_UUID})\.part")
@@ -36,13 +40,13 @@ class SpoolError(ExportError):
 
 @dataclass(frozen=True, slots=True)
 class ExportFile:
-    """A built file that is ready for delivery authorization and upload.
+    """An export file that has been built and is ready to be uploaded once its delivery is authorized.
 
     Attributes:
         rows: The number of data rows, without header and trailer.
         bytes: The size on disk.
         sha256: The digest of the content on disk.
-        contacts: The numbers of the contacts in the file.
+        contacts: The internal contact numbers of the contacts in the file.
     """
 
     path: Path
@@ -52,7 +56,7 @@ class ExportFile:
     contacts: ContactSet = field(default_factory=ContactSet)
     counts: BuildCounts = field(default_factory=BuildCounts)
     revision: int = 0
-    """The revision of the contact store in the build's snapshot."""
+    """The revision of the tenant's contact data from which this file was built."""
 
     def open(self) -> BinaryIO:
         """Open the file for reading. Raise OSError if it is missing or a symlink."""
@@ -71,7 +75,10 @@ class ExportFile:
 
 @contextmanager
 def open_spool() -> Iterator[int]:
-    """Yield a descriptor of the spool directory, creating it if necessary. Raise SpoolError if it is unusable."""
+    """Create the spool directory if necessary, and yield a file descriptor for it.
+
+    Raise SpoolError if the directory is unusable.
+    """
     directory = get_settings().spool_dir
     if not directory.is_absolute():
         raise SpoolError("EXPORT_SPOOL_DIR must be an absolute path.")
@@ -151,7 +158,7 @@ def parse_file_name(name: str) -> tuple[UUID, UUID] | None:
 
 
 def log_not_removed(name: str, error: OSError) -> None:
-    """Log that a spool file could not be removed, with its attempt and the error code."""
+    """Log that a spool file could not be removed. Include the export attempt's ID and the error code."""
     job_id, attempt_id = parse_file_name(name) or (None, None)
     context = {"job_id": str(job_id), "attempt_id": str(attempt_id), "file": name}
     logger.error("spool_file_not_removed", extra=context | {"error": errno.errorcode.get(error.errno or 0, "")})

@@ -7,12 +7,13 @@ Each kind of violation has its own SQLSTATE:
 - XJ003: precondition of the transition not met
 - XJ004: column may not change in this transition
 - XJ005: event kind not allowed for this role
-- XJ006: change committed without its required history record or wake-up
+- XJ006: change committed without its required history record or wake-up message
 - XJ007: contract activated without approval
 
-The table owner is exempt, so that it can load fixtures. Unknown roles are rejected, including superusers. Table names
-are schema-qualified so that temporary tables cannot shadow them. Triggers have no WHEN clause, because parsing it for
-every statement costs more than it saves.
+The table owner is exempt from these checks so that fixtures can be loaded. Unknown roles, including
+superusers, are rejected. Table names are schema-qualified so that temporary tables cannot shadow them.
+The triggers have no WHEN clauses. PostgreSQL would parse such a clause for every statement, which takes
+more time than the clause saves.
 """
 
 from django.db import migrations

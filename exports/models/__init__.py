@@ -1,4 +1,7 @@
-"""The application's models. `exports.models.exports` has the five tables of the export protocol."""
+"""The application's models.
+
+The five tables of the export protocol are defined in the module `exports.models.exports`.
+"""
 
 from exports.models.audit import AuditEntry
 from exports.models.contacts import Contact, ContactField, ContactStore

@@ -1,4 +1,4 @@
-"""Audit records of actions that have no history table of their own."""
+"""The audit log model. It records only actions that have no dedicated history table."""
 
 from uuid import UUID
 
@@ -9,7 +9,7 @@ from exports.models.tenants import Tenant
 
 
 class AuditEntryManager(models.Manager["AuditEntry"]):
-    """Appends to and reads the audit log."""
+    """The manager for adding and reading audit log entries."""
 
     def record(
         self,

@@ -25,17 +25,21 @@ class EvidenceJSON(Func):
 
 
 class StatementOwned(models.Model):
-    """Base class for models that only the export protocol's SQL statements may write (invariants I1, I2).
+    """Base class for models that must not be written through the ORM (invariants I1, I2).
 
-    Grants and triggers enforce the protocol (invariants I7, I10). This class only makes an accidental `save()` fail
-    clearly.
+    Only the SQL statements of the export protocol may write to the tables of these models. Database grants
+    and triggers enforce the protocol (invariants I7, I10). This class just makes an accidental `save()`
+    fail with a clear error.
     """
 
     class Meta:
         abstract = True
 
     def save(self, *_: Any, **__: Any) -> NoReturn:
-        """Raise DirectWriteError, because only the export protocol's SQL statements may write to this table."""
+        """Raise DirectWriteError in every case.
+
+        This table may be written only by the application's dedicated SQL statements, never through the ORM.
+        """
         raise DirectWriteError
 
     def delete(self, *_: Any, **__: Any) -> NoReturn:
@@ -44,7 +48,10 @@ class StatementOwned(models.Model):
 
 
 def unconstrained_foreign_key(to: str, **options: Any) -> Any:
-    """Return a foreign key for ORM joins only. Any constraint or index is defined separately in SQL."""
+    """Return a `ForeignKey` that has no database constraint or index, and exists only to allow ORM joins.
+
+    If a constraint or index is needed, it is defined separately in SQL.
+    """
     return models.ForeignKey(
         to, on_delete=models.DO_NOTHING, db_constraint=False, db_index=False, related_name="+", **options
     )

@@ -30,13 +30,17 @@ DEFAULT_FIELDS: Final = (
 
 
 class ContactStore(models.Model):
-    """The state of one tenant's contacts as a whole. The row is created on first use."""
+    """Data that applies to all of a tenant's contacts, such as the hash key and the time of the last import.
+
+    A tenant's row is created on first use.
+    """
 
     tenant = models.OneToOneField(Tenant, on_delete=models.PROTECT, primary_key=True, related_name="+")
     ciphertext = models.BinaryField()
     """The tenant's hashing key, encrypted.
 
-    Rotating CREDENTIAL_KEYS only re-encrypts this key, so existing hashes stay valid.
+    When CREDENTIAL_KEYS is rotated, the hashing key is re-encrypted but does not change. Existing hashes
+    therefore stay valid.
     """
     revision = models.BigIntegerField(db_default=0)
     """A counter that increases whenever contacts change. It identifies the snapshot that a file was built from."""
@@ -98,12 +102,13 @@ class LiveContactManager(models.Manager["Contact"]):
 class Contact(models.Model):
     """A contact, or the tombstone of a deleted contact.
 
-    `id` is the contact's number. The number is never given to another contact, and stays the same if the contact is
-    deleted and imported again (invariant I14). A tombstone has no external ID and no values, only `id_hash` and
-    `known_email_hashes`.
+    `id` is an internal number that identifies the contact. It is never given to another contact, and stays
+    the same if the contact is deleted and imported again (invariant I14). A tombstone has no external ID
+    and no values, only `id_hash` and `known_email_hashes`.
 
-    `originals` and `normalized` are indexed by `ContactField.position`, and may be shorter than the list of fields. An
-    empty value is NULL in both arrays. An invalid value is NULL only in `normalized`.
+    The arrays `originals` and `normalized` are indexed by `ContactField.position`, and may be shorter than
+    the list of fields. An empty value is NULL in both arrays. An invalid value is NULL only in
+    `normalized`.
     """
 
     tenant = models.ForeignKey(Tenant, on_delete=models.PROTECT, related_name="contacts", db_index=False)
@@ -113,12 +118,18 @@ class Contact(models.Model):
     normalized = ArrayField(models.TextField(null=True), db_default=[])
     has_invalid = models.BooleanField(db_default=False)
     email_hashes = ArrayField(models.BinaryField(), db_default=[])
-    """Keyed hashes of the addresses in the contact's email fields, and of an external ID that is an email address."""
+    """Keyed hashes of the contact's email addresses.
+
+    The addresses come from the contact's email fields. The external ID is included too if it is an email address.
+    """
     known_email_hashes = ArrayField(models.BinaryField(), db_default=[])
-    """Keyed hashes of current and former addresses, for search only."""
+    """Keyed hashes of the contact's current and former email addresses. They are used only for searching."""
     search_terms = SearchVectorField(null=True)
     row_hash = models.BinaryField(null=True)
-    """A digest of the imported row and the import's settings. NULL if the last write was not an import."""
+    """A hash of the row from which this contact was last imported, combined with the import settings.
+
+    The hash is NULL if the contact's latest change did not come from an import.
+    """
     updated_at = models.DateTimeField(db_default=ClockTimestamp())
     deleted_at = models.DateTimeField(null=True)
 
@@ -149,7 +160,10 @@ class Contact(models.Model):
 
     @property
     def values(self) -> dict[str, str]:
-        """The original values by field key, with "" for empty values. Queries the tenant's fields."""
+        """A dictionary that maps field keys to the contact's values, as originally entered.
+
+        An empty value is "". Each access to this property queries the database for the tenant's fields.
+        """
         fields = ContactField.objects.filter(tenant_id=self.tenant_id)
         return {field.key: self.get_original(field) or "" for field in fields}
 

@@ -1,4 +1,4 @@
-"""Dismissals of failed exports, and bulk actions."""
+"""Models for bulk actions, and for dismissing an export that failed or has an unknown outcome."""
 
 import uuid
 
@@ -9,9 +9,10 @@ from exports.models.base import ClockTimestamp, unconstrained_foreign_key
 
 
 class Dismissal(models.Model):
-    """A user's decision to take no further action on an export that is `Failed` or `OutcomeUnknown`. Append-only.
+    """A user's decision to take no further action on an export that is `Failed` or `OutcomeUnknown`.
 
-    Only an export's latest row applies. A row with `is_undone` reverses the previous dismissal.
+    The table is append-only, and only an export's latest row counts. A row with `is_undone` set reverses the
+    previous dismissal.
     """
 
     id = models.BigAutoField(primary_key=True)
@@ -31,10 +32,10 @@ class Dismissal(models.Model):
 
 
 class BulkAction(models.Model):
-    """An action on many exports, which a background worker applies to one export at a time.
+    """An action on many exports. A background worker applies it to one export at a time.
 
-    `chosen_by` lists the filters that selected the exports, or is None if they were selected individually. Another
-    worker may resume the action after `lease_expires_at`.
+    `chosen_by` lists the filters that selected the exports. It is None if the user selected the exports
+    individually. After `lease_expires_at`, another worker may take over the action.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
@@ -64,10 +65,10 @@ class BulkAction(models.Model):
 
 
 class BulkActionItem(models.Model):
-    """One export in a bulk action, with its outcome. Items run in ID order.
+    """One export in a bulk action, with its outcome. Items are processed in order of ID.
 
-    Some actions store a `proposal`: the planned change to this export, which the user reviews before confirming the
-    action.
+    For some kinds of action, `proposal` stores the planned change to this export. The user reviews the
+    proposal before confirming the bulk action.
     """
 
     id = models.BigAutoField(primary_key=True)

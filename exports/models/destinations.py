@@ -25,9 +25,9 @@ class Destination(models.Model):
     polled_at = models.DateTimeField(null=True, editable=False)
     """When the partner's server was last polled for acknowledgments and leftover files."""
     wake_requested_at = models.DateTimeField(null=True, editable=False)
-    """When a wake-up of this destination's queued exports was requested, or None if no request is pending.
+    """When new wake-up messages were requested for the exports that are waiting for this partner.
 
-    The maintenance worker performs the wake-up (invariant I5).
+    The maintenance worker handles the request (invariant I5). The value is None if no request is pending.
     """
 
     class Meta:
@@ -60,8 +60,10 @@ class DestinationSecret(models.Model):
 class DestinationContract(models.Model):
     """An immutable version of a partner's contract. It becomes active when it is approved.
 
-    `terms` is the JSON of `exports.contracts.contract.Contract`. When a worker claims an export, the contract version
-    is recorded. The same version applies if that attempt is later recovered or reconciled.
+    `terms` is the JSON of `exports.contracts.contract.Contract`.
+
+    Each export attempt records the contract version under which it started. The same version applies if the
+    attempt is later recovered or reconciled.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
@@ -89,10 +91,13 @@ class ContractDraft(models.Model):
     destination = models.ForeignKey(Destination, on_delete=models.CASCADE, related_name="drafts", db_index=False)
     author = models.TextField()
     base_version = models.PositiveIntegerField()
-    """The number of the latest version when the draft was started."""
+    """The contract's latest version number at the time this draft was started."""
     changes = models.JSONField(default=dict)
     offered_host_key = models.TextField(default="")
-    """The host key presented by the SFTP server in this draft. The key is untrusted until the author selects it."""
+    """The SSH host key that was fetched from the SFTP server named in this draft.
+
+    The host key is not trusted until the draft's author selects it.
+    """
     updated_at = models.DateTimeField(auto_now=True)
 
     class Meta:
@@ -105,10 +110,12 @@ class ContractDraft(models.Model):
 
 
 class ContractDecision(models.Model):
-    """The decision to approve or decline a contract version. Append-only, with at most one row per version.
+    """The decision to approve or decline a contract version.
 
-    `is_self_approved` means that the approver wrote either this version or an unapproved version on which this version
-    is based.
+    The table is append-only and has at most one row per version.
+
+    `is_self_approved` is True if the approver is an author of this version, or of an earlier, undecided
+    version on which this version is based.
     """
 
     contract = models.OneToOneField(
@@ -119,7 +126,10 @@ class ContractDecision(models.Model):
     decided_by = models.TextField()
     is_self_approved = models.BooleanField(default=False)
     baseline = models.TextField(null=True)
-    """The approver's BaselineChoice, if the change required one."""
+    """The approver's choice of baseline for the next delta file (a `BaselineChoice`).
+
+    Null if the contract change did not require this choice.
+    """
     reason = models.TextField()
     decided_at = models.DateTimeField(db_default=ClockTimestamp())
 
@@ -144,8 +154,8 @@ class ContractDecision(models.Model):
 class ConnectionTest(models.Model):
     """A test of a contract version against the partner's server.
 
-    `id` is the request's idempotency key. `report` is the JSON of a `ConnectionReport`. It is updated after every step,
-    and is complete once `finished_at` is set.
+    `id` is the request's idempotency key. `report` stores a `ConnectionReport` as JSON. The report is updated after
+    every step, and is complete once `finished_at` is set.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
@@ -170,7 +180,7 @@ class ConnectionTest(models.Model):
 
 
 class OverwriteAgreement(models.Model):
-    """A record that a partner allows a replacement export to overwrite an existing file. Append-only."""
+    """A partner's agreement that a replacement export may overwrite an existing file. Append-only."""
 
     pk = models.CompositePrimaryKey("tenant_id", "ref")
     ref = models.TextField()

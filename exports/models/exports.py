@@ -19,9 +19,11 @@ from exports.states import EventKind, Status
 class ExportJob(StatementOwned):
     """An export of a tenant's contacts to a destination.
 
-    The constraints and indexes are defined in SQL, in the first migration. `version` increases whenever the export is
-    moved to another destination. An expired lease does not end an attempt by itself: it allows recovery to take the
-    attempt over, and the attempt ends when that takeover commits (invariant I3).
+    The constraints and indexes are defined in SQL, in the first migration. `version` increases whenever the export
+    is moved to another destination.
+
+    An attempt does not end just because its lease expires. Expiry only allows the recovery job to take over. The
+    attempt ends when that takeover commits (invariant I3).
     """
 
     id = models.UUIDField(primary_key=True)
@@ -92,12 +94,12 @@ class ExportJob(StatementOwned):
 
     @property
     def original_id(self) -> UUID:
-        """The ID of the export that this export replaces, or its own ID if it is not a replacement."""
+        """The ID of the original export if this export is a replacement. Otherwise, this export's own ID."""
         return self.replaces_job_id or self.id
 
 
 class Delivery(StatementOwned):
-    """A delivery key, which an export shares with its replacements.
+    """A delivery key, which is the identifier that an export shares with its replacements.
 
     Each row refers to the original export and never changes.
     """
@@ -155,7 +157,7 @@ class ExportAttemptEvent(StatementOwned):
 class CancellationRequest(StatementOwned):
     """An append-only record of a request to cancel an export.
 
-    The record includes the request's outcome, and the state that the export was in when the request arrived.
+    The record includes the request's outcome, and the export's state at the time of the request.
     """
 
     pk = models.CompositePrimaryKey("tenant_id", "id")
@@ -182,7 +184,7 @@ class CancellationRequest(StatementOwned):
 
 
 NO_TENANT = UUID(int=0)
-"""The tenant ID of outbox messages that were inserted without one. It sorts before all other IDs."""
+"""The default tenant ID for an outbox message that is inserted without a tenant. It sorts before all real IDs."""
 
 
 class OutboxMessage(StatementOwned):
@@ -211,7 +213,7 @@ class OutboxMessage(StatementOwned):
 
 
 class CreationRequest(StatementOwned):
-    """The original parameters of a request to create an export, kept to recognize idempotent replays.
+    """The original parameters of a request to create an export. They are kept to recognize idempotent replays.
 
     `web_request_id` links the export to the log entries of the HTTP request.
     """
@@ -234,7 +236,7 @@ class CreationRequest(StatementOwned):
 
 
 class TermsChange(StatementOwned):
-    """The record of a queued export being moved to another destination."""
+    """A record of moving a queued export to another destination."""
 
     id = models.BigAutoField(primary_key=True)
     job = unconstrained_foreign_key("exports.ExportJob")
@@ -273,7 +275,8 @@ class ExportRejection(StatementOwned):
 class ExportedContacts(models.Model):
     """One part of the bitmap that records which contacts an export file contains. Append-only.
 
-    Parts can be saved before the delivery is authorized. Ignore them unless the attempt also has an `AuthorizedFile`.
+    A worker may save the bitmap before the delivery is authorized, so the file may never have been sent.
+    The bitmap is ignored unless an `AuthorizedFile` exists for the same attempt.
     """
 
     pk = models.CompositePrimaryKey("part", "attempt_id")

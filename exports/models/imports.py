@@ -13,7 +13,7 @@ from exports.models.tenants import Tenant
 
 
 class ImportMode(models.TextChoices):
-    """Whether an import deletes the existing contacts that the imported data does not include."""
+    """Whether an import deletes existing contacts that are missing from the imported data."""
 
     MERGE = "merge", _("Add and update")
     FULL = "full", _("Add, update, and delete missing contacts")
@@ -53,7 +53,10 @@ class DatabaseEngine(models.TextChoices):
 
 
 class TlsMode(models.TextChoices):
-    """The TLS mode for connecting to a database that supplies contacts. There is no fallback to a weaker mode."""
+    """The TLS mode for connecting to the source database of a contact import.
+
+    If the mode cannot be used, the connection fails. It never falls back to a weaker mode.
+    """
 
     VERIFY = "verify", _("Encrypt and verify the server's certificate")
     ENCRYPT = "encrypt", _("Encrypt without verifying the certificate")
@@ -61,7 +64,7 @@ class TlsMode(models.TextChoices):
 
 
 class DatabaseSync(models.Model):
-    """A read-only query against a company's database, whose result is imported on a schedule or on demand."""
+    """A read-only query that imports contacts from a company's database, on a schedule or on demand."""
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
     tenant = models.ForeignKey(Tenant, on_delete=models.PROTECT, related_name="+")
@@ -89,14 +92,17 @@ class DatabaseSync(models.Model):
         return self.name
 
     def get_next_run(self, after: datetime) -> datetime | None:
-        """Return the first due time after `after`, or None if the sync runs only on demand."""
+        """Return the first scheduled time that is later than `after`, or None if the sync runs only on demand."""
         return next(due_times(self.cron_line, self.time_zone, after), None) if self.cron_line else None
 
 
 class ContactImport(models.Model):
-    """One import of contacts. Its row counts are a preview while it is `Waiting`, and final once it is `Completed`.
+    """One import of contacts.
 
-    Contact data is stored only in `sample` and in `ContactImportChunk` rows. Both are deleted when the import finishes.
+    While the status is `Waiting`, the row counts are only a preview. They are final once the status is `Completed`.
+
+    The import stores contact data only in `sample` and in `ContactImportChunk` rows. Both are deleted when the
+    import finishes.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
@@ -107,7 +113,7 @@ class ContactImport(models.Model):
     mode = models.TextField(default=ImportMode.MERGE.value)
     status = models.TextField(default=ImportStatus.QUEUED.value)
     settings = models.JSONField(default=dict)
-    """The JSON of `exports.contacts.import_settings.ImportSettings`."""
+    """An `exports.contacts.import_settings.ImportSettings` object, serialized as JSON."""
     request_digest = models.TextField(default="")
     """A digest of the API request, used to distinguish a retry from a different request with the same ID."""
     size = models.BigIntegerField(null=True)
@@ -115,7 +121,7 @@ class ContactImport(models.Model):
     sample = models.JSONField(default=list)
     """The header and first rows of the imported file, shown on the column mapping page."""
     needs_review = models.BooleanField(default=False)
-    """Whether a user must confirm the preview, even if the import would delete few or no contacts."""
+    """Whether a user must confirm the import's preview, even if few or no contacts would be deleted."""
 
     added = models.IntegerField(default=0)
     changed = models.IntegerField(default=0)
@@ -127,10 +133,16 @@ class ContactImport(models.Model):
     """The number of rows that were not imported, including unreadable rows."""
     unreadable = models.IntegerField(default=0)
     problems = models.JSONField(default=list)
-    """The first problems found in the imported rows, each as `{"line": ..., "message": ...}`."""
+    """A sample of the problems in the imported rows. Only the earliest problems are kept.
+
+    Each entry has the form `{"line": ..., "message": ...}`.
+    """
     ignored_columns = models.JSONField(default=list)
     preview_digest = models.TextField(default="")
-    """A digest of the changes in the import's preview. If it changes, the user must confirm the import again."""
+    """A digest of the contact changes shown in the import's preview.
+
+    If the actual changes turn out to have a different digest, the user must confirm the import again.
+    """
     detail = models.TextField(default="")
     """An explanation of why the import failed, is waiting or was canceled."""
 

@@ -12,10 +12,11 @@ from exports.states import FeedKind
 
 
 class FeedEvent(models.Model):
-    """An event in the notification feed, written in the same transaction as the change that it reports.
+    """An event in the notification feed.
 
-    `number` is assigned after the commit. It is the event's public ID, defines the feed's order, and keeps increasing
-    even after a database restore.
+    Each event is written in the same transaction as the change that it reports. Its `number` is assigned later,
+    after the commit. That number is the event's public ID and defines the order of the feed. Numbers keep
+    increasing even after the database is restored from a backup.
     """
 
     id = models.BigAutoField(primary_key=True)
@@ -66,11 +67,13 @@ class Interval(models.IntegerChoices):
 
 
 class Subscription(models.Model):
-    """A subscription of a user or an external system to some of a tenant's events.
+    """A subscription that sends some of a tenant's events to a user or an external system.
 
-    `cursor` and `newest` are event numbers. Events up to `cursor` have been sent, and later events up to `newest` are
-    waiting to be sent. A worker takes a lease before sending, so that no other worker sends at the same time.
-    `lease_expires_at` also identifies that lease (a fencing token).
+    Events are numbered. The `cursor` field stores the number up to which all events have been sent. The
+    `newest` field stores the number of the last event that is waiting to be sent.
+
+    A worker takes a lease on the subscription before sending, so only one worker sends at a time. The
+    value of `lease_expires_at` also serves as the lease's ID (a fencing token).
     """
 
     tenant = models.ForeignKey("exports.Tenant", on_delete=models.PROTECT, related_name="+")
@@ -94,7 +97,8 @@ class Subscription(models.Model):
     recent_attempts = models.JSONField(default=list, editable=False)
     """Recent attempts to send a notification, newest first.
 
-    Each entry has the time, the notification's first event, the number of events and any error.
+    Each entry records the time of the attempt and any error. One notification can cover several events, so the
+    entry also records the first event and the number of events.
     """
 
     class Meta:
@@ -120,9 +124,10 @@ class Subscription(models.Model):
 
 
 class RefusedEvent(models.Model):
-    """An event that a webhook receiver rejected. It is retried separately, so that it does not block later events.
+    """An event that a webhook receiver rejected.
 
-    `due_at` is None once automatic retries have ended.
+    The event is retried separately, so that it does not block later events. `due_at` is the time of the next
+    retry, or None if no automatic retries remain.
     """
 
     subscription = models.ForeignKey(Subscription, on_delete=models.PROTECT, related_name="refused")
@@ -141,9 +146,10 @@ class RefusedEvent(models.Model):
 
 
 class SubscriptionSecret(models.Model):
-    """An encrypted webhook signing secret. Only the worker role can read the ciphertext.
+    """An encrypted secret for signing webhook requests. Only the worker's database role can read the ciphertext.
 
-    After a rotation, webhooks are also signed with the old secret until its `ends_at`.
+    After the secret is rotated, requests are signed with both the new and the old secret. The old secret is
+    used until its `ends_at` time.
     """
 
     id = models.BigAutoField(primary_key=True)

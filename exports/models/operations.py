@@ -11,11 +11,13 @@ from exports.states import AUTOMATIC_HOLDS, HoldCause
 
 
 class Hold(models.Model):
-    """A recorded reason why queued exports wait (invariant I5).
+    """A recorded reason why queued exports must wait (invariant I5).
 
-    A hold applies to an export, a destination or a tenant, or to all exports if none of these is set. The hold expires
-    at `until`. After the hold ends, the exports that it held are woken, and `released_at` is set when all wake-ups have
-    been written.
+    A hold applies to one export, one destination or one tenant. If none of these is set, the hold applies
+    to all exports. The `until` field is the time at which the hold expires.
+
+    After the hold ends, a wake-up message is written for each export that was waiting. `released_at` is set
+    once all of these messages have been written.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
@@ -26,11 +28,15 @@ class Hold(models.Model):
     cause = models.TextField(choices=[(c.value, c.value) for c in HoldCause], default=HoldCause.PAUSED.value)
     reason = models.TextField()
     has_new_host_key = models.BooleanField(default=False, db_default=False, editable=False)
-    """For an UNREACHABLE hold, whether the server presents a host key that the contract does not list."""
-    findings = models.JSONField(default=list, db_default=[], editable=False)
-    """For a `GUARD` hold, the failed safety checks, each as the JSON of `exports.files.safety.Finding`.
+    """Whether the partner's server presented an SSH host key that is not in the contract.
 
-    `reason` contains only their description.
+    Used only for holds whose cause is `UNREACHABLE`.
+    """
+    findings = models.JSONField(default=list, db_default=[], editable=False)
+    """The results of the failed safety checks on the export's file. Set only if the hold's cause is `GUARD`.
+
+    Each item is an `exports.files.safety.Finding` as JSON. The hold's `reason` field contains only a text
+    description.
     """
     created_by = models.TextField()
     created_at = models.DateTimeField(db_default=ClockTimestamp())

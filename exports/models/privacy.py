@@ -17,9 +17,9 @@ class RequestKind(models.TextChoices):
 
 
 class PrivacyRequest(models.Model):
-    """A person's request to be excluded from exports (an objection) or to be erased.
+    """A person's request to have their data excluded from exports (an objection) or erased.
 
-    The row contains no contact data. Its ID is the idempotency key.
+    The database row contains no contact data. Its ID is also the request's idempotency key.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
@@ -27,17 +27,20 @@ class PrivacyRequest(models.Model):
     kind = models.TextField(choices=RequestKind)
     reference = models.TextField(default="")
     subject_hash = models.BinaryField()
-    """The concatenated keyed hashes of the submitted contact ID and email address. Used to recognize a retry."""
+    """The concatenation of the keyed hashes of the submitted identifiers (contact ID and email address).
+
+    This value is used to recognize a retry of the same privacy request.
+    """
     contact_ids = ArrayField(models.BigIntegerField(), default=list)
-    """The numbers of the contacts that were confirmed to belong to the person who made the request."""
+    """The primary keys of the contacts that were confirmed as matches for the person who made the request."""
     created_by = models.TextField()
     created_at = models.DateTimeField(db_default=ClockTimestamp())
     process_at = models.DateTimeField(db_default=ClockTimestamp(), null=True)
-    """When a worker should next process this request, or None if processing is complete."""
+    """The time when this request is next due to be processed by a worker. None if processing is complete."""
     planned_at = models.DateTimeField(null=True)
-    """When a worker finished creating the partner notices for this request.
+    """When the application finished creating the notices that inform partners of this privacy request.
 
-    The notices cover all exports that began before the request was recorded.
+    The notices cover every export that began before the request was recorded.
     """
     mentioned_in = ArrayField(models.UUIDField(), default=list)
     """The contract versions whose filter conditions contain the erased person's data.
@@ -45,7 +48,11 @@ class PrivacyRequest(models.Model):
     That data cannot be erased, because contract versions are immutable.
     """
     dismissed_removals = ArrayField(models.UUIDField(), default=list)
-    """The destinations for which a user allowed the erasure to finish before a delta file removes the person."""
+    """The IDs of the partners that this erasure no longer waits for.
+
+    An erasure normally waits until each partner has received a delta file that removes the person. A user can
+    choose to stop waiting for a particular partner.
+    """
     erased_at = models.DateTimeField(null=True)
     """When the erasure finished deleting the person's identifiers."""
     lifted_by = models.TextField(default="")
@@ -81,9 +88,9 @@ class PrivacyRequest(models.Model):
 
 
 class Suppression(models.Model):
-    """The keyed hash of a suppressed contact ID or email address.
+    """A contact ID or email address that must not be exported, stored as a keyed hash.
 
-    Matching contacts are excluded from all files until the privacy request is lifted.
+    Matching contacts are left out of all export files. The suppression ends when its privacy request is lifted.
     """
 
     pk = models.CompositePrimaryKey("hash", "request_id")
@@ -137,11 +144,14 @@ class PrivacyNotice(models.Model):
 
 
 class FormerIdentifiers(models.Model):
-    """The identifiers that a contact had until revision `last_revision` of the contact store. Written by a trigger.
+    """The identifiers that a contact had in the past. A database trigger writes these rows.
 
-    The arrays are indexed like those of `Contact`, but only identifying fields have values. To find the values in a
-    file built at revision R, use the contact's first row with `last_revision` >= R. If there is no such row, use the
-    contact's current values.
+    Each tenant has one revision number, which increases whenever the tenant's contacts change. The values
+    in a row were valid up to and including revision `last_revision`. The array columns have the same layout
+    as in `Contact`, but contain values only for the fields that identify the person.
+
+    To find a contact's identifiers in a file that was built at revision R, use the contact's first row with
+    `last_revision` >= R. If there is no such row, use the contact's current values.
     """
 
     pk = models.CompositePrimaryKey("contact_id", "last_revision")

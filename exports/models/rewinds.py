@@ -1,4 +1,7 @@
-"""Database rewinds: restores and failovers that may have lost committed transactions, and their review."""
+"""Models for database rewinds and their review.
+
+A rewind is a restore or failover that may have lost committed transactions.
+"""
 
 import uuid
 
@@ -9,11 +12,13 @@ from exports.models.base import ClockTimestamp, unconstrained_foreign_key
 
 
 class DatabaseIdentity(models.Model):
-    """The database's last known identity, stored in a single row and used to detect a restore or failover.
+    """The last known identity of the database, used to detect a restore or failover.
 
-    Only the database function `exports_check_rewind` writes the row. `checked_at` increases each time that this
-    function completes a check, and Redis keeps a copy for comparison (the high-water mark). A field is None if the
-    database server does not provide its value.
+    The table has a single row, which is written only by the database function `exports_check_rewind`. Each
+    completed check advances `checked_at`, and a copy of the new timestamp is stored in Redis. This copy is
+    called the high-water mark. Later checks compare `checked_at` with the high-water mark.
+
+    A field is None if its value is not available from the database server.
     """
 
     installation_id = models.UUIDField(primary_key=True)
@@ -31,7 +36,7 @@ class DatabaseIdentity(models.Model):
 
 
 class RewindSignal(models.TextChoices):
-    """A sign that the database was restored or failed over, and may have lost transactions."""
+    """A sign that a database restore or failover has occurred and that transactions may have been lost."""
 
     SYSTEM_IDENTIFIER = "system_identifier", gettext_lazy("The data is in a different PostgreSQL cluster.")
     TIMELINE = "timeline", gettext_lazy("A replica was promoted, or the server was recovered to a point in time.")
@@ -40,10 +45,10 @@ class RewindSignal(models.TextChoices):
 
 
 class DatabaseRewind(models.Model):
-    """A detected database restore or failover, called a rewind.
+    """The record of a database rewind: a restore or failover that may have lost committed transactions.
 
-    Transactions committed between `lost_from` and `detected_at` may be missing. A hold freezes all exports until the
-    rewind has been reviewed or is superseded by a later rewind.
+    Any transaction that was committed between `lost_from` and `detected_at` may be missing. All exports are therefore
+    put on hold. The hold ends when a user has reviewed this rewind, or when a later rewind supersedes this one.
     """
 
     hold = models.OneToOneField("exports.Hold", on_delete=models.PROTECT, primary_key=True, related_name="+")
@@ -60,11 +65,15 @@ class DatabaseRewind(models.Model):
 
 
 class RewindScan(models.Model):
-    """A search of a partner's server for files that the database does not record as delivered.
+    """A scan of a partner's server to find files that were delivered but are not recorded in the database.
 
-    A search is requested after a database restore or failover. `files` lists the names found. Names are never removed
-    from `files`, because a partner may pick up a file between two searches. `finished_at` is None while a search is
-    pending. `error` explains why the latest search is incomplete.
+    The scan is requested after a database restore or failover, and it can be repeated.
+
+    Attributes:
+        files: The file names found so far. Names are never removed from this list, because the partner may
+            download and remove a file between two scans.
+        finished_at: None while a scan is pending.
+        error: The reason why the latest scan is incomplete.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
@@ -84,7 +93,7 @@ class RewindScan(models.Model):
         return f"scan of {self.destination_id}"
 
     def find_file(self, delivery_key: str) -> str | None:
-        """Return the name in `files` that contains the delivery key, or None."""
+        """Return the first file name in `files` that contains `delivery_key`, or None."""
         return next((name for name in self.files if delivery_key in name), None)
 
 

@@ -17,9 +17,10 @@ CRON_FIELDS = 5
 
 
 def due_times(cron_line: str, time_zone: str, after: datetime) -> Iterator[datetime]:
-    """Yield the UTC times after `after` that match a cron expression.
+    """Yield the times at which a cron expression is due, in UTC, starting after `after`.
 
-    A time skipped by daylight saving is due right after the clock change. A repeated time is due only once.
+    Daylight saving changes can skip or repeat a local time. A skipped time is due right after the clocks
+    change. A repeated time is due only once.
 
     Raises:
         CronSimError: The expression is invalid or names a date that does not exist.
@@ -34,10 +35,13 @@ def due_times(cron_line: str, time_zone: str, after: datetime) -> Iterator[datet
 
 
 class Schedule(models.Model):
-    """A cron schedule of exports to a destination. `next_run_at` is None while the schedule is disabled.
+    """A cron schedule of exports to a destination.
 
-    A run may start up to `window_hours` hours late. If the schedule's previous export is unfinished, the run waits for
-    that export if `waits` is true, and is skipped otherwise.
+    Attributes:
+        next_run_at: When the next run is due. None while the schedule is disabled.
+        window_hours: The maximum number of hours by which a run may start late.
+        waits: Whether a run waits for the previous export to finish. If false, the run is skipped
+            when that export is unfinished.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
@@ -57,7 +61,7 @@ class Schedule(models.Model):
 
     @property
     def actor(self) -> str:
-        """The `created_by` value of this schedule's exports."""
+        """The value stored in `created_by` on each export that this schedule creates: `schedule:<id>`."""
         return f"schedule:{self.id}"
 
     @staticmethod
@@ -67,7 +71,10 @@ class Schedule(models.Model):
         return uuid.UUID(schedule_id) if kind == "schedule" else None
 
     def export_id(self, due_at: datetime) -> uuid.UUID:
-        """Derive the export ID from the schedule and a due time, so that the same run cannot create two exports."""
+        """Return the ID of the export for the scheduled run at `due_at`.
+
+        The ID is derived from the schedule and `due_at`, so one run can never create two exports.
+        """
         return derive_id(self.id, due_at.astimezone(UTC).isoformat())
 
     def due_times(self, after: datetime) -> Iterator[datetime]:
@@ -84,7 +91,10 @@ class RunOutcome(models.TextChoices):
 
 
 class ScheduleRun(models.Model):
-    """The record of one scheduled run. It is append-only, and is written in the same transaction as its export."""
+    """An append-only record of one scheduled run.
+
+    If the run creates an export, the record and the export are written in the same transaction.
+    """
 
     id = models.BigAutoField(primary_key=True)
     schedule = models.ForeignKey(Schedule, on_delete=models.PROTECT, related_name="runs", db_index=False)

@@ -7,29 +7,36 @@ from exports.models.tenants import Tenant
 
 
 class Selection(models.Model):
-    """A filter that narrows an export by conditions, by a list of contacts, or by both.
+    """A filter that limits which contacts an export includes.
 
-    The contract's own filter still applies.
+    A selection consists of conditions, a list of contacts, or both. The contract's own filter still
+    applies.
 
-    Exports and schedules refer to a selection by ID, which keeps personal values out of the append-only tables. A
-    selection changes only when a person is erased, or a field is renamed or deleted. Such a change never makes it
-    select more contacts.
+    Exports and schedules store only the selection's ID. This keeps personal data out of the append-only
+    tables.
+
+    A selection changes only when a person's data is erased, or when a field is renamed or deleted. Such a
+    change never adds contacts to the selection.
     """
 
     id = models.UUIDField(primary_key=True)
-    """An ID derived from the request ID and a keyed hash of the selection's content.
+    """The selection's ID, derived from the request ID and a keyed hash of the selection's content.
 
-    A retried request therefore gets the same ID, even after an erasure.
+    A retry of the request produces the same ID. This holds even if a privacy erasure has since changed the
+    stored selection.
     """
     tenant = models.ForeignKey(Tenant, on_delete=models.PROTECT, related_name="+")
     conditions = models.JSONField()
     """The conditions, each stored as the JSON of `exports.contracts.selection.Condition`."""
     numbers = ArrayField(models.BigIntegerField(), null=True)
-    """The numbers of the listed contacts. None means no list; an empty list selects no contacts."""
+    """The internal IDs (`Contact.id`) of the contacts to which this selection is limited.
+
+    None means that the selection is not limited to specific contacts. An empty list selects no contacts.
+    """
     unknown_count = models.PositiveIntegerField()
-    """How many of the listed IDs matched no contact. These IDs are not stored."""
+    """The number of submitted contact IDs that matched no contact. The unmatched IDs themselves are not stored."""
     erased_count = models.PositiveIntegerField(default=0)
-    """The number of contacts and filter values that erasure requests have removed from this selection."""
+    """The number of entries (contacts or filter values) removed from this selection by erasure requests."""
 
     class Meta:
         db_table = "selections"

@@ -1,26 +1,35 @@
-"""Models for the state that is kept between a destination's exports: reserved file names and delta baselines."""
+"""Models for reserved file names and delta baselines.
+
+A destination keeps this data from one export to the next.
+"""
 
 from django.db import models
 
 
 class FileName(models.Model):
-    """A reservation of a file name that contains a date or a sequence number (invariant I8).
+    """A file name that is reserved for one export (invariant I8).
 
-    An export attempt reserves the name, and authorizing the delivery marks the name as consumed. Row-level security
-    makes a consumed row immutable. Names that vary only by delivery key need no reservation.
+    A name is reserved only if it contains a date or a sequence number. No reservation is needed if the
+    delivery key is the only variable part of the name.
+
+    The name is first reserved during an export attempt. When the delivery is authorized, the name is
+    marked as consumed. From then on, row-level security prevents any change to the row.
     """
 
     id = models.BigAutoField(primary_key=True)
     destination_id = models.UUIDField()
     job_id = models.UUIDField(null=True, unique=True)
-    """The export that reserved the name, or None for a number that was skipped after a database restore."""
+    """The ID of the export that reserved this file name.
+
+    None means that the name's sequence number was skipped after a database restore.
+    """
     location = models.TextField()
     """The remote location as `user@host:folder`. Several destinations can share a location."""
     pattern = models.TextField()
     name = models.TextField()
     file_time = models.DateTimeField()
     period = models.TextField()
-    """The ISO date to which the sequence number belongs, if numbering restarts daily. Otherwise empty."""
+    """The day (an ISO date) for which the sequence number was issued. Empty unless the numbering restarts daily."""
     number = models.IntegerField(null=True)
     is_consumed = models.BooleanField(db_default=False)
 
@@ -47,9 +56,11 @@ class FileName(models.Model):
 class DeltaFile(models.Model):
     """A record of a delta file, which contains only added, changed and removed contacts.
 
-    IDs follow the order of delivery, because each destination's files are built one at a time. The database function
-    `exports_delta_files` combines this model's flags with the current status of the file's export. Reconciling or
-    correcting an export's outcome therefore needs no update to this table.
+    A destination's delta files are built one at a time, so their IDs are in the order of delivery.
+
+    This table does not store whether a file was delivered. The database function `exports_delta_files`
+    computes that from the export's current status and the boolean fields below. The table therefore
+    needs no update when an export's outcome is reconciled or corrected.
     """
 
     id = models.BigAutoField(primary_key=True)
@@ -59,12 +70,13 @@ class DeltaFile(models.Model):
     is_rejected = models.BooleanField(db_default=False)
     """Whether the partner rejected the file.
 
-    A trigger copies this from the delivery evidence, which is deleted after the retention period.
+    A database trigger copies this flag from the delivery evidence. The copy is needed because the evidence is
+    deleted after the retention period.
     """
     needs_resend = models.BooleanField(db_default=False)
     is_discarded = models.BooleanField(db_default=False)
     is_compacted = models.BooleanField(db_default=False)
-    """Whether compaction has run for this file. Compaction deletes the `DeltaRow` records that the file supersedes."""
+    """Whether the older `DeltaRow` records that this file made obsolete have been deleted."""
 
     class Meta:
         db_table = "delta_files"
@@ -75,10 +87,11 @@ class DeltaFile(models.Model):
 
 
 class DeltaRow(models.Model):
-    """One row of a delta file, identified by its key (the value by which the partner identifies the contact).
+    """One row of a delta file. The partner uses the row's `key` to identify the contact.
 
-    These rows form the partner's baseline (the keys that it already has). For each key, the baseline uses the latest
-    row among the files that may have arrived.
+    Together, these rows form the delta baseline: our record of the contacts that the partner already has.
+    The baseline includes a file only if that file may have reached the partner. If a key appears in
+    several included files, the latest row applies.
     """
 
     pk = models.CompositePrimaryKey("file_id", "position")
@@ -86,12 +99,15 @@ class DeltaRow(models.Model):
     position = models.BigIntegerField()
     contact_id = models.BigIntegerField()
     key_hash = models.BigIntegerField()
-    """A hash of the key, used for sorting and lookups because the key itself can be too long to index."""
+    """A hash of `key`. It is used for sorting and lookups, because `key` can be too long to index."""
     row_hash = models.BigIntegerField(null=True)
     """A hash of the row's cells, or None if the row removes a contact from the partner's list."""
     is_addition = models.BooleanField()
     key = models.TextField(db_collation="C")
-    """The contact's key exactly as written to the delta file. This is personal data; see `exports_erase_delta_keys`."""
+    """The value by which the partner identifies the contact, exactly as written to the delta file.
+
+    This value is personal data. The database function `exports_erase_delta_keys` handles its erasure.
+    """
 
     class Meta:
         db_table = "delta_rows"

@@ -14,7 +14,10 @@ from exports.models.base import ClockTimestamp
 
 
 class Tenant(models.Model):
-    """A company or brand with its own contacts and partners. Every read and write is scoped to tenants."""
+    """A company or brand with its own contacts and partners.
+
+    Every read or write operation is restricted to specific tenants.
+    """
 
     MAX_SLUG_LENGTH = 60
 
@@ -23,7 +26,7 @@ class Tenant(models.Model):
     name = models.CharField(max_length=200)
     is_active = models.BooleanField(default=True)
     allows_self_approval = models.BooleanField(default=False, db_default=False)
-    """Whether the author of a contract may approve it, for one-person teams."""
+    """Whether the author of a contract may also approve that contract. This option is meant for one-person teams."""
 
     class Meta:
         db_table = "tenants"
@@ -67,9 +70,11 @@ class Invitation(models.Model):
 
 
 class UnconfirmedAccount(models.Model):
-    """Marks an account that the inviter might control, because it was created from a link that the inviter copied.
+    """Marks a new user account whose email address has not been confirmed.
 
-    The user has no email address until an owner confirms `invited_email`. The confirmation deletes this row.
+    An inviter can copy an invitation link, and could then use the link to sign up as the invitee. An
+    account created from a copied link therefore has no email address at first. When an owner confirms
+    `invited_email`, the account gets that address and this row is deleted.
     """
 
     user = models.OneToOneField(settings.AUTH_USER_MODEL, models.CASCADE, primary_key=True, related_name="unconfirmed")
@@ -128,9 +133,9 @@ class ClientToken(models.Model):
     """The first characters of the token, shown in the console to identify it."""
     client = models.ForeignKey(Client, on_delete=models.PROTECT, related_name="tokens")
     approver = models.ForeignKey(settings.AUTH_USER_MODEL, on_delete=models.PROTECT, related_name="+", null=True)
-    """The user who is recorded as approving the replacement exports that are created with this token.
+    """The user who is recorded as the approver when this token is used to replace an export.
 
-    This is the token's issuer, or None if the issuer did not allow replacements.
+    The approver is the user who issued the token. The field is None if the token may not replace exports.
     """
     request_id = models.UUIDField(unique=True)
     """The idempotency key of the request that issued the token."""
@@ -154,14 +159,17 @@ class ClientToken(models.Model):
 
     @staticmethod
     def digest_of(token: str) -> str:
-        """Return a token's lookup hash. No salt is needed, because a token has 256 random bits."""
+        """Return the hash by which an API token is looked up.
+
+        No salt is needed, because a token has 256 random bits.
+        """
         return sha256(token.encode()).hexdigest()
 
     @classmethod
     def issue(
         cls, client: Client, lifetime: timedelta, request_id: uuid.UUID, approver: User | None = None
     ) -> str | None:
-        """Issue and return a new token, or return None if a token was already issued for `request_id`."""
+        """Issue and return a new token. Return None if a token was already issued for `request_id`."""
         token = secrets.token_hex(32)
         values = {"digest": cls.digest_of(token), "prefix": token[:8], "client": client, "approver": approver}
         _, is_new = cls.objects.get_or_create(

@@ -21,11 +21,11 @@ DEFAULT_PORTS: Final = {"http": 80, "https": 443}
 
 
 class NotificationError(ExportError):
-    """A receiver did not accept a notification. The message is shown to users."""
+    """A notification could not be delivered. The error message is shown to users."""
 
 
 def _parse_url(url: str) -> tuple[Url, str, int]:
-    """Return the normalized ASCII form of a webhook URL, its host and its port."""
+    """Parse a webhook URL and return `(url, host, port)`. The returned URL is normalized to ASCII."""
     try:
         parts = parse_url(url)
     except LocationParseError:

@@ -1,7 +1,9 @@
-"""Maintains the event feed: assigns sequence numbers to committed events, and adds events for late exports.
+"""Maintains the event feed: assigns sequence numbers to events, and adds an event for each late export.
 
-Triggers write each event in the transaction that causes it, so events can commit out of order. Readers see only
-numbered events, and numbers are assigned in increasing order after the commit. A cursor therefore never skips an event.
+A database trigger writes each event in the same transaction as the change that caused the event. An
+event that is written first may therefore be committed last. For this reason, an event gets its
+sequence number only after it has been committed, and the numbers always increase. Readers see only
+numbered events, so a reader's cursor never skips an event.
 """
 
 from collections.abc import Iterator
@@ -19,12 +21,12 @@ from exports.sql import execute
 from exports.states import FeedKind, Status
 
 LATE_AFTER = timedelta(minutes=10)
-"""The wait after which an export without a hold is reported as late.
+"""How long an export may stay queued before it is reported as late. Exports on hold are not reported.
 
 Exports normally start within seconds, or within minutes if the partner is busy.
 """
 MAX_LATE_EXPORTS = 1_000
-"""The maximum number of late exports reported per run."""
+"""The maximum number of feed events that one call to `report_late_exports()` creates."""
 
 _TRY_LOCK = "SELECT pg_try_advisory_xact_lock(hashtext('exports.notifications.feed'))"
 _LOCK = "SELECT pg_advisory_xact_lock(hashtext('exports.notifications.feed'))"
@@ -54,12 +56,12 @@ SELECT count(*) FROM numbered
 
 
 def number_events() -> int:
-    """Assign numbers to newly committed events, and return how many were numbered.
+    """Assign sequence numbers to newly committed events, and return how many events were numbered.
 
-    Return 0 if another process is already numbering events.
+    A lock ensures that only one process assigns numbers at a time. If another process holds the lock, return 0.
 
-    A lock serializes the numbering. It is acquired in a separate SQL statement, so that the statement that assigns the
-    numbers sees all previously assigned numbers.
+    The lock is acquired in a separate SQL statement, before the statement that assigns the numbers. The second
+    statement therefore sees all previously assigned numbers.
     """
     if not FeedEvent.objects.filter(number=None).exists():
         return 0
@@ -73,7 +75,10 @@ def number_events() -> int:
 
 @contextmanager
 def lock_numbering() -> Iterator[int]:
-    """Yield the latest number in the event feed. No new events are numbered until the transaction ends."""
+    """Acquire the lock for assigning numbers to feed events, and yield the highest number so far.
+
+    No new events are numbered until the transaction ends.
+    """
     with transaction.atomic():
         execute(_LOCK, {})
         yield FeedEvent.objects.aggregate(latest=Max("number"))["latest"] or 0

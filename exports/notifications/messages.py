@@ -1,4 +1,7 @@
-"""Formats events as JSON for API clients, or as summaries for email and chat, where similar events are grouped."""
+"""Formats notification events as JSON for API clients, and as summaries for email and chat.
+
+A summary groups similar events together.
+"""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -15,7 +18,7 @@ from exports.queries.evidence_text import failure_detail
 from exports.states import FeedKind
 
 MAX_SUMMARIES = 20
-"""The maximum number of summaries in one message."""
+"""The maximum number of event summaries in one email or chat message."""
 MAX_DETAIL_LENGTH = 500
 
 TEXTS: Mapping[FeedKind, tuple[Promise, Promise]] = {
@@ -83,7 +86,7 @@ TEXTS: Mapping[FeedKind, tuple[Promise, Promise]] = {
     FeedKind.CANCELED: (gettext_lazy("Cancelled before it started"), gettext_lazy("It will not be sent.")),
     FeedKind.COMPLETED: (gettext_lazy("Delivered"), gettext_lazy("The partner has the file.")),
 }
-"""The title and explanation of each event kind, most urgent first."""
+"""Maps each kind of event to its title and explanation. The most urgent kinds come first."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -145,7 +148,7 @@ def _get_url(kind: FeedKind, events: Sequence[FeedEvent]) -> str:
 
 
 def get_subject(summaries: Sequence[Summary]) -> str:
-    """Return an email subject that consists of the most urgent headline and the number of other summaries."""
+    """Return the subject of a notification email: the most urgent headline, then a count such as "and 2 more"."""
     more = len(summaries) - 1
     return summaries[0].headline + (ngettext(" and {} more", " and {} more", more).format(more) if more else "")
 

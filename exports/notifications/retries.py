@@ -1,8 +1,10 @@
 """Schedules a subscription's next message, with exponential backoff after failures.
 
-An email or chat message summarizes all unsent events, so the events of a failed message are included in the next
-message. A webhook carries one event. A rejected webhook event is retried separately, so that it does not block later
-events.
+An email or chat message summarizes all unsent events. If sending fails, the next message includes those
+events again.
+
+A webhook request carries a single event. If the receiver rejects the request, that event is retried separately
+and does not block later events.
 """
 
 from collections.abc import Sequence
@@ -21,25 +23,30 @@ MAX_RETRY_DELAY = timedelta(hours=6)
 MAX_RETRY_PERIOD: Final = timedelta(days=2)
 """How long failed webhook deliveries are retried. Email is retried indefinitely."""
 MAX_REFUSED_EVENTS: Final = 100
-"""The maximum number of rejected webhook events in the retry queue.
+"""The maximum number of rejected events that can wait in a webhook's retry queue.
 
-When the queue is full, a rejected event blocks later events.
+If the queue is full, the next rejected event is not added to it. That event then blocks all later
+events.
 """
 SLOW_RESPONSE: Final = timedelta(seconds=1)
-"""The response time above which notifications to a receiver are throttled.
+"""A notification receiver is throttled if it takes longer than this to respond.
 
-The next message is delayed for as long as the response took, so one receiver uses at most half of a worker's time.
+For example, if a response takes 3 seconds, the next message to that receiver is delayed by 3 seconds. One
+receiver therefore uses at most half of a worker's time.
 """
 
 
 def find_refused(subscription: Subscription) -> RefusedEvent | None:
-    """Return the next rejected webhook event that is due for a retry, or None."""
+    """Return the next `RefusedEvent` that is due for a retry, or None if there is none."""
     due = subscription.refused.filter(due_at__lte=ClockTimestamp()).select_related("event")
     return due.order_by("due_at").first()
 
 
 def handle_success(subscription: Subscription, events: Sequence[FeedEvent], duration: timedelta) -> dict[str, object]:
-    """Update the retry queue after a notification was delivered, and return the subscription's new field values."""
+    """Update a subscription's retry queue after a notification was sent successfully.
+
+    Return the new field values that the caller must save on the subscription.
+    """
     delay = timedelta(seconds=subscription.interval_seconds)
     if subscription.channel == Channel.WEBHOOK:
         delay = duration if duration > SLOW_RESPONSE else timedelta(0)
@@ -72,7 +79,10 @@ def handle_failure(
 
 
 def _defer_event(subscription: Subscription, event: FeedEvent, problem: str, now: datetime) -> bool:
-    """Schedule a separate retry of an event. Return False if the retry queue is full."""
+    """Add an event to the subscription's retry queue, so that later events can be sent in the meantime.
+
+    Return False if the retry queue is full.
+    """
     refused = subscription.refused.filter(event=event).first()
     if refused is None:
         if subscription.refused.exclude(due_at=None).count() >= MAX_REFUSED_EVENTS:

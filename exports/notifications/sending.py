@@ -1,7 +1,8 @@
-"""Delivers each subscription's pending events in feed order, at least once.
+"""Delivers each subscription's pending events at least once, in the order of the event feed.
 
-A worker leases one subscription at a time, and marks a message as sent only after the receiver has accepted it. If the
-worker dies before marking the message, the message is sent again with the same ID.
+A worker takes a lease on one subscription at a time. It sends a message, waits for the receiver to
+accept it, and only then marks it as sent. If the worker dies before it marks an accepted message,
+that message is sent again with the same ID.
 """
 
 import json
@@ -34,9 +35,16 @@ from exports.sql import execute
 logger = logging.getLogger(__name__)
 
 MAX_RUN_SECONDS = 20.0
-"""The time limit of one task that sends notifications. New events receive their feed numbers between tasks."""
+"""The time limit of one task that sends notifications.
+
+A task assigns sequence numbers to new events only when it starts. Events that occur later are left for
+the next task.
+"""
 LEASE = timedelta(minutes=2)
-"""The duration of a worker's lease on a subscription. It is several times the timeout of one message."""
+"""How long a worker has exclusive use of a notification subscription.
+
+This is several times longer than the timeout for sending one message.
+"""
 MAX_EVENTS_PER_MESSAGE = 10_000
 """The maximum number of events in one email or chat message. Further events go into the next message."""
 MAX_LOGGED_ATTEMPTS = 20
@@ -46,14 +54,17 @@ _MAY_BE_DUE = """
         SELECT FROM subscriptions s WHERE s.is_active AND s.due_at <= clock_timestamp()
         AND (s.newest > s.cursor OR EXISTS (
             SELECT FROM refused_events r WHERE r.subscription_id = s.id AND r.due_at <= clock_timestamp())))"""
-"""A cheap query for whether any subscription may be due. Every worker runs it once a second.
+"""A cheap SQL query that tests whether any notification might be due. Every worker runs it once a second.
 
-It matches a superset of the rows that `_lease_subscription()` matches.
+It can give false positives, but it never misses a subscription that `_lease_subscription()` would find.
 """
 
 
 def run() -> None:
-    """Assign numbers to new events, then send due messages until none remain or the time limit passes."""
+    """Assign numbers to the new events in the feed, then send the notifications that are due.
+
+    Sending stops when no notification is due or after `MAX_RUN_SECONDS`.
+    """
     number_events()
     if not execute(_MAY_BE_DUE, {})[0][0]:
         return
@@ -61,7 +72,10 @@ def run() -> None:
 
 
 def send_next() -> bool:
-    """Send one message for the most overdue subscription. Return False if no subscription is due."""
+    """Send one notification for the most overdue subscription.
+
+    Return False if no subscription is due.
+    """
     subscription = _lease_subscription()
     if subscription is None:
         return False
@@ -82,9 +96,9 @@ def send_next() -> bool:
 
 
 def _lease_subscription() -> Subscription | None:
-    """Take a lease on the subscription whose next message is most overdue.
+    """Take a lease on the most overdue notification subscription.
 
-    A subscription is skipped if its user has lost access to the tenant's exports.
+    A user's subscription is skipped if that user no longer has permission to view the tenant's exports.
     """
     viewers = User.objects.with_perm("exports.view_exportjob", backend=AUTH_BACKEND)
     members = viewers.filter(Q(is_superuser=True) | Q(memberships__tenant=OuterRef("tenant")), id=OuterRef("user"))
@@ -100,7 +114,11 @@ def _lease_subscription() -> Subscription | None:
 
 
 def _find_events(subscription: Subscription) -> list[FeedEvent]:
-    """Return the events to send in the next notification: one for a webhook, or the backlog for email and chat."""
+    """Return the events to include in a subscription's next notification.
+
+    A webhook request contains one event. An email or chat message contains up to `MAX_EVENTS_PER_MESSAGE`
+    unsent events.
+    """
     events = FeedEvent.objects.filter(
         tenant_id=subscription.tenant_id,
         number__gt=subscription.cursor,
@@ -147,9 +165,9 @@ def sign(subscription: Subscription, event_id: str, body: bytes) -> dict[str, st
 
 
 def _record(subscription: Subscription, events: Sequence[FeedEvent], problem: str | None, duration: timedelta) -> None:
-    """Record the result of sending a notification, and release the lease on its subscription.
+    """Record the result of sending a notification, and release this worker's lease on the subscription.
 
-    Do nothing if this worker no longer has the lease.
+    Do nothing if the worker has already lost that lease.
     """
     now = cast("datetime", subscription.lease_expires_at) - LEASE  # the database's time when sending began
     attempt = {"at": now.isoformat(), "count": len(events), "problem": problem}

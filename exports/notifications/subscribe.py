@@ -15,7 +15,10 @@ from exports.models.base import ClockTimestamp
 from exports.notifications.feed import lock_numbering
 
 SECRET_OVERLAP = timedelta(days=1)
-"""How long webhooks are also signed with the previous secrets, so that receivers can rotate them."""
+"""How long an old webhook signing secret stays in use after a new one is issued.
+
+During this time, webhooks are signed with both secrets, so that receivers can switch to the new one.
+"""
 
 
 def subscribe(subscription: Subscription) -> None:
@@ -26,10 +29,10 @@ def subscribe(subscription: Subscription) -> None:
 
 
 def change_subscription(subscription: Subscription, field_names: Iterable[str]) -> None:
-    """Save the named fields of a subscription, and restart the retries of its failed events.
+    """Save the given fields of a subscription, and restart the retries of its failed events.
 
-    Unsent events remain queued, unless this is an inactive email subscription. A user who resubscribes to email
-    therefore receives only new events.
+    Unsent events normally remain queued. However, they are dropped if this is an email subscription that
+    was inactive. A user who resubscribes therefore receives only new events.
     """
     now = ClockTimestamp()
     rows = Subscription.objects.filter(id=subscription.id)

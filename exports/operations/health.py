@@ -46,8 +46,12 @@ def ready(_request: HttpRequest) -> JsonResponse:
 def _check_database() -> tuple[bool, bool, list[ComponentStatus]]:
     """Check the database and the background components.
 
-    Return three values: whether the database responds, whether a restore or failover awaits review, and the state of
-    each component.
+    Returns:
+        A tuple of three values:
+
+        - whether the database responds
+        - whether a database restore or failover is waiting for review
+        - the status of each component
     """
     try:
         return True, find_open_rewind() is not None, read_heartbeats()[0]

@@ -1,4 +1,7 @@
-"""Deletes expired data. Database functions define the rules, and only the retention role may call them."""
+"""Deletes expired data.
+
+The deletion rules are implemented as database functions. Only the retention database role may call them.
+"""
 
 import logging
 
@@ -13,7 +16,10 @@ def apply_retention() -> dict[str, int]:
 
 
 def remove_expired() -> dict[str, int]:
-    """Delete expired lists of exported contacts and expired delivery evidence. Return the count of each."""
+    """Delete expired delivery evidence and expired lists of exported contacts.
+
+    Return the number of rows deleted, under the keys `evidence` and `lists`.
+    """
     ((lists, evidence),) = sql.execute("SELECT * FROM exports_remove_expired()")
     removed = {"lists": lists, "evidence": evidence}
     logger.info("expired_records_removed", extra=removed)

@@ -1,4 +1,7 @@
-"""Disclosure records: which exports contained a person, and with which columns (invariant I14; GDPR article 15)."""
+"""Finds the exports that contained a person's data, and the columns of each of those exports.
+
+See invariant I14 and GDPR article 15.
+"""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -24,30 +27,33 @@ ORDER BY j.delivery_authorized_at DESC
 
 @dataclass(frozen=True, slots=True)
 class Disclosure:
-    """An export that was authorized for delivery and contained the contacts in `contact_ids`."""
+    """An export whose file contained the contacts in `contact_ids`.
+
+    The export was authorized for delivery, so the file may have reached the partner.
+    """
 
     export: ExportJob
     contract: DestinationContract
     """The contract version that the file was built under."""
     revision: int
-    """The revision of the contact store that the file was built from."""
+    """The revision number of the tenant's contact data at the time the export file was built."""
     contact_ids: list[int]
 
     @property
     def may_have_arrived(self) -> bool:
-        """Whether the partner may have received the file. This is true unless the export failed."""
+        """Whether the partner may have received the file. False only if the export failed."""
         return self.export.status != Status.FAILED
 
     @property
     def columns(self) -> list[Column]:
-        """The file's columns that held contact data."""
+        """The columns of the exported file that contained contact data."""
         return [each for each in map(Column.model_validate, self.contract.terms["columns"]) if each.has_contact_data]
 
 
 def find_disclosures(tenant_id: UUID, contact_ids: Sequence[int]) -> list[Disclosure]:
-    """Return the authorized exports that contained any of the given contacts, newest first.
+    """Return the exports whose files contained any of the given contacts, newest first.
 
-    Failed exports are included.
+    An export is included once its delivery has been authorized, even if the export later failed.
     """
     parameters = {"tenant_id": tenant_id, "contact_ids": list(contact_ids)}
     files = execute(_FILES, parameters, prepare=False)

@@ -1,7 +1,8 @@
 """Erases a person's data.
 
-Contact values are deleted immediately. The person's identifiers are kept until the privacy notices, and the delta files
-that remove the person, have been sent to partners.
+The contact's values are deleted immediately. The person's identifiers are kept longer, because privacy notices
+and delta files must identify the person to the partners. The identifiers are deleted after those notices and
+files have been sent.
 """
 
 from typing import Final
@@ -21,14 +22,18 @@ from exports.privacy.suppressions import find_named_contacts
 from exports.sql import execute
 
 MAX_LOCK_WAIT_SECONDS: Final = 20
-"""How long an erasure waits for the contact store's lock.
+"""How long the erasure of a person's data waits for the lock on the contact store.
 
-The erasure stops any running import, which releases the lock after its current batch, normally within two seconds.
+A running import may hold that lock, so the erasure first stops the import. The import then finishes its
+current batch and releases the lock, normally within two seconds.
 """
 
 
 def stop_imports(tenant_id: UUID) -> None:
-    """End a tenant's unfinished imports and delete their files, which may contain the person to erase."""
+    """Abort a tenant's unfinished imports before a person is erased.
+
+    The uploaded files are deleted too, because they may contain that person's data.
+    """
     fail_open_imports(tenant_id, "A person who may be in this file was erased. Import the file again.")
 
 
@@ -51,15 +56,19 @@ def start_erasure(request: PrivacyRequest) -> None:
 
 
 def continue_erasure(request: PrivacyRequest) -> bool:
-    """Delete an erased person's remaining data if it is no longer needed. Return whether the erasure is complete."""
+    """Finish erasing a person's data if possible, and return whether the erasure is complete.
+
+    The person's identifiers are kept only as long as they are needed to inform partners of the erasure.
+    """
     ((is_complete,),) = execute("SELECT exports_erase(%(id)s)", {"id": request.id})
     return bool(is_complete)
 
 
 def find_pending_removals(request: PrivacyRequest) -> list[Destination]:
-    """Return the partners that still need a delta file to remove an erased person from their contact lists.
+    """Return the partners that still need a delta file that removes the erased person from their list.
 
-    The value that identifies the person in delta files is kept until that file has been delivered.
+    The delta file must identify the person by row key. The row key is therefore kept until that file has
+    been delivered.
     """
     if request.kind != RequestKind.ERASURE or request.erased_at or request.lifted_at:
         return []

@@ -1,4 +1,4 @@
-"""Reconstructs the identifiers, such as email addresses, that a partner received for a person (invariant I11)."""
+"""Finds the personal identifiers, such as email addresses, that were sent to a partner (invariant I11)."""
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
@@ -21,7 +21,10 @@ Identifiers = dict[str, str]
 """The values that identify a person in one exported row, keyed by column header."""
 
 MIN_POSTAL_FIELDS: Final = frozenset({"family_name", "street"})
-"""The fields required to identify a person by postal address. Fewer fields could match another person."""
+"""The contact fields that must all be present to identify a person by postal address.
+
+With fewer fields, the address could match a different person.
+"""
 _CELLS: Final = sql.SQL("""
 SELECT DISTINCT {cells}
 FROM unnest({contact_ids}::bigint[], {revisions}::bigint[]) sent (contact_id, revision),
@@ -34,10 +37,13 @@ LATERAL (SELECT last_revision, external_id, originals, normalized FROM former_id
 
 
 def find_identifiers(tenant_id: UUID, disclosures: Iterable[Disclosure]) -> list[Identifiers]:
-    """Return a person's identifiers as they appeared in the disclosed files, without duplicates.
+    """Return a person's identifiers, such as email addresses, as they appeared in exported files.
 
-    Each file's identifiers are reconstructed from the contact values and column formats that applied when the file was
-    built. The list is empty if the files had no identifying column with a valid value, or the values have been erased.
+    The identifiers in each file are reconstructed from the contact values and column formats that applied
+    when the file was built. Duplicates are removed.
+
+    The list is empty if the files contained no valid identifier, or if the contact's values have since been
+    erased.
     """
     rows_by_contract: dict[UUID, list[tuple[int, int]]] = defaultdict(list)
     for each in disclosures:
@@ -51,9 +57,10 @@ def find_identifiers(tenant_id: UUID, disclosures: Iterable[Disclosure]) -> list
 
 
 def _read_identifiers(tenant_id: UUID, contract_id: UUID, rows: list[tuple[int, int]]) -> Iterator[Identifiers]:
-    """Yield contacts' identifiers in the column formats of the given contract version.
+    """Yield the identifiers of the contacts in `rows`, formatted according to the given contract version.
 
-    Each item in `rows` is a pair: a contact number, and the contact store revision at which to read that contact.
+    Each item in `rows` is a pair `(contact number, revision)`. The contact's values are read as they were at
+    that revision.
     """
     contract = find_contract(contract_id)
     fields = get_fields(tenant_id)
@@ -87,7 +94,7 @@ def _read_identifiers(tenant_id: UUID, contract_id: UUID, rows: list[tuple[int, 
 def _is_personal(field: ContactField, value: str | None, hasher: Hasher) -> bool:
     """Return whether a normalized field value can identify one person.
 
-    Invalid values and placeholder email addresses cannot, because many contacts may share them.
+    Return False for invalid values and placeholder email addresses, because many contacts may share them.
     """
     if value is None:
         return False

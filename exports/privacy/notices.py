@@ -1,4 +1,7 @@
-"""Sends notices to partners at least once, by email, webhook or SFTP as the contract specifies (GDPR article 19)."""
+"""Sends privacy notices, which inform a partner of a person's objection or erasure (GDPR article 19).
+
+The contract specifies whether a notice is sent by email, webhook or SFTP. Each notice is sent at least once.
+"""
 
 import base64
 import io
@@ -35,7 +38,8 @@ logger = logging.getLogger(__name__)
 LEASE: Final = timedelta(minutes=5)
 """The duration of a worker's lease on a privacy notice.
 
-The lease lasts longer than sending can take, so two workers never send the same notice concurrently.
+The lease is longer than the maximum time needed to send a notice. Two workers therefore never send the same
+notice concurrently.
 """
 RETRY_AFTER: Final = timedelta(hours=1)
 SFTP_DEADLINE_SECONDS: Final = 60.0
@@ -48,16 +52,25 @@ class NoticeError(ExportError):
 
 @dataclass(frozen=True, slots=True)
 class Content:
-    """The content of a privacy notice: the person's identifiers and the latest files that included the person."""
+    """The content of a privacy notice to a partner.
+
+    The notice identifies one person, and lists the most recent files that contained that person's data.
+    """
 
     identifiers: list[Identifiers]
     files: list[str]
     export_ids: list[UUID]
-    """The notice's exports that count as received. They are not sent to the partner."""
+    """The IDs of the exports that this notice covers. An export is listed only if it may have reached the partner.
+
+    The IDs are for internal use and are not included in the message to the partner.
+    """
 
 
 def get_content(notice: PrivacyNotice) -> Content:
-    """Return the content of a privacy notice, using only values already sent to the partner (invariant I11)."""
+    """Return the content of a privacy notice.
+
+    The notice contains only data that has already been sent to this partner (invariant I11).
+    """
     request = notice.request
     covered = set(notice.export_ids)
     disclosures = find_disclosures(request.tenant_id, request.contact_ids)
@@ -68,10 +81,12 @@ def get_content(notice: PrivacyNotice) -> Content:
 
 
 def close_notice(notice: PrivacyNotice, content: Content, **values: str) -> bool:
-    """Close a privacy notice after the partner has been informed. Return False if the notice was already closed.
+    """Close a privacy notice after the partner has been informed.
 
-    `values` are additional field values to save on the notice. The closed notice covers only the exports in `content`,
-    which omits failed exports. If a failed export is later corrected to `Completed`, a new notice is therefore created.
+    Return False if the notice was already closed. Any extra fields in `values` are saved on the notice.
+
+    The closed notice covers only the exports listed in `content`. Failed exports are never listed there.
+    If the status of a failed export is later corrected to `Completed`, the partner gets a new notice.
     """
     # The partner deletes these rows, so deltas must resend them if the request is lifted or a key is reused (I12).
     resend_keys(notice.destination_id, (value for each in content.identifiers for value in each.values()))
@@ -80,7 +95,7 @@ def close_notice(notice: PrivacyNotice, content: Content, **values: str) -> bool
 
 
 def send_next_notice() -> bool:
-    """Try to send the notice that has been due longest, and record the result. Return False if none is due."""
+    """Try to send the most overdue privacy notice, and record the result. Return False if no notice is due."""
     unsent = PrivacyNotice.objects.filter(closed_at=None)
     due = unsent.filter(due_at__lte=ClockTimestamp())
     if rewind := find_open_rewind():
@@ -108,7 +123,10 @@ def send_next_notice() -> bool:
 
 
 def _redact(message: str, content: Content) -> str:
-    """Remove a person's identifiers from a partner's error message, because the message is kept after an erasure."""
+    """Remove a person's identifiers from a partner's error message.
+
+    This is necessary because the message stays in the database even after the person's data has been erased.
+    """
     for identifiers in content.identifiers:
         for value in identifiers.values():
             message = message.replace(value, "…")

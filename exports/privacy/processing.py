@@ -25,17 +25,21 @@ MIN_DELAY = timedelta(seconds=5)
 MAX_DELAY = timedelta(hours=1)
 """The maximum delay before an unfinished privacy request is processed again.
 
-The delay equals the request's age, limited to the range from MIN_DELAY to MAX_DELAY.
+The delay grows with the request's age: a request that is ten minutes old waits another ten minutes. The
+delay always stays between MIN_DELAY and MAX_DELAY.
 """
 COMMIT_MARGIN: Final = timedelta(minutes=1)
-"""The time allowed for a privacy request's transaction to commit.
+"""The assumed maximum time between the creation of a privacy request and the commit that saves it.
 
-Exports and corrections that begin within this time may have read the database before the request was committed.
+An export or a correction that starts during this time may not see the privacy request yet.
 """
 
 
 def run() -> None:
-    """Process the privacy requests and send the notices that are due. Safe to run in several workers at once."""
+    """Process the privacy requests that are due, and send partners any notices that are due.
+
+    Several workers can safely run this function at the same time.
+    """
     while _process_next_request() or send_next_notice():
         pass
 
@@ -60,7 +64,10 @@ def _process_next_request() -> bool:
 
 
 def _process(request: PrivacyRequest) -> bool:
-    """Create a privacy request's notices and continue any erasure. Return whether processing is complete."""
+    """Process a privacy request as far as possible, and return whether processing is complete.
+
+    First, create the notices to partners. Then, if the person requested erasure, run the next erasure step.
+    """
     # Checked before planning: an export that is authorized in between is then seen by one of the two queries.
     may_be_in_flight = ExportAttemptEvent.objects.filter(
         job__tenant_id=request.tenant_id,
@@ -79,7 +86,7 @@ def _process(request: PrivacyRequest) -> bool:
 def _plan_notices(request: PrivacyRequest) -> None:
     """Create a privacy notice for each partner that may have received the person's data.
 
-    Exports covered by an earlier notice are skipped.
+    An export is ignored if an earlier notice already covers it.
     """
     covered = {export_id for notice in request.notices.all() for export_id in notice.export_ids}
     uncovered: dict[UUID, list[UUID]] = defaultdict(list)
@@ -95,11 +102,13 @@ def _plan_notices(request: PrivacyRequest) -> None:
 
 
 def _find_possible_recipients(request: PrivacyRequest) -> set[UUID]:
-    """Return the partners that may have received the person's data in a file that the database has no record of.
+    """Return the partners that might have received the data subject's data without a record of it.
 
-    Such files are found after a database restore or failover. Partners that already have a privacy notice are excluded.
-    An operator must handle the notices for the returned partners, because an automatic notice could disclose the person
-    to a partner that never received the person's data (invariant I11).
+    A database restore or failover can lose the record of a file that was already delivered. The file's
+    contents are then unknown. Partners that already have a notice for this privacy request are omitted.
+
+    An operator must decide whether to notify each partner in the result. An automatic notice could reveal
+    the data subject's identity to a partner that never received that person's data (invariant I11).
     """
     # This includes requests that match no contact, because the contact may have been lost too.
     gaps = find_disclosure_gaps(request.tenant_id)

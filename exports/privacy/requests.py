@@ -1,4 +1,7 @@
-"""Actions on privacy requests. The caller has checked the tenant and the permission."""
+"""Actions on privacy requests.
+
+The caller must first check that the user has the required permission and can access the tenant.
+"""
 
 from collections.abc import Collection
 from uuid import UUID
@@ -28,21 +31,22 @@ class RequestIdReusedError(ExportError):
 def record_request(request: PrivacyRequest, subject: Subject, confirmed: Collection[int]) -> bool:
     """Save a privacy request and exclude the person from future exports.
 
-    An erasure request also deletes the confirmed contacts. Workers notify the partners later.
+    For an erasure request, also delete the contacts that represent the person. Workers notify the
+    partners later.
 
     Args:
         request: An unsaved request with its ID, tenant, kind, reference and author.
-        subject: The ID and address to suppress, whether or not such a contact exists.
-        confirmed: The numbers of the matching contacts that were confirmed to be this person. The contact with the
-            subject's ID is always included.
+        subject: The person's ID and address. Both are suppressed, even if they match no contact.
+        confirmed: The internal numbers of the matching contacts that were confirmed to be this person.
+            A contact that has the person's ID needs no confirmation.
 
     Returns:
-        False if this is a replay of a recorded request.
+        False if the same request was already recorded.
 
     Raises:
         SubjectError: The subject is invalid, or a confirmed contact does not match it.
-        RequestIdReusedError: The ID belongs to a request with other content.
-        OperationalError: An erasure timed out waiting for the store's lock. The request was not recorded.
+        RequestIdReusedError: The request's ID was already used for a different request.
+        OperationalError: An erasure timed out waiting to lock the contacts. The request was not recorded.
     """
     hashes = subject.hash(request.tenant_id)
     request.subject_hash = b"".join(hashes)
@@ -57,9 +61,9 @@ def record_request(request: PrivacyRequest, subject: Subject, confirmed: Collect
 
 
 def escalate_to_erasure(objection: PrivacyRequest, actor: str) -> PrivacyRequest:
-    """Create and return an erasure request for a person who has already objected.
+    """Create and return an erasure request for a person who has already filed an objection.
 
-    This is idempotent. The objection stays in force.
+    Calling this again creates no second request. The objection stays in force.
     """
     erasure = PrivacyRequest(
         id=get_erasure_id(objection),
@@ -76,7 +80,10 @@ def escalate_to_erasure(objection: PrivacyRequest, actor: str) -> PrivacyRequest
 
 
 def get_erasure_id(objection: PrivacyRequest) -> UUID:
-    """Derive the ID of the erasure request that results from escalating an objection."""
+    """Return the ID to use for the erasure request if `objection` is escalated to an erasure.
+
+    The same objection always gives the same ID.
+    """
     return derive_id(objection.id, RequestKind.ERASURE)
 
 
@@ -113,9 +120,9 @@ def _save(request: PrivacyRequest, subject_hashes: list[bytes]) -> bool:
 
 
 def lift_request(request: PrivacyRequest, actor: str, reason: str) -> None:
-    """Lift a privacy request: stop suppressing the person and dismiss any unsent notices to partners.
+    """Revoke a privacy request, so that the person can be exported again.
 
-    This is idempotent. Erased values are not restored.
+    Unsent notices to partners are dismissed. Erased values are not restored. This function is idempotent.
     """
     with transaction.atomic():
         in_force = PrivacyRequest.objects.filter(id=request.id, lifted_at=None)
@@ -126,7 +133,10 @@ def lift_request(request: PrivacyRequest, actor: str, reason: str) -> None:
 
 
 def dismiss_notices(request: PrivacyRequest, destination: Destination, actor: str, reason: str) -> None:
-    """Dismiss a partner's unsent notices for a privacy request, usually after an operator has informed the partner."""
+    """Dismiss a privacy request's unsent notices for one partner.
+
+    An operator usually does this after informing the partner in another way.
+    """
     with transaction.atomic():
         PrivacyRequest.objects.filter(id=request.id, lifted_at=None).update(process_at=ClockTimestamp())
         unsent = request.notices.filter(destination=destination, closed_at=None)
@@ -136,10 +146,11 @@ def dismiss_notices(request: PrivacyRequest, destination: Destination, actor: st
 
 
 def dismiss_removal(request: PrivacyRequest, destination: Destination, actor: str, reason: str) -> None:
-    """Let an erasure finish without waiting for a delta file to remove the person from this partner's list.
+    """Allow a person's erasure to finish without waiting for the given partner.
 
-    The erasure can then delete the person's identifier from the delta baseline, which records the contacts that the
-    partner already has.
+    Normally, an erasure waits until a delta file has removed the person from the partner's list. Until
+    then, the person's identifier stays in the delta baseline (our record of which contacts the partner
+    has). After this call, the erasure can delete that identifier without waiting.
     """
     with transaction.atomic():
         in_force = PrivacyRequest.objects.filter(id=request.id, lifted_at=None)

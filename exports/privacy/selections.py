@@ -19,15 +19,19 @@ _CATEGORY_TYPES: Final = (FieldType.BOOLEAN, FieldType.COUNTRY)
 
 
 class PersonalValues:
-    """Recognizes the values that identify a person.
+    """The values that identify a person and must be removed from saved filters.
 
-    These are the person's ID and addresses, and any other value that only this person's contacts have. Create an
-    instance while the contact store is locked, and before deleting the person's contacts.
+    The person's IDs and email addresses are identifying, except for placeholder addresses that many
+    contacts share. An ID or address in `hashes` is always identifying. A value of any other field is
+    identifying only if it does not appear in another person's contact.
+
+    Create the instance while the contact store is locked, and before deleting the person's contacts.
 
     Args:
         tenant_id: The person's tenant.
-        numbers: The numbers of the person's contacts.
-        hashes: Keyed hashes of the person's IDs and addresses, including those that match no contact.
+        numbers: The internal IDs (contact numbers) of the person's contacts.
+        hashes: Keyed hashes of the person's IDs and email addresses, including those that match no
+            contact.
     """
 
     def __init__(self, tenant_id: UUID, numbers: Collection[int], hashes: Collection[bytes]) -> None:
@@ -44,10 +48,10 @@ class PersonalValues:
         self._is_shared = cache(self._query_is_shared)
 
     def remove_from(self, conditions: list[dict[str, Any]]) -> int:
-        """Remove the person's data from JSON filter conditions in place, and return the number of removed values.
+        """Remove the person's data from a list of filter conditions, and return the number of removed values.
 
-        A condition that loses all its values is kept, and fails validation. Without that condition, the filter would
-        select more contacts.
+        The conditions are JSON objects and are modified in place. A condition that loses all its values becomes
+        invalid. That condition is kept anyway, because dropping it would make the filter select more contacts.
         """
         removed = 0
         for condition in conditions:
@@ -73,7 +77,10 @@ class PersonalValues:
 
 
 def erase_from_selections(person: PersonalValues) -> None:
-    """Remove a person's data from the contact ID lists and filter conditions of exports and schedules."""
+    """Remove a person's data from the contact selections that exports and schedules use.
+
+    This covers both the lists of contacts and the filter conditions.
+    """
     candidates = Q(numbers__overlap=list(person.numbers)) | ~Q(conditions=[])
     for selection in Selection.objects.filter(candidates, tenant_id=person.tenant_id):
         erased = person.remove_from(selection.conditions)
@@ -87,7 +94,10 @@ def erase_from_selections(person: PersonalValues) -> None:
 
 
 def erase_from_drafts(person: PersonalValues) -> None:
-    """Remove a person from the conditions of contract drafts. Must be called in a transaction."""
+    """Remove a person's data from the filter conditions in contract drafts.
+
+    This function must be called in a transaction.
+    """
     drafts = ContractDraft.objects.filter(destination__tenant_id=person.tenant_id, changes__has_key="filters")
     for draft in drafts.select_for_update(of=["self"]):
         if person.remove_from(draft.changes["filters"]):

@@ -1,7 +1,9 @@
-"""Finds a person's contacts and privacy requests by keyed hash, which works even after deletion or erasure.
+"""Finds a person's contacts and privacy requests.
 
-The database function `exports_suppressed_contacts` defines which contacts are suppressed. It is used both when a file
-is built and when its delivery is authorized (invariant I11).
+The search compares keyed hashes, so it works even after the contact has been deleted or erased.
+
+The database function `exports_suppressed_contacts` defines which contacts are suppressed. An export calls
+that function twice: when its file is built, and when its delivery is authorized (invariant I11).
 """
 
 from dataclasses import dataclass
@@ -17,14 +19,18 @@ from exports.errors import ExportError
 from exports.models import Contact, PrivacyRequest
 
 MAX_MATCHES: Final = 100
-"""The maximum number of contacts that can share a personal email address.
+"""The maximum number of contacts that can share one person's email address.
 
-An address with more contacts is treated as a placeholder, such as noemail@example.com.
+An address that is shared by more contacts is treated as a placeholder, such as noemail@example.com.
 """
 
 
 class SubjectError(ExportError):
-    """The contact ID, email address or contacts given in a privacy request do not identify one person."""
+    """Raised if a privacy request does not identify exactly one person.
+
+    The cause can be the contact ID, the email address, or the contacts that the user confirmed as
+    matches.
+    """
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,23 +58,26 @@ class Subject:
 
 @dataclass(frozen=True, slots=True)
 class Match:
-    """A contact, possibly deleted, that may be the person in a privacy request."""
+    """A contact that may belong to the person in a privacy request. The contact may already be deleted."""
 
     contact: Contact
     has_id: bool = False
-    """Whether the contact has the ID given in the privacy request. The request always covers such a contact."""
+    """Whether the contact has the ID given in the privacy request.
+
+    A privacy request always applies to the contact with that ID.
+    """
     has_address: bool = False
     """Whether the contact currently has the email address given in the privacy request."""
 
 
 def find_matches(tenant_id: UUID, subject: Subject) -> list[Match]:
-    """Return the contacts that may be the person in a privacy request.
+    """Return the contacts that may belong to the person in a privacy request.
 
-    A contact matches in any of these cases:
+    `subject` gives an external ID, an email address, or both. These contacts match:
 
-    - It has the external ID in `subject`.
-    - It has ever had the email address in `subject`.
-    - It has ever had an email address of the contact with that external ID.
+    - the contact with the given external ID;
+    - any contact that has ever used one of that contact's email addresses;
+    - any contact that has ever used the given email address.
 
     Raises:
         SubjectError: The subject is invalid, or more than MAX_MATCHES contacts have the given address.
@@ -87,23 +96,26 @@ def find_matches(tenant_id: UUID, subject: Subject) -> list[Match]:
 
 
 def get_personal_addresses(contact: Contact) -> list[bytes]:
-    """Return keyed hashes of a contact's current email addresses, except placeholders such as noemail@example.com."""
+    """Return a keyed hash of each of a contact's current email addresses.
+
+    Placeholder addresses that many contacts share, such as noemail@example.com, are left out.
+    """
     return [address for address in map(bytes, contact.email_hashes) if not is_placeholder(address)]
 
 
 def is_placeholder(address: bytes) -> bool:
-    """Return whether an email address is shared by too many contacts to identify one person.
+    """Return whether an email address is shared by so many contacts that it cannot identify one person.
 
-    `address` is a keyed hash. Contacts that formerly had the address also count.
+    `address` is the keyed hash of the email address. Contacts that had the address in the past are also counted.
     """
     return Contact.all_objects.filter(known_email_hashes__contains=[address]).count() > MAX_MATCHES
 
 
 def find_named_contacts(request: PrivacyRequest) -> list[Contact]:
-    """Return the contacts that a privacy request suppresses by external ID.
+    """Return the contacts whose external IDs are suppressed by a privacy request.
 
-    These are the contacts that were confirmed to be the person, and any contact that was imported later with the
-    external ID given in the request.
+    These include the contacts that were confirmed to be the person who made the request. They also include
+    any contact that was imported later with the external ID given in the request.
     """
     named = Contact.all_objects.filter(tenant_id=request.tenant_id, id_hash__in=request.suppressions.values("hash"))
     return sorted(named, key=lambda contact: contact.id)

@@ -27,22 +27,33 @@ from exports.states import EventKind, HoldCause, Status
 
 MAX_EXPORTS = 5_000
 MAX_RECENT_EVIDENCE = 5_000
-"""The maximum number of recent, non-routine evidence records that are checked against their exports' outcomes."""
+"""The maximum number of recent evidence records to search for contradictions.
+
+A contradiction is delivery evidence that disagrees with an export's recorded outcome. Routine evidence does
+not count toward this limit.
+"""
 MAX_RECENT_DECISIONS = 1_000
-"""The number of recent reconciliations, and of recent corrections, that are checked for contradicting evidence."""
+"""The maximum number of recent manual decisions to compare with the delivery evidence.
+
+The comparison finds decisions that the evidence contradicts. The limit applies separately to
+reconciliations and to corrections.
+"""
 MAX_WAITING = 50
-"""The maximum number of queued exports that are counted for each destination."""
+"""The maximum number of queued exports to count per destination. Counting stops at this number."""
 MAX_STUCK = 50
 MIN_WAIT = timedelta(seconds=30)
-"""The minimum time that an export must wait to be reported as delayed. Exports normally start in seconds."""
+"""A queued export is reported as delayed only after it has waited this long. Exports normally start in seconds."""
 STUCK_AFTER = timedelta(minutes=2)
 
 
 def find_undecided_exports(scope: TenantScope, limit: int = MAX_EXPORTS) -> list[UUID]:
     """Return the IDs of up to `limit` exports that need a user's decision.
 
-    First come the `Failed` and `OutcomeUnknown` exports that were neither replaced nor dismissed, oldest first. Next
-    come exports held by a safety check, then exports whose outcome is contradicted by later evidence.
+    The exports are listed in this order:
+
+    1. `Failed` and `OutcomeUnknown` exports that have not been replaced or dismissed, oldest first.
+    2. Exports that are on hold because of a safety check.
+    3. Exports whose recorded outcome is contradicted by later delivery evidence.
     """
     guards = Hold.objects.filter(
         cause=HoldCause.GUARD, ended_at=None, job_id=OuterRef("id"), version=OuterRef("version")
@@ -65,13 +76,15 @@ def find_open_failures(scope: TenantScope) -> QuerySet[ExportJob]:
 
 
 def _is_not_dismissed() -> Coalesce:
-    """Return a filter condition that excludes currently dismissed exports."""
     latest = Dismissal.objects.filter(job_id=OuterRef("id")).order_by("-id").values("is_undone")[:1]
     return Coalesce(Subquery(latest), Value(True))  # noqa: FBT003 - an SQL literal
 
 
 def _find_late_evidence() -> list[ExportAttemptEvent]:
-    """Return recent delivery evidence that was recorded after its attempt's last status change."""
+    """Return recent delivery evidence that arrived late.
+
+    Evidence is late if it was recorded after the last status change of the export attempt that it describes.
+    """
     events = ExportAttemptEvent.objects.order_by("-id")
     evidence = events.filter(kind=EventKind.DELIVERY_EVIDENCE)
     # This is the predicate of the index ix_x_attempt_events_late.
@@ -90,7 +103,10 @@ def _find_late_evidence() -> list[ExportAttemptEvent]:
 
 
 def _find_contradictions(scope: TenantScope) -> Iterator[UUID]:
-    """Yield the IDs of undismissed exports whose recorded outcome is contradicted by later evidence."""
+    """Yield the IDs of exports whose recorded outcome conflicts with delivery evidence that arrived later.
+
+    Skip an export if a user has dismissed it from the "Needs attention" list.
+    """
     late = _find_late_evidence()
     candidates = ExportJob.objects.filter(any_of("id", {event.job_id for event in late}), _is_not_dismissed())
     compared = ("status", "attempt_id", "expected_file_name", "expected_file_bytes", "expected_file_sha256")
@@ -104,8 +120,10 @@ def _find_contradictions(scope: TenantScope) -> Iterator[UUID]:
 class Waiting:
     """A summary of a destination's queued exports.
 
-    `count` is the number of exports, `since` is the start of the longest wait, and `held` is the applicable hold, if
-    any.
+    Attributes:
+        count: The number of queued exports.
+        since: When the longest-waiting export began to wait.
+        held: The hold that keeps the exports waiting, if any.
     """
 
     destination: Destination
@@ -117,7 +135,8 @@ class Waiting:
 def find_waiting(scope: TenantScope) -> list[Waiting]:
     """Return the destinations that have waiting exports, longest wait first.
 
-    An export is not counted if a hold applies to that export individually.
+    An export does not count as waiting if it has a hold of its own, as opposed to a hold shared with other
+    exports.
     """
     own_hold = Hold.objects.filter(job_id=OuterRef("id"), version=OuterRef("version"), ended_at=None)
     delay = Hold.objects.filter(job_id=OuterRef("id"), cause=HoldCause.DELAYED)

@@ -38,7 +38,7 @@ CLIENT = "client:"
 
 
 class Category(TextChoices):
-    """A group of actions that the log can be filtered by."""
+    """A category of actions, used to filter the audit log."""
 
     STARTS = "starts", _("Started exports")
     EXPORTS = "exports", _("Changes to exports")

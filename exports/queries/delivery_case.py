@@ -18,10 +18,11 @@ from exports.states import EventKind, Status
 
 
 def load_case(job: ExportJob) -> Case | None:
-    """Return the contract, files and evidence of the export's current attempt.
+    """Return the contract, files and delivery evidence of the export's current attempt.
 
-    The contract is the version that was active when a worker claimed the export. Return None if delivery was not
-    authorized or the contract cannot be parsed.
+    The contract is the version that was active when a worker claimed the export.
+
+    Return None if the delivery has not been authorized. Also return None if the contract cannot be parsed.
     """
     return load_cases([job])[job.id]
 
@@ -54,16 +55,19 @@ def load_cases(jobs: Sequence[ExportJob]) -> dict[UUID, Case | None]:
 
 
 def _load_replacement_files(jobs: Sequence[ExportJob]) -> dict[UUID | None, ExpectedFile]:
-    """Return the files that replacements of these exports may have delivered, by the ID of the replaced export."""
+    """Return the files that may have been delivered as replacements for the exports in `jobs`.
+
+    In the result, each key is the ID of an original export, and the value is the replacement file.
+    """
     replaceable = [job.id for job in jobs if job.status != Status.DELIVERING]
     replacements = ExportJob.objects.filter(replaces_job_id__in=replaceable).exclude(status=Status.FAILED)
     return {each.replaces_job_id: file for each in replacements if (file := read_expected_file(each))}
 
 
 def find_same_name_exports(job: ExportJob, contract: Contract) -> QuerySet[ExportJob]:
-    """Return the other exports that were authorized with the same file name as `job`.
+    """Return the other exports that were authorized to deliver a file with the same name as `job`'s file.
 
-    The search covers every destination that has used the same host, account and folder.
+    The search covers every destination that has ever used the same host, account and folder as `contract`.
     """
     sharing = DestinationContract.objects.filter(
         terms__host__iexact=contract.host, terms__user=contract.user, terms__folder=contract.folder
@@ -73,10 +77,10 @@ def find_same_name_exports(job: ExportJob, contract: Contract) -> QuerySet[Expor
 
 
 def build_case(job: ExportJob, contract: Contract, file: ExpectedFile, evidence: tuple[Evidence, ...] = ()) -> Case:
-    """Return the `Case` that describes the delivery of `file`.
+    """Collect the facts about the delivery of `file` into a `Case`, the input of the proof rules.
 
-    For a replacement export, the result also describes the original export's file and whether the partner acknowledged
-    that file.
+    If `job` is a replacement, the `Case` has two more facts: the original export's file, and whether the
+    partner acknowledged that file.
     """
     if file.rows is None and any(control.content is ControlContent.ROW_COUNT for control in contract.control_files):
         file = replace(file, rows=AuthorizedFile.objects.get(pk=str(job.attempt_id)).rows)
@@ -94,7 +98,10 @@ def build_case(job: ExportJob, contract: Contract, file: ExpectedFile, evidence:
 
 
 def read_expected_file(job: ExportJob) -> ExpectedFile | None:
-    """Return the name, size and hash of the file authorized for delivery, or None if delivery was never authorized."""
+    """Return the name, size and hash of the export's file, as recorded when the delivery was authorized.
+
+    Return None if the delivery was never authorized.
+    """
     name = job.expected_file_name
     size = job.expected_file_bytes
     sha256 = job.expected_file_sha256

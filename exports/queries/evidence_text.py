@@ -32,7 +32,7 @@ def format_actor(actor: str | None) -> str:
 
 
 def describe_evidence(record: evidence.Evidence) -> str:  # noqa: C901, PLR0912 - one branch per kind of evidence
-    """Return a one-sentence description of an evidence record."""
+    """Return a one-sentence description of a delivery evidence record."""
     match record:
         case evidence.AboutToPublish(files=files):
             return _("The upload is complete. Publishing {}.").format(", ".join(file.final for file in files))
@@ -135,10 +135,10 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
 
 
 def _describe_exhaustion(job: ExportJob, history: History) -> str:
-    """Explain why an export has no attempts left.
+    """Return the message for an export that failed because it used up all its attempts.
 
-    If a worker deliberately released any attempt, for example because of a hold, the message names no cause. Otherwise,
-    the message says that the workers were lost.
+    Normally, the message states that the worker was lost. If a worker stopped any of the attempts on
+    purpose, for example because of a hold, the message does not include a cause.
     """
     if any(event.kind == EventKind.REQUEUED_BY_RECOVERY and event.detail == RETURNED for event in history.events):
         return _("None of its {} attempts reached delivery. Nothing was sent.").format(job.attempt_count)
@@ -150,7 +150,7 @@ def _describe_exhaustion(job: ExportJob, history: History) -> str:
 
 
 def summarize_failure(history: History) -> str:
-    """Return the cause of a `Failed` or `OutcomeUnknown` export, without the suggested next step."""
+    """Return why an export failed or why its outcome is unknown. The suggested next step is omitted."""
     job = history.job
     transition = history.last_transition
     if job.status == Status.OUTCOME_UNKNOWN:
@@ -161,9 +161,10 @@ def summarize_failure(history: History) -> str:
 
 
 def describe_contradiction(history: History) -> str:
-    """Describe the first late evidence that contradicts the recorded outcome.
+    """Describe the delivery evidence that contradicts the export's recorded outcome.
 
-    Evidence is late if it was recorded after the outcome. Return an empty string if there is no contradiction.
+    Only evidence that was added after the outcome counts. If several records contradict the outcome, describe the
+    first. If none does, return an empty string.
     """
     transition = history.last_transition
     for event in history.events:
@@ -211,7 +212,7 @@ def describe_proof(history: History) -> str:
 
 
 def is_user_decision(event: ExportAttemptEvent) -> bool:
-    """Return whether an event is a reconciliation or correction by a user."""
+    """Return whether `event` records that a user reconciled or corrected an export's outcome."""
     return event.kind in {EventKind.RECONCILED, EventKind.CORRECTED} and (event.observed_by or "").startswith("user:")
 
 
@@ -248,7 +249,7 @@ def _format_remark(event: ExportAttemptEvent) -> str:
 
 
 class EvidenceSide(StrEnum):
-    """Whether one evidence record supports delivery, contradicts it, or is inconclusive."""
+    """What an evidence record suggests about a file: that it was delivered, that it was not, or nothing definite."""
 
     FOR = "for"
     AGAINST = "against"
@@ -256,7 +257,10 @@ class EvidenceSide(StrEnum):
 
 
 def classify_evidence(record: evidence.Evidence, expected: ExpectedFile | None) -> EvidenceSide:
-    """Classify an evidence record by whether it supports or contradicts delivery of the `expected` file."""
+    """Return whether an evidence record suggests that the `expected` file was delivered.
+
+    The result is `Side.FOR`, `Side.AGAINST` or `Side.INCONCLUSIVE`.
+    """
     match record:
         case evidence.Published(files=(data, *_others)):
             if data.response.reply is evidence.Reply.ACCEPTED:
@@ -288,11 +292,13 @@ def _classify_stat(stat: evidence.StatResult, expected: ExpectedFile | None) -> 
 
 
 def contradicts(job: ExportJob, event: ExportAttemptEvent, record: evidence.Evidence) -> bool:
-    """Return whether a late evidence record contradicts an export's recorded outcome.
+    """Return whether newly added delivery evidence contradicts the export's recorded outcome.
 
-    A record is late if it was added after the outcome. Any sign that an earlier attempt delivered a file contradicts
-    the outcome. A file that is later missing from the server does not, because partners remove the files that they pick
-    up.
+    The evidence may belong to an attempt other than the export's latest one. In that case, it contradicts
+    the outcome if it suggests that the older attempt delivered a file.
+
+    It is not a contradiction if a delivered file later disappears, because partners remove files after
+    downloading them.
     """
     side = classify_evidence(record, read_expected_file(job))
     if event.attempt_id != job.attempt_id:

@@ -9,9 +9,10 @@ from exports.models import ExportedContacts, ExportJob
 
 
 def list_contact_numbers(job: ExportJob, *, start: int, limit: int) -> list[int]:
-    """Return up to `limit` contact numbers from the export's authorized file.
+    """Return the internal numbers of the contacts in an export's file, in ascending order.
 
-    The numbers are in ascending order and begin at `start` (inclusive).
+    The list has at most `limit` entries, beginning at the contact number `start` (inclusive). It is empty if the
+    export's delivery has not been authorized.
     """
     if job.delivery_authorized_at is None or job.attempt_id is None:
         return []

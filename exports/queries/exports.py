@@ -1,4 +1,4 @@
-"""Looks up and searches exports within a tenant scope."""
+"""Queries for finding exports within a tenant scope."""
 
 import logging
 import re
@@ -15,9 +15,9 @@ from exports.queries.keyset import Keyset
 from exports.states import Status
 
 NEWEST_FIRST = Keyset(("created_at", "id"))
-"""The sort order of export lists, which a database index supports."""
+"""The sort order of export lists. A database index supports this order."""
 MAX_MATCHES = 100
-"""The maximum number of rows that each query returns in a search by ID, delivery key or file name."""
+"""The maximum number of rows per query when searching for exports by ID, delivery key or file name."""
 
 access_log = logging.getLogger("exports.access")
 
@@ -37,15 +37,16 @@ def any_of(column: str, ids: Iterable[UUID] | Iterable[int]) -> Func:
 
 
 def visible_exports(scope: TenantScope) -> QuerySet[ExportJob]:
-    """Return the exports in scope, with their tenants and destinations."""
+    """Return the exports of the tenants in `scope`. Load each export's tenant and destination too."""
     return scope.narrow(ExportJob.objects.select_related("tenant", "destination"))
 
 
 def find_export(scope: TenantScope, job_id: UUID | None, *, actor: str) -> ExportJob | None:
-    """Return an export, or None if it is missing or belongs to a tenant outside `scope`.
+    """Return an export, or None if it does not exist or belongs to a tenant outside `scope`.
 
-    The same query runs in both cases, so timing does not reveal whether the ID exists. Only the access log
-    distinguishes the two cases. The log entry also names `actor`.
+    The same query runs whether the export is missing or outside `scope`, so timing does not reveal
+    whether the ID exists. Only the access log records why None was returned. The log entry includes
+    `actor`.
     """
     rows = ExportJob.objects.select_related("tenant", "destination")
     job = rows.filter(id=job_id).first() if job_id else None
@@ -81,9 +82,10 @@ def filter_by_delivery_key(rows: QuerySet[ExportJob], key: str, scope: TenantSco
 
 
 def sort_by_urgency(rows: QuerySet[ExportJob], limit: int) -> list[UUID]:
-    """Return the IDs of up to `limit` exports: running, then queued, then all others.
+    """Return the IDs of up to `limit` exports. Running exports come first, then queued exports, then the rest.
 
-    A single statement reads all three groups, so an export that is claimed concurrently appears exactly once.
+    One SQL statement reads all three groups. An export therefore appears exactly once, even if a worker starts it
+    during the query.
     """
     parts = (
         rows.filter(status=Status.RUNNING).order_by("created_at", "id"),
@@ -98,14 +100,18 @@ def sort_by_urgency(rows: QuerySet[ExportJob], limit: int) -> list[UUID]:
 
 
 def expand_actor_name(name: str) -> list[str]:
-    """Return the actor values that a name may be stored as. For "ann", these include `user:ann` and `client:ann`."""
+    """Return the forms in which a user's or API client's name may be stored.
+
+    For "ann", these are `ann`, `user:ann` and `client:ann`.
+    """
     return [name, f"user:{name}", f"client:{name}"]
 
 
 def match_creators(name: str) -> list[str]:
-    """Return the existing `created_by` values that match a name, such as `user:ann` for "ann".
+    """Return the `created_by` values that refer to a user or API client called `name`.
 
-    Usually only one value matches, which lets PostgreSQL read that creator's exports in index order.
+    For example, "ann" matches `user:ann`. A value is returned only if at least one export has it, so there
+    is usually only one. Filtering on a single value lets PostgreSQL read the exports in index order.
     """
     first, *others = (
         ExportJob.objects.filter(created_by=each)
@@ -117,7 +123,7 @@ def match_creators(name: str) -> list[str]:
 
 
 def _extract_keys(text: str) -> set[str]:
-    """Return the delivery keys that a search term may contain, as typed and in lowercase."""
+    """Return the parts of a search term that could be delivery keys, both as typed and in lowercase."""
     file_name = _FINAL_NAME.fullmatch(text.strip())
     searched_id = _UUID.search(text)
     keys = {match.group(group) for match, group in ((file_name, "key"), (searched_id, 0)) if match}
@@ -132,7 +138,8 @@ def _find_originals(keys: set[str], scope: TenantScope) -> set[UUID]:
 def _find_by_file_name(name: str, scope: TenantScope) -> set[UUID]:
     """Return the IDs of the exports with this file name.
 
-    File names that contain the export's delivery key are not searched, because the database index omits them.
+    An export is not returned if its file name contains its delivery key, because the database index on
+    file names omits such exports.
     """
     has_no_key = Func(
         "delivery_key",
@@ -150,9 +157,9 @@ def _find_replacements(ids: set[UUID]) -> set[UUID]:
 
 
 def _find_by_id(searched_id: UUID, scope: TenantScope) -> set[UUID]:
-    """Return the IDs of the exports related to a searched ID.
+    """Return the IDs of the exports that are related to `searched_id`.
 
-    The searched ID can identify an export, a cancellation request, an outbox message or an HTTP request.
+    `searched_id` may be the ID of an export, a cancellation request, an outbox message or an HTTP request.
     """
     rows: tuple[QuerySet[CreationRequest | CancellationRequest | OutboxMessage], ...] = (
         CreationRequest.objects.filter(web_request_id=str(searched_id)),
@@ -163,10 +170,10 @@ def _find_by_id(searched_id: UUID, scope: TenantScope) -> set[UUID]:
 
 
 def _filter_by_tenant(rows: Rows, scope: TenantScope) -> Rows:
-    """Filter rows by tenant.
+    """Filter `rows` to the tenants in `scope`.
 
-    The filter is added even for an unrestricted scope, so that the query can use the primary key index, which starts
-    with the tenant ID.
+    The filter is added even if `scope` includes all tenants. This lets the query use the primary key index,
+    which starts with the tenant ID.
     """
     if scope.tenant_ids is None:
         return rows.filter(tenant_id__in=Tenant.objects.values("id"))

@@ -68,7 +68,7 @@ class History:
 
     @property
     def last_transition(self) -> ExportAttemptEvent | None:
-        """The latest attempt event that changed the export's status, if any."""
+        """The latest `ExportAttemptEvent` that changed the export's status, or None if there is none."""
         transitions = [event for event in self.events if event.kind != EventKind.DELIVERY_EVIDENCE]
         return transitions[-1] if transitions else None
 
@@ -79,7 +79,7 @@ class History:
 
     @property
     def cancellation(self) -> CancellationRequest | None:
-        """The cancellation request that cancelled the export while it was queued, if any."""
+        """The request that canceled the export while it was still queued, or None."""
         return self._cancellation(self.job.cancellation_request_id)
 
     @property
@@ -104,34 +104,41 @@ class History:
 
     @cached_property
     def terms(self) -> list[TermsChange]:
-        """One record for each time that the export was moved to another destination."""
+        """The history of changes to this export's destination, with one record per change."""
         rows = TermsChange.objects.select_related("from_destination", "to_destination").filter(job_id=self.job.id)
         return _newest(rows, "version")
 
     @cached_property
     def dismissals(self) -> list[Dismissal]:
-        """One record for each time that a user dismissed the export from "Needs attention" or undid a dismissal."""
+        """The history of the export's dismissals from the "Needs attention" list.
+
+        Each dismissal has a record. Undoing a dismissal adds another record.
+        """
         return _newest(Dismissal.objects.filter(job_id=self.job.id), "id")
 
     @property
     def name_at_partner(self) -> str | None:
-        """The file's name as the partner saw it.
+        """The file name under which the partner saw this export's file.
 
-        This is the file's temporary name if the partner picked up the file before the worker could rename it.
+        This is normally the final file name. If the partner picked up the file before it was renamed, this is the
+        temporary name.
         """
         collected = [record.collected_as for record in self.evidence.values() if isinstance(record, Published)]
         return next(filter(None, collected), self.job.expected_file_name)
 
     @property
     def dismissal(self) -> Dismissal | None:
-        """The dismissal that currently keeps the export off the "Needs attention" list, if any."""
+        """The latest dismissal of this export from the "Needs attention" list.
+
+        This is None if no user has dismissed the export, or if the latest dismissal was undone.
+        """
         return self.dismissals[-1] if self.dismissals and not self.dismissals[-1].is_undone else None
 
     @property
     def replacement(self) -> ExportJob | None:
-        """A replacement export that shares this export's delivery key and is in progress or possibly delivered.
+        """The replacement export that is in progress or may have been delivered. None if there is no such export.
 
-        None if there is no such replacement.
+        Only replacements that share this export's delivery key are considered.
         """
         return next((job for job in self.related if job.replaces_job_id and job.status not in UNDELIVERED), None)
 
@@ -154,12 +161,12 @@ class History:
 
     @property
     def selection(self) -> Selection | None:
-        """The one-off selection that narrows the export."""
+        """The extra contact selection that applies to this export only, if any."""
         return self.request.selection if self.request else None
 
     @cached_property
     def file(self) -> AuthorizedFile | None:
-        """The record of the file that the current attempt was authorized to deliver, including its row counts."""
+        """The `AuthorizedFile` of the export's current attempt, or None. It includes the file's row counts."""
         return AuthorizedFile.objects.filter(attempt_id=self.job.attempt_id).first() if self.job.attempt_id else None
 
     @cached_property
@@ -169,7 +176,10 @@ class History:
 
     @cached_property
     def holds(self) -> list[Hold]:
-        """The holds that applied while the export was queued, including partner, tenant and global holds."""
+        """The holds that applied while the export was queued.
+
+        This includes holds on the export's partner, on its tenant, and on all exports.
+        """
         until = Q(created_at__lt=self.waited_until) if self.waited_until else Q()
         waited = Q(ended_at=None) | Q(ended_at__gt=self.job.created_at)
         held = Hold.objects.select_related("tenant", "destination").filter(until, waited)
@@ -191,7 +201,7 @@ class History:
 
 
 def load_histories(jobs: Iterable[ExportJob]) -> dict[UUID, History]:
-    """Return the history of each export, in three queries for all of them."""
+    """Return the history of each export, by export ID. This takes three queries in total."""
     listed = list(jobs)
     ids = [job.id for job in listed]
     events = _group_by_job(ExportAttemptEvent.objects.filter(job_id__in=ids), "id")
@@ -216,7 +226,10 @@ def load_history(job: ExportJob) -> History:
 
 
 def _group_by_job(rows: QuerySet[_JobRecord], *columns: str) -> dict[UUID, list[_JobRecord]]:
-    """Return the last `MAX_HISTORY_ROWS` rows of each export, in ascending order of `columns`."""
+    """Sort `rows` by `columns` in ascending order, and group them by export ID.
+
+    Only the last `MAX_HISTORY_ROWS` rows in each group are returned.
+    """
     position = Window(RowNumber(), partition_by="job_id", order_by=[f"-{column}" for column in columns])
     found: dict[UUID, list[_JobRecord]] = defaultdict(list)
     for row in rows.annotate(position=position).filter(position__lte=MAX_HISTORY_ROWS).order_by(*columns):

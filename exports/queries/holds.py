@@ -1,4 +1,4 @@
-"""Finds the holds and policy decisions that keep exports queued (invariant I5)."""
+"""Finds out why an export is still queued: a recorded hold or a policy decision (invariant I5)."""
 
 import logging
 from collections.abc import Iterable
@@ -19,7 +19,7 @@ logger = logging.getLogger(__name__)
 
 
 class Scope(StrEnum):
-    """What a hold applies to. The members are ordered from narrowest to widest."""
+    """The scope of a hold. The values are ordered from narrowest to widest."""
 
     EXPORT = "export"
     DESTINATION = "destination"
@@ -50,9 +50,10 @@ class ActiveHold:
 
 
 _PARTNER_ERRORS: Final = (HoldCause.REFUSED, HoldCause.UNREACHABLE)
-"""The hold causes that indicate an error at the partner's server.
+"""The hold causes that indicate an error on the partner's server.
 
-Holds with these causes are also used to explain why a delivery has stalled after authorization.
+A hold is normally shown only for queued exports. A hold with one of these causes is also shown during a
+delivery, because it explains why the delivery has stalled.
 """
 _HOLDS: Final = """
     SELECT h.*, j.id AS held_job_id
@@ -62,12 +63,13 @@ _HOLDS: Final = """
 
 
 def find_holds(jobs: Iterable[ExportJob]) -> dict[UUID, ActiveHold]:
-    """Return the active hold on each held export, keyed by export ID.
+    """Return a dictionary that maps the ID of each held export to its active hold.
 
     If several holds apply to an export, the one with the narrowest scope is returned.
 
     Args:
-        jobs: Exports loaded with their destinations. Pass an unsaved export to predict whether a new export would wait.
+        jobs: Exports with their destinations already loaded. Pass an unsaved export to predict whether
+            a new export would wait.
     """
     waiting = {job.id: job for job in jobs if job.status in (Status.QUEUED, Status.DELIVERING)}
     if not waiting:
@@ -107,7 +109,10 @@ def _to_active_hold(hold: Hold) -> ActiveHold:
 
 
 def _find_missing_contracts(jobs: list[ExportJob]) -> dict[UUID, ActiveHold]:
-    """Return a policy hold for each export whose destination has no usable contract."""
+    """Find the exports that must wait because their destination has no usable contract.
+
+    Return a hold for each of them, keyed by export ID.
+    """
     decisions = ((job.id, policy.evaluate_contract(job.destination.active_contract_id)) for job in jobs)
     return {
         job_id: _from_policy(Scope.DESTINATION, each)
@@ -121,7 +126,11 @@ def _from_policy(scope: Scope, decision: policy.PolicyHold) -> ActiveHold:
 
 
 def find_hold(job: ExportJob) -> tuple[ActiveHold | None, tuple[str, ...]]:
-    """Return an export's active hold, if any, and the reasons why the policy would reject the export."""
+    """Return the reasons why an export cannot run, as a pair `(active hold, rejection reasons)`.
+
+    The hold is None if the export is not on hold. There are rejection reasons only if the export policy would
+    reject the export.
+    """
     held = find_holds([job]).get(job.id)
     if job.status != Status.QUEUED:
         return held, ()
@@ -134,9 +143,10 @@ def find_hold(job: ExportJob) -> tuple[ActiveHold | None, tuple[str, ...]]:
 
 
 def _evaluate_policy(job: ExportJob) -> policy.Decision | None:
-    """Return the export policy's decision on an export.
+    """Evaluate the export policy for `job`, and return the decision on whether the export may start.
 
-    For the built-in policy, only the rejection rules are evaluated, which requires no database query.
+    If the built-in policy is in use, evaluate only the rules that can reject an export. Those rules need
+    no database query.
     """
     try:
         configured = policy.get_policy()

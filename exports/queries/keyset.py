@@ -1,6 +1,7 @@
-"""Keyset pagination, which has a constant cost at any depth and never counts rows.
+"""Keyset pagination. Rows are never counted, and later pages are as fast to load as the first.
 
-A signed cursor marks the edge of a page, so concurrent inserts cannot make a page repeat or skip rows.
+A page is requested with a signed cursor that identifies the row next to it. Concurrent inserts therefore
+cannot cause repeated or skipped rows.
 """
 
 from __future__ import annotations
@@ -43,10 +44,11 @@ class _Position:
 class Keyset:
     """An ordering for keyset pagination.
 
-    It has one or two columns, sorted in the same direction. The last column must be unique.
+    The ordering has one or two columns, sorted in the same direction. The last column must be unique.
 
-    `partitions` is an optional set of conditions, and each row must match exactly one of them. The partitions are read
-    separately and then merged, because an index returns rows in order only within one partition.
+    `partitions` is optional. It splits the rows into groups, with one condition per group. Each row must
+    match exactly one condition. The database index is sorted only within each group, so the groups are
+    queried separately and the results are merged.
     """
 
     columns: tuple[str, ...]
@@ -58,7 +60,7 @@ class Keyset:
         return tuple(f"-{name}" if self.descending != backwards else name for name in self.columns)
 
     def page(self, rows: QuerySet[ModelT], size: int, cursor: str | None = None) -> Page[ModelT]:
-        """Return up to `size` rows at the cursor, or raise InvalidCursorError."""
+        """Return the page of up to `size` rows that `cursor` points to, or raise InvalidCursorError."""
         position = _parse_cursor(rows.model, self.columns, cursor) if cursor else None
         if position is None:
             found = self._fetch(rows, size + 1, backwards=False)

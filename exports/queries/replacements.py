@@ -1,4 +1,7 @@
-"""Checks whether the evidence proves that replacing an export cannot deliver its file twice (invariant I8)."""
+"""Checks whether an export can be replaced without the risk of a duplicate delivery (invariant I8).
+
+A replacement is safe if the delivery evidence proves that the original export's file was never delivered.
+"""
 
 from collections.abc import Collection
 from typing import Final
@@ -18,11 +21,13 @@ _UNSENT: Final = {Conclusion.NOT_DELIVERED, Conclusion.FINAL_NAME_OCCUPIED}
 
 
 def is_proven_unsent(original_ids: Collection[UUID]) -> bool:
-    """Return whether the evidence proves that the given exports and their replacements published no file.
+    """Return True if there is proof that no file was published by these exports or by their replacements.
 
-    The status `Failed` is not enough: a user may have recorded it without proof, or later evidence may contradict it.
-    Return False if any of the exports was created before a database rewind, because the rewind may have lost the record
-    of a replacement export.
+    The status `Failed` is not proof. A user may have set that status without evidence, or later evidence may
+    contradict it.
+
+    The result is always False if one of the exports predates a database rewind, such as a restore from backup.
+    The rewind may have lost the record of a replacement export.
     """
     rewound_at = DatabaseRewind.objects.aggregate(latest=Max("detected_at"))["latest"]
     if rewound_at and ExportJob.objects.filter(any_of("id", original_ids), created_at__lt=rewound_at).exists():

@@ -1,4 +1,7 @@
-"""The exports, scheduled runs and sequence numbers that need a decision after a database rewind."""
+"""Finds what an administrator must review after a database rewind, such as a restore from backup.
+
+The review covers exports, scheduled runs and sequence numbers.
+"""
 
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -28,23 +31,30 @@ from exports.states import EventKind, Status, derive_delivery_key
 
 UNFINISHED = (Status.QUEUED, Status.RUNNING, Status.DELIVERING)
 MAX_LOST_DAYS = 14
-"""The number of recent days for which the reviewer of a database rewind enters daily file sequence numbers.
+"""The maximum number of recent days to review after a database rewind, such as a restore from backup.
 
-Each day adds one form field per partner.
+The limit applies when a partner's files have sequence numbers that restart daily. The reviewer enters
+a sequence number for each day, so each day adds one form field per partner.
 """
 
 
 def find_scanned_destinations() -> QuerySet[Destination]:
-    """Return the destinations whose servers are scanned after a rewind. Disabled partners are never contacted."""
+    """Return the destinations whose servers are scanned after a database rewind, such as a restore from backup.
+
+    Disabled partners are excluded, because they are never contacted.
+    """
     return Destination.objects.filter(is_enabled=True, tenant__is_active=True, active_contract__isnull=False)
 
 
 def list_possible_versions(destination: Destination, rewind: DatabaseRewind) -> list[DestinationContract]:
-    """Return the contract versions that may have been in use during the period lost in a database rewind.
+    """Return the contract versions that may have been in use before a database rewind, newest first.
 
-    The result is ordered newest first. It includes every version that has been active since `rewind.lost_from`, and the
-    versions under which unfinished exports were claimed. A proposed version is also included, because its approval may
-    have been lost.
+    A rewind, such as a restore from backup, loses all records from `rewind.lost_from` onward. The result
+    therefore includes:
+
+    - every version that has been active since that time;
+    - every version that was used to run an export that is still unfinished;
+    - the proposed version, because its approval may have been lost.
     """
     versions = load_versions(destination)
     possible = {versions.proposed}
@@ -63,7 +73,8 @@ def list_possible_versions(destination: Destination, rewind: DatabaseRewind) -> 
 def list_missed_runs(schedule: Schedule, rewind: DatabaseRewind) -> list[datetime]:
     """Return the times of the schedule's missed runs, oldest first.
 
-    A run counts as missed if it was due before the database rewind was detected, but the database has no record of it.
+    A run is missed if it was due but the database has no record of it. The search ends at the time when `rewind`
+    (a database restore or failover) was detected.
     """
     first = schedule.next_run_at
     if first is None or first > rewind.detected_at:
@@ -75,7 +86,10 @@ def list_missed_runs(schedule: Schedule, rewind: DatabaseRewind) -> list[datetim
 
 @dataclass(frozen=True)
 class PartnerState:
-    """A destination under review after a database rewind, with its current contract and the scan of its server."""
+    """One partner's state during the review of a database rewind, such as a restore from backup.
+
+    It holds the partner's current contract and the result of scanning the partner's server.
+    """
 
     destination: Destination
     contract: Contract | None
@@ -84,14 +98,18 @@ class PartnerState:
 
     @property
     def is_scan_pending(self) -> bool:
-        """Whether the rewind review is still waiting for the list of files on this partner's server."""
+        """Whether this partner's server still needs to be scanned after a database rewind.
+
+        The scan lists the files on the server, so that a user can review them. It is pending until it has finished.
+        """
         return self.is_scanned and (self.scan is None or self.scan.finished_at is None)
 
     @cached_property
     def files(self) -> dict[str, ParsedName]:
-        """Maps each file name on the partner's server to the values parsed from that name.
+        """Maps each file name on the partner's server to the delivery key, date and number in that name.
 
-        If several file name patterns match, the newest pattern is used.
+        Contract versions may have different file name patterns. If several patterns match a name, the name is
+        parsed with the newest pattern.
         """
         if self.scan is None or not self.scan.files:
             return {}
@@ -109,9 +127,11 @@ class PartnerState:
 
 @dataclass(frozen=True)
 class ReviewItem:
-    """An item that needs review because its file may have been sent before a database rewind.
+    """An item that a user must review after a database rewind.
 
-    The item is either an unfinished export (`job`) or a missed run of a schedule (`schedule`).
+    The item is either an unfinished export (`job` is set) or a missed run of a schedule (`schedule` is
+    set). Its file may already have been sent, because a rewind (such as a restore from backup) can erase
+    the record of a delivery.
     """
 
     export_id: UUID
@@ -122,13 +142,20 @@ class ReviewItem:
 
     @cached_property
     def file(self) -> str | None:
-        """The name of the file found on the partner's server for this export or missed run, if any."""
+        """The name of this export's file on the partner's server, or None if no file was found.
+
+        This also works for a missed scheduled run, whose export has no row in the database.
+        """
         key = self.job.delivery_key if self.job else derive_delivery_key(self.export_id)
         return self.partner.scan.find_file(key) if self.partner.scan else None
 
     @property
     def is_absent(self) -> bool:
-        """Whether a complete scan of the partner's server found no file for this export or missed run."""
+        """Whether the partner's server is known to have no file for this review item.
+
+        A review item is an export, or a run that a schedule missed. The result can be True only after a
+        complete scan of the server.
+        """
         scan = self.partner.scan
         is_complete = scan is not None and scan.finished_at is not None and not scan.error
         return is_complete and not self.file and not self.partner.has_unattributed_files
@@ -136,10 +163,11 @@ class ReviewItem:
 
 @dataclass(frozen=True)
 class NumberSequence:
-    """The state of a partner's file sequence numbers.
+    """The sequence numbers used so far in a partner's file names.
 
-    If `is_daily` is true, the sequence covers only `day`. `highest_found` is 0 if no numbered file was found on the
-    server.
+    If `is_daily` is true, numbering restarts every day, and this object covers only the date in `day`.
+    `highest_found` is the highest number in a file name on the partner's server, or 0 if the server has no
+    numbered file.
     """
 
     destination: Destination
@@ -151,7 +179,10 @@ class NumberSequence:
 
     @property
     def min_next_number(self) -> int:
-        """The lowest allowed next sequence number: one more than the highest in the database or on the server."""
+        """The lowest sequence number that the partner's next file may have.
+
+        It is one more than the highest number found in the database or on the partner's server.
+        """
         return max(self.highest_recorded, self.highest_found) + 1
 
 
@@ -166,7 +197,7 @@ class Review:
 
     @cached_property
     def partners(self) -> dict[UUID, PartnerState]:
-        """All destinations, by ID."""
+        """A dictionary that maps every destination's ID to its `PartnerState`."""
         scans = {scan.destination_id: scan for scan in RewindScan.objects.filter(rewind=self.rewind)}
         scanned = set(find_scanned_destinations().values_list("id", flat=True))
         destinations = Destination.objects.select_related("tenant").order_by("tenant__name", "name")
@@ -182,22 +213,31 @@ class Review:
         return [ReviewItem(job.id, self.partners[job.destination_id], job.created_at, job=job) for job in jobs]
 
     def filter_unfinished(self, status: Status) -> list[ReviewItem]:
-        """Return the review items of the unfinished exports that have the given status."""
+        """Return a `ReviewItem` for each unfinished export that has the given status."""
         return [item for item in self.unfinished if item.job and item.job.status == status]
 
     @cached_property
     def undecided(self) -> list[ReviewItem]:
-        """The exports and missed runs that need a decision before exporting can resume, oldest first."""
+        """The exports and missed scheduled runs that still await a user's decision, oldest first.
+
+        After a database rewind, exporting cannot resume until these decisions are made.
+        """
         return sorted([*self._find_undecided_exports(), *self._find_missed_runs()], key=lambda item: item.due_at)
 
     @cached_property
     def sequences(self) -> list[NumberSequence]:
-        """The number sequences that the partners' future file names will use."""
+        """The sequence numbers used so far in each partner's file names.
+
+        Only sequences that may still be used for new file names are included.
+        """
         return [sequence for partner in self.partners.values() for sequence in self._find_sequences(partner)]
 
     @property
     def delta_destinations(self) -> list[Destination]:
-        """The destinations that receive delta files. Their delta baselines are reset when the review ends."""
+        """The destinations that receive delta files.
+
+        Their delta baselines are reset when a user finishes reviewing the database rewind.
+        """
         return [each.destination for each in self.partners.values() if each.contract and each.contract.only_changes]
 
     def _find_undecided_exports(self) -> Iterator[ReviewItem]:
@@ -232,8 +272,9 @@ class Review:
             yield NumberSequence(partner.destination, contract, day, is_daily, recorded, max(found, default=0))
 
     def _find_past_days(self, partner: PartnerState, contract: Contract) -> set[date]:
-        """Return the past dates whose daily sequence numbers could be reused after a database rewind.
+        """Return the past dates for which a partner's file names might repeat a daily sequence number.
 
+        After a database rewind, such as a restore from backup, the record of which numbers were used is lost.
         Past dates matter because a delayed export keeps its original date in its file name.
         """
         zone = ZoneInfo(contract.time_zone)

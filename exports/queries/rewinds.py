@@ -1,6 +1,8 @@
-"""Queries about database rewinds (restores or failovers that lost committed data).
+"""Queries about database rewinds. A rewind is a restore or failover that lost committed data.
 
-They find the rewind that awaits review, and the periods for which disclosure records may be missing (invariant I14).
+One query finds the rewind that is waiting for review. Another finds gaps in the records. A gap is a
+period in which files may have been sent, but the database has lost the record of which contacts they
+contained (invariant I14).
 """
 
 from dataclasses import dataclass
@@ -17,9 +19,10 @@ def find_open_rewind() -> DatabaseRewind | None:
 
 @dataclass(frozen=True, slots=True)
 class DisclosureGap:
-    """A period whose records were lost in a database rewind. Files may have been sent during this period.
+    """A period whose delivery records may be incomplete because of a database restore or failover.
 
-    `scans` lists the searches of partners' servers that found files. Only the tenant's own partners are included.
+    After a restore or failover, the partners' servers are scanned for files. `scans` lists the scans that
+    found at least one file. It covers only the tenant that was passed to `find_disclosure_gaps()`.
     """
 
     start: datetime
@@ -28,9 +31,10 @@ class DisclosureGap:
 
 
 def find_disclosure_gaps(tenant_id: UUID) -> list[DisclosureGap]:
-    """Return the periods whose disclosure records may have been lost in a database rewind, newest first.
+    """Return the periods in which contacts may have been exported without a record, newest first.
 
-    There is no record of what the files sent in these periods contained, so they may include any contact.
+    Each period is the time that was lost in a database rewind, such as a restore from backup. The contents
+    of the files sent during that period are unknown, so those files may include any contact.
     """
     with_files = RewindScan.objects.filter(destination__tenant_id=tenant_id).exclude(files=[])
     scans = with_files.select_related("destination").order_by("destination__name")

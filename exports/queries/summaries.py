@@ -39,7 +39,7 @@ def attach_summaries(jobs: Sequence[ExportJob]) -> None:
 
 
 class SelectionSerializer(serializers.Serializer[Selection]):
-    """The selection that narrows an export's contacts beyond the contract's filter."""
+    """A one-off selection, which limits this export to a subset of the contract's contacts."""
 
     conditions = serializers.ListField(child=serializers.DictField())
     listed_count = serializers.SerializerMethodField(help_text="Contacts in the ID list; null without a list.")
@@ -47,5 +47,5 @@ class SelectionSerializer(serializers.Serializer[Selection]):
     erased_count = serializers.IntegerField(help_text="Listed contacts and condition values erased since.")
 
     def get_listed_count(self, selection: Selection) -> int | None:
-        """Return the number of contact IDs that the selection lists."""
+        """Return the number of contact IDs in the selection, or None if the selection has no list of IDs."""
         return None if selection.numbers is None else len(selection.numbers)

@@ -1,4 +1,4 @@
-"""Publishes, acknowledges and requeues wake-ups: messages that prompt a worker to read an export's row.
+"""Publishes, acknowledges and requeues wake-up messages, which prompt a worker to read an export's row.
 
 The database is the source of truth, so the broker may lose, duplicate, delay or reorder messages without harm
 (invariant I5).
@@ -29,15 +29,19 @@ RUN_EXPORT = "exports.run_export"
 The dispatcher sends the task by name, so that it does not have to import the worker's code.
 """
 REDELIVERY_PAUSE_SECONDS = (1.0, 5.0)
-"""The range of the random delay before a message is requeued. It prevents a busy loop during a database outage."""
+"""The minimum and maximum delay before a message is requeued.
+
+The delay is chosen at random. It prevents a busy loop during a database outage.
+"""
 
 
 def acknowledge_or_redeliver(work: Callable[[Callable[[], None]], None], wait: Callable[[float], object]) -> None:
-    """Process the current task's message, and requeue it unless `work` acknowledges it.
+    """Call `work` to process the current Celery message. Requeue the message unless `work` acknowledges it.
 
     Args:
-        work: Called with a function that acknowledges the message.
-        wait: Called with the number of seconds to sleep before the message is requeued.
+        work: A function that processes the message. It is passed a callback that acknowledges the message.
+        wait: A function that sleeps for the given number of seconds. It is called before the message is
+            requeued.
 
     Raises:
         Reject: The message was not acknowledged, and Celery must requeue it.
@@ -61,14 +65,15 @@ def open_producer() -> AbstractContextManager[Producer]:
 
 
 def count_waiting(producer: Producer, queue: str = EXPORTS_QUEUE) -> int:
-    """Return the number of messages in a queue that no worker has received yet."""
+    """Return the number of messages waiting in `queue`, excluding those that a worker has received."""
     return get_redis_client(producer.channel).llen(queue)
 
 
 def publish(wake_ups: Sequence[WakeUp], producer: Any) -> None:
-    """Publish wake-ups in one pipeline, each with the ID of its outbox row.
+    """Publish wake-up messages to the broker in one batch. Each message carries the ID of its outbox row.
 
-    After an exception, any of the messages may have been lost, so the caller must not mark them as published.
+    If this raises an exception, any of the messages may have been lost. The caller must then not mark their
+    outbox rows as published.
     """
     with producer.batch():  # The type stubs of Producer lack this method.
         for wake_up in wake_ups:

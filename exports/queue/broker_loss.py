@@ -1,8 +1,12 @@
-"""Detects that the broker may have lost messages, and wakes the queued exports again (invariant I5).
+"""Detects that the broker may have lost messages, and sends new wake-up messages for the queued exports.
 
-This module stores the Redis server's run ID in Redis itself. If the stored ID is missing, Redis was flushed. If it
-differs from the current run ID, Redis restarted or failed over, and may have lost recent writes. Redundant wake-ups are
-harmless.
+The detection uses the Redis server's run ID, which this module stores in Redis itself:
+
+- If the stored ID is missing, Redis was flushed.
+- If the stored ID differs from the current one, Redis restarted or failed over. It may have lost recent
+  writes.
+
+Redundant wake-up messages are harmless (invariant I5).
 """
 
 import logging

@@ -1,10 +1,13 @@
-"""The outbox dispatcher: publishes wake-ups to the broker in batches, then marks them as published (invariant I5).
+"""The dispatcher, which publishes wake-up messages from the outbox table to the broker (invariant I5).
 
-If publishing fails, no outbox row is marked, so the batch is published again; duplicates are harmless. Rows are
-selected by `published_at` alone, so a row whose transaction commits late is never skipped. Concurrent dispatchers skip
-each other's locked rows.
+It publishes a batch of messages, then marks their outbox rows as published. If publishing fails, no row is
+marked and the whole batch is published again. Duplicate messages are harmless.
 
-Tenants are served round-robin and the broker's queue is kept short, so that one tenant's backlog cannot starve others.
+A row is pending whenever its `published_at` is empty. The dispatcher therefore finds a row even if its
+transaction committed late. Concurrent dispatchers skip each other's locked rows.
+
+Tenants take turns, and the broker's queue is kept short. One tenant's backlog therefore cannot starve the
+others.
 """
 
 import logging
@@ -30,9 +33,9 @@ logger = logging.getLogger(__name__)
 BACKOFF_SECONDS = (0.2, 10.0)
 """The minimum and maximum delay before the dispatcher retries after a database or broker error."""
 MAX_CONSUMED_PER_SECOND = 2_500
-"""An upper estimate of how many messages the workers consume per second.
+"""A generous estimate of how many wake-up messages the workers can consume per second.
 
-The dispatcher uses it to compute how long to sleep when the broker's queue is full.
+When the broker's queue is full, the dispatcher uses this rate to compute how long to sleep.
 """
 TRANSIENT_ERRORS = (DatabaseError, InterfaceError, KombuError, OperationalError, RedisError, OSError)
 """Errors caused by a database or broker outage. Any other exception is a bug, and terminates the process."""
@@ -52,14 +55,18 @@ class DispatchResult:
 
 
 def run_once(limit: int, after_tenant: UUID = NO_TENANT) -> DispatchResult:
-    """Publish one batch of outbox messages. Database and broker errors propagate, and leave the batch unpublished.
+    """Publish one batch of outbox messages to the broker.
 
-    Once the broker's queue has shrunk to half of EXPORT_DISPATCH_DEPTH, it is refilled to that depth. Concurrent
-    dispatchers can together exceed the depth.
+    EXPORT_DISPATCH_DEPTH limits the length of the broker's queue. Nothing is published while the queue
+    is more than half full. Otherwise, the batch is no larger than the free space in the queue. The queue
+    can still exceed its limit if several dispatchers run at once.
+
+    Database and broker errors propagate to the caller. The messages are then not marked as published.
 
     Args:
         limit: The maximum batch size.
-        after_tenant: The `last_tenant` of the previous batch.
+        after_tenant: The `last_tenant` value that the previous call returned. This batch starts with
+            the next tenant.
     """
     outbox = OutboxMessage.objects
     if not outbox.has_unpublished():
@@ -83,9 +90,10 @@ def run_once(limit: int, after_tenant: UUID = NO_TENANT) -> DispatchResult:
 
 
 def run(stopped: threading.Event) -> None:
-    """Dispatch until `stopped` is set, retrying with exponential backoff while the database or broker is down.
+    """Publish outbox messages to the broker until `stopped` is set.
 
-    The loop records its own heartbeat, so a dispatcher that cannot publish is reported as down.
+    If the database or broker is down, retry with exponential backoff. A heartbeat is recorded only after a
+    successful pass, so a dispatcher that cannot publish is reported as down.
     """
     name = get_process_name("dispatcher")
     last_heartbeat = 0.0

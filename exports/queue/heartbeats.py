@@ -1,7 +1,9 @@
 """Heartbeats of processes and queues, timestamped by the database's clock.
 
-A worker records a heartbeat for itself and for each queue from which it received a task. Celery beat sends tasks to
-every queue, so a stale queue heartbeat reveals a consumer that is alive but no longer receives messages.
+A worker records its own heartbeat. When it receives a task, it also records a heartbeat for that task's queue.
+
+Celery beat regularly sends tasks to every queue. A stale queue heartbeat therefore means that the queue's worker
+has stopped receiving messages, even if that worker is still alive.
 """
 
 import os
@@ -23,11 +25,12 @@ from exports.models import ProcessHeartbeat
 from exports.models.base import ClockTimestamp
 
 MAX_PROCESS_AGE_SECONDS = 20.0
-"""The maximum age of a process's heartbeat. A process counts as down after three missed heartbeats."""
+"""The maximum age of a process's heartbeat. After three missed heartbeats, a process is considered down."""
 MAX_QUEUE_AGE_SECONDS = 45.0
-"""The maximum age of a queue's heartbeat.
+"""The maximum age of a Celery queue's heartbeat.
 
-This is longer than the limit for processes, because Celery beat's tasks wait behind other messages.
+Periodic tasks update the heartbeat, and they can be delayed by other messages in the queue. This limit
+is therefore longer than `MAX_PROCESS_AGE_SECONDS`.
 """
 RETENTION = timedelta(hours=1)
 """How long the heartbeat row of a stopped process is kept for incident analysis."""
@@ -58,7 +61,7 @@ def record_heartbeats(names: Iterable[str]) -> None:
 
 
 class WorkerActivity:
-    """Tracks the queues from which this Celery worker receives tasks. Thread-safe."""
+    """Tracks which queues this Celery worker consumes. Thread-safe."""
 
     def __init__(self) -> None:
         self._lock = threading.Lock()
@@ -75,15 +78,18 @@ class WorkerActivity:
         signals.task_postrun.connect(self._on_task_finished)
 
     def mark_seen(self, component: str) -> None:
-        """Mark a component, such as a queue, as active, so that the worker's next heartbeat includes it."""
+        """Record that a component, such as a Celery queue, is working.
+
+        The worker's next heartbeat includes this component.
+        """
         with self._lock:
             self._seen.add(component)
 
     def collect(self) -> set[str]:
-        """Return the monitored components, such as queues, that have been active since the last call.
+        """Return the names of the components, such as queues, that have been active since the last call.
 
-        A worker whose threads are all busy cannot receive tasks. In that case, the queues from which its running tasks
-        came also count as active.
+        A queue normally counts as active when a task arrives from it. However, no task can arrive while all worker
+        threads are busy. During that time, a queue also counts as active if one of its tasks is running.
         """
         with self._lock:
             active = self._seen
@@ -107,12 +113,19 @@ worker_activity = WorkerActivity()
 
 
 def receive_ping() -> None:
-    """Record that Celery beat is running. Only Celery beat sends the task that calls this function."""
+    """Record that Celery beat is running.
+
+    Only Celery beat schedules the task that calls this function, so each call shows that beat is alive.
+    """
     worker_activity.mark_seen(BEAT)
 
 
 def record_worker_heartbeat() -> None:
-    """Record a heartbeat for this Celery worker and for each recently active component, such as a queue."""
+    """Record a heartbeat for this Celery worker.
+
+    Also record a heartbeat for each queue that has recently been active on this worker. If the worker
+    has recently received a ping from Celery beat, record a heartbeat for Celery beat too.
+    """
     active = worker_activity.collect()
     for queue in active - {BEAT}:
         metrics.last_task.labels(queue).set_to_current_time()
@@ -125,7 +138,7 @@ def record_web_heartbeat() -> None:
 
 
 def delete_old_heartbeats() -> int:
-    """Delete heartbeats older than RETENTION, and return their number."""
+    """Delete heartbeats older than RETENTION, and return how many were deleted."""
     return ProcessHeartbeat.objects.filter(seen_at__lt=ClockTimestamp() - RETENTION).delete()[0]
 
 
@@ -158,7 +171,11 @@ class ProcessStatus:
 
 
 def read_heartbeats() -> tuple[list[ComponentStatus], list[ProcessStatus]]:
-    """Return a pair: the status of each monitored component, and the recorded processes (latest heartbeat first)."""
+    """Return the status of the system as two lists, `(components, processes)`.
+
+    `components` has one entry for each monitored component. `processes` has one entry for each process
+    that has recorded a heartbeat, starting with the most recent heartbeat.
+    """
     rows = ProcessHeartbeat.objects.annotate(now=ClockTimestamp()).order_by("-seen_at", "process_id")
     ages: dict[str, float] = {}
     processes = []

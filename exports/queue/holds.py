@@ -1,11 +1,14 @@
-"""Opens and ends holds (recorded reasons why queued exports wait), and wakes the exports when a hold ends.
+"""Opens and ends holds. A hold is a recorded reason why queued exports must wait (invariant I5).
 
-See invariant I5.
+Holds have several sources:
 
-Users pause a destination or tenant, or freeze all exports. The system puts a destination on hold if it is unreachable,
-refuses files or is at its concurrency limit. It puts a single export on hold if the export fails a safety check. If a
-worker receives a wake-up message for an export that is on hold, it acknowledges the message and leaves the export
-unchanged. The database function `exports_holds_on` defines which holds apply.
+- A user pauses a destination or a tenant, or freezes all exports.
+- A destination is unreachable, refuses files or is at its concurrency limit.
+- A single export fails a safety check.
+
+The database function `exports_holds_on` defines which holds apply to an export. If a worker receives a wake-up
+message while the export is on hold, the worker acknowledges the message and leaves the export unchanged. When
+the hold ends, this module sends new wake-up messages.
 """
 
 import logging
@@ -31,23 +34,26 @@ from exports.states import HoldCause, Status
 logger = logging.getLogger(__name__)
 
 HOLD_SECONDS: Final = {HoldCause.UNREACHABLE: 15.0, HoldCause.REFUSED: 40.0}
-"""The lifetime of a hold in seconds, by cause. A hold can be extended before it expires.
+"""Maps a hold's cause to the number of seconds after which the hold expires.
 
-A hold whose cause is not listed does not expire.
+If its cause is not listed here, a hold never expires.
 
-The partner poll extends an `Unreachable` hold. A `Refused` hold is extended while a worker retries the refused
-delivery, so the hold expires within a minute after that worker has stopped.
+A hold can be extended before it expires:
+
+- An `Unreachable` hold is extended by the periodic poll of the partner's server.
+- A `Refused` hold is extended while a worker keeps retrying the refused delivery. If that worker stops,
+  the hold expires within a minute.
 """
 REFUSED_EXTENSION: Final = timedelta(seconds=15)
 IN_FLIGHT_WINDOW: Final = timedelta(seconds=30)
-"""How long a wake-up is assumed to be on its way to a worker.
+"""How long an export is considered "about to start" after its wake-up message is created.
 
-During this time, the export counts toward its destination's concurrency limit.
+During this time, the export counts toward its partner's concurrency limit.
 """
 MAX_BATCH_SIZE: Final = 500
-"""The maximum number of exports that one run wakes at a destination without a concurrency limit.
+"""The maximum number of exports to wake at a time for a destination that has no concurrency limit.
 
-A destination has no limit if it is disabled or has no valid contract.
+A destination has no concurrency limit if it is disabled or has no valid contract.
 """
 MAINTENANCE: Final = "the maintenance worker"
 _IS_FULL: Final = """
@@ -62,11 +68,11 @@ def _is_held(*columns: Any, ignore: Iterable[HoldCause]) -> Func:
 
 
 IS_EXPORT_HELD: Final = _is_held("id", "version", "destination_id", "tenant_id", ignore=[HoldCause.FULL])
-"""A query filter that matches exports that cannot start because they are on hold."""
+"""A query filter for the exports that are on hold and therefore cannot start."""
 
 
 def is_destination_held(ignore: Iterable[HoldCause]) -> Func:
-    """Return a filter for destinations with an open hold whose cause is not in `ignore`."""
+    """Return a query filter that matches destinations on hold. Holds with a cause in `ignore` do not count."""
     return _is_held(Value(None), Value(None), "id", "tenant_id", ignore=ignore)
 
 
@@ -75,7 +81,8 @@ def hold_destination(
 ) -> None:
     """Put a destination's exports on hold.
 
-    If the destination already has an open hold with the same cause, that hold is extended and updated instead.
+    If the destination already has an open hold with the same cause, no new hold is created. The existing
+    hold is extended, and its `reason` and `has_new_host_key` are updated.
     """
     Hold.objects.open_hold(
         destination_id=destination_id,
@@ -88,9 +95,9 @@ def hold_destination(
 
 
 def record_connection_error(destination_id: UUID, contract: Contract, error: Exception) -> None:
-    """Store the latest connection error as the reason for a destination's open `Unreachable` hold.
+    """Update the reason shown on a destination's open `Unreachable` hold.
 
-    The stored reason needs updating because the error can change during an outage.
+    The connection error can change during an outage, so the reason is replaced with the latest error.
     """
     holds = Hold.objects.filter(destination_id=destination_id, cause=HoldCause.UNREACHABLE, ended_at=None)
     holds.update(
@@ -102,16 +109,17 @@ def record_connection_error(destination_id: UUID, contract: Contract, error: Exc
 def hold_full(destination_id: UUID, created_by: str) -> None:
     """Open a `Full` hold on a destination that has reached its concurrency limit.
 
-    While the hold is open, the next waiting export is woken whenever an attempt ends.
+    While the hold is open, the next waiting export gets a wake-up message whenever an export attempt ends.
     """
     reason = "The limit of concurrent exports is reached."
     hold_destination(destination_id, HoldCause.FULL, reason, created_by)
 
 
 def hold_for_review(job: ExportJob, findings: Sequence[Finding], created_by: str) -> None:
-    """Hold an export until a user reviews its failed safety checks and releases it.
+    """Put an export on hold because its file did not pass the safety checks.
 
-    The hold applies only to the export's current version.
+    The hold applies only to the export's current version. It lasts until a user reviews the findings and
+    releases the export.
     """
     Hold.objects.get_or_create(
         job_id=job.id,
@@ -128,9 +136,10 @@ def hold_for_review(job: ExportJob, findings: Sequence[Finding], created_by: str
 
 
 def hold_uncollected(job: ExportJob, name: str, created_by: str) -> None:
-    """Put an export on hold until the partner has picked up the previous file with the same name.
+    """Put an export on hold because an earlier file with the same name is still on the partner's server.
 
-    The hold applies only to the export's current version.
+    The hold lasts until the partner has downloaded and removed that file. It applies only to the export's
+    current version.
     """
     Hold.objects.get_or_create(
         job_id=job.id,
@@ -152,9 +161,10 @@ def end_refused_hold(destination_id: UUID, ended_by: str) -> None:
 
 
 def wake_next(destination_id: UUID) -> None:
-    """If exports are waiting because of a destination's concurrency limit, wake the one that has waited longest.
+    """Send a wake-up message for the export that has waited longest for a free slot at a destination.
 
-    This function is called when an attempt ends.
+    This function is called whenever an export attempt ends. It does nothing unless exports are waiting because
+    of the destination's concurrency limit.
     """
     if sql.execute(_IS_FULL, {"destination_id": destination_id})[0][0]:
         _wake(destination_id, batch=1, woken_before="infinity", job_id=None)
@@ -162,14 +172,14 @@ def wake_next(destination_id: UUID) -> None:
 
 @dataclass(frozen=True, slots=True)
 class WakeResult:
-    """The number of exports woken and holds released by one run of the periodic job that ends holds."""
+    """The result of one `run_once()` call: how many exports it woke and how many holds it released."""
 
     woken: int = 0
     released: int = 0
 
 
 def run() -> WakeResult:
-    """End expired holds and wake the exports that were waiting. Log the result if anything changed."""
+    """End expired holds, and wake the exports that are no longer on hold. Log the result if anything changed."""
     result = run_once()
     if result != WakeResult():
         logger.info("woken_after_hold", extra=asdict(result))
@@ -177,10 +187,13 @@ def run() -> WakeResult:
 
 
 def run_once() -> WakeResult:
-    """End expired holds, and wake the exports that are no longer held.
+    """End expired holds, and send wake-up messages for the exports that are no longer on hold.
 
-    Each destination gets at most one wake-up per free slot. If more exports are waiting, a `Full` hold is opened. A
-    hold is marked as released only after its exports are woken, so that the next run repeats the work after a crash.
+    For each partner, at most one export is woken per free slot under the concurrency limit. If more exports are
+    waiting, the partner gets a `Full` hold.
+
+    Marking a hold as released is the last step. If the process crashes before that step, the next run repeats the
+    work.
     """
     _extend_refused()
     holds = Hold.objects.all()
@@ -202,17 +215,19 @@ def run_once() -> WakeResult:
 
 
 def wake_all() -> int:
-    """Wake the queued exports of every destination that is not on hold, and return how many were woken.
+    """Send wake-up messages for queued exports, and return how many exports were woken.
 
-    If a destination has more exports than its concurrency limit allows, a `Full` hold is opened, and the remaining
-    exports are woken one by one as slots become free.
+    Destinations that are on hold are skipped.
+
+    If a destination has more queued exports than its concurrency limit allows, it gets a `Full` hold.
+    Its remaining exports are woken one by one as slots become free.
     """
     destinations = _find_wakeable().annotate(now=ClockTimestamp())
     return sum(_wake_destination(destination, destination.now) for destination in destinations)
 
 
 def request_wake_ups(destination_id: UUID) -> None:
-    """Request that the maintenance worker wake a destination's queued exports.
+    """Flag a destination, so that the maintenance worker sends wake-up messages for its queued exports.
 
     The API's database role lacks the privileges to wake exports itself.
     """
@@ -220,9 +235,10 @@ def request_wake_ups(destination_id: UUID) -> None:
 
 
 def _wake_requested() -> int:
-    """Wake the exports requested through `request_wake_ups()`, and return how many were woken.
+    """Send wake-up messages for the partners that `request_wake_ups()` has flagged.
 
-    A request is cleared only after its exports are woken, so that the request survives a crash.
+    Return the number of exports that were woken. A partner's flag is cleared only after its exports have been woken,
+    so a crash cannot lose the request.
     """
     woken = 0
     for destination in Destination.objects.exclude(wake_requested_at=None):
@@ -233,10 +249,11 @@ def _wake_requested() -> int:
 
 
 def _wake_destination(destination: Destination, before: datetime) -> int:
-    """Wake a destination's queued exports, up to its concurrency limit, and return how many were woken.
+    """Send wake-up messages for a destination's queued exports, and return the number of messages.
 
-    Only exports whose last wake-up is older than `before` are considered. If some must keep waiting, a `Full` hold is
-    opened.
+    `before` is a cutoff time. An export is woken only if its last wake-up message is older than the cutoff.
+    The number of messages is capped by the destination's concurrency limit. If any exports are left
+    waiting, the destination is put on a `Full` hold.
     """
     woken = _wake(destination.id, _count_free_slots(destination, before), before, None)
     if _find_wakeable(Q(woken_at__lt=before)).filter(id=destination.id).exists():
@@ -245,9 +262,10 @@ def _wake_destination(destination: Destination, before: datetime) -> int:
 
 
 def _extend_refused() -> None:
-    """Extend each `Refused` hold for as long as a live worker is retrying the delivery that the server refused.
+    """Extend each `Refused` hold for as long as a worker is retrying the delivery.
 
-    Otherwise the hold could expire during one long upload.
+    A partner gets this hold when its server rejects an upload. Without the extension, the hold could
+    expire during a long upload.
     """
     now = ClockTimestamp()
     # A lease that expires after this time was renewed within the last one and a half renewal intervals.
@@ -260,9 +278,10 @@ def _extend_refused() -> None:
 
 
 def _find_wakeable(*conditions: Q) -> QuerySet[Destination]:
-    """Return the destinations that have an export ready to be woken.
+    """Return the partners that have at least one queued export that is ready to run.
 
-    The export must be queued, match `conditions`, and not be held. `Full` holds are ignored.
+    An export is ready if it matches `conditions` and is not on hold. This check ignores `Full` holds,
+    which enforce the partner's concurrency limit.
     """
     queued = ExportJob.objects.filter(*conditions, status=Status.QUEUED, destination_id=OuterRef("id"))
     # Excluding held destinations first avoids scanning their backlog.
@@ -271,9 +290,9 @@ def _find_wakeable(*conditions: Q) -> QuerySet[Destination]:
 
 
 def _find_waiting(hold: Hold, before: datetime | None) -> QuerySet[Destination]:
-    """Return the destinations that `hold` applies to and that have exports waiting to be woken.
+    """Return the destinations that `hold` covers and that have an export in need of a wake-up message.
 
-    If `before` is given, only exports whose last wake-up is older than that time count.
+    If `before` is given, consider only exports whose last wake-up message is older than that time.
     """
     export_filter = Q() if before is None else Q(woken_at__lt=before)
     destination_filter = Q() if hold.tenant_id is None else Q(tenant_id=hold.tenant_id)
@@ -285,10 +304,12 @@ def _find_waiting(hold: Hold, before: datetime | None) -> QuerySet[Destination]:
 
 
 def _count_free_slots(destination: Destination, since: datetime) -> int:
-    """Return how many more exports may start at a destination.
+    """Return how many more exports may start under a partner's concurrency limit.
 
-    Running exports count toward the concurrency limit, as do queued exports woken after `since`. If the destination is
-    disabled or has no valid contract, return MAX_BATCH_SIZE: its exports cannot start, so no concurrency limit applies.
+    Each running export uses one slot. A queued export also uses a slot if it got a wake-up message after `since`.
+
+    If the partner is disabled or has no valid contract, its exports cannot start. No concurrency limit applies
+    then, and the result is MAX_BATCH_SIZE.
     """
     contract = find_contract(destination.active_contract_id) if destination.is_enabled else None
     if contract is None:
@@ -300,9 +321,9 @@ def _count_free_slots(destination: Destination, since: datetime) -> int:
 
 
 def _wake(destination_id: UUID, batch: int, woken_before: datetime | str, job_id: UUID | None) -> int:
-    """Add wake-up messages to the outbox for up to `batch` exports of a destination.
+    """Add wake-up messages to the outbox for a partner's waiting exports. At most `batch` exports are woken.
 
-    The exports with the oldest previous wake-up come first.
+    The exports that have gone longest without a wake-up message come first.
     """
     if batch == 0:
         return 0
@@ -318,9 +339,9 @@ def _wake(destination_id: UUID, batch: int, woken_before: datetime | str, job_id
 
 
 def _release(hold: Hold) -> int:
-    """Set `released_at` on a hold if the hold has ended or no longer delays any export.
+    """Mark a hold as released if it has already ended or if no export is waiting because of it.
 
-    Return the number of updated rows, which is 0 or 1.
+    Return the number of updated rows (0 or 1).
     """
     unreleased = Hold.objects.filter(id=hold.id, released_at=None)
     if hold.ended_at is not None:

@@ -1,7 +1,7 @@
 """Decides whether a queued export may start. The policy is evaluated before a worker claims the export.
 
-A duplicate wake-up repeats the evaluation, so a policy must have no side effects. To add your own rules, set
-EXPORT_POLICY to a class that implements `Policy`.
+A duplicate wake-up message repeats the evaluation, so a policy must have no side effects. To add your own
+rules, set EXPORT_POLICY to a class that implements `Policy`.
 """
 
 from __future__ import annotations
@@ -45,7 +45,10 @@ class Reject:
 
 @dataclass(frozen=True, slots=True)
 class PolicyHold:
-    """A policy decision that keeps the export queued. The policy is evaluated again at the next wake-up."""
+    """A policy decision that keeps the export waiting in the queue.
+
+    The policy is evaluated again when a worker receives the next wake-up message for the export.
+    """
 
     reason: str
     until: datetime | None = None
@@ -60,7 +63,10 @@ NO_SIGNING_KEY = "This partner gets signed files, and the workers' PGP_SIGNING_K
 
 
 class BuiltInReason(StrEnum):
-    """A reason for which the built-in policy rejects an export. The lowercase name is its metric label."""
+    """A reason for which the built-in policy rejects an export.
+
+    The member's name, in lowercase, is used as a label in metrics.
+    """
 
     TENANT_NOT_ACTIVE = "The tenant is not active."
     NO_DESTINATION = "The destination does not exist for this tenant."
@@ -77,7 +83,8 @@ class Policy(Protocol):
 class BuiltInPolicy:
     """The default policy for deciding whether an export may start.
 
-    The tenant must be active, the destination enabled and its contract approved, and the export must not be on hold.
+    An export may start only if its tenant is active, its destination is enabled, the destination's
+    contract is approved, and the export is not on hold.
     """
 
     def evaluate(self, job: ExportJob) -> Decision:
@@ -129,8 +136,10 @@ def evaluate_contract(contract_id: UUID | None) -> Allow | PolicyHold:
 def decide(job: ExportJob, selection: Selection | None) -> Decision:
     """Decide whether a queued export may start, using the configured policy.
 
-    Two rules apply under every policy: a delayed export waits for its start time, and an export that conflicts with its
-    contract is rejected.
+    Two rules apply regardless of the policy:
+
+    - An export with a future start time waits until that time.
+    - An export that conflicts with its contract is rejected.
     """
     if job.is_delayed:
         return PolicyHold("Waiting for its start time.", job.delayed_until)
@@ -141,7 +150,10 @@ def decide(job: ExportJob, selection: Selection | None) -> Decision:
 
 
 def _find_conflict(job: ExportJob, selection: Selection | None, contract: Contract) -> str:
-    """Return the reason why an export cannot be sent safely under a contract, or an empty string if it can."""
+    """Return the reason why an export cannot be sent safely under a contract.
+
+    Return an empty string if the export is safe to send.
+    """
     if selection is not None:
         try:
             check_selection(selection, contract)

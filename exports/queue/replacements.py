@@ -16,9 +16,12 @@ UNREADABLE: Final = "The contract under which this file was first sent is no lon
 
 
 def find_replacement_conflict(job: ExportJob, contract: Contract) -> str:
-    """Return the reason why the export cannot be replaced under `contract`, or an empty string if it can.
+    """Check whether the export can be replaced under `contract`.
 
-    Partners detect duplicates by name, so the replacement must put the same kind of file in the same folder.
+    Partners recognize a duplicate by its file name. A replacement must therefore deliver the same kind of file as
+    the original, to the same folder.
+
+    Return the reason if the export cannot be replaced. Otherwise, return an empty string.
     """
     if contract.is_sequential:
         return SEQUENTIAL

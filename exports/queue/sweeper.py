@@ -1,8 +1,11 @@
-"""The safety net for lost wake-ups: writes a new wake-up for each export that has been queued too long (invariant I5).
+"""The sweeper, a periodic job that replaces lost wake-up messages (invariant I5).
 
-An old `woken_at` reveals that an export's wake-up message may have been lost, whatever the cause. Each batch of exports
-is woken by one conditional SQL statement. Locked rows are left to the next sweep. A redundant wake-up is harmless,
-because only one claim can succeed.
+If a queued export has an old `woken_at` timestamp, its wake-up message may have been lost. The sweeper
+then writes a new message without looking for the cause. A redundant message is harmless, because only
+one worker can claim the export.
+
+The sweeper runs one conditional SQL statement for each batch of exports. It skips locked rows, leaving
+them for the next sweep.
 """
 
 import logging
@@ -23,22 +26,26 @@ from exports.queue.policy import PolicyHold, get_policy
 logger = logging.getLogger(__name__)
 
 MIN_SWEEPS_TO_WARN = 3
-"""How many times the sweeper must wake the same export before it warns that messages are being lost.
+"""How many times the sweeper must wake the same export before it warns about lost wake-up messages.
 
-There is no warning if an outbox backlog or a policy hold explains the delay.
+The sweeper does not warn if the outbox has a backlog or if the export policy has put the export on
+hold. In those cases, the delay has a known cause.
 """
 MAX_POLICY_CHECKS = 100
-"""The maximum number of exports for which the sweeper evaluates the policy in one batch.
+"""The maximum number of exports per batch that the sweeper checks against the export policy.
 
-Exports with the fewest sweeps are evaluated first, so that newly lost messages are reported.
+If the sweeper has had to wake an export many times, its wake-up messages are probably being lost. The
+sweeper checks whether the policy keeps the export on hold, and logs a warning if it does not. Exports
+with the lowest `sweep_count` are checked first, so that newly stuck exports are reported.
 """
 
 
 @dataclass(frozen=True, slots=True)
 class SweepResult:
-    """The counters of one run of the sweeper, which wakes exports that have been queued for too long.
+    """The counters for one sweeper run.
 
-    `finished` is False after a timeout or a database error.
+    The sweeper writes a new wake-up message for each export that has been queued for too long.
+    `finished` is False if the run timed out or a database error occurred.
     """
 
     woken: int = 0
@@ -48,9 +55,9 @@ class SweepResult:
 
 
 def run() -> SweepResult:
-    """Wake the exports that have been queued for too long, and log the result.
+    """Write a wake-up message for each export that has been queued for too long, and log the result.
 
-    A run lasts at most one sweep interval.
+    Exports are processed in batches. No new batch is started after one sweep interval has passed.
     """
     swept = run_once(get_settings().sweep_batch, time_budget_seconds=get_settings().sweep_every_seconds)
     if swept.woken or not swept.finished:
@@ -59,7 +66,10 @@ def run() -> SweepResult:
 
 
 def run_once(limit: int, *, time_budget_seconds: float) -> SweepResult:
-    """Wake overdue exports in batches of `limit`, until none remain or the time budget is spent."""
+    """Add wake-up messages to the outbox for overdue exports, in batches of `limit`.
+
+    Stop when no overdue exports remain or after `time_budget_seconds`.
+    """
     deadline = time.monotonic() + time_budget_seconds
     swept = SweepResult()
     try:
@@ -102,9 +112,10 @@ def _report_lost_wake_ups(woken: Sequence[UUID]) -> int:
 
 
 def _find_repeatedly_swept(woken: Sequence[UUID]) -> QuerySet[ExportJob]:
-    """Return the exports that the sweeper has woken many times, a sign of lost wake-up messages.
+    """Return the exports for which the sweeper has sent many wake-up messages.
 
-    An export is excluded if its destination has no approved contract, or if an earlier wake-up is still in the outbox.
+    These messages are probably being lost. An export is left out if its delay has another explanation:
+    its destination has no approved contract, or an earlier message is still in the outbox.
     """
     earlier = OutboxMessage.objects.filter(
         job_id=OuterRef("id"), created_at__lt=OuterRef("woken_at"), published_at=None
@@ -116,8 +127,8 @@ def _find_repeatedly_swept(woken: Sequence[UUID]) -> QuerySet[ExportJob]:
 def _is_held(job: ExportJob) -> bool:
     """Return whether the export policy keeps the export on hold.
 
-    If the policy raises anything other than a database error, return False, so that the sweeper still warns about the
-    export.
+    Database errors propagate. If the policy raises any other exception, return False, so that the sweeper
+    warns that the export is stuck in the queue.
     """
     try:
         woken = ExportJob.objects.find_for_policy(job.id)

@@ -1,7 +1,8 @@
-"""SSH authentication with a stored credential: a key, a certificate, a password, or a combination.
+"""SSH authentication with a stored credential: an SSH key, a certificate, a password, or a combination.
 
-Keys from an SSH agent or a home directory are never offered. Such keys would count against the server's limit of
-authentication attempts, and make deliveries depend on the operating system account that runs the worker.
+Keys from an SSH agent or a home directory are never offered, for two reasons. First, servers limit the number of
+authentication attempts, and each extra key would use one. Second, deliveries would depend on the worker's
+operating system account.
 """
 
 from collections.abc import Callable, Iterator, Sequence
@@ -23,11 +24,11 @@ class AuthenticationError(ExportError):
 
 
 def authenticate(transport: Transport, user: str, secret: Secret) -> None:
-    """Authenticate, trying the credential's methods in the order that the server requires.
+    """Authenticate to the SSH server with a password, a key or both, in the order that the server requires.
 
     Raises:
         InvalidCredentialError: The credential is empty or cannot be loaded.
-        AuthenticationError: The server refused the credential, or requires another method.
+        AuthenticationError: The server refused the credential, or requires another authentication method.
     """
     steps = dict(_list_steps(transport, user, secret))
     refused: list[str] = []

@@ -1,6 +1,7 @@
-"""Sends SFTP requests over one SSH channel, and matches responses to them in any order.
+"""Sends SFTP requests over one SSH channel, and matches each response to its request.
 
-A timeout or a malformed packet fails the channel permanently, because packet boundaries are then unknown.
+Responses may arrive in any order. After a timeout or a malformed packet, the channel cannot be used again, because it
+is unknown where the next packet begins.
 """
 
 from collections.abc import Callable
@@ -26,7 +27,8 @@ _BUFFER_BYTES: Final = 16 * 1024
 _SEND_BYTES: Final = 32_600
 """The number of bytes that are sent in one SSH packet.
 
-Servers accept 32 KiB, but copying a buffer of almost exactly that size is ten times slower (AMD EPYC, glibc 2.36).
+Servers accept 32 KiB, but this value is deliberately a little lower. Memory copies are ten times
+slower when the buffer size is very close to 32 KiB (measured on AMD EPYC with glibc 2.36).
 """
 _MAX_EXTENSIONS: Final = 64
 
@@ -116,9 +118,10 @@ class SftpChannel:
         return self.send(expected, kind, *fields)()
 
     def barrier(self) -> None:
-        """Ensure that the server completes all pending requests before the next request.
+        """Ensure that the server completes all pending requests before it processes the next one.
 
-        This waits for all responses, unless the server is known to process requests in order.
+        Normally this method waits for all outstanding responses. It returns immediately if the server is known to
+        process requests in order.
         """
         with suppress(ConnectionLostError):  # The next wait for a response raises the error again.
             while self._handlers and not self.is_sequential:

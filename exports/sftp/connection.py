@@ -46,7 +46,8 @@ class ConnectFailure(StrEnum):
 class ConnectError(ExportError):
     """An SFTP connection could not be opened. The message is shown to users.
 
-    If the server presented an unapproved host key, `offered_key` is that key as a public key line.
+    If the server presented a host key that is not approved, `offered_key` contains that host key in OpenSSH's
+    one-line format.
     """
 
     def __init__(self, kind: ConnectFailure, message: str, offered_key: str = "") -> None:
@@ -59,7 +60,8 @@ class SftpConnection:
     """A connection to an SFTP server. Each instance allows a single call to either `open` or `fetch_host_key`.
 
     Args:
-        timeout_seconds: The time limit for the whole connection setup, and afterwards for each response.
+        timeout_seconds: The time limit for setting up the connection, including all of its steps. The same
+            limit then applies to each response.
         allowed_networks: The private networks that `host` may resolve to.
         proxy_url: The outbound proxy, or an empty string to connect directly.
     """
@@ -101,7 +103,10 @@ class SftpConnection:
             self._start_sftp()
 
     def fetch_host_key(self, key_types: Sequence[str]) -> str:
-        """Return the server's unverified host key as a public key line and disconnect, or raise ConnectError."""
+        """Fetch the server's SSH host key without verifying it, and then disconnect.
+
+        Return the key as a line of text in public key format. Raise ConnectError if the connection fails.
+        """
         with self._connecting():
             self._exchange_keys(key_types)
         self._disconnect()
@@ -112,7 +117,10 @@ class SftpConnection:
         self._tcp.abort()
 
     def close(self, reason: str) -> None:
-        """Close an open connection. Pending and later requests fail with `reason`. Thread-safe."""
+        """Close the connection. Any thread may call this method.
+
+        Pending and future SFTP requests fail with `reason` as their error message.
+        """
         self.channel.fail(reason)
         self._disconnect()
 

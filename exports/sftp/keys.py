@@ -19,7 +19,7 @@ from exports.isolation import IsolatedError, limit_cpu, run_isolated
 RSA_BITS: Final = 3072
 """The size of generated RSA keys, which matches the default of ssh-keygen."""
 MAX_LOAD_SECONDS: Final = 5
-"""The CPU time that loading a private key may take."""
+"""The CPU time limit for loading a private SSH key."""
 _PUBLIC_KEY: Final = re.compile(r"(ssh-|ecdsa-sha2-)\S+ AAAA|-+ ?BEGIN [A-Z0-9 ]*PUBLIC KEY")
 _KEY_CLASSES: Final = (
     (rsa.RSAPrivateKey, paramiko.RSAKey, PrivateFormat.TraditionalOpenSSL),
@@ -55,10 +55,10 @@ def get_public_key(secret: Secret) -> str:
 
 
 def check_private_key(secret: Secret) -> None:
-    """Raise InvalidCredentialError if an untrusted private key is invalid or takes too long to load.
+    """Raise InvalidCredentialError if an untrusted private SSH key is invalid or takes too long to load.
 
-    A malicious key can take years to load, because the key file sets the number of key derivation rounds and the size
-    of the primes.
+    A malicious key can take years to load. The key file itself specifies how many rounds of key derivation to
+    run and how large the primes are.
     """
     failure = "The private key takes too long to load. Use a smaller key, or save it without a passphrase."
     try:

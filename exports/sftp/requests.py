@@ -1,4 +1,8 @@
-"""SFTP requests. Each raises StatusError for an error status, and ConnectionLostError if there is no valid response."""
+"""Sends individual SFTP requests.
+
+If the server responds with an error status, the request raises StatusError. If there is no valid response, it
+raises ConnectionLostError.
+"""
 
 import hashlib
 import itertools
@@ -25,22 +29,22 @@ POSIX_RENAME: Final = "posix-rename@openssh.com"
 CHECK_FILE: Final = "check-file-name"
 LIMITS: Final = "limits@openssh.com"
 OPENSSH_ONLY: Final = "lsetstat@openssh.com"
-"""An SFTP extension that only OpenSSH's own SFTP server announces. It is used to recognize that server.
+"""The name of an SFTP extension that is unique to OpenSSH's own SFTP server, and so identifies that server.
 
-The SSH identification string is not enough, because other SFTP servers can also run behind sshd.
+The SSH version string cannot be used for this, because OpenSSH's sshd can also run other SFTP servers.
 """
 
 WRITE_OVERHEAD_BYTES: Final = 1_024
-"""The space reserved in a write request for its header and handle."""
+"""The number of bytes reserved in an SFTP write request for the packet header and the file handle."""
 
 _MAX_HANDLE_BYTES: Final = 256  # Set by the protocol.
 _MAX_LISTED_NAMES: Final = 20_000
 
 _READ_BYTES: Final = 32_256
 _MIN_WRITE_LIMIT: Final = 1_024
-"""The lower bound for the maximum write size that a server reports.
+"""The smallest write size limit that is accepted from an SFTP server, in bytes.
 
-Smaller values are ignored: zero means unlimited, and any other small value is implausible.
+A smaller limit is ignored: zero means unlimited, and any other value that small is implausible.
 """
 _SHA256_BYTES: Final = 32
 
@@ -61,7 +65,7 @@ class Requests:
     def begin_create(self, path: str, flags: int) -> Callable[[], bytes]:
         """Send a request to create a file, and return a function that waits for the file's handle.
 
-        The flags must be one of the `OPEN_WRITE_*` constants.
+        `flags` must be one of the `OPEN_WRITE_*` constants.
         """
         return self._begin_open(PacketType.OPEN, string(path), uint32(flags), NO_ATTRIBUTES)
 
@@ -70,11 +74,14 @@ class Requests:
         return self._begin_open(PacketType.OPEN, string(path), uint32(OPEN_READ), NO_ATTRIBUTES)
 
     def begin_close(self, handle: bytes) -> Callable[[], object]:
-        """Close a handle. Some servers report an exceeded quota only in this response."""
+        """Send a request to close a remote file handle, and return a function that waits for the response.
+
+        Some servers report an exceeded disk quota only in this response.
+        """
         return self._begin_ordered(PacketType.CLOSE, string(handle))
 
     def begin_fsync(self, handle: bytes) -> Callable[[], object]:
-        """Flush a file to the server's disk.
+        """Send a request to flush a remote file to disk, and return a function that waits for the response.
 
         An "unsupported" response is ignored, because some servers announce fsync without implementing it.
         """
@@ -102,14 +109,14 @@ class Requests:
         return min(stated, default=None)
 
     def begin_rename(self, old: str, new: str) -> Callable[[], object]:
-        """Rename a file.
+        """Send a request to rename a file, and return a function that waits for the response.
 
         If the new name is already in use, some servers overwrite that file and others return an error.
         """
         return self._begin_ordered(PacketType.RENAME, string(old), string(new))
 
     def begin_posix_rename(self, old: str, new: str) -> Callable[[], object]:
-        """Rename a file atomically, replacing an existing target."""
+        """Send a request to rename a file atomically. An existing file with the new name is replaced."""
         return self._begin_ordered(PacketType.EXTENDED, string(POSIX_RENAME), string(old), string(new))
 
     def remove(self, path: str) -> None:
@@ -190,7 +197,10 @@ class Requests:
         return handle
 
     def _read(self, reader: PacketReader, field: Callable[[PacketReader], T]) -> T:
-        """Read one field of a response, and fail the channel if the field is malformed."""
+        """Read one field of an SFTP response.
+
+        If the field is malformed, mark the SFTP channel as unusable and raise ConnectionLostError.
+        """
         try:
             return field(reader)
         except MalformedPacketError as error:

@@ -1,6 +1,7 @@
-"""Uploads a file with a sliding window of write requests, and checks the status of every write.
+"""Uploads a file over SFTP with several write requests in flight at once (a sliding window).
 
-Pipelining avoids a round trip for each block. An unchecked write could leave a hole in a file of the correct size.
+This avoids waiting for a round trip after each block. The status of every write request is still
+checked, because an unnoticed failure could leave a gap in the file even though its size is correct.
 """
 
 from collections.abc import Callable
@@ -12,7 +13,7 @@ from exports.sftp.packets import MalformedPacketError, PacketReader, PacketType,
 from exports.sftp.requests import WRITE_OVERHEAD_BYTES, Requests
 
 Progress = Callable[[int], None]
-"""A callback that receives the number of uploaded bytes that the server has confirmed.
+"""A callback for upload progress. Its argument is the number of bytes confirmed by the server.
 
 The callback must be fast and must not raise an exception.
 """
@@ -27,9 +28,9 @@ A request of this size fits in eight SSH packets and is just under OpenSSH's lim
 """
 
 MIN_LIMIT_QUERY_BYTES: Final = 1024 * 1024
-"""The minimum file size for which an upload queries the server's size limit for write requests.
+"""The file size at which an upload starts by requesting the server's limit on bytes per write.
 
-For smaller files, the query costs more time than larger writes save.
+Larger writes are faster, but for a smaller file the extra request costs more time than it saves.
 """
 
 MAX_PENDING_BYTES: Final = 2 * 1024 * 1024
@@ -51,13 +52,14 @@ PROGRESS_BYTES: Final = 1024 * 1024
 def begin_write(
     channel: SftpChannel, handle: bytes, source: BinaryIO, size: int, progress: Progress
 ) -> Callable[[], object]:
-    """Write all `size` bytes of `source` to an open remote file.
+    """Send requests to write all `size` bytes of `source` to an open remote file.
 
     Returns:
-        A function that waits for the remaining responses, and raises the first StatusError or ConnectionLostError.
+        A function that waits until the server has responded to every write request. If a write failed,
+        that function raises the first StatusError or ConnectionLostError that occurred.
 
     Raises:
-        OSError: The local source is unreadable or has a different size.
+        OSError: `source` is unreadable, or its length is not `size`.
     """
     stated = Requests(channel).query_write_limit() if size >= MIN_LIMIT_QUERY_BYTES else None
     length = WRITE_BYTES if stated is None else min(stated, MAX_WRITE_BYTES)
@@ -73,7 +75,7 @@ def begin_write(
 
 
 class _Window:
-    """A sliding window of at most `max_pending` write requests to one file."""
+    """Sends the write requests for one file, with at most `max_pending` of them awaiting a response at a time."""
 
     def __init__(self, channel: SftpChannel, handle: bytes, max_pending: int, progress: Progress) -> None:
         self._channel: Final = channel
@@ -107,7 +109,11 @@ class _Window:
         self._progress(self._confirmed)
 
     def _receive_responses(self, max_pending: int) -> None:
-        """Read all available responses, and wait until at most `max_pending` writes are pending."""
+        """Read the server's responses to earlier write requests.
+
+        Block while more than `max_pending` requests are unanswered. Then read only the responses that have
+        already arrived.
+        """
         while self._pending > max_pending or (self._pending and self._channel.has_response):
             self._channel.receive_response()
         if self._first_error is not None:

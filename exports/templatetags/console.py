@@ -32,7 +32,7 @@ def ago(at: datetime | None) -> str:
 
 @register.filter
 def moment(at: datetime | None) -> str:
-    """Format a time in the user's time zone, with the date unless it is today."""
+    """Format a datetime in the user's time zone. Omit the date if it is today."""
     return moment_tag(at) if at else NO_VALUE
 
 
@@ -56,7 +56,11 @@ def number(value: float | str | None) -> str:
 
 @register.simple_block_tag
 def card(content: str, title: str = "", *, note: str = "", flush: bool = False) -> str:
-    """Render a card. `note` follows the title in grey; `flush` removes the padding, for tables and fact lists."""
+    """Render a card.
+
+    `note` is shown as grey text after the title. Set `flush` to remove the padding when the card contains
+    a table or a list of facts.
+    """
     return render_to_string("components/card.html", {"content": content, "title": title, "note": note, "flush": flush})
 
 

@@ -1,4 +1,5 @@
-"""Runs one attempt at an export, from the wake-up message to the recorded outcome.
+"""Runs one export attempt, from receiving the wake-up message to recording the outcome.
 
-Nothing is irreversible before delivery authorization. The local file is always deleted when the attempt ends.
+An attempt does nothing irreversible until its delivery is authorized. The local copy of the export file is always
+deleted when the attempt ends.
 """

@@ -33,7 +33,7 @@ T = TypeVar("T")
 class Attempt:
     """One worker's attempt to run an export. Implements `DeliveryRecorder`.
 
-    The whole attempt uses the contract version under which the export was claimed.
+    From start to finish, the attempt uses the contract version that was active when the export was claimed.
     """
 
     lease: HeldLease
@@ -59,7 +59,10 @@ class Attempt:
 
     @cached_property
     def file_time(self) -> datetime:
-        """The time, in the contract's time zone, that replaces date placeholders such as those in the file name."""
+        """The time used for date placeholders, such as `{yyyy}` in the file name.
+
+        The value is in the contract's time zone.
+        """
         return self.read(partial(find_file_time, self.job, self.contract))
 
     @cached_property
@@ -74,10 +77,13 @@ class Attempt:
 
     @contextmanager
     def watch(self, claimed_at: float) -> Iterator[None]:
-        """Renew the lease, and watch for stop requests and shutdown, for the duration of the block.
+        """Keep this attempt's lease alive while the `with` block runs, and watch for reasons to stop.
+
+        The attempt's stop signal is set if the export is canceled or the lease is lost. It is also set if the
+        worker is shutting down and the drain timeout expires.
 
         Args:
-            claimed_at: The monotonic time just before the claim was sent.
+            claimed_at: The value of `time.monotonic()` just before the worker ran the SQL to claim the export.
         """
         job_id = self.job.id
         attempt_id = self.writes.attempt_id
@@ -98,7 +104,10 @@ class Attempt:
             self.lease.finish()
 
     def read(self, read: Callable[[], T]) -> T:
-        """Run a read-only query, retrying after a lost connection while the lease is valid."""
+        """Run a read-only query and return its result.
+
+        If the connection is lost, retry until the export attempt's lease expires.
+        """
         return retry_idempotent(read, deadline=self.lease.current_until)
 
     def write_idempotent(self, statement: Callable[[], T]) -> T:
@@ -123,7 +132,10 @@ class Attempt:
         return self.lease.renew_now()
 
     def hold(self, cause: HoldCause, message: str, *, has_new_host_key: bool = False) -> None:
-        """Put the partner's exports on hold. The recorded reason is `message` plus the partner's contact details."""
+        """Put the partner's exports on hold.
+
+        The recorded reason is `message`, followed by the partner's contact details if the contract has any.
+        """
         reason = self.contract.add_contact(message)
         logger.warning("destination_held", extra={"cause": cause, "detail": message})
         self._write_hold(
@@ -133,22 +145,26 @@ class Attempt:
         )
 
     def hold_unreachable(self, error: Exception) -> None:
-        """Put the partner's exports on hold until a periodic poll can use the partner's server again."""
+        """Put the partner's exports on hold until a periodic poll finds that the partner's server works again."""
         has_new_host_key = isinstance(error, ConnectError) and error.kind is ConnectFailure.HOST_KEY
         self.hold(HoldCause.UNREACHABLE, str(error), has_new_host_key=has_new_host_key)
 
     def end_hold(self) -> None:
-        """End the partner's `Refused` hold after a successful delivery."""
+        """End the partner's `Refused` hold, which began when the partner's server refused a delivery.
+
+        Call this after a successful delivery.
+        """
         self._write_hold(lambda: end_refused_hold(self.job.destination_id, self.worker.worker_id))
 
     def wake_next(self) -> None:
-        """Wake the next export that is waiting because of this partner's concurrency limit."""
+        """Send a wake-up message for the partner's next export, which is waiting because of the concurrency limit."""
         self._write_hold(lambda: wake_next(self.job.destination_id))
 
     def _write_hold(self, write: Callable[[], object]) -> None:
-        """Store a hold or a wake-up message in the database. Errors are logged instead of raised.
+        """Call the function `write`, which either changes a hold or adds a wake-up message.
 
-        If the write fails, a later export attempt or a periodic job repeats the write.
+        Database errors are logged instead of raised. After an error, another export attempt or a periodic job
+        makes the same change later.
         """
         try:
             self.write_idempotent(write)

@@ -1,4 +1,4 @@
-"""Writes disclosure records: the bitmap of the contacts in a file (invariant I14)."""
+"""Records which contacts each exported file contained, as a bitmap (invariant I14)."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -9,7 +9,10 @@ from exports.files.contact_set import ContactSet
 from exports.sql import execute
 
 MAX_PARTS: Final = 100
-"""The maximum number of 8 KiB parts of a contact bitmap that one SQL statement stores."""
+"""The maximum number of bitmap parts that one SQL statement stores.
+
+The bitmap records which contacts a file contains. It is split into parts of 8 KiB.
+"""
 # An asynchronous commit is safe: the authorization's commit flushes it before any data is sent.
 _RECORD: Final = """
 WITH stored AS (
@@ -25,10 +28,14 @@ SELECT exports_contains_suppressed(%(tenant_id)s::uuid, %(revision)s::bigint, %(
 
 @dataclass(frozen=True, slots=True)
 class BitmapPiece:
-    """A piece of the bitmap that records which contacts a file contains.
+    """One piece of the bitmap that records which contacts are in a file.
 
-    The bitmap is divided into numbered parts, and a piece is a group of parts that are saved together. `parts` lists
-    the part numbers, and `members` contains the concatenated bits of those parts.
+    The bitmap is divided into numbered parts. The parts are saved in batches, and each batch is called
+    a piece.
+
+    Attributes:
+        parts: The numbers of the parts in this piece.
+        members: The bits of those parts, concatenated.
     """
 
     parts: list[int]
@@ -36,9 +43,9 @@ class BitmapPiece:
 
 
 def split_bitmap(contacts: ContactSet) -> Iterator[BitmapPiece]:
-    """Split the bitmap of a file's contacts into pieces that are small enough for one SQL statement each.
+    """Split the bitmap that records which contacts a file contains.
 
-    There is always at least one piece.
+    Each piece is small enough for one SQL statement. There is always at least one piece.
     """
     parts = list(contacts)
     for first in range(0, max(1, len(parts)), MAX_PARTS):
@@ -47,9 +54,10 @@ def split_bitmap(contacts: ContactSet) -> Iterator[BitmapPiece]:
 
 
 def record_piece(tenant_id: UUID, attempt_id: UUID, revision: int, piece: BitmapPiece) -> bool:
-    """Store a piece of the bitmap that records which contacts a file contains. This function is idempotent.
+    """Store one piece of the bitmap that records which contacts a file contains.
 
-    Return whether any contact in the piece was suppressed after the given revision of the contact store.
+    Return True if a privacy request has suppressed any of those contacts since the file was built. `revision` is
+    the revision of the contact store at the time of the build. This function is idempotent.
     """
     values = {"tenant_id": tenant_id, "attempt_id": attempt_id, "parts": piece.parts, "members": piece.members}
     return bool(execute(_RECORD, values | {"revision": revision})[0][0])

@@ -1,7 +1,9 @@
-"""Runs an attempt through preparation and delivery, and records its outcome.
+"""Runs an export attempt: prepares the file, delivers it, and records the outcome.
 
-Once the delivery is authorized, stop requests have no effect. Losing the lease then ends the delivery only if the
-attempt has not yet published its files.
+Once the delivery is authorized, stop requests have no effect.
+
+An attempt can still lose its lease after the authorization. If the lease is lost before the files are
+published, the delivery ends. If the lease is lost later, the delivery continues.
 """
 
 import logging
@@ -23,14 +25,16 @@ logger = logging.getLogger(__name__)
 
 
 def run_attempt(attempt: Attempt, claimed_at: float) -> None:
-    """Prepare an export's file and, if the delivery is authorized, send the file to the partner.
+    """Build an export's file, authorize the delivery, and send the file to the partner.
 
-    If the first try to send the file fails, the delivery continues in the background and this function returns, so that
-    a failing partner cannot occupy all of the worker's threads.
+    Nothing is sent if authorization is refused.
+
+    If the first try to send the file fails, this function returns, and retries continue in the background. This
+    keeps a failing partner from occupying all of the worker's threads.
 
     Args:
-        attempt: The claimed attempt.
-        claimed_at: The monotonic time just before the claim was sent.
+        attempt: The export attempt that this worker has claimed.
+        claimed_at: The value of `time.monotonic()` just before the worker sent the claim to the database.
     """
     with ExitStack() as cleanup:
         cleanup.callback(attempt.wake_next)
@@ -66,10 +70,10 @@ def _finish(attempt: Attempt, prepared: Prepared, verdict: Verdict) -> None:
 
 
 def _record(attempt: Attempt, verdict: Verdict, evidence: Evidence | None) -> None:
-    """Record the outcome of a delivery, together with the evidence.
+    """Record the outcome of a delivery, together with the delivery evidence.
 
-    If the outcome is unknown and the grace period for shutdown has ended, store only the evidence. Recovery then
-    determines the outcome.
+    If the outcome is unknown and the worker's shutdown grace period has ended, store only the evidence. The
+    recovery job then determines the outcome later.
     """
     if verdict.conclusion is Conclusion.OUTCOME_UNKNOWN and attempt.worker.drain.is_over:
         logger.info("delivery_left_to_recovery")
@@ -83,7 +87,7 @@ def _record(attempt: Attempt, verdict: Verdict, evidence: Evidence | None) -> No
 
 
 def get_status(conclusion: Conclusion) -> tuple[Status, FailureReason | None]:
-    """Convert the conclusion about a delivery to an export status and a failure reason."""
+    """Return the export status and failure reason (or None) that correspond to a delivery's `Conclusion`."""
     match conclusion:
         case Conclusion.COMPLETED:
             return Status.COMPLETED, None

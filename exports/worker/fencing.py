@@ -1,8 +1,10 @@
-"""Fencing, which stops an earlier attempt from publishing once a later attempt has begun (invariants I8 and I12).
+"""Fencing, which prevents export attempts from publishing their files out of order (invariants I8 and I12).
 
-A worker can freeze after recording `AboutToPublish` but before renaming its file, lose its lease, and resume much
-later. The later attempt therefore removes that worker's temporary files, which leaves nothing to rename. If the files
-cannot be removed, the later attempt waits until the earlier attempt's deadline has passed.
+A worker can freeze between recording `AboutToPublish` and renaming its temporary file. The worker then loses its
+lease, but it may resume much later.
+
+A later attempt therefore removes that worker's temporary files, which leaves nothing to rename. If the files cannot
+be removed, the later attempt waits until the earlier attempt's deadline has passed.
 """
 
 import time
@@ -55,21 +57,30 @@ SELECT EXISTS (
 
 @dataclass(frozen=True, slots=True)
 class _EarlierAttempt:
-    """The contract and leftover files of an earlier export attempt that must be prevented from publishing."""
+    """The contract and leftover files of an earlier export attempt.
+
+    Fencing must prevent that attempt from publishing its files.
+    """
 
     contract: Contract
     files: list[EarlierFile]
 
 
 def begin_fencing(attempt: Attempt) -> list[EarlierFile]:
-    """Begin to fence earlier attempts (prevent them from publishing), and return the remote files that they left.
+    """Start fencing, so that no earlier export attempt can publish a file after `attempt` does.
 
-    The caller must remove each returned file, or wait until the delivery deadline of the attempt that left the file.
-    For files in another SFTP account, this function attempts the removal itself.
+    Which attempts are fenced depends on the export:
 
-    A replacement fences the attempts that have the same delivery key. If the contract is sequential (files must arrive
-    in order), an export fences all earlier attempts at its destination. The first export after a switch to a
-    non-sequential contract fences the last sequential attempt.
+    - A replacement export fences the attempts that have the same delivery key.
+    - Under a sequential contract, files must arrive in order, so an export fences all earlier attempts for
+      the same partner.
+    - After a contract stops being sequential, the next export fences the last sequential attempt.
+
+    If a fenced attempt left a file in a different SFTP account, this function tries to remove that file.
+
+    Returns:
+        The files that the fenced attempts left on the partner's server. The caller must either remove each
+        file or wait until the delivery deadline of the fenced attempt has passed.
     """
     earlier: list[_EarlierAttempt] = []
     if attempt.contract.is_sequential or attempt.read(partial(_was_sequential, attempt.contract_id)):
@@ -81,7 +92,7 @@ def begin_fencing(attempt: Attempt) -> list[EarlierFile]:
 
 @lru_cache(maxsize=1_024)
 def _was_sequential(contract_id: UUID) -> bool:
-    """Return whether an earlier version of a contract required files to arrive in order.
+    """Return whether any contract version before the given one required files to arrive in order.
 
     The result is cached, because contract versions are immutable.
     """
@@ -94,12 +105,16 @@ def _find_attempts_for_key(attempt: Attempt) -> list[_EarlierAttempt]:
 
 
 def _mark_predecessors(attempt: Attempt) -> list[_EarlierAttempt]:
-    """Mark the destination's earlier attempts as fenced, and return them with their temporary files.
+    """Fence the partner's earlier export attempts, and return those attempts with their temporary files.
 
-    A fenced attempt may no longer publish files. This function records the fence first, and then reads the names of the
-    attempt's temporary files. A process that publishes a missing control file for an ended attempt records the file's
-    temporary name first, and then checks for a fence. At least one of the two processes therefore sees the other's
-    write.
+    A fenced attempt may no longer publish files. However, while this function fences an attempt, another
+    process may be publishing the attempt's missing control file. This race is safe because of the order
+    of the steps:
+
+    - This function records the fence, and then reads the names of the temporary files.
+    - The other process records the name of its temporary file, and then checks for a fence.
+
+    At least one of the two processes therefore reads what the other has written.
     """
     predecessors = []
     params = {"destination_id": attempt.job.destination_id, "is_sequential": attempt.contract.is_sequential}
@@ -150,9 +165,10 @@ def _fence(attempt: Attempt, earlier: _EarlierAttempt) -> Iterator[EarlierFile]:
 
 
 def _remove_with_old_account(attempt: Attempt, contract: Contract, file: EarlierFile) -> bool:
-    """Remove an earlier attempt's file using that attempt's SFTP account, and return whether the file is gone.
+    """Remove an earlier attempt's file from the partner's server, and return whether the file is gone.
 
-    The current account cannot be used, because the same path may refer to a different folder in that account.
+    This function connects with the same SFTP account as the earlier attempt. Under the current account, the file's
+    path could point to a different folder.
     """
     if not contract.may_remove:
         return False

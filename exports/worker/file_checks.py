@@ -23,9 +23,9 @@ WHERE attempt_id = (SELECT attempt_id FROM export_jobs
 
 
 def find_unaccepted_findings(job: ExportJob, contract: Contract, file: ExportFile) -> list[Finding]:
-    """Run the safety checks, and return the findings that no user has accepted yet.
+    """Run the safety checks on an export's file, and return the problems that no user has accepted yet.
 
-    The export must be held if there are any findings.
+    If any problems are returned, the caller must put the export on hold.
     """
     last = execute(PREVIOUS_COUNTS, {"destination_id": job.destination_id})
     previous_size = BuildCounts.model_validate_json(last[0][0]).contract_size if last else None
@@ -35,9 +35,10 @@ def find_unaccepted_findings(job: ExportJob, contract: Contract, file: ExportFil
 
 
 def _load_accepted_findings(job: ExportJob) -> list[Finding]:
-    """Return the safety findings that users have already accepted for this version of the export.
+    """Return the safety check findings that a user has already accepted for this version of the export.
 
-    `INVALID_VALUES` findings that were accepted for earlier exports to the same partner are included.
+    The result also includes `INVALID_VALUES` findings that were accepted for earlier exports to the same
+    partner.
     """
     holds = Hold.objects.filter(cause=HoldCause.GUARD, job_id__isnull=False, ended_at__isnull=False)
     own = _parse_findings(holds.filter(job_id=job.id, version=job.version))

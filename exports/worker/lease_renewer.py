@@ -1,7 +1,10 @@
-"""Renews the leases of all attempts in a process, using one thread and one connection (invariant I3).
+"""Renews the leases of all export attempts in a worker process (invariant I3).
 
-A renewal that raises an exception is retried. If a renewal updates no row, recovery has taken the attempt over. The
-attempt is then stopped if it is still preparing, but an upload is never interrupted.
+All renewals share one thread and one database connection. A renewal that raises an exception is
+retried.
+
+If a renewal updates no row, the recovery job has taken over the attempt. The worker then stops the
+attempt, but only if the delivery is still being prepared. An upload is never interrupted.
 """
 
 import logging
@@ -25,16 +28,16 @@ from exports.states import WriteResult
 logger = logging.getLogger(__name__)
 
 LOCK_TIMEOUT_MS = 500
-"""The lock timeout of a renewal, which keeps one locked row from delaying other renewals.
+"""How long a lease renewal waits for a row lock. The limit keeps one locked row from delaying other renewals.
 
-Cancellations and takeovers lock a row for only milliseconds.
+A cancellation or the recovery job locks a row for only milliseconds.
 """
 RETRIES_PER_INTERVAL = 4
 """How many times a failed lease renewal is retried within one renewal interval."""
 MAX_ON_DEMAND_TRIES = 4
-"""The maximum number of tries when an attempt needs its lease renewed immediately.
+"""The maximum number of tries for an immediate lease renewal.
 
-With backoff, the tries take about two seconds in total.
+The tries take about two seconds in total, including the pauses between them.
 """
 
 
@@ -43,9 +46,9 @@ class RenewalFailure(StrEnum):
 
     NO_RESPONSE = "no_response"
     ON_DEMAND = "on_demand"
-    """An attempt needed its lease renewed immediately, but the database did not respond."""
+    """An export attempt requested an immediate renewal of its lease, but the database did not respond."""
     LOST = "lost"
-    """The lease was lost, because recovery took over the attempt while it was still running."""
+    """The worker lost its lease, because the recovery process took over an attempt that was still running."""
 
 
 for _failure in RenewalFailure:
@@ -53,9 +56,12 @@ for _failure in RenewalFailure:
 
 
 class HeldLease:
-    """A lease that this worker holds on an export, from claiming the export until recording its outcome.
+    """This worker's lease on an export.
 
-    `current_until` is a conservative expiry on the monotonic clock: the expiry in the database is never earlier.
+    The lease begins when the worker claims the export, and ends when the worker records the outcome.
+
+    `current_until` is a `time.monotonic()` value. The lease is certain to be valid until then, because
+    the actual expiry time in the database is never earlier.
     """
 
     def __init__(self, job_id: UUID, attempt_id: UUID, on_lost: Callable[[], None], claimed_at: float) -> None:
@@ -110,9 +116,10 @@ class HeldLease:
         return False
 
     def expect_end(self) -> None:
-        """Record that the attempt is about to end, so that a refused lease renewal is not reported as a lost lease.
+        """Record in memory that the export attempt is about to end.
 
-        Renewals are always refused once the attempt has ended.
+        The database refuses to renew the lease of an attempt that has ended. After this call, such a refusal is not
+        reported as a lost lease.
         """
         self._end_expected = True
 
@@ -130,7 +137,10 @@ class HeldLease:
 
 
 class LeaseRenewer:
-    """Renews all leases of a process from one thread, which starts with the first lease."""
+    """Renews all the leases of a worker process in one background thread.
+
+    The thread starts when the first lease is added.
+    """
 
     def __init__(self) -> None:
         self._leases: set[HeldLease] = set()
@@ -141,13 +151,13 @@ class LeaseRenewer:
     def start_renewing(
         self, job_id: UUID, attempt_id: UUID, on_lost: Callable[[], None], claimed_at: float
     ) -> HeldLease:
-        """Start renewing an attempt's lease.
+        """Start renewing an export attempt's lease.
 
         Args:
-            job_id: The claimed export.
-            attempt_id: The attempt that owns the export.
-            on_lost: Called if a renewal finds that recovery took the attempt over.
-            claimed_at: The monotonic time just before the claim was sent.
+            job_id: The ID of the claimed export.
+            attempt_id: The ID of the attempt that owns the export.
+            on_lost: Called if a renewal fails because the recovery job has taken over the attempt.
+            claimed_at: The monotonic time just before the worker sent its claim to the database.
         """
         lease = HeldLease(job_id, attempt_id, on_lost, claimed_at)
         with self._changed:

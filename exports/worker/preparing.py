@@ -1,7 +1,9 @@
-"""The steps up to delivery authorization: build the file, run the safety checks, connect and authorize.
+"""The steps of an export attempt that come before the upload.
 
-No contact data is sent in these steps, so any failure can be recorded with a single conditional write. An attempt that
-has lost its lease does not write to the job row.
+The worker builds the file, runs the safety checks, connects to the partner's server and authorizes the
+delivery. None of these steps sends contact data. If a step fails, the worker can therefore record the
+failure with a single conditional database write. An attempt that has lost its lease does not write to
+the export's row.
 """
 
 import logging
@@ -38,16 +40,20 @@ logger = logging.getLogger(__name__)
 
 @dataclass(frozen=True, slots=True)
 class Prepared:
-    """The local file of an authorized export, and the `PartnerDelivery` that is ready to send the file."""
+    """An export that is ready to send: its local file, and the `PartnerDelivery` that will upload the file.
+
+    The delivery has already been authorized.
+    """
 
     file: ExportFile
     delivery: PartnerDelivery
 
 
 def prepare(attempt: Attempt) -> Prepared | None:
-    """Prepare and authorize a delivery, or return None on failure.
+    """Build the export file, connect to the partner's server and authorize the delivery.
 
-    The cause of a failure is recorded only if the attempt still holds its lease.
+    Return None if the delivery was not authorized. In that case the reason is recorded, unless the export
+    attempt has lost its lease.
     """
     file: ExportFile | None = None
     delivery: PartnerDelivery | None = None
@@ -81,10 +87,13 @@ def prepare(attempt: Attempt) -> Prepared | None:
 
 
 def _hold_if_name_taken(attempt: Attempt) -> bool:
-    """Put the export on hold if the partner has not picked up the previous file with the same name.
+    """Put the export on hold if its file name is still in use on the partner's server.
 
-    Return whether the export was put on hold. This check runs early, so that an export that must wait does not build
-    its file or fence earlier attempts (prevent them from publishing).
+    Return whether the export was put on hold. A name stays in use until the partner downloads and
+    removes the previous file.
+
+    This check runs early to avoid needless work. If the export must wait, the worker does not build the
+    file, and does not fence earlier attempts. (Fencing blocks an attempt from publishing.)
     """
     if not attempt.contract.waits_for_collection:
         return False
@@ -133,7 +142,7 @@ def _build(attempt: Attempt) -> ExportFile:
 
 
 def _hold_if_unsafe(attempt: Attempt, file: ExportFile) -> bool:
-    """Hold the export if a safety check fails, and return whether it was held."""
+    """Put the export on hold if a safety check fails. Return whether it was put on hold."""
     findings = attempt.read(lambda: find_unaccepted_findings(attempt.job, attempt.contract, file))
     if not findings:
         return False
@@ -158,9 +167,9 @@ def _plan_delivery(attempt: Attempt, file: ExportFile) -> PartnerDelivery:
 
 
 def _run_preflight(attempt: Attempt, delivery: PartnerDelivery) -> bool:
-    """Check the partner's folder, and return whether the delivery may proceed.
+    """Check the partner's folder before the upload, and return whether the delivery may proceed.
 
-    If the file name is already in use, the export is put on hold or marked as `Failed`.
+    If the final file name is already in use, the export is either put on hold or marked as `Failed`.
     """
     verdict = delivery.prepare(attempt.stop, begin_fencing(attempt))
     if verdict is None:
@@ -173,9 +182,9 @@ def _run_preflight(attempt: Attempt, delivery: PartnerDelivery) -> bool:
 
 
 def _authorize(attempt: Attempt, file: ExportFile) -> bool:
-    """Authorize the delivery, and return whether that succeeded.
+    """Authorize the delivery in the database, and return whether that succeeded.
 
-    If the lease has expired, renew it and try once more.
+    If the authorization fails because the attempt's lease has expired, renew the lease and try once more.
     """
     result = _authorize_once(attempt, file)
     if result is Authorization.LEASE_LAPSED and attempt.lease.renew_now():
@@ -204,8 +213,8 @@ def _authorize(attempt: Attempt, file: ExportFile) -> bool:
 def _authorize_once(attempt: Attempt, file: ExportFile) -> Authorization:
     """Record which contacts the file contains, and try once to authorize the delivery.
 
-    The contacts are recorded as a bitmap, in one or more pieces. The SQL statement that authorizes the delivery also
-    stores the last piece.
+    The contacts are stored as a bitmap, which may be split into pieces. The earlier pieces are written first.
+    The last piece is written by the same SQL statement that authorizes the delivery.
     """
     *earlier, last = split_bitmap(file.contacts)
     for piece in earlier:
@@ -217,7 +226,7 @@ def _authorize_once(attempt: Attempt, file: ExportFile) -> Authorization:
 
 
 def _end_stopped(attempt: Attempt) -> None:
-    """End an interrupted attempt in the way that its `StopReason` requires."""
+    """End an interrupted attempt. Its `StopReason` determines what, if anything, is recorded."""
     match attempt.stop.reason:
         case StopReason.STOP_REQUESTED:
             attempt.writes.finish_stopped("while preparing")
@@ -230,9 +239,10 @@ def _end_stopped(attempt: Attempt) -> None:
 
 
 def _release(attempt: Attempt) -> None:
-    """Release the export so that it is requeued, or mark it as `Stopped` if a stop was requested.
+    """Give up this attempt, so that the export is queued again.
 
-    A released attempt does not count toward the attempt limit.
+    The attempt does not count toward the attempt limit. If a cancellation was requested, the export is marked
+    as `Stopped` instead.
     """
     attempt.lease.finish()
     if attempt.writes.finish_stopped("before delivery") is not FinalWriteResult.APPLIED:

@@ -15,9 +15,12 @@ from exports.worker.stop_watcher import StopWatcher
 class Drain:
     """Tracks the graceful shutdown of a worker after SIGTERM.
 
-    The worker immediately stops claiming exports. Builds and uploads continue for EXPORT_DRAIN_SECONDS. After that,
-    attempts whose delivery is not yet authorized are released, and deliveries that have not begun to publish their
-    files are aborted. A released attempt does not count toward the attempt limit.
+    The worker immediately stops claiming exports. Running exports may keep building and uploading their files for
+    EXPORT_DRAIN_SECONDS. When that time is up:
+
+    - If an export's delivery is not yet authorized, the worker releases the export. This attempt does not count
+      toward the export's attempt limit.
+    - If the delivery is authorized but has not begun to publish its files, the worker aborts the delivery.
     """
 
     def __init__(self) -> None:
@@ -28,7 +31,7 @@ class Drain:
 
     @property
     def has_begun(self) -> bool:
-        """Whether the shutdown has begun, after which no export may be claimed."""
+        """Whether the worker has begun to shut down. From then on, it must not claim any export."""
         return self._began_at is not None
 
     @property
@@ -38,18 +41,20 @@ class Drain:
 
     @property
     def ends_at(self) -> float:
-        """The monotonic time at which the grace period for the worker's shutdown ends.
+        """The `time.monotonic()` value at which the worker's shutdown grace period ends.
 
-        If no shutdown has begun, the value is computed as if it began now.
+        If the worker is not shutting down, assume that the shutdown begins now.
         """
         start = time.monotonic() if self._began_at is None else self._began_at
         return start + get_settings().drain_seconds
 
     def begin(self) -> None:
-        """Begin the worker's graceful shutdown. This method is idempotent and safe to call in a signal handler.
+        """Begin the worker's graceful shutdown.
 
-        Waiting threads are notified from a new thread, because the thread that the signal interrupted may hold the lock
-        that notification requires.
+        This method is idempotent and safe to call in a signal handler.
+
+        Other threads may be waiting for the shutdown to begin. Waking them requires a lock, which the thread
+        interrupted by the signal may already have acquired. They are therefore woken from a new thread.
         """
         if self._began_at is None:
             self._began_at = time.monotonic()
@@ -85,7 +90,10 @@ class Drain:
 
 
 class WorkerProcess:
-    """The shared services of a worker process. `worker_id` is stored in `claimed_by` and `observed_by`."""
+    """The services that all threads of a worker process share.
+
+    `worker_id` identifies the process in the database columns `claimed_by` and `observed_by`.
+    """
 
     def __init__(self, max_retry_threads: int = 0) -> None:
         self.worker_id = get_process_name("worker")

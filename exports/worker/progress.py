@@ -1,7 +1,7 @@
-"""Best-effort progress of running attempts, for display only.
+"""Tracks the progress of running exports. The figures are for display only, and may be incomplete.
 
-The attempt's thread updates counters in memory. The `StopWatcher` thread saves the counters about once a second, so no
-progress is saved for short attempts.
+The thread that runs an export updates counters in memory. The `StopWatcher` thread saves them about once a second. An
+export that finishes faster than that has no saved progress.
 """
 
 import time
@@ -17,13 +17,16 @@ from exports.models.base import ClockTimestamp
 from exports.sql import execute, strip_header
 
 MAX_AGE = timedelta(days=1)
-"""How long a progress row is kept after its last update. This removes the rows left by killed workers."""
+"""How long a progress row is kept after its last update.
+
+A worker that is killed leaves its progress rows behind. They are deleted once they reach this age.
+"""
 
 _SAVE = strip_header(Path(__file__).with_name("save_progress.sql").read_text(encoding="utf-8"))
 
 
 class Phase(StrEnum):
-    """The phase of an attempt whose progress is tracked."""
+    """The current phase of an export attempt: building or uploading the file."""
 
     BUILDING = "building"
     UPLOADING = "uploading"
@@ -76,9 +79,10 @@ class ProgressTracker:
 
 
 def save_progress(snapshots: Mapping[tuple[UUID, UUID], ProgressSnapshot]) -> None:
-    """Save progress snapshots, which are keyed by job ID and attempt ID.
+    """Save the progress of export attempts that are currently running.
 
-    A snapshot is skipped if its attempt no longer owns the export.
+    The keys of `snapshots` are pairs `(job ID, attempt ID)`. A snapshot is skipped if its attempt is no
+    longer running.
     """
     reported = list(snapshots.values())
     execute(
@@ -102,7 +106,7 @@ def delete_progress(attempt_ids: Collection[UUID]) -> None:
 
 
 def delete_stale_progress() -> int:
-    """Delete progress that is older than MAX_AGE, and return the number of deleted rows."""
+    """Delete `AttemptProgress` rows not updated within MAX_AGE, and return the number deleted."""
     old = AttemptProgress.objects.filter(updated_at__lt=ClockTimestamp() - MAX_AGE)
     removed, _ = old.delete()
     return removed

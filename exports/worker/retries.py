@@ -13,7 +13,7 @@ logger = logging.getLogger(__name__)
 MAX_RETRY_THREADS = 64
 """The maximum number of retry threads per worker process. Each thread holds an SSH connection and a spool file."""
 FINISH_TIMEOUT_SECONDS = 60.0
-"""The extra time that a delivery gets to record its outcome after the grace period for shutdown has ended."""
+"""The extra time that deliveries get to record their outcomes after a shutdown's grace period ends."""
 
 
 class RetryThreads:

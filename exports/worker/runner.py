@@ -27,12 +27,14 @@ logger = logging.getLogger(__name__)
 
 
 def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerProcess) -> None:
-    """Process one wake-up. The message is only a hint; the export's row determines what happens.
+    """Process one wake-up message from the queue.
+
+    The message only names an export. The export's database row determines what the worker does.
 
     Args:
         job_id: The export named in the message.
-        acknowledge: Called once the export is claimed or needs no work. If it is not called, the broker redelivers the
-            message.
+        acknowledge: A callback that acknowledges the message. It is called once the export is claimed or needs
+            no work. If it is never called, the broker redelivers the message.
         worker: The current worker process.
     """
     if worker.drain.has_begun:
@@ -67,7 +69,7 @@ def _claim_and_run(
 ) -> None:
     """Claim the export for this worker, and run the attempt.
 
-    If the worker cannot determine whether the claim succeeded, the broker message is left unacknowledged.
+    If the worker cannot determine whether the claim succeeded, the wake-up message is left unacknowledged.
     """
     attempt_id = uuid.uuid4()
     sent_at = time.monotonic()
@@ -89,7 +91,10 @@ def _claim_and_run(
 
 
 def _reject(job: ExportJob, rejection: Reject) -> None:
-    """Record that the export policy rejected the export, unless the export has changed since it was evaluated."""
+    """Record that the export policy rejected the export.
+
+    Nothing is recorded if the export changed after the policy evaluated it.
+    """
     failpoint("reject.before")
     written = ExportJob.objects.reject(job_id=job.id, checked_version=job.version, reasons=rejection.reasons)
     failpoint("reject.after")

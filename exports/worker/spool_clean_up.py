@@ -1,6 +1,7 @@
-"""Removes spool files that were left behind by killed workers or disk errors.
+"""Cleans up export files that were left in the spool directory by killed workers or disk errors.
 
-Each host cleans its own spool. Only old regular files that are named after an ended attempt are removed.
+Each host cleans its own spool directory. A file is removed only if it is a regular file, it is old, and its name
+belongs to an export attempt that has ended.
 """
 
 import logging
@@ -26,9 +27,10 @@ from exports.worker.progress import delete_stale_progress
 logger = logging.getLogger(__name__)
 
 MIN_AGE_IN_LEASES: Final = 2
-"""The minimum age of a spool file before it is removed, in lease periods.
+"""The minimum age at which a worker's local file may be deleted, as a multiple of the lease duration.
 
-An attempt can take a whole lease period to detect a takeover, and may use its file until then.
+A worker may take a whole lease period to detect that it no longer owns an export. Until then, it may
+still be using the file.
 """
 MAX_REMOVALS: Final = 1_000
 """The maximum number of spool files that one clean-up run removes."""
@@ -46,7 +48,11 @@ class CleanUpResult:
 
 
 def run() -> CleanUpResult:
-    """Delete stale heartbeat and progress rows, and remove leftover files from this host's spool directory."""
+    """Clean up after workers.
+
+    Delete stale heartbeat rows and progress rows from the database. Then remove leftover files from this host's spool
+    directory.
+    """
     delete_old_heartbeats()
     delete_stale_progress()
     return clean_local_spool()
@@ -65,7 +71,11 @@ def clean_local_spool() -> CleanUpResult:
 
 
 def run_once(limit: int) -> CleanUpResult:
-    """Remove up to `limit` spool files left by ended attempts. File system and database errors propagate."""
+    """Remove up to `limit` leftover files from the spool directory.
+
+    A file is left over if the export attempt that built it has ended. File system and database errors are not
+    caught.
+    """
     removed = failed = kept = 0
     with open_spool() as directory:
         candidates = _find_old_files(directory)
@@ -84,7 +94,7 @@ def run_once(limit: int) -> CleanUpResult:
 
 
 def _find_old_files(directory: int) -> dict[str, tuple[UUID, UUID]]:
-    """Return the job ID and attempt ID of each spool file that was not modified recently, by file name."""
+    """Return `{file name: (export ID, attempt ID)}` for the spool files that were not modified recently."""
     written_before = time.time() - MIN_AGE_IN_LEASES * get_settings().lease_seconds
     found = {}
     with os.scandir(directory) as entries:

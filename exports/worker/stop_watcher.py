@@ -1,7 +1,9 @@
-"""Polls for stop requests and saves the progress of running attempts, using one thread and connection per process.
+"""A background thread that polls for stop requests and saves the progress of running attempts.
 
-Polling only makes an export stop sooner. Even without polling, a stop request prevents the delivery from being
-authorized.
+Each process has one such thread, which uses one database connection.
+
+Polling lets an export stop sooner, but is not needed for correctness. Even without polling, a stop
+request prevents the delivery from being authorized.
 """
 
 import logging
@@ -21,7 +23,7 @@ from exports.worker import progress
 logger = logging.getLogger(__name__)
 
 REPORT_SECONDS: Final = 1.0
-"""The minimum interval at which the progress of attempts is saved to the database."""
+"""The minimum time between database writes that save the progress of export attempts."""
 
 
 @dataclass(slots=True)
@@ -36,9 +38,10 @@ _Attempts = dict[UUID, _WatchedAttempt]
 
 
 class StopWatcher:
-    """Polls the database for stop requests, using one query for all attempts of the process.
+    """Polls the database to detect when a running export should be stopped.
 
-    The polling thread starts when the first attempt is watched.
+    One query fetches the stop requests for all export attempts in this process. The polling thread starts
+    on the first call to `watch()`.
     """
 
     def __init__(self) -> None:
@@ -55,7 +58,10 @@ class StopWatcher:
         stop: Callable[[], None],
         progress_tracker: progress.ProgressTracker | None = None,
     ) -> None:
-        """Call `stop` once if a stop is requested for the attempt, and save the attempt's progress periodically."""
+        """Start watching an export attempt for a cancellation request.
+
+        If a request arrives, `stop` is called once. The attempt's progress is also saved periodically.
+        """
         with self._changed:
             self._watched[attempt_id] = _WatchedAttempt(job_id, stop, progress_tracker or progress.ProgressTracker())
             self._ensure_thread()
@@ -105,9 +111,13 @@ class StopWatcher:
                 watched[attempt_id].stop()
 
     def _report_progress(self, watched: _Attempts) -> None:
-        """Save the progress of running attempts if it has changed, and delete the progress rows of ended attempts.
+        """Update the database rows that track the progress of export attempts.
 
-        A failed deletion is left to the periodic clean-up, so that an idle process sends no queries.
+        While an attempt is running, its row is saved if the progress has changed. Once the attempt has ended, its
+        row is deleted.
+
+        A failed deletion is not retried, so that an idle worker sends no queries. The periodic clean-up job removes
+        the row later.
         """
         with self._changed:
             ended = self._ended
@@ -129,9 +139,9 @@ class StopWatcher:
     def _mark_reported(
         self, watched: _Attempts, snapshots: Mapping[tuple[UUID, UUID], progress.ProgressSnapshot]
     ) -> None:
-        """Remember which progress snapshots have been saved.
+        """Remember that these progress snapshots have been saved to the database.
 
-        If an attempt ended while its snapshot was being saved, schedule its progress row for deletion.
+        If an export attempt ended while its snapshot was being saved, schedule that snapshot for deletion.
         """
         with self._changed:
             for (_, attempt_id), snapshot in snapshots.items():

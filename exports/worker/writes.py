@@ -1,8 +1,12 @@
-"""The conditional database writes of one export attempt.
+"""Writes to the database on behalf of one export attempt.
 
-If the response to a write is lost, the export's row is read again to determine the result (invariants I1 and I6).
+Each write is applied only if its precondition still holds.
 
-An attempt that no longer owns its export cannot change the export's row, but can still append evidence.
+If no response arrives from the database, the export's row is read again to find out whether the write
+was applied (invariants I1 and I6).
+
+If the attempt no longer owns its export, the attempt cannot change the export's row. It can still add
+delivery evidence.
 """
 
 import logging
@@ -32,7 +36,7 @@ CLAIM_TIMEOUT_SECONDS = 10.0
 class FinalWriteResult(StrEnum):
     """The result of the database write that ends an export attempt.
 
-    `NOT_YET` means that the write was not applied and the attempt still owns the export.
+    `NOT_YET` means that the write did not take effect and that the attempt still owns the export.
     """
 
     APPLIED = "Applied"
@@ -57,16 +61,17 @@ class AttemptWrites:
         self.worker_id = worker_id
         self._get_deadline = get_deadline
         self.before_last_write: Callable[[], None] = lambda: None
-        """A callback that runs just before the database write that ends the attempt.
+        """A callback that runs just before the export attempt's last database write.
 
-        That write makes lease renewals fail, so a refused renewal must no longer be reported as a lost lease.
+        The last write ends the attempt. If the lease renewer then tries to renew the lease, the database
+        refuses. The callback prevents that refusal from being reported as a lost lease.
         """
 
     def claim(self, job: ExportJob, contract_id: UUID, max_running: int) -> Claim:
-        """Claim the export for this attempt.
+        """Try to claim the export for this attempt.
 
-        If the database's response is lost and the export is still `Queued`, the result is `UNKNOWN`, and the wake-up
-        message is redelivered (invariant I5).
+        If the database's response is lost, the export's row is read again. If the export is still `Queued`, the
+        result is `UNKNOWN`. The broker then redelivers the wake-up message (invariant I5).
         """
 
         def write() -> Claim:
@@ -130,10 +135,10 @@ class AttemptWrites:
         return result
 
     def _reread_authorization(self) -> Authorization:
-        """Read the export's row to determine whether the delivery was authorized.
+        """Read the export's row to find out whether the delivery was authorized.
 
-        If the row shows neither an authorization nor a reason for refusing one, return `LEASE_LAPSED`, so that the
-        caller renews the lease and retries.
+        Return `LEASE_LAPSED` if the delivery was not authorized and nothing in the row prevents authorization.
+        The caller then renews the lease and tries again.
         """
         row = self._read_job()
         if row is None or row.attempt_id != self.attempt_id:
@@ -181,7 +186,10 @@ class AttemptWrites:
     def finish_delivery(
         self, outcome: Status, reason: FailureReason | None, explanation: str, evidence: str | None = None
     ) -> FinalWriteResult:
-        """Move the export from `Delivering` to `outcome`. The evidence is stored even if the transition is refused."""
+        """Change the export's status from `Delivering` to `outcome`.
+
+        `evidence` is stored even if the database refuses the status change.
+        """
         results: list[WriteResult] = []
 
         def finish() -> WriteResult:
@@ -204,7 +212,7 @@ class AttemptWrites:
                 self.append(evidence, may_exist=True)
 
     def return_lease(self) -> FinalWriteResult:
-        """Release the lease on the export. The attempt does not count toward the attempt limit."""
+        """Release the lease on the export, without counting this attempt toward the attempt limit."""
         return self._write_final(
             "returned",
             Status.RUNNING,
@@ -213,10 +221,11 @@ class AttemptWrites:
         )
 
     def append(self, detail: str, *, may_exist: bool = False) -> bool:
-        """Store an evidence record about the delivery, and return whether the database confirmed the write.
+        """Store a delivery evidence record, and return whether the database confirmed the write.
 
-        This works even after recovery has taken the attempt over. If `may_exist` is true, check for an identical record
-        first, to avoid storing a duplicate.
+        Evidence can be stored even after the recovery job has taken over this attempt.
+
+        Pass `may_exist=True` if the record may already be stored. The method then checks first, to avoid a duplicate.
         """
         return self._append(
             detail,
@@ -246,9 +255,12 @@ class AttemptWrites:
         )
 
     def _append(self, detail: str, statement: Callable[[], bool], *, may_exist: bool = False) -> bool:
-        """Run a statement that stores the evidence `detail`, and return whether the record is known to be stored.
+        """Store a delivery evidence record by calling `statement`.
 
-        If the database's response is lost and the record cannot be found afterwards, the statement is retried.
+        If the database's response is lost, look for a stored record that matches `detail`. If there is none,
+        call `statement` again.
+
+        Return True if the record was stored, and False if it was not stored or the outcome is unknown.
         """
 
         def write() -> bool | None:
@@ -303,9 +315,10 @@ class AttemptWrites:
     def _retry_until_definite(
         self, write: Callable[[], Result], reread: Callable[[], Result], *, unknown: Result, indefinite: set[Result]
     ) -> Result:
-        """Retry a database write until it is known to be applied or refused, or until the deadline passes.
+        """Retry a database write until its result is definite or the deadline passes.
 
-        A write may have been applied even if its response was lost, so `reread` checks the database before each retry.
+        If a response is lost, the write may still have been applied. Before each retry, this method therefore calls
+        `reread` to check the database.
         """
         deadline = self._get_deadline()
         run = partial(write_or_reread, unknown=unknown, deadline=deadline)

@@ -1,6 +1,8 @@
-"""Console pages for reconciliation staff. They exist only in processes that have the reconciler role (invariant I10).
+"""Console pages for reconciliation staff.
 
-Writes use the `reconciliation` database alias. Authentication and permissions are those of the console.
+These pages exist only in processes that have the reconciler role (invariant I10). They write through
+the `reconciliation` database alias. They use the same authentication and permissions as the rest of the
+console.
 """
 
 # ruff: noqa: PLC0415 - processes without the console must not import it

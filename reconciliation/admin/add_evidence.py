@@ -1,4 +1,7 @@
-"""The page on which a user adds evidence to an attempt. Evidence never changes a status (invariant I6)."""
+"""The page on which a user adds delivery evidence to an export attempt.
+
+Adding evidence does not by itself change the export's status (invariant I6).
+"""
 
 from typing import Any, ClassVar
 from uuid import UUID
@@ -64,7 +67,7 @@ class EvidenceForm(ActionForm):
         return str(self.help)
 
     def make_record(self, observed_by: str) -> UserEvidence:
-        """Build the evidence record from the valid form, attributed to `observed_by`."""
+        """Build an evidence record from the validated form data. `observed_by` identifies the observer."""
         raise NotImplementedError
 
     def get_common_values(self, observed_by: str) -> dict[str, Any]:
@@ -105,7 +108,7 @@ class StatementForm(EvidenceForm):
     field_order = ["attempt_id", "statement", "size", "sha256", "reference", "observed_at", "note"]
 
     def explain(self, case: AttemptCase) -> str:
-        """Return help text that explains what the partner must confirm to prove delivery."""
+        """Return help text about what the partner must confirm to prove the delivery."""
         return str(self.help) if case.proven_status is Status.COMPLETED else case.missing_proof
 
     def make_record(self, observed_by: str) -> UserEvidence:

@@ -1,4 +1,7 @@
-"""The bulk reconciliation pages: enter the partner's list, review the classification, and confirm."""
+"""Console pages for reconciling many exports with unknown outcomes at once.
+
+The user enters the partner's list of received files, reviews the proposed outcomes, and confirms them.
+"""
 
 from collections import defaultdict
 from typing import Any
@@ -33,7 +36,10 @@ from reconciliation.partner_list import ListedFile, PartnerListError, read_partn
 LIST = "admin:exports_exportjob_changelist"
 MAX_UPLOAD_BYTES = 20 * 1024 * 1024
 MAX_EXAMPLES = 5
-"""The maximum number of example exports that the bulk reconciliation page shows for each group and reason."""
+"""The maximum number of exports shown as examples of each reason on the bulk reconciliation page.
+
+The limit applies separately within each group of exports.
+"""
 GROUPS = {
     Group.DELIVERED: gettext_lazy("Proved delivered"),
     Group.NOT_DELIVERED: gettext_lazy("Proved not delivered"),
@@ -70,7 +76,8 @@ class ListForm(ActionForm):
     def clean(self) -> dict[str, Any]:
         """Validate the partner's list of received files.
 
-        The list is required if the user chose to provide one, and an uploaded list must be within the size limit.
+        If the user chose to provide a list, it must be pasted or uploaded. An uploaded file must not exceed the
+        size limit.
         """
         file = self.cleaned_data.get("file")
         if file is not None and file.size > MAX_UPLOAD_BYTES:
@@ -98,7 +105,7 @@ class ListForm(ActionForm):
 class DecisionForm(ActionForm):
     """The form that confirms a bulk reconciliation.
 
-    The user can choose to include exports whose outcome the evidence does not prove.
+    The user can choose to include exports even if the evidence does not prove their outcome.
     """
 
     named = forms.BooleanField(required=False)
@@ -119,7 +126,10 @@ class DecisionForm(ActionForm):
 
     @property
     def groups(self) -> list[Group]:
-        """The groups of exports to reconcile: all groups with a proved outcome, plus any that the user selected."""
+        """The groups of exports that the bulk action will reconcile.
+
+        Groups with a proved outcome are always included. The other groups are included if the user selected them.
+        """
         return [*PROVED, *(Group(name) for name in ("named", "missing") if self.cleaned_data.get(name))]
 
     def clean(self) -> dict[str, Any]:
@@ -131,10 +141,10 @@ class DecisionForm(ActionForm):
 
 @reauthentication_required
 def plan_reconciliation(request: HttpRequest, action: BulkAction) -> HttpResponseBase:
-    """Show the current step of a bulk reconciliation.
+    """Show the current step of the two-step form that reconciles several exports at once.
 
-    The first step is the form for the partner's list of received files. Once the exports are classified, the
-    confirmation form is shown.
+    In the first step, the user enters a list of the files that the partner received. An outcome is then
+    proposed for each export, based on that list. In the second step, the user confirms these outcomes.
     """
     if action.items.values("job__destination_id").distinct().count() > 1:
         # Partners can use the same file names, so one partner's response proves nothing about another's files.
@@ -198,7 +208,7 @@ def _handle_decision(request: HttpRequest, action: BulkAction) -> HttpResponseBa
 
 
 def register_bulk_action() -> None:
-    """Register bulk reconciliation with the export list and the background worker."""
+    """Add the "Reconcile" bulk action to the export list, and register its background handler."""
     bulk_action.HANDLERS["reconcile"] = reconcile_item
     BULK_ACTION_TYPES["reconcile"] = BulkActionType(
         gettext_lazy("Reconcile"),

@@ -1,4 +1,7 @@
-"""The evidence summary and base form shared by the pages for reconciling and correcting an export's outcome."""
+"""Shared code for the pages that reconcile or correct an export's outcome.
+
+This module provides a summary of the delivery evidence and a base form.
+"""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -45,7 +48,7 @@ class AttemptCase:
 
     @property
     def sides(self) -> list[tuple[str, list[tuple[str, datetime]]]]:
-        """The evidence in three groups for display: supporting delivery, contradicting delivery, and inconclusive.
+        """The evidence, grouped for display as "For delivery", "Against delivery" and "Inconclusive".
 
         Each group has a title and a list of (description, time) pairs.
         """
@@ -80,8 +83,9 @@ class AttemptCase:
     def missing_proof(self) -> str:
         """A message that explains what the partner must confirm to prove the delivery.
 
-        To keep the message consistent with the proof rules, this property tests whether a confirmed file size or a
-        confirmed hash would prove the delivery.
+        There are three cases: the file's size or SHA-256 is enough, only the SHA-256 is enough, or neither
+        proves the delivery. The case is determined by running the proof rules on each possible confirmation,
+        so the message always agrees with those rules.
         """
         case = delivery_case.load_case(self.job)
         if case is not None and _would_prove(case, size=case.files[0].size):
@@ -99,7 +103,10 @@ def _would_prove(case: Case, *, size: int | None = None, sha256: str | None = No
 
 
 def load_attempt_case(shown: ExportJob) -> AttemptCase:
-    """Load an export's current attempt and evidence without locking. The caller must have checked access."""
+    """Load an export's current attempt and its evidence, without taking any locks.
+
+    The caller must already have checked that the user may access the export.
+    """
     job = find_export(shown.tenant_id, shown.id)
     assert job is not None, "no export is ever deleted"  # noqa: S101 - the export was just read
     count = count_evidence(job.id, job.attempt_id)  # counted first, so that later evidence is detected
@@ -131,7 +138,10 @@ def describe_decision(event: ExportAttemptEvent) -> SafeString:
 def describe_consequences(
     case: AttemptCase, new_status: Status, reason: FailureReason | None = None
 ) -> list[str | SafeString]:
-    """Describe for the user how recording a status would affect the export and any replacement exports."""
+    """Return messages that describe the consequences of changing the export's status to `new_status`.
+
+    The messages also cover the effect on any replacement exports.
+    """
     job = case.job
     arrived = new_status is Status.COMPLETED
     if job.replaces_job_id is not None:
@@ -151,7 +161,10 @@ def describe_consequences(
 
 
 def _describe_duplicate(other: ExportJob) -> SafeString | None:
-    """Describe the effect on a replacement export if its original export is recorded as delivered."""
+    """Describe what happens to a replacement if the export that it replaces is recorded as delivered.
+
+    `other` is the replacement.
+    """
     texts = {
         Status.QUEUED: _("is waiting. It will not be sent."),
         Status.RUNNING: _("is being prepared. It will not be sent."),
@@ -175,7 +188,8 @@ class _InitialValueBoundField(forms.BoundField):
 class CaseForm(ActionForm):
     """Base form for reconciling or correcting the outcome of an export attempt.
 
-    A hidden field holds the number of evidence records, so that the form is rejected if evidence was added meanwhile.
+    The form is rejected if new delivery evidence arrived after the page was rendered. To detect this, a hidden
+    field stores the number of evidence records.
     """
 
     attempt_id = hidden_uuid()

@@ -34,7 +34,7 @@ from reconciliation.admin.case import (
 )
 
 OPPOSITE = {Status.COMPLETED: Status.FAILED, Status.FAILED: Status.COMPLETED}
-"""Maps a wrongly recorded export status to the status that replaces it in a correction."""
+"""Maps an export's current status to its status after a correction."""
 FAILURES = {
     FailureReason.NOT_DELIVERED: gettext_lazy("It did not arrive"),
     FailureReason.ORIGINAL_DELIVERED: gettext_lazy("Nothing was sent: the original export had arrived"),
@@ -74,7 +74,7 @@ class CorrectForm(CaseForm):
 
     @property
     def failure(self) -> FailureReason | None:
-        """The failure reason that the user selected, or None if the export is being corrected to `Completed`."""
+        """The failure reason that the user selected, or None if the corrected status is `Completed`."""
         chosen = self.cleaned_data.get("failure_reason")
         return FailureReason(chosen) if chosen else None
 
@@ -125,7 +125,7 @@ def _correct(request: HttpRequest, job: ExportJob, form: CorrectForm) -> HttpRes
 
 
 def _find_obstacle(request: HttpRequest, case: AttemptCase) -> Notice | None:
-    """Return a notice that explains why the export's outcome cannot be corrected, or None if it can.
+    """Return a message that explains why the export's outcome cannot be corrected, or None if nothing prevents it.
 
     This repeats the checks of `correct_outcome()`, so that the user does not fill in the form in vain.
     """

@@ -1,4 +1,4 @@
-"""The page on which reconciliation staff reconcile an unknown outcome."""
+"""The page on which staff decide whether an export with an unknown outcome was delivered."""
 
 from django.contrib import messages
 from django.http import HttpRequest, HttpResponseRedirect, QueryDict

@@ -1,4 +1,7 @@
-"""Run benchmarks and print each figure with its target. Ratios compare measurements from the same run."""
+"""Run benchmarks and print each result next to its target.
+
+If a result is a ratio of two measurements, both were taken in the same run.
+"""
 
 import argparse
 import os
@@ -23,7 +26,10 @@ INTERRUPTED = 130
 
 
 def main(arguments: Sequence[str]) -> int:
-    """Run the selected benchmarks and return the exit status. A missed target is reported, but is not an error."""
+    """Run the selected benchmarks and return the exit status.
+
+    If a benchmark misses its target, this is reported but does not count as an error.
+    """
     options = _parse(arguments)
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:

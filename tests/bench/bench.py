@@ -31,7 +31,7 @@ DURABLE = (
 
 @dataclass(frozen=True, slots=True)
 class Sizes:
-    """The sizes of the data sets, from the command line."""
+    """The sizes of the benchmark data sets, as set by command-line options."""
 
     finished_jobs: int
     contacts: int
@@ -61,7 +61,10 @@ class Bench:
 
     @contextmanager
     def session(self, role: str = "postgres", database: str = DATABASE) -> Iterator[psycopg.Connection]:
-        """Yield an autocommit connection for a role, by default for the superuser."""
+        """Connect to the database as `role`, and yield the connection in autocommit mode.
+
+        The default role is the superuser.
+        """
         with psycopg.connect(self.url(role, database), autocommit=True) as connection:
             yield connection
 
@@ -81,7 +84,10 @@ class Bench:
             admin.execute("TRUNCATE tenants CASCADE")
 
     def start_child(self) -> ProcessPoolExecutor:
-        """Return an executor that runs in a new Django process, so that peak memory can be measured separately."""
+        """Start a separate Django process, and return an executor for it.
+
+        The process's peak memory can then be measured on its own.
+        """
         return ProcessPoolExecutor(1, get_context("spawn"), set_up_django, (dict(self.values),))
 
     @contextmanager

@@ -18,7 +18,10 @@ from tests.support.roles import role
 
 
 def get_tenant(count: int) -> Tenant:
-    """Return the tenant for the data set of `count` contacts. A new tenant has no contacts yet."""
+    """Return the benchmark tenant for a data set of `count` contacts.
+
+    If the tenant does not exist, create it without any contacts.
+    """
     slug = f"crm-{count}"
     return Tenant.objects.filter(slug=slug).first() or TenantFactory.create(slug=slug)
 

@@ -15,7 +15,7 @@ from tests.support.factories import ApiTestClientFactory
 
 START_SECONDS = 90
 SLOTS = 4
-"""Concurrent exports per worker process, as in the documented deployment."""
+"""The number of exports that each worker process can run at once, as in the documented deployment."""
 WEB_THREADS = 8
 UNTHROTTLED = {f"EXPORT_API_{kind}S_PER_MINUTE": "1000000" for kind in ("READ", "WRITE", "CANCEL")}
 """Settings that lift the API's per-client rate limits, because one client generates the whole benchmark load."""
@@ -36,7 +36,7 @@ def run_workers(bench: Bench, processes: int = 2) -> Iterator[None]:
 
 @contextmanager
 def run_plain_workers(bench: Bench, processes: int, **variables: str) -> Iterator[None]:
-    """Run workers for the plain Celery task until the block ends."""
+    """Run Celery workers for `tests.bench.plain_task` until the `with` block ends."""
     with ExitStack() as stack:
         command = ["-m", "celery", "-A", "tests.bench.plain_task", "--quiet", "worker", "-c", str(SLOTS)]
         for number in range(processes):

@@ -47,9 +47,9 @@ class Figure:
 
 @dataclass
 class PartResult:
-    """The figures, duration and machine load of one benchmark part.
+    """The result of one part of the benchmark: its measurements, its duration and the load on the machine.
 
-    If the part was skipped or failed, `skipped` or `failed` contains the reason.
+    If the part was skipped or has failed, the reason is in `skipped` or `failed`.
     """
 
     part: str
@@ -124,9 +124,9 @@ def compare(
     at_least: float | None = None,
     at_most: float | None = None,
 ) -> Figure:
-    """Return a benchmark figure for the median ratio of two durations.
+    """Return a benchmark figure that compares two durations.
 
-    Each item of `rounds` is a (numerator, denominator) pair in seconds.
+    Each item of `rounds` is a (numerator, denominator) pair in seconds. The figure is the median of their ratios.
     """
     ratios = [numerator / denominator for numerator, denominator in rounds]
     durations = " / ".join(f"{median(seconds):.2f} s" for seconds in zip(*rounds, strict=True))

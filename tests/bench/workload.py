@@ -34,7 +34,10 @@ def run_partner(parent: Path | None = None) -> Iterator[TestPartner]:
 
 
 def create_destination(partner: TestPartner, tenant: Tenant | None = None, **terms: object) -> Destination:
-    """Create a destination with an active contract for `partner`, by default in a new tenant with a few contacts."""
+    """Create a destination with an active contract for `partner`.
+
+    If `tenant` is omitted, also create a tenant with a few contacts.
+    """
     destination = DestinationFactory.create(tenant=tenant or TenantFactory.create(contacts=DEFAULT_CONTACTS))
     server = partner.contract.model_dump(exclude={"credential_id"})
     defaults = {"may_read": True, "max_running": 100, "deadline_seconds": 600}

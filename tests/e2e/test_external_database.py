@@ -1,6 +1,6 @@
-"""Run the `setup` and `serve` commands against an external PostgreSQL server.
+"""Tests that run the `setup` and `serve` commands against an external PostgreSQL server.
 
-The server behaves like a managed service. Only the four required settings are provided.
+The server imitates a managed database service. The application is given only its four required settings.
 """
 
 import json
@@ -56,9 +56,9 @@ class Installation:
 
 
 def find_in_memory(process: psutil.Process, values: dict[str, str]) -> set[str]:
-    """Search a process's memory for each string in the `values` dictionary, and return the names of those found.
+    """Search a process's memory for secrets or other strings, and return the names of the strings found.
 
-    All writable memory is searched, including the environment variables.
+    `values` maps each name to its string. All writable memory is searched, including the environment variables.
     """
     found: set[str] = set()
     with Path(f"/proc/{process.pid}/mem").open("rb") as memory:
@@ -133,7 +133,7 @@ def installation(servers: Stack) -> Iterator[Installation]:
     assert [process for process in children if process.is_running()] == []
 
 
-def test_installation_with_an_external_database_delivers_an_export(installation: Installation, tmp_path: Path) -> None:
+def test_export_is_delivered_with_an_external_database(installation: Installation, tmp_path: Path) -> None:
     partner = installation.servers.partner.add_account("partner")
     seeded = seed_partner(installation.environment, partner, tmp_path)
 
@@ -147,7 +147,7 @@ def test_installation_with_an_external_database_delivers_an_export(installation:
     assert 'exports_last_task_timestamp_seconds{queue="exports"}' in counters
 
 
-def test_options_in_the_database_url_apply_to_every_database_session(installation: Installation) -> None:
+def test_every_session_uses_the_database_url_options(installation: Installation) -> None:
     query = "SELECT DISTINCT ssl, application_name FROM pg_stat_activity JOIN pg_stat_ssl USING (pid)"
     with psycopg.connect(installation.servers.postgres.url()) as provider:
         sessions = provider.execute(f"{query} WHERE usename ^@ 'exports_' AND state = 'idle'").fetchall()
@@ -188,13 +188,13 @@ def test_each_process_has_only_its_own_secrets_in_memory(
 
 
 @reads_process_memory
-def test_total_memory_of_all_application_processes_stays_within_budget(installation: Installation) -> None:
+def test_application_stays_within_its_memory_budget(installation: Installation) -> None:
     parent = psutil.Process(installation.service.pid)
     used = sum(process.memory_full_info().pss for process in (parent, *parent.children(recursive=True)))
     assert used / 2**20 < MAX_MEMORY_MIB
 
 
-def test_requests_to_an_unlisted_host_name_reach_only_the_monitoring_endpoints(installation: Installation) -> None:
+def test_only_monitoring_endpoints_accept_a_host_outside_allowed_hosts(installation: Installation) -> None:
     assert installation.get("/healthz/live").status == 200
     assert installation.get("/metrics").status == 401
     assert b"exports_database_up 1.0" in installation.get("/metrics", Authorization="Bearer scraper").data

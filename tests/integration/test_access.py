@@ -32,7 +32,7 @@ def test_owner_can_access_all_tenants() -> None:
 
 
 @pytest.mark.parametrize("is_superuser", [False, True])
-def test_inactive_user_can_access_no_tenant(*, is_superuser: bool) -> None:
+def test_inactive_user_cannot_access_any_tenant(*, is_superuser: bool) -> None:
     tenant = TenantFactory.create()
     DestinationFactory.create(tenant=tenant)
     scope = find_tenant_scope(UserFactory.create(tenants=[tenant], is_active=False, is_superuser=is_superuser))
@@ -41,7 +41,7 @@ def test_inactive_user_can_access_no_tenant(*, is_superuser: bool) -> None:
     assert not scope.narrow(Destination.objects.all()).exists()
 
 
-def test_anonymous_user_can_access_no_tenant() -> None:
+def test_anonymous_user_cannot_access_any_tenant() -> None:
     DestinationFactory.create()
 
     assert not find_tenant_scope(AnonymousUser()).narrow(Destination.objects.all()).exists()
@@ -89,7 +89,7 @@ def test_migrations_create_every_permission_group() -> None:
 
 
 @pytest.mark.parametrize("group", EXPECTED)
-def test_each_role_has_only_the_viewer_permissions_and_its_expected_extra_permissions(group: str) -> None:
+def test_each_role_has_exactly_its_expected_permissions(group: str) -> None:
     viewer_permissions = permissions("Export viewers")
 
     assert permissions(group) - viewer_permissions == EXPECTED[group]
@@ -118,7 +118,7 @@ def test_no_role_can_change_or_delete_history() -> None:
     assert not any(permissions(group) & forbidden for group in EXPECTED)
 
 
-def test_recreating_the_permission_groups_removes_manually_added_permissions() -> None:
+def test_recreating_the_groups_removes_extra_permissions() -> None:
     before = {group: permissions(group) for group in EXPECTED}
     viewers = Group.objects.get(name="Export viewers")
     viewers.permissions.add(Permission.objects.get(codename="view_contact"))

@@ -1,4 +1,4 @@
-"""The factories create valid data in the requested state."""
+"""Tests that the factories create valid data in the requested state."""
 
 import pytest
 
@@ -10,7 +10,7 @@ from tests.support.queries import get_terms, get_transitions
 pytestmark = [pytest.mark.django_db(transaction=True, databases=ALIASES), pytest.mark.usefixtures("check_invariants")]
 
 
-def test_exports_in_every_status_pass_the_audit() -> None:
+def test_audit_accepts_exports_in_every_status() -> None:
     assert [ExportFactory.create(status=status).status for status in Status] == list(Status)
 
 
@@ -30,7 +30,7 @@ def test_replacement_inherits_the_delivery_key() -> None:
     assert replacement.delivery_key == original.delivery_key
 
 
-def test_destination_factory_can_create_an_approved_contract_with_the_given_terms() -> None:
+def test_factory_creates_an_approved_contract_with_the_given_terms() -> None:
     destination = DestinationFactory.create(approved=True, terms={"max_running": 7})
     destination.refresh_from_db()
 
@@ -38,6 +38,6 @@ def test_destination_factory_can_create_an_approved_contract_with_the_given_term
     assert get_terms(destination).max_running == 7
 
 
-def test_batches_of_claimed_exports_pass_the_audit() -> None:
+def test_batch_factory_creates_exports_that_pass_the_audit() -> None:
     for state in set(BatchState) - {BatchState.QUEUED}:
         assert len(ExportBatchFactory.create(state=state, count=2)) == 2

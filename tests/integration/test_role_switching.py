@@ -1,4 +1,7 @@
-"""The test helpers run application code under its production database role, not as the schema owner."""
+"""Tests for the helpers that switch database roles.
+
+Application code must run under the same database role as in production, not as the schema owner.
+"""
 
 from concurrent.futures import ThreadPoolExecutor
 
@@ -20,7 +23,7 @@ def get_current_user() -> str:
     return str(name)
 
 
-def test_leaving_a_nested_database_role_restores_the_previous_role() -> None:
+def test_nested_role_switch_restores_the_previous_database_role() -> None:
     with role("worker"):
         assert run_as("api", get_current_user) == "exports_api"
         assert get_current_user() == "exports_worker"

@@ -45,7 +45,11 @@ def build_text(tenant: Tenant, **fields: Any) -> str:
 
 
 def load_large_contacts(tenant: Tenant, count: int = 1_000) -> None:
-    """Store enough contact data to overflow the socket buffers, so that a `RunningBuild` takes about ten seconds."""
+    """Store contacts with very long values, so that an export file takes longer to build.
+
+    The data is too large for the socket buffers, so the query keeps running while a `RunningBuild` slowly
+    reads the rows. The build takes about ten seconds.
+    """
     samples.load(tenant, ((str(number), "x" * 33_000) for number in range(count)))
 
 

@@ -31,7 +31,7 @@ def submit(cancellation: CancellationInput) -> CancellationResult:
 
 
 def assert_recorded(result: CancellationResult) -> CancellationRequest:
-    """Assert that a cancellation request was recorded, and return the record."""
+    """Assert that `result` is `Recorded`, and return the saved `CancellationRequest`."""
     assert isinstance(result, Recorded), result
     return result.request
 

@@ -15,7 +15,7 @@ EXPORTS_URL = "/api/v1/exports/"
 CONTACT_COUNT = 20
 COLUMNS = ("external_id", "email", "given_name", "family_name", "phone", "company", "country", "notes")
 CONTENT = b"id,email\n1,a@example.org\n"
-"""The file content whose size and hash `ExportFactory` records by default at delivery authorization."""
+"""Sample content of an exported file. By default, `ExportFactory` records its size and hash."""
 SHA256 = hashlib.sha256(CONTENT).digest()
 
 CLOSED_PORT = 9

@@ -1,4 +1,7 @@
-"""Proposes, approves and declines contract versions through the real actions, under the API role."""
+"""Helpers that propose, approve and decline contract versions.
+
+They call the production code in `exports.actions`, using the API's database role.
+"""
 
 from typing import Any
 from uuid import UUID
@@ -43,7 +46,10 @@ def try_to_propose(destination: Destination, by: str = ANN, **changes: Any) -> D
 
 
 def propose(destination: Destination, by: str = ANN, *, is_tested: bool = True, **changes: Any) -> DestinationContract:
-    """Propose a destination's next contract version. If `is_tested`, also record a successful connection test."""
+    """Propose a destination's next contract version.
+
+    If `is_tested` is true, also record a successful connection test.
+    """
     version = try_to_propose(destination, by, **changes)
     assert version is not None
     if is_tested:

@@ -36,7 +36,7 @@ SAFE_ANSWERS = Answers(
 
 
 def build_partner_statement(job: ExportJob) -> PartnerStatement:
-    """Build a statement in which the partner confirms receiving the export's file, with the correct size and hash."""
+    """Return a `PartnerStatement` confirming that the export's file arrived, with the correct size and hash."""
     return PartnerStatement(
         received=True,
         reference="mail of 3 May",
@@ -50,7 +50,8 @@ def build_partner_statement(job: ExportJob) -> PartnerStatement:
 def build_decision(job: ExportJob, status: Status = Status.COMPLETED, **changes: Any) -> Decision:
     """Build a `Decision` that sets an export's outcome to `status`.
 
-    The decision refers to the export's current status and evidence. Keyword arguments override the decision's fields.
+    By default, the decision is based on the export's current status and delivery evidence. Keyword arguments
+    override individual fields.
     """
     defaults = Decision(
         tenant_id=job.tenant_id,
@@ -83,7 +84,7 @@ def correct(job: ExportJob, status: Status = Status.FAILED, **changes: Any) -> D
 
 
 def correct_to_delivered(job: ExportJob) -> DecisionResult:
-    """Record the partner's confirmation of receipt, and correct the failed export to `Completed`."""
+    """Record that the partner confirmed receipt, then change the outcome from `Failed` to `Completed`."""
     assert add_evidence(job.tenant_id, job.id, get_attempt_id(job), build_partner_statement(job))
     return correct(job, Status.COMPLETED)
 

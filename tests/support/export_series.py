@@ -21,7 +21,8 @@ from tests.support.worker import LocalWorker, paused_at
 class ExportSeries:
     """A test helper that sends a series of exports to one destination.
 
-    The tenant has two contacts. `terms` sets the fields of the destination's contract.
+    The helper creates the destination in a tenant that has two contacts. `terms` sets the fields of the
+    destination's contract.
     """
 
     def __init__(self, account: PartnerAccount, local_worker: LocalWorker, **terms: Any) -> None:
@@ -58,10 +59,10 @@ class ExportSeries:
 
     @contextmanager
     def freeze(self, point: str = "delivery.before_publish", job: ExportJob | None = None) -> Iterator[ExportJob]:
-        """Pause a worker at a failpoint for the duration of the `with` block, and yield the export being processed.
+        """Simulate a worker that freezes during an export, and yield that export.
 
-        Before the block starts, the export's lease is expired and its status is set to `OutcomeUnknown`, to simulate
-        the recovery job.
+        The worker is paused at the failpoint `point`. Then, as in a real recovery, the export's lease expires and its
+        status becomes `OutcomeUnknown`. The worker resumes when the `with` block ends.
         """
         job = job or ExportFactory.create(destination=self.recipient.destination)
         with paused_at(point) as pause:
@@ -80,7 +81,10 @@ class ExportSeries:
         assert worker.result(WAIT_TIMEOUT_SECONDS)
 
     def run_and_lose_file(self, queued: ExportJob | None = None) -> ExportJob:
-        """Run an export so that its file never reaches the partner and its outcome is unknown. Return the export."""
+        """Run an export, simulate the loss of its file, and return the export.
+
+        The file never reaches the partner, and the export's outcome is unknown.
+        """
         with self.freeze(job=queued) as job:
             for file in self.account.directory.glob(f".*{job.attempt_id}*"):
                 file.unlink()

@@ -1,4 +1,4 @@
-"""Records and processes privacy requests under the production database roles."""
+"""Test helpers that record and process privacy requests, using the same database roles as production."""
 
 import json
 from typing import Any
@@ -26,7 +26,10 @@ OFFICER = "user:dora"
 
 
 def suppress(tenant: Tenant, kind: RequestKind = RequestKind.OBJECTION, **subject: str) -> PrivacyRequest:
-    """Record a privacy request for an `external_id` or `email`, and confirm all matching contacts."""
+    """Record a privacy request for a person, identified by `external_id` or `email`.
+
+    All matching contacts are assumed to be that person.
+    """
     request = PrivacyRequest(tenant=tenant, kind=kind, created_by=OFFICER)
     with role("api"):
         matches = find_matches(tenant.id, Subject(**subject))
@@ -35,7 +38,7 @@ def suppress(tenant: Tenant, kind: RequestKind = RequestKind.OBJECTION, **subjec
 
 
 def erase(tenant: Tenant, **subject: str) -> PrivacyRequest:
-    """Record an erasure request for an `external_id` or `email`, and confirm all matching contacts."""
+    """Record an erasure request that covers every contact matching the given `external_id` or `email`."""
     return suppress(tenant, RequestKind.ERASURE, **subject)
 
 
@@ -86,7 +89,10 @@ def deliver_unknown(recipient: Recipient, local_worker: LocalWorker) -> ExportJo
 
 
 def expire_retention_period() -> None:
-    """Backdate all export attempts and former contact identifiers by 31 days, then run the daily retention job."""
+    """Simulate the end of the retention period, and run the daily retention job.
+
+    All export attempts and all rows in `former_identifiers` are backdated by 31 days.
+    """
     older = "SET recorded_at = recorded_at - interval '31 days'"
     with connection.cursor() as cursor:
         cursor.execute(

@@ -33,7 +33,7 @@ TIMINGS = {
     "EXPORT_RECOVER_EVERY_SECONDS": "0.5",
     "EXPORT_RESOLVE_AFTER_SECONDS": "5",
 }
-"""Shortened timing settings for test processes. The ratios between the settings are roughly those of production."""
+"""Shorter timeouts and intervals for test processes. They keep roughly the same proportions as in production."""
 
 
 def worker_environment(broker_url: str, spool: Path, role: str = "worker", **extra: str) -> dict[str, str]:
@@ -123,7 +123,10 @@ class Process:
 def running_worker(
     environment: Mapping[str, str], log: Path, *, app: str = "config", slots: int = 4, wait: bool = True
 ) -> Iterator[Process]:
-    """Run a Celery worker on the exports queue during the block. With `wait`, block until the worker is ready."""
+    """Run a Celery worker on the exports queue until the `with` block ends.
+
+    If `wait` is true, wait until the worker is ready before entering the block.
+    """
     command = [sys.executable, "-m", "celery", "-A", app, "--quiet", "worker", "-Q", "exports", "-c", str(slots)]
     command += ["-n", f"{log.stem}@%h", "--without-gossip", "--without-mingle"]
     process = Process(command, environment, log)

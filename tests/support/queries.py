@@ -28,7 +28,7 @@ def get_attempt_id(job: ExportJob) -> UUID:
 
 
 def get_file_hash(job: ExportJob) -> str:
-    """Return the SHA-256 hex digest that was recorded for the export's file at delivery authorization."""
+    """Return the SHA-256 of the export's file in hexadecimal, as recorded when the delivery was authorized."""
     return bytes(job.expected_file_sha256 or b"").hex()
 
 
@@ -84,6 +84,6 @@ def evaluate_policy(job: ExportJob) -> Decision:
 
 
 def find_hold(job: ExportJob) -> str | None:
-    """Return the reason why the export policy makes an export wait, or None if there is no such reason."""
+    """Return the reason for the policy hold on `job`, or None if the export policy allows it to start."""
     decision = evaluate_policy(job)
     return decision.reason if isinstance(decision, PolicyHold) else None

@@ -14,7 +14,7 @@ MAX_ATTEMPTS = 5
 
 
 def recover() -> SimpleNamespace:
-    """Run the recovery job once, and return an object with one attribute for each of the job's counters."""
+    """Run the recovery job once, and return the job's counters as attributes of an object."""
     return SimpleNamespace(**run_as("worker", recovery.recover))
 
 

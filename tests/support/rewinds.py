@@ -36,12 +36,18 @@ def rewind_database() -> DatabaseRewind:
 
 
 def submit_decisions(user: RoleClient, choices: dict[UUID | str, str]) -> Any:
-    """Submit the review form for a database rewind with the given choice for each export. Return the response."""
+    """Submit the form for reviewing exports after a database rewind, and return the response.
+
+    `choices` maps each export ID, or "others", to a decision such as "send" or "drop".
+    """
     form = fields_of(user.get(REVIEW_URL), "decide-form")
     return user.post(REVIEW_URL, form | {str(name): choice for name, choice in choices.items()})
 
 
 def finish_review(user: RoleClient, **overrides: str) -> Any:
-    """Finish the review of a database rewind by submitting its form with every box ticked. Return the response."""
+    """Submit the form that finishes the review of a database rewind, and return the response.
+
+    Every checkbox on the form is selected.
+    """
     form = fields_of(user.get(REVIEW_URL), "finish-form") | dict.fromkeys(CONFIRMATIONS, "on")
     return user.post(REVIEW_URL, form | {"reason": "Failover drill"} | overrides)

@@ -1,8 +1,8 @@
 """Run application code under the database role that it has in production.
 
-The application uses Django's default connection, which in tests belongs to the schema owner. `role()` replaces that
-connection with the connection of another alias. Threads inherit the role of the thread that starts them. Failpoint
-actions are test code, so they run as the owner.
+The application uses Django's default connection. In tests, that connection belongs to the schema owner, so
+`role()` swaps in the connection of another database alias. A new thread inherits the role of the thread
+that starts it. Callbacks at failpoints are test code, so they still run as the schema owner.
 """
 
 from __future__ import annotations
@@ -36,7 +36,10 @@ _arm_failpoint = failpoints.arm
 
 @contextmanager
 def role(alias: str) -> Iterator[None]:
-    """Use the connection of `alias` as this thread's default connection. Blocks can be nested."""
+    """Use the database alias `alias` as this thread's default connection inside a `with` block.
+
+    Such blocks can be nested.
+    """
     previous = connections[DEFAULT_DB_ALIAS]
     previous_alias = _get_active_alias()
     if previous_alias == OWNER:

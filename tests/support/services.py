@@ -17,7 +17,7 @@ _SERVICES = {
     "beat": ("worker", (*_CELERY, "beat", "--pidfile="), "beat_started"),
     "dispatcher": ("dispatcher", ("manage.py", "dispatch_outbox"), ""),
 }
-"""Maps each service name to a database role, command arguments and the log text that signals readiness."""
+"""Maps each service name to a tuple: (database role, command arguments, text that is logged when it is ready)."""
 
 
 class Services:

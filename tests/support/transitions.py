@@ -1,4 +1,7 @@
-"""Advance an existing export by running the production statements under the production database roles."""
+"""Helpers that move an existing export from one status to the next.
+
+They run the same SQL statements as production, under the same database roles.
+"""
 
 import uuid
 from collections.abc import Sequence
@@ -51,7 +54,7 @@ def claim_arguments(
 def claim(
     job: ExportJob, destination: Destination, *, version: int | None = None, lease_seconds: float = LEASE_SECONDS
 ) -> UUID:
-    """Claim a queued export under the destination's contract, and return the attempt ID."""
+    """Claim a queued export, using the contract of `destination`, and return the attempt ID."""
     arguments = claim_arguments(job, destination, version=version) | {"lease_seconds": lease_seconds}
     assert ExportJob.objects.db_manager("worker").claim(**arguments) is Claim.CLAIMED
     attempt_id: UUID = arguments["attempt_id"]
@@ -111,7 +114,10 @@ def fail(job: ExportJob, reason: FailureReason = FailureReason.BUILD_FAILED, det
 
 
 def stop(job: ExportJob) -> ExportJob:
-    """Stop a running export as its worker would after a stop request, and return the updated export."""
+    """Mark a running export as stopped, and return the updated export.
+
+    This makes the same database write that a worker makes after a stop request.
+    """
     written = ExportJob.objects.db_manager("worker").finish_stopped(
         job_id=job.id, attempt_id=get_attempt_id(job), worker_id=WORKER_ID, stop_point="build"
     )
@@ -164,7 +170,7 @@ def expire_lease(*jobs: ExportJob, seconds: float = 1.0) -> None:
 
 
 def backdate_wake_up(*jobs: ExportJob, seconds: float) -> None:
-    """Set each export's last wake-up time to `seconds` ago."""
+    """Make it look as if each export's last wake-up message was sent `seconds` ago."""
     _backdate("woken_at", jobs, seconds)
 
 

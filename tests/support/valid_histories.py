@@ -1,4 +1,8 @@
-"""Helpers that create an export for each kind of valid event history, using the production SQL and database roles."""
+"""Test helpers that create exports with valid histories.
+
+Each helper creates one kind of export, such as a canceled or a requeued one. The helpers use the same
+SQL statements and database roles as production.
+"""
 
 from collections.abc import Callable
 
@@ -49,7 +53,7 @@ def rejected(destination: Destination) -> ExportJob:
 
 
 def stop_requested(destination: Destination) -> ExportJob:
-    """Create a running export with two stop requests."""
+    """Create a running export, and request its cancellation twice."""
     job = ExportFactory.create(destination=destination, running=True)
     cancel(job)
     cancel(job)
@@ -57,7 +61,7 @@ def stop_requested(destination: Destination) -> ExportJob:
 
 
 def stopped(destination: Destination) -> ExportJob:
-    """Create an export that its worker stopped on request."""
+    """Create an export that was canceled while running and is now `Stopped`."""
     job = stop(stop_requested(destination))
     cancel(job)
     return reload(job)
@@ -69,7 +73,7 @@ def build_failed(destination: Destination) -> ExportJob:
 
 
 def requeued(destination: Destination) -> ExportJob:
-    """Create an export that recovery requeued twice."""
+    """Create an export that was requeued twice by the recovery job."""
     job = ExportFactory.create(destination=destination)
     for _ in range(2):
         claim(reload(job), destination)
@@ -79,7 +83,7 @@ def requeued(destination: Destination) -> ExportJob:
 
 
 def stopped_by_recovery(destination: Destination) -> ExportJob:
-    """Create an export that recovery stopped after its lease expired."""
+    """Create an export that was stopped by the recovery job after the worker's lease expired."""
     job = stop_requested(destination)
     expire_lease(job)
     recover()
@@ -104,12 +108,15 @@ def completed(destination: Destination) -> ExportJob:
 
 
 def unknown(destination: Destination) -> ExportJob:
-    """Create an export whose worker recorded an unknown outcome."""
+    """Create an export for which the worker has recorded an unknown outcome."""
     return finish(ExportFactory.create(destination=destination, delivering=True), Status.OUTCOME_UNKNOWN)
 
 
 def unknown_by_recovery(destination: Destination) -> ExportJob:
-    """Create an export that recovery marked as `OutcomeUnknown` because the partner was unreachable."""
+    """Create an export with the status `OutcomeUnknown`.
+
+    The recovery job sets this status because it cannot reach the partner's server.
+    """
     job = ExportFactory.create(destination=destination, delivering=True)
     append_evidence(job, about_to_publish(job))
     expire_lease(job, seconds=10_000)
@@ -118,7 +125,10 @@ def unknown_by_recovery(destination: Destination) -> ExportJob:
 
 
 def failed_by_recovery(destination: Destination) -> ExportJob:
-    """Create an export that recovery marked as `Failed`, because its file was authorized but never published."""
+    """Create an export that the recovery job has marked as `Failed`.
+
+    The export's delivery was authorized, but its lease expired before the file was published.
+    """
     job = ExportFactory.create(destination=destination, delivering=True)
     expire_lease(job)
     recover()
@@ -145,7 +155,7 @@ def correct(job: ExportJob, to: Status) -> ExportJob:
 
 
 def reconciled(destination: Destination) -> ExportJob:
-    """Create an export whose unknown outcome was reconciled as not delivered."""
+    """Create an export with an unknown outcome, then reconcile it to `Failed` (not delivered)."""
     return ExportFactory.create(destination=destination, reconciled_to_failed=True)
 
 

@@ -1,4 +1,4 @@
-"""Poll for conditions, and hold database locks so that other sessions block."""
+"""Test helpers for waiting until a condition is true, and for blocking other sessions with database locks."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _POLL_SECONDS = 0.005
 
 
 def wait_until(condition: Callable[[], bool], seconds: float = WAIT_TIMEOUT_SECONDS) -> None:
-    """Poll until `condition` returns True, and fail the test after `seconds`."""
+    """Poll until `condition` returns True. Fail the test if this takes longer than `seconds`."""
     deadline = time.monotonic() + seconds
     while not condition():
         assert time.monotonic() < deadline, f"Timed out after {seconds} s waiting for {condition}"

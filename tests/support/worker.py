@@ -45,7 +45,10 @@ class LocalWorker:
         self._pool = ThreadPoolExecutor(thread_name_prefix="local-worker")
 
     def worker(self, using: str = "worker") -> WorkerProcess:
-        """Return the shared worker state for a database alias, including the lease renewer and stop watcher."""
+        """Return the `WorkerProcess` for a database alias, creating the instance on first use.
+
+        The instance contains the services that worker threads share, such as `LeaseRenewer` and `StopWatcher`.
+        """
         if using not in self._workers:
             self._workers[using] = WorkerProcess()
         return self._workers[using]

@@ -37,7 +37,7 @@ def test_repr_hides_the_secret() -> None:
 
 
 @pytest.mark.parametrize("keys", [[], ["no key"], [new_key()]])
-def test_decrypting_with_wrong_keys_fails_without_revealing_the_secret(keys: list[str]) -> None:
+def test_failed_decryption_does_not_reveal_the_secret(keys: list[str]) -> None:
     token = encrypt(SECRET, [NEW])
     with pytest.raises(SecretError) as caught:
         decrypt(token, keys)
@@ -47,7 +47,7 @@ def test_decrypting_with_wrong_keys_fails_without_revealing_the_secret(keys: lis
 
 
 @pytest.mark.parametrize("text", ["", "[]", "5", '{"password": 5}', '{"colour": "blue"}', "{"])
-def test_error_for_a_malformed_secret_does_not_reveal_the_secret(text: str) -> None:
+def test_error_does_not_reveal_a_malformed_secret(text: str) -> None:
     with pytest.raises(SecretError) as caught:
         Secret.from_text(text)
     assert "blue" not in str(caught.value)

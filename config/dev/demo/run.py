@@ -49,7 +49,7 @@ USERS = {
 """Maps each demo username to its group. The user `root` is a superuser and has no group."""
 
 HISTORY_PARTNERS = {MAILING_HOUSE: "nordwind", CATALOGUE: "nordwind", NEWSLETTER: "sonnenhof"}
-"""Maps each demo partner that gets a history of sample exports to the slug of its tenant."""
+"""The demo partners that get a history of sample exports, each mapped to its tenant's slug."""
 
 PGP_KEY = Path(__file__).with_name("adline-key.asc")
 """The fictitious ad platform's PGP key pair."""
@@ -92,7 +92,7 @@ SAMPLES = (
 def run_demo(directory: Path, report: Callable[[str], None], *, once: bool) -> bool:
     """Run the demo in `directory`, and return whether every sample export had its expected result.
 
-    Unless `once` is true, keep serving until a stop signal arrives.
+    If `once` is false, the servers keep running afterward until the user stops them.
     """
     with Stack(directory, report=report) as stack, MailServer() as mail_server, WebhookReceiver() as receiver:
         environment = stack.prepare() | {"MAIL_URL": mail_server.url}

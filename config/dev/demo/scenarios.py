@@ -91,9 +91,10 @@ SCENARIOS: Final = {
 
 
 def list_scenarios(request: HttpRequest) -> dict[str, Any]:
-    """Add the demo scenarios to the template context.
+    """Add the list of demo scenarios to the template context.
 
-    The list is lazy, because error pages must not query the database.
+    Building the list queries the database, which error pages must not do. The list is therefore built only when
+    a template uses it.
     """
     return {
         "scenarios": lambda: [(name, each, request.user.has_perm(each.permission)) for name, each in SCENARIOS.items()]

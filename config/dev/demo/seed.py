@@ -1,6 +1,7 @@
 """Creates the sample tenants, contacts, users, API clients and destinations listed in a JSON plan.
 
-Running the same plan again only replaces the tokens. `manage.py seed_demo --help` describes the plan's format.
+Loading the same plan again does not duplicate these records, but it replaces the API tokens and webhook
+secrets. `manage.py seed_demo --help` describes the format of the plan.
 """
 
 import codecs
@@ -47,7 +48,7 @@ _REASON = "Set up for the demo."
 _TOKEN_LIFETIME = timedelta(days=1)  # Each start of the demo issues new tokens.
 
 SAMPLE_COLUMNS = ("external_id", "email", "given_name", "family_name", "phone", "company", "country", "notes")
-"""The default columns, used when the plan lists no columns for a destination."""
+"""The columns that a sample destination gets if the JSON plan passed to `seed()` lists none for it."""
 
 
 def seed(plan: Mapping[str, Any]) -> dict[str, Any]:
@@ -86,7 +87,7 @@ def seed_schedule(destination_id: str) -> str:
 
 
 def seed_contacts(tenant: Tenant, count: int) -> None:
-    """Add the consent fields, and import `count` contacts unless the tenant already has some."""
+    """Add the consent fields. If the tenant has no contacts yet, import `count` contacts."""
     for key, label in CONSENT_FIELDS.items():
         if key not in get_fields(tenant.id):
             add_field(tenant.id, key, label, FieldType.BOOLEAN)
@@ -135,9 +136,9 @@ def seed_client(name: str, tenant: Tenant) -> str:
 
 
 def seed_subscription(to: str, tenant: Tenant) -> str | None:
-    """Subscribe a user or webhook URL to notifications of finished exports.
+    """Create a subscription that sends a notification whenever an export finishes.
 
-    For a webhook, return the signing secret.
+    `to` is a username or a webhook URL. Return the signing secret for a webhook, or None for a user.
     """
     user = User.objects.filter(username=to).first()
     channel, url = (Channel.MAIL, "") if user else (Channel.WEBHOOK, to)
@@ -152,9 +153,9 @@ def seed_subscription(to: str, tenant: Tenant) -> str | None:
 
 
 def seed_destination(spec: Mapping[str, Any], tenant: Tenant) -> str:
-    """Create a sample destination if it is missing, bring its contract in line with `spec`, and return its ID.
+    """Create or update a sample destination as described by `spec`, and return its ID.
 
-    If `spec["is_agreed"]` is false, an existing contract is left unchanged.
+    An existing contract is updated only if `spec["is_agreed"]` is true.
     """
     destination, _ = Destination.objects.get_or_create(
         tenant=tenant, name=spec["name"], defaults={"is_enabled": spec["is_enabled"]}
@@ -203,7 +204,8 @@ def _propose(destination: Destination, contract: Contract, latest_number: int, *
 def _choose_secret(spec: Mapping[str, Any]) -> Secret:
     """Return the credential for a destination's authentication method.
 
-    The method "password" uses only the password, and "key" only the private key. Any other method uses both.
+    The credential contains only the password if the method is "password", and only the private key if the
+    method is "key". For any other method, it contains both.
     """
     return Secret(
         password="" if spec["method"] == "key" else spec["password"],
@@ -212,7 +214,7 @@ def _choose_secret(spec: Mapping[str, Any]) -> Secret:
 
 
 def make_contract(spec: Mapping[str, Any], credential_id: UUID | None) -> Contract:
-    """Return the contract for one of the destinations in the sample data plan."""
+    """Build the contract of a demo partner from `spec`, the partner's entry in the sample data."""
     terms = {
         "host": spec["host"],
         "port": spec["port"],

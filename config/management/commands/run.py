@@ -17,11 +17,11 @@ class Command(DevCommand):
     help = __doc__ or ""
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Define the command-line arguments: the data directory."""
+        """Add a command-line argument for the data directory."""
         parser.add_argument("directory", type=Path, metavar="DIR", help="the data directory; created if missing")
 
     def handle(self, *_: Any, directory: Path, **__: Any) -> None:
-        """Run the installation until the process receives a stop signal."""
+        """Run the application and its embedded servers until this process receives a stop signal."""
         handle_stop_signals()
         try:
             run_installation(directory, self.report)

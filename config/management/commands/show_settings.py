@@ -1,4 +1,7 @@
-"""The command that prints one process's settings, for use on a machine that must not have the master secret."""
+"""The `show_settings` command, which prints the settings that a given process needs.
+
+Use the output to configure that process on a machine where the master secret must not be stored.
+"""
 
 from argparse import ArgumentParser
 from typing import Any

@@ -81,7 +81,7 @@ class ContactView(ConsoleView):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add the contact's values and disclosure records to the context.
 
-        Also add the privacy requests that keep the contact out of exports.
+        Also add any privacy requests that exclude the contact from exports.
         """
         contact = self.contact
         fields = get_fields(contact.tenant_id).values()

@@ -36,7 +36,8 @@ class FieldForm(forms.Form):
 class ConvertibleFieldForm(ParseForm, FieldForm):
     """The form for editing a contact field.
 
-    It includes the options for parsing the existing values if the field's type changes.
+    If the user changes the field's type, the existing values must be parsed again. The form therefore includes
+    parsing options.
     """
 
 
@@ -149,7 +150,10 @@ class DeleteFieldView(ConsoleFormView):
         return [(_("Fields"), reverse("admin:fields"))]
 
     def form_valid(self, form: forms.Form) -> HttpResponse:
-        """Queue a preview of the contact field's deletion. Show an error if the field is in use."""
+        """Queue a preview of what deleting the contact field would do.
+
+        If the field is in use, show an error instead.
+        """
         try:
             record = request_deletion(self.field, actor_name(self.request.user))
         except ContactDataError as error:

@@ -24,7 +24,10 @@ if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
 NEW_FIELD: Final = "new:"
-"""The prefix of a choice value that maps a column to a new contact field. The field's type follows the prefix."""
+"""The prefix of the form choices that import a column as a new contact field.
+
+The prefix is followed by the type of the new field, as in `new:email`.
+"""
 MAX_SHOWN_EXAMPLES: Final = 3
 
 _DETECT: Final = ("", _("Detect automatically"))
@@ -68,7 +71,7 @@ class UploadForm(forms.Form):
 
 
 class ParseForm(forms.Form):
-    """The form for the date format, number format and default country used to parse contact values."""
+    """The form that sets how contact values are parsed: date format, number format and default country."""
 
     date_order = forms.ChoiceField(
         label=_("Date format"),
@@ -127,7 +130,7 @@ class MappingForm(ParseForm):
         return NEW_FIELD + self.settings.field_types[key] if key in self.settings.field_types else key
 
     def list_columns(self) -> list[tuple[forms.BoundField, list[str]]]:
-        """Return the form field for each column of the import, with a few sample values from that column."""
+        """Return a pair `(form field, sample values)` for each column of the imported file."""
         columns = []
         for index in range(len(self._header)):
             values = dict.fromkeys(row[index] for row in self._sample if row[index])

@@ -82,12 +82,12 @@ class ImportsMixin(ConsoleMixin):
 
     @cached_property
     def record(self) -> ContactImport:
-        """The import identified by the URL."""
+        """The `ContactImport` whose ID is in the URL."""
         return get_object_or_404(tenant_scope(self.request).narrow(ContactImport.objects.all()), id=self.kwargs["pk"])
 
 
 class ImportListView(ConsoleView):
-    """Lists database syncs and the history of imports."""
+    """The page that lists the configured database syncs and the import history."""
 
     permission_required = "exports.view_contactimport"
     template_name = "admin/exports/contacts/imports.html"
@@ -147,7 +147,7 @@ class MappingView(ImportsMixin, ConsoleFormView):
     form_class = MappingForm
 
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
-        """Redirect to the import if its mapping can no longer be changed."""
+        """Redirect to the import's detail page if it is too late to change the column mapping."""
         if self.has_permission() and not ImportSummary(self.record).can_map:
             messages.warning(request, _("The mapping of this import cannot be changed now."))
             return redirect("admin:import", self.record.id)
@@ -162,7 +162,7 @@ class MappingView(ImportsMixin, ConsoleFormView):
         return ImportSummary(self.record).url
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Pass the import to the form."""
+        """Pass the `ContactImport` record to the form."""
         return {**super().get_form_kwargs(), "record": self.record}
 
     def form_valid(self, form: MappingForm) -> HttpResponse:

@@ -29,7 +29,10 @@ from exports.models import DatabaseEngine, DatabaseSync, ImportMode, ImportStatu
 
 DEFAULT_PORTS: Final = {DatabaseEngine.POSTGRESQL: 5432, DatabaseEngine.MYSQL: 3306}
 PASSWORD_REMOVED: Final = "password_removed"  # noqa: S105 - the name of a form field
-"""Marks a submission that lost its password because the user had to authenticate again."""
+"""The name of a form field that is added when the database password is removed from submitted data.
+
+The view removes the password if the user must authenticate again before the form is processed.
+"""
 SERVER_FIELDS: Final = ("engine", "host", "port", "database", "username", "tls_mode", "ca_certificate")
 """The form fields that identify a sync's database server.
 
@@ -144,10 +147,10 @@ class SyncFormView(SyncMixin, ConsoleFormView):
     form_class = SyncForm
 
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
-        """Require recent authentication.
+        """Require the user to have authenticated recently.
 
-        While the user reauthenticates, django-allauth stores the submitted form data in the session, unencrypted. The
-        database password is therefore removed from that data first.
+        If the user must authenticate again, django-allauth keeps the submitted form data in the session, unencrypted.
+        This method therefore first removes the database password from that data.
         """
         try:
             response: HttpResponseBase = reauthentication_required(super().dispatch)(request, *args, **kwargs)
@@ -164,14 +167,14 @@ class SyncFormView(SyncMixin, ConsoleFormView):
         return self.sync.name if self.kwargs else _("Connect a database to {}").format(self.tenant)
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Pass an existing sync to the form."""
+        """Pass the database sync that is being edited, if any, to the form as `instance`."""
         return {**super().get_form_kwargs(), "instance": self.sync if self.kwargs else None}
 
     def form_valid(self, form: SyncForm) -> HttpResponse:
-        """Save the database sync.
+        """Save the settings of the database sync.
 
-        If the new settings may affect the imported data, start an import that waits for the user to review its column
-        mapping and preview.
+        If the server, password, query or mode has changed, also start an import. That import waits until the user
+        has reviewed its column mapping and preview.
         """
         if not self.kwargs:
             form.instance.tenant = self.tenant
@@ -207,7 +210,7 @@ class DeleteSyncView(SyncMixin, ConsoleFormView):
         return _("Delete {}?").format(self.sync)
 
     def form_valid(self, _form: forms.Form) -> HttpResponse:
-        """Cancel an unfinished run and delete the sync."""
+        """Delete the database sync, and cancel any of its imports that have not finished."""
         with transaction.atomic():
             sync = get_object_or_404(DatabaseSync.objects.select_for_update(), id=self.sync.id)
             finish_imports(sync.imports.all(), ImportStatus.CANCELED, detail="The sync was deleted.")

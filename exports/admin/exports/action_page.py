@@ -1,4 +1,7 @@
-"""The registry of actions on one export, and the rendering helpers that their pages share."""
+"""The registry of console actions that apply to a single export, such as "Cancel".
+
+This module also has helpers that render the page for each action.
+"""
 
 from collections.abc import Callable, Container
 from dataclasses import dataclass
@@ -80,8 +83,8 @@ def _list_allowed_actions(request: HttpRequest) -> list[ExportAction]:
 def find_actions(request: HttpRequest, job: ExportJob, names: Container[str] | None = None) -> dict[str, ExportAction]:
     """Return the actions that the user can currently take on an export, keyed by name and sorted by `ORDER`.
 
-    If `names` is given, only those actions are checked. List pages pass `names`, because each check can cost one query
-    per row.
+    If `names` is given, only those actions are checked. List pages use this option, because each check can cost
+    one query per row.
     """
     actions = [action for action in _list_allowed_actions(request) if names is None or action.name in names]
     offered = {action.name: action for action in actions if action.is_offered(job)}
@@ -153,7 +156,7 @@ def export_breadcrumbs(job: ExportJob) -> Breadcrumbs:
 def render_export_page(
     request: HttpRequest, job: ExportJob, template: str, title: str, *, status: int = 200, **context: Any
 ) -> TemplateResponse:
-    """Render the page of an action on an export, with the export's current status at the top."""
+    """Render an action page for an export, with the export's current status at the top."""
     held, _rejections = find_hold(job)
     defaults = {
         "job": job,

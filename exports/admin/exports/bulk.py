@@ -112,7 +112,11 @@ SUCCESSFUL_OUTCOMES = (CancellationOutcome.CANCELED_WHILE_QUEUED, DISMISSED, REP
 
 @require_POST
 def plan_view(request: HttpRequest) -> HttpResponseBase:
-    """Create an unconfirmed bulk action for the selected exports, or for all exports that match the posted filter."""
+    """Create a bulk action, and redirect to the page where the user confirms it.
+
+    The action applies either to the exports that the user selected, or to all exports that match the
+    filter in the POST data.
+    """
     kind = request.GET.get("kind", "")
     _check_permission(request, kind)
     chosen_by = None
@@ -151,7 +155,11 @@ def bulk_url(action_id: UUID, page: str = "bulk") -> str:
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def bulk_view(request: HttpRequest, action_id: UUID) -> HttpResponseBase:
-    """Serve a bulk action's page, which shows the plan before confirmation and the progress afterwards."""
+    """Serve the page of a bulk action.
+
+    Until the user confirms the action, the page shows what the action will do. After that, it shows the
+    action's progress.
+    """
     action = _get_action_or_404(request, action_id)
     if request.method == "POST" or action.confirmed_at is None:
         _require_all_tenants(request, action)
@@ -171,7 +179,7 @@ def bulk_view(request: HttpRequest, action_id: UUID) -> HttpResponseBase:
 
 
 def _require_all_tenants(request: HttpRequest, action: BulkAction) -> None:
-    """Raise PermissionDenied if the bulk action includes an export of a tenant that the user can no longer access."""
+    """Raise PermissionDenied unless the user still has access to every export in the bulk action."""
     if tenant_scope(request).narrow(action.items.all(), "job__tenant_id").count() < action.items.count():
         raise PermissionDenied
 
@@ -198,7 +206,10 @@ def render_bulk(request: HttpRequest, action: BulkAction, template: str, **conte
 
 
 def _render_plan(request: HttpRequest, action: BulkAction, form: ActionForm) -> TemplateResponse:
-    """Show the selected exports, counted by partner and by expected outcome."""
+    """Show the confirmation page of a bulk action.
+
+    The page shows the number of selected exports for each partner and for each expected outcome.
+    """
     jobs = tenant_scope(request).narrow(ExportJob.objects.filter(id__in=action.items.values("job_id"))).order_by()
     by_partner = jobs.values_list("tenant__name", "destination__name").annotate(count=Count("id")).order_by("-count")
     by_status = jobs.annotate(stop_requested=Q(stop_request_id__isnull=False)).values_list(

@@ -1,4 +1,4 @@
-"""Pages for cancelling an export and viewing the recorded outcome of that request (invariant I9)."""
+"""Pages for submitting a request to cancel an export and viewing its recorded outcome (invariant I9)."""
 
 from typing import Any, assert_never
 from uuid import UUID

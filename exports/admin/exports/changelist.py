@@ -38,9 +38,10 @@ from exports.states import Status
 
 COUNTED_TABS: Final = ("in_progress", Status.OUTCOME_UNKNOWN, "failed")
 UNCOUNTED_FILTERS: Final = frozenset({"q", "destination", "created_by", "attention"})
-"""The filters for which the status tabs show no counts.
+"""The filters that hide the counts on the status tabs of the export list.
 
-No index combines these filters with the status, so counting would get slower as the table grows.
+No database index covers both the status and one of these filters. Counting would therefore get slower
+as the table grows.
 """
 MAX_TAB_COUNT: Final = 100
 MAX_DOWNLOAD_ROWS: Final = 50_000

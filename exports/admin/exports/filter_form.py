@@ -31,18 +31,20 @@ TABS: Final[Mapping[str, tuple[Promise, tuple[Status, ...]]]] = {
     Status.COMPLETED: (_("Delivered"), (Status.COMPLETED,)),
     "cancelled": (_("Cancelled"), (Status.CANCELED, Status.STOPPED)),
 }
-"""Maps each value of the `status` parameter to a tab's label and statuses.
+"""The tabs of the export list, as (label, statuses), keyed by the value of the `status` query parameter.
 
-The parameter also accepts the name of any single status.
+Besides these keys, the parameter accepts the name of any single status.
 """
 STATUS_LABELS: Final = {key: badge.label for key, badge in BADGES.items()} | {key: tab[0] for key, tab in TABS.items()}
 
 
 class ExportFilterForm(DateRangeForm):
-    """The form that filters the export list. Its hidden fields are set by the list's tabs and by links on other pages.
+    """The form that filters the export list.
 
-    The filter fails closed, because bulk actions use it: an invalid value matches nothing, and an unknown parameter
-    raises BadRequest.
+    The form's hidden fields are set by the tabs above the list and by links on other pages.
+
+    Bulk actions use this filter too, so bad input must never select extra exports. An invalid value matches
+    nothing, and an unknown parameter raises BadRequest.
     """
 
     q = forms.CharField(

@@ -1,4 +1,7 @@
-"""Pages for replacing an export and recording a partner's consent to overwriting a file (invariant I8)."""
+"""Pages for replacing an export, and for recording that a partner allows a file to be overwritten.
+
+See invariant I8.
+"""
 
 from typing import Any, assert_never
 from urllib.parse import urlencode
@@ -145,7 +148,7 @@ def _describe_existing(request: HttpRequest, other_id: UUID | None) -> Notice:
 
 
 class AgreementForm(ActionForm):
-    """The form that records a partner's consent to overwriting a file."""
+    """The form for recording that a partner agrees to have a file overwritten."""
 
     ref = short_text(gettext_lazy("Reference"), help_text=gettext_lazy("For example, a ticket number."))
     agreed_by = short_text(gettext_lazy("Who at the partner agreed?"), help_text=gettext_lazy("Name and role."))
@@ -155,9 +158,9 @@ class AgreementForm(ActionForm):
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def agreement_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
-    """Record a partner's consent to overwriting a file.
+    """Record a partner's agreement that a file may be overwritten.
 
-    Then redirect to the replacement form, with the new agreement preselected.
+    On success, redirect to the form for replacing the export. The new agreement is preselected there.
     """
     form = AgreementForm(posted_data(request))
     if form.is_valid():

@@ -34,10 +34,14 @@ def _question(label: "StrOrPromise", help_text: "StrOrPromise") -> forms.ChoiceF
 
 
 class ReplaceForm(ActionForm):
-    """The form that asks why an export is being replaced, and whether its file could be delivered twice.
+    """The form for replacing an export.
 
-    `is_unsent` means that the export's records prove that nothing was sent. The questions about duplicate delivery
-    are then omitted. `known` maps questions to the answers that the export's records already provide.
+    The user enters a reason and answers questions about the risk of a duplicate delivery.
+
+    Args:
+        is_unsent: Whether there is proof that the export sent nothing. If so, the form omits the questions
+            about duplicate delivery.
+        known: The answers that the export's records already provide, keyed by form field name.
     """
 
     request_id = hidden_uuid()
@@ -95,7 +99,10 @@ class ReplaceForm(ActionForm):
             self.fields["agreement"].widget = forms.HiddenInput()
 
     def clean(self) -> dict[str, Any]:
-        """Require a justification unless the answers rule out a duplicate delivery."""
+        """Validate the replacement form.
+
+        If the user's answers leave a risk of a duplicate delivery, the user must also enter a justification.
+        """
         if self.cleaned_data.get("deduplicates") == "yes" and self.cleaned_data.get("deduplicates_source") == "":
             self.add_error(
                 "deduplicates_source", _("State where it is documented that the partner ignores duplicates.")
@@ -108,9 +115,10 @@ class ReplaceForm(ActionForm):
         return self.cleaned_data
 
     def get_answers(self) -> Answers | None:
-        """Combine the user's answers to the risk questions with the answers derived from the export's records.
+        """Return the answers to this form's questions about the risk of a duplicate delivery.
 
-        Return None if the records prove that no file was sent.
+        Some answers come from the original export's records, and the user supplies the rest. Return None if
+        the records prove that no file was sent.
         """
         if self.is_unsent:
             return None
@@ -128,7 +136,11 @@ class ReplaceForm(ActionForm):
 
     @property
     def proposal(self) -> dict[str, Any]:
-        """The answers to the risk questions and the chosen overwrite agreement, as JSON for a `BulkActionItem`."""
+        """The form's data as JSON, to be stored on each `BulkActionItem` of a bulk replacement.
+
+        The data contains the user's answers about the risk of a duplicate delivery. It also identifies the
+        `OverwriteAgreement` that the user selected, if any.
+        """
         answers = self.get_answers()
         return {"answers": asdict(answers) if answers else None, "agreement": self.cleaned_data["agreement"] or None}
 
@@ -160,9 +172,10 @@ def _find_known_answers(original: History) -> dict[str, Answer]:
 
 
 def build_bulk_form(data: QueryDict | None, action: BulkAction) -> ReplaceForm:
-    """Return one replacement form for all exports of a bulk action.
+    """Return a single form for replacing all the exports in a bulk action.
 
-    Overwrite agreements are offered only if all the exports have the same partner.
+    If all the exports have the same partner, the user can select one of that partner's agreements to
+    have a file overwritten. Otherwise, the form lists no agreements.
     """
     jobs = ExportJob.objects.filter(id__in=action.items.values("job_id")).order_by()
     partners = list(jobs.values("tenant_id", "destination_id").distinct()[:2])

@@ -1,4 +1,4 @@
-"""Pages for starting a new export, skipping an export's start delay, and repeating a finished export."""
+"""Pages that start a new export, start a delayed export immediately, or repeat a finished export."""
 
 import uuid
 from datetime import datetime
@@ -84,9 +84,9 @@ class StartExportView(SelectionFormView):
         return super().get_initial() | {"request_id": uuid.uuid4()}
 
     def get_previous_selection(self) -> Selection | None:
-        """Return the contact selection named in the query string, if any.
+        """Return the contact selection of the export that the user is repeating, or None.
 
-        The query string names a selection when a user repeats an export.
+        The selection's ID comes from the query string.
         """
         if "selection" not in self.request.GET:
             return None
@@ -94,7 +94,7 @@ class StartExportView(SelectionFormView):
         return get_object_or_404(selections, id=as_uuid(self.request.GET["selection"]))
 
     def form_valid(self, form: StartForm) -> HttpResponse:
-        """Show the review page, or create the export if the user has already confirmed it."""
+        """Show the review page, or create the export if the user has confirmed on that page."""
         partner = form.cleaned_data["destination"]
         if CONFIRMED in self.request.POST:
             return self._create(form, partner)
@@ -157,9 +157,9 @@ class StartExportView(SelectionFormView):
 
 @require_safe
 def run_again_view(request: HttpRequest, job: ExportJob) -> HttpResponse:
-    """Redirect to the New export page to repeat an export.
+    """Let the user repeat an export, by redirecting to the "New export" page.
 
-    If the export can be replaced, first let the user choose between a replacement and a new export.
+    Some exports can also be replaced. For those, first show a choice between a replacement and a new export.
     """
     original = find_original(job.tenant_id, job.id)
     if original is None or not REPLACE.is_offered(original):

@@ -28,7 +28,10 @@ class Entry:
 
     @property
     def by(self) -> str:
-        """The name of the user, API client or schedule that caused this entry; empty for a background process."""
+        """The name of the user, API client or schedule that caused this entry.
+
+        Empty if the entry was caused by a background process.
+        """
         return format_actor(self.actor) if self.actor.startswith(("user:", "client:", "schedule:")) else ""
 
 
@@ -104,7 +107,7 @@ class Stage:
 
 
 def build_stages(history: History, state: StatusText) -> list[Stage]:
-    """Return the four stages of an export's progress bar, including any that the export has not reached."""
+    """Return all four stages of an export's progress bar, including those the export has not reached."""
     job = history.job
     times = {event.kind: event.recorded_at for event in history.attempt_events}
     passed = []

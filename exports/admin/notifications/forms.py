@@ -22,9 +22,9 @@ ROUTINE_KINDS: Final = (FeedKind.COMPLETED, FeedKind.CANCELED, FeedKind.STOPPED,
 
 
 class SubscriptionForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type checker only
-    """The form for a notification's events and recipient.
+    """The form for a notification subscription: which events to send, and to whom.
 
-    The tenant and channel of an existing notification cannot be changed.
+    The tenant and channel of an existing subscription cannot be changed.
     """
 
     kinds = forms.MultipleChoiceField(

@@ -34,7 +34,7 @@ from exports.states import FeedKind
 
 
 def find_subscriptions(request: HttpRequest) -> QuerySet[Subscription]:
-    """Return the notifications that the user may see and change."""
+    """Return the notification subscriptions that the user may see and change."""
     own = Q(user=request.user.pk)
     allowed = own | Q(user=None) if request.user.has_perm(MANAGE_WEBHOOKS) else own
     return tenant_scope(request).narrow(Subscription.objects.filter(allowed))
@@ -45,7 +45,7 @@ def _get_title(kind: str) -> str:
 
 
 class AddSubscriptionView(ConsoleFormView):
-    """The page that creates a notification. Any user who may view exports can subscribe to email notifications."""
+    """The page for subscribing to notifications. Any user who may view exports can subscribe by email."""
 
     permission_required = "exports.view_exportjob"
     form_class = SubscriptionForm
@@ -56,11 +56,11 @@ class AddSubscriptionView(ConsoleFormView):
         return [(_("Notifications"), reverse("admin:exports_subscription_changelist"))]
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Limit the choices to the user's tenants and permissions."""
+        """Pass the request to the form, which limits its choices by the user's tenants and permissions."""
         return super().get_form_kwargs() | {"request": self.request}
 
     def form_valid(self, form: SubscriptionForm) -> HttpResponse:
-        """Save the notification. For a webhook, redirect to the page that issues its signing secret."""
+        """Save the subscription. For a webhook, redirect to the page that issues its signing secret."""
         subscribe(form.instance)
         audit(self.request, "Created notification", form.instance)
         if form.instance.channel == Channel.WEBHOOK:
@@ -69,17 +69,17 @@ class AddSubscriptionView(ConsoleFormView):
 
 
 class SubscriptionView(AddSubscriptionView):
-    """Edits a notification, and shows its recent messages."""
+    """The page that edits a notification subscription and shows its recent messages."""
 
     template_name = "admin/exports/subscription.html"
 
     @cached_property
     def subscription(self) -> Subscription:
-        """The notification identified by the URL."""
+        """The notification subscription identified by the URL."""
         return get_object_or_404(find_subscriptions(self.request), pk=self.kwargs["pk"])
 
     def get_title(self) -> str:
-        """Return a title that names the channel."""
+        """Return a page title that includes the notification channel, such as Slack or a webhook."""
         return str(self.subscription)
 
     def get_form_kwargs(self) -> dict[str, Any]:
@@ -103,7 +103,10 @@ class SubscriptionView(AddSubscriptionView):
         )
 
     def form_valid(self, form: SubscriptionForm) -> HttpResponse:
-        """Save the notification. If a webhook is re-enabled, sending resumes with its first unsent event."""
+        """Save the notification settings.
+
+        When a webhook is re-enabled, sending resumes with the oldest event that the webhook has not received.
+        """
         change_subscription(self.subscription, ("destination", "kinds", "url", "interval_seconds", "is_active"))
         changed = ", ".join(str(form[name].label) for name in form.changed_data)
         audit(self.request, "Changed notification", self.subscription, changed)
@@ -119,7 +122,7 @@ class BaseWebhookView(ConsoleFormView):
 
     @cached_property
     def webhook(self) -> Subscription:
-        """The webhook identified by the URL."""
+        """The webhook whose primary key is in the page's URL."""
         return get_object_or_404(find_subscriptions(self.request), pk=self.kwargs["pk"], channel=Channel.WEBHOOK)
 
     def get_breadcrumbs(self) -> Breadcrumbs:
@@ -138,7 +141,7 @@ class IssueSecretView(BaseWebhookView):
     submit_label = gettext_lazy("Issue secret")
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add an explanation of how the webhook's signing secret is used and rotated to the context."""
+        """Add help text to the context. The text explains how the webhook's signing secret is used and rotated."""
         effects = (
             _("The secret is shown once. The receiver uses it to verify the signature of each request."),
             _("For {} hours, requests are also signed with earlier secrets.").format(
@@ -172,8 +175,8 @@ class RedeliverView(BaseWebhookView):
     def event(self) -> FeedEvent:
         """The event identified by the URL.
 
-        Raises Http404 if the event belongs to another tenant, or if sending it to this webhook has not been attempted
-        yet.
+        Raises Http404 if the event belongs to another tenant, or if sending to this webhook has not yet
+        reached the event.
         """
         # Sending an event ahead of its turn would move the cursor past the unsent events before it.
         last_tried = max([self.webhook.cursor, *(attempt["number"] for attempt in self.webhook.recent_attempts)])
@@ -185,7 +188,7 @@ class RedeliverView(BaseWebhookView):
         return _("Redeliver event {}: {}").format(self.event.number, _get_title(self.event.kind))
 
     def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature
-        """Queue the event to be sent to the webhook again."""
+        """Queue the event for redelivery to the webhook."""
         redeliver(self.webhook, self.event)
         audit(self.request, "Redelivered event", self.webhook, f"Event {self.event.number}.")
         messages.success(self.request, _("The event is queued for delivery."))
@@ -193,7 +196,7 @@ class RedeliverView(BaseWebhookView):
 
 
 class SubscriptionAdmin(ConsoleAdmin):
-    """Lists the notifications that the user may change."""
+    """Lists the notification subscriptions that the user may edit."""
 
     keyset = Keyset(("id",))
     fields = list_display = ("receiver", "about", "state")
@@ -220,7 +223,7 @@ class SubscriptionAdmin(ConsoleAdmin):
         return request.user.has_perm("exports.view_exportjob")
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:  # noqa: ARG002 - the base class's signature
-        """Link to the page that adds a notification."""
+        """Return a link to the "Add a notification" page."""
         return [(_("Add a notification"), reverse("admin:exports_subscription_add"))]
 
     @admin.display(description=gettext_lazy("channel"))
@@ -230,7 +233,7 @@ class SubscriptionAdmin(ConsoleAdmin):
 
     @admin.display(description=gettext_lazy("events"))
     def about(self, subscription: Subscription) -> str:
-        """Show the notification's partner or tenant, followed by a truncated list of its event types."""
+        """Show the subscription's partner or tenant, followed by a truncated list of its event types."""
         events = truncatechars(", ".join(map(_get_title, subscription.kinds)), 80)
         return f"{subscription.destination or subscription.tenant}: {events}"
 
@@ -247,7 +250,11 @@ class SubscriptionAdmin(ConsoleAdmin):
 @csrf_exempt  # mail clients post this without a session; the key in the URL authorizes it
 @require_http_methods(["GET", "HEAD", "POST"])
 def unsubscribe_view(request: HttpRequest, key: UUID) -> HttpResponse:
-    """Unsubscribe with one click (RFC 8058). GET requests change nothing, because link scanners send them too."""
+    """Unsubscribe from notification emails with one click (RFC 8058).
+
+    Only a POST request unsubscribes. A GET request changes nothing, because email scanners follow links
+    automatically.
+    """
     subscription = Subscription.objects.filter(unsubscribe_key=key)
     if not subscription.exists():
         raise Http404

@@ -1,4 +1,7 @@
-"""The page on which a user reviews a contract version's changes and connection test, then approves or declines it."""
+"""The page for approving or declining a contract version.
+
+It shows what the version changes, and the result of its connection test.
+"""
 
 from collections.abc import Sequence
 from datetime import timedelta
@@ -37,9 +40,9 @@ from exports.states import Approval, BaselineChoice
 REFRESH_SECONDS: Final = 2
 """How often the browser reloads the page during a connection test."""
 MAX_TEST_START_DELAY: Final = timedelta(seconds=30)
-"""The time within which a connection test should start.
+"""How soon a connection test is expected to start.
 
-If the test has not started by then, the page suggests a cause for the delay.
+If the test has not started after this time, the page suggests a cause for the delay.
 """
 
 _REFUSALS: Final = {
@@ -58,7 +61,8 @@ _BASELINE_LABELS: Final = {
 class DecisionForm(ActionForm):
     """The form for approving or declining a contract version.
 
-    It asks for a reason and, where needed, how to treat the partner's delta baseline.
+    The approver must give a reason. For some contract changes, the approver must also choose whether to keep or
+    reset the partner's delta baseline.
     """
 
     reason = long_text("Reason", help_text="Saved permanently in the audit log.", rows=2)
@@ -77,7 +81,10 @@ class DecisionForm(ActionForm):
 
 
 class VersionView(PartnerMixin, ConsoleFormView):
-    """The page of one contract version. Its buttons set `do` to `test`, `adapt`, `approve` or `decline`."""
+    """The page that shows one version of a contract.
+
+    Each button submits an action in the `do` parameter: `test`, `adapt`, `approve` or `decline`.
+    """
 
     permission_required = "exports.view_destinationcontract"
     template_name = "admin/exports/partner/version.html"
@@ -97,7 +104,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
 
     @cached_property
     def test(self) -> ConnectionTest | None:
-        """The version's latest connection test."""
+        """The latest connection test of this contract version, or None if there is none."""
         return self.version.connection_tests.order_by("-requested_at").first()
 
     @cached_property
@@ -117,7 +124,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
 
     @property
     def needs_other_approver(self) -> bool:
-        """Whether the user is an author of the version and therefore may not approve it."""
+        """Whether another user must approve this contract version because the current user is one of its authors."""
         is_author = actor_name(self.request.user) in self.versions.authors
         return is_author and not self.destination.tenant.allows_self_approval
 
@@ -125,13 +132,17 @@ class VersionView(PartnerMixin, ConsoleFormView):
     def is_ready(self) -> bool:
         """Whether the contract version is ready for approval.
 
-        A version is ready if it has passed a connection test, or if its connection can be tested only after approval.
+        A version must normally pass a connection test first. The exception is a version that would send a stored
+        credential to a different server or account. Such a version cannot be tested until it is approved.
         """
         return self.versions.redirects_credential(self.version.terms) or is_tested(self.version)
 
     @cached_property
     def baseline_choices(self) -> tuple[BaselineChoice, ...]:
-        """The approver's options for keeping or resetting the baseline from which the partner's deltas are computed."""
+        """The approver's options for the partner's delta baseline: keep it or reset it.
+
+        The baseline records the contacts already sent, and the next delta is computed from it.
+        """
         return list_baseline_choices(self.versions) if self.is_proposed and not self.needs_other_approver else ()
 
     def get_form_kwargs(self) -> dict[str, Any]:

@@ -1,4 +1,4 @@
-"""Lookup, URLs and breadcrumbs shared by the partner pages."""
+"""Shared code for the partner pages: loading a partner, and building URLs and breadcrumbs."""
 
 from functools import cached_property
 from typing import Any

@@ -39,7 +39,7 @@ from exports.models import ConnectionTest, Contact
 from exports.sftp.connection import ConnectError
 
 FETCH_TIMEOUT_SECONDS: Final = 10.0
-"""The timeout for fetching a host key, while the user waits."""
+"""The timeout for fetching a host key. The key is fetched during a web request, so a user is waiting."""
 
 STEPS: Final = {
     "contract": "Connection",
@@ -56,7 +56,10 @@ _FORMS: Final[dict[str, type[StepForm]]] = {
 
 
 def offer_host_key(request: HttpRequest, draft: Draft) -> None:
-    """Fetch the host key of the draft's server for the user to verify. No credential is sent."""
+    """Fetch the server's host key and save it with the draft contract, so that the user can verify the key.
+
+    No credential is sent to the server.
+    """
     if {"host", "port"} & {name for name, _ in find_problems(draft.terms)}:
         return
     try:
@@ -81,7 +84,7 @@ class EditorMixin(PartnerMixin):
 
     @cached_property
     def problems(self) -> list[tuple[str, str]]:
-        """The problems that prevent proposing the draft, each as an editor step and a message."""
+        """The problems to fix before the draft contract can be proposed, as (editor step, message) pairs."""
         steps = {name: step for step, form in _FORMS.items() for name in form.list_terms()}
         terms = self.draft.terms
         problems = [(steps[name], f"{get_label(name)}: {message}") for name, message in find_problems(terms)]
@@ -99,9 +102,9 @@ class EditorMixin(PartnerMixin):
         return ContactQuery(self.destination.tenant_id, contract, self.contact_fields)
 
     def authorize_count(self, query: ContactQuery) -> str:
-        """Check whether the user may see the number of matching contacts.
+        """Return the reason for hiding the number of matching contacts from the user.
 
-        Return an empty string if so, and otherwise the reason why the number is hidden.
+        Return an empty string if the user may see the number.
         """
         return authorize_count(current_user(self.request), query, find_contract(self.destination.active_contract_id))
 
@@ -139,7 +142,10 @@ class StepView(EditorMixin, ConsoleView):
         return self.render_form(self.get_form(self.draft.terms), self.draft.terms)
 
     def post(self, request: HttpRequest, **_: Any) -> HttpResponse:
-        """Preview, edit or save the step's input, depending on the clicked button."""
+        """Handle the submitted step of the contract editor.
+
+        Depending on the button that the user clicked, show a preview, edit a list of rows, or save the draft.
+        """
         reject_null_characters(request.POST)
         form = self.get_form(self.draft.terms, request.POST)
         is_valid = form.is_valid()
@@ -172,7 +178,7 @@ class StepView(EditorMixin, ConsoleView):
     def get_preview(self, terms: dict[str, Any]) -> dict[str, Any]:
         """Return the template context for the file preview.
 
-        It contains either `preview` or `problem`. If the filter conditions are valid, it also contains `count`.
+        The context contains either `preview` or `problem`. If the filter conditions are valid, `count` is included too.
         """
         # `count` is not called here, so that the query runs only if the template shows the total.
         context: dict[str, Any] = {"total": Contact.objects.filter(tenant=self.destination.tenant).count}
@@ -198,9 +204,9 @@ class StepView(EditorMixin, ConsoleView):
         return context
 
     def render_form(self, form: StepForm, terms: dict[str, Any], status: int = 200) -> HttpResponse:
-        """Render the editor step with a preview of the file that the contract `terms` would produce.
+        """Render this step of the contract editor, with a preview of the export file.
 
-        The preview is computed only if the template uses it.
+        The preview is based on the contract terms in `terms`. It is computed only if the template uses it.
         """
         live = SimpleLazyObject(lambda: self.get_preview(terms))
         return self.render_to_response(self.get_context_data(form=form, live=live), status=status)
@@ -214,19 +220,22 @@ class ConnectionStep(StepView):
     template_name = "admin/exports/partner/step_connection.html"
 
     def get_form(self, terms: dict[str, Any], data: QueryDict | None = None, **kwargs: Any) -> StepForm:
-        """Return the connection form, offering the host keys fetched from the partner's server as choices.
+        """Return the connection form, with the partner's host keys as choices.
 
-        Both the contract editor and the latest connection test can supply a host key.
+        The host keys were fetched from the partner's server, either by the contract editor or by the latest
+        connection test.
         """
         tests = ConnectionTest.objects.filter(contract=self.versions.latest).order_by("-requested_at")
         offered = (self.draft.record.offered_host_key, tests.values_list("report__offered_host_key", flat=True).first())
         return super().get_form(terms, data, offered_keys=[key for key in offered if key], **kwargs)
 
     def save(self, form: ConnectionForm) -> bool:
-        """Save the connection settings in the draft contract, and store the credential if the user entered one.
+        """Save the connection settings in the draft contract, and store any credential that the user entered.
 
-        Fetch the server's host key if the server has changed or no host key is known. Return True if the settings are
-        valid but the user must still verify the fetched key.
+        Also fetch the server's SSH host key if the server has changed, or if no host key is known yet.
+
+        Returns:
+            True if the settings are valid and the fetched host key still needs the user's verification.
         """
         previous_server = (self.draft.terms["host"], self.draft.terms["port"])
         if form.secret:
@@ -253,9 +262,10 @@ class SelectionStep(StepView):
     template_name = "admin/exports/partner/step_selection.html"
 
     def save(self, form: SelectionStepForm) -> bool:
-        """Save the conditions and columns in the draft contract.
+        """Save the filter conditions and the columns in the draft contract.
 
-        If the user chose a preset or pasted a header row, it determines the columns.
+        If the user chose a preset or pasted a header row, take the columns from there and return True.
+        Otherwise, return False.
         """
         filled: dict[str, Any] = {}
         if preset := load_presets().get(form.cleaned_data.get("preset", "")):
@@ -279,9 +289,9 @@ class FileStep(StepView):
 
 
 class ProposalForm(ActionForm):
-    """The form that proposes a draft as a new contract version.
+    """The form that submits a draft contract for approval as a new version.
 
-    The hidden `fingerprint` field identifies the draft that the author reviewed.
+    The hidden `fingerprint` field identifies the exact draft that the author reviewed.
     """
 
     fingerprint = forms.CharField(widget=forms.HiddenInput)
@@ -299,11 +309,15 @@ class ReviewStep(EditorMixin, ConsoleFormView):
     form_class = ProposalForm
 
     def get_initial(self) -> dict[str, Any]:
-        """Return the initial values, including a fingerprint that identifies the displayed draft."""
+        """Return the form's initial values. They include a hash of the displayed contract draft."""
         return {"fingerprint": self.draft.fingerprint, "reason": "" if self.versions.latest else "New partner."}
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the draft contract's problems to the context or, if it is valid, its changes to the active version."""
+        """Validate the draft contract and add the result to the context.
+
+        If the draft is invalid, add the validation errors. Otherwise, add the differences between the draft and
+        the active version.
+        """
         context = super().get_context_data(**kwargs)
         if self.problems:
             return context | {
@@ -323,7 +337,7 @@ class ReviewStep(EditorMixin, ConsoleFormView):
         }
 
     def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        """Open another step of the contract editor, or propose the draft for approval."""
+        """Redirect to the editor step named in `goto`, if any, or else propose the draft for approval."""
         if (target := request.POST.get("goto", "")) in (*STEPS, "change"):
             return redirect(destination_url(self.destination, target))
         if self.versions.base and not self.draft.record.changes:  # for example, after a double click
@@ -356,7 +370,7 @@ class DiscardDraftView(EditorMixin, View):
     def get(self, *_: Any, **__: Any) -> HttpResponse:
         """Redirect to the partner's page without discarding the draft.
 
-        This view receives a GET request when the user is redirected back after signing in again.
+        If the user has had to sign in again, the sign-in page redirects back to this view with a GET request.
         """
         return redirect(destination_url(self.destination))
 

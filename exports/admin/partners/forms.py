@@ -59,18 +59,21 @@ def make_input(name: str) -> forms.Field:
 
 
 class StepForm(forms.Form):
-    """The base form for one step of the contract editor. Each step edits some groups of contract terms.
+    """The base form for one step of the contract editor.
 
-    `terms` is the JSON of the whole draft. Validation copies the submitted values into `terms`, even if they are
-    invalid.
+    `groups` defines which contract terms the step edits. `terms` contains all terms of the draft contract
+    as JSON. During validation, all submitted values are copied into `terms`, even if they are invalid.
     """
 
     groups: ClassVar[dict[type[Terms], str]]
-    """Maps each group of terms to the title of a collapsed section, which holds the group's less common terms."""
+    """Maps each group of contract terms in this form to a section title.
+
+    Each section is collapsed, and contains the fields of its group that are not in `main_terms`.
+    """
     main_terms: ClassVar[tuple[str, ...]] = ()
-    """The contract terms that are shown outside the collapsed sections."""
+    """The contract terms that the form always shows. Its other terms are in collapsed sections."""
     custom_terms: ClassVar[tuple[str, ...]] = ()
-    """The contract terms whose form fields are defined by a subclass instead of being generated."""
+    """The contract terms for which no form field is generated. The subclass defines these fields itself."""
 
     def __init__(self, data: QueryDict | None, *, terms: dict[str, Any], contact_fields: Fields) -> None:
         super().__init__(data, initial=terms)
@@ -85,7 +88,7 @@ class StepForm(forms.Form):
 
     @classmethod
     def list_terms(cls) -> list[str]:
-        """Return the names of the terms that this step edits."""
+        """Return the names of the contract terms that this step of the contract editor covers."""
         return [name for group in cls.groups for name in group.model_fields]
 
     @property
@@ -106,7 +109,10 @@ class StepForm(forms.Form):
         return super().is_valid() and all(formset.is_valid() for formset in self.formsets.values())
 
     def clean(self) -> None:
-        """Update `terms`, and attach the contract's validation messages to this step's inputs."""
+        """Copy the submitted values into `terms`, and validate the resulting contract.
+
+        Each step of the contract editor has its own form. Errors that belong to other steps are ignored.
+        """
         for name in self.plain_terms:
             value = self.cleaned_data.get(name, "")
             if value == "":
@@ -164,7 +170,7 @@ class ConnectionForm(StepForm):
     def __init__(self, data: QueryDict | None, *, offered_keys: list[str], **kwargs: Any) -> None:
         super().__init__(data, **kwargs)
         self.secret: Secret | None = None
-        """The valid credential that the user entered or generated. The view must store it."""
+        """The SFTP credential that the user entered or generated, set during validation. The view must store it."""
         trusted = data.getlist("host_keys") if data else self.terms.get("host_keys", ())
         self.fields["host_keys"] = forms.MultipleChoiceField(
             label="Trusted keys",
@@ -175,7 +181,7 @@ class ConnectionForm(StepForm):
         )
 
     def clean(self) -> None:
-        """Combine the selected and pasted host keys, and validate the credential."""
+        """Combine the host keys that the user selected with any that were pasted, and validate the SFTP credential."""
         pasted = filter(str.strip, self.cleaned_data.get("pasted_host_keys", "").splitlines())
         self.terms["host_keys"] = [*self.cleaned_data.get("host_keys", ()), *pasted]
         if not self.terms["host_keys"]:

@@ -16,9 +16,10 @@ from exports.files.columns import FORMATS, get_column_field
 from exports.files.conditions import Fields
 
 _WITHOUT_FIELD: Final = {":constant": ColumnFormat.CONSTANT, ":change": ColumnFormat.CHANGE}
-"""The column formats that need no contact field, keyed by their value in the field picker.
+"""The extra choices in the field picker, for columns that do not come from a contact field.
 
-The values start with a colon, so they cannot collide with the key of a contact field.
+Each entry maps the value of a choice to a column format. Each value has a colon as its prefix, so it
+cannot collide with the key of a contact field.
 """
 
 
@@ -43,17 +44,19 @@ class ColumnForm(RowForm):
         self.add_field_picker(extra)
 
     def from_row(self, row: Row) -> dict[str, Any]:
-        """Convert a contract's column to the values of the form's inputs.
+        """Convert one column of a contract into this form's input values.
 
-        Constants and change markers have no contact field, so the field picker shows their format instead.
+        Two kinds of column have no contact field: constants, and the change markers of delta files. For such a column,
+        the field picker shows the column's format instead.
         """
         key = f":{row.get('format')}"
         return row | {"field": key} if key in _WITHOUT_FIELD else row
 
     def to_row(self) -> Row:
-        """Convert the inputs to a column.
+        """Return the form's data as the definition of one column of the export file.
 
-        If a constant or change marker is selected in the field picker, it becomes the column's format.
+        Instead of a contact field, the user may choose a constant or a change marker. That choice is returned as
+        `format`, and `field` is left empty.
         """
         row = super().to_row()
         if row["field"] in _WITHOUT_FIELD:

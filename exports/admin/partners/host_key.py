@@ -1,4 +1,4 @@
-"""The page on which a user verifies a partner's new host key and proposes it for approval."""
+"""The page for accepting a partner's new SSH host key. A user verifies the key and submits it for approval."""
 
 from functools import cached_property
 from typing import Any
@@ -18,7 +18,7 @@ from exports.sftp.connection import ConnectError
 
 
 class HostKeyForm(forms.Form):
-    """The form that records which host key the user saw and how the user verified it."""
+    """The form for accepting a new SSH host key. It records which key the user saw and how the key was verified."""
 
     host_key = forms.CharField(widget=forms.HiddenInput)
     reason = forms.CharField(
@@ -63,13 +63,14 @@ class HostKeyView(PartnerMixin, ConsoleFormView):
             return ""
 
     def get_initial(self) -> dict[str, Any]:
-        """Put the displayed host key into the form's initial values."""
+        """Return the form's initial values, which contain the SSH host key shown on the page."""
         return {"host_key": self.server_key}
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the fingerprints of the approved host keys and the server's current host key to the context.
+        """Add host key fingerprints to the context, both for the approved keys and for the server's current key.
 
-        Also add anything that prevents proposing the current key, such as a connection error.
+        If the current key cannot be proposed for approval, the context also includes the reason, such as a
+        connection error.
         """
         host_keys = self.contract.host_keys if self.contract else ()
         return super().get_context_data(
@@ -83,9 +84,9 @@ class HostKeyView(PartnerMixin, ConsoleFormView):
         )
 
     def form_valid(self, form: HostKeyForm) -> HttpResponse:
-        """Propose a contract version with the new host key.
+        """Propose a contract version with the partner's new SSH host key.
 
-        The server must still present that key, and no other version may be waiting for approval.
+        Show an error instead if the server no longer presents that key, or if another version is awaiting approval.
         """
         if self.contract and form.cleaned_data["host_key"] == self.server_key and self.versions.proposed is None:
             version = propose_contract(

@@ -29,10 +29,10 @@ from exports.queries.keyset import Keyset
 from exports.states import Approval, HoldCause, Status
 
 MAX_RECENT: Final = 8
-"""The maximum length of the export list and of the audit entry list on a partner's page."""
+"""The maximum number of exports, and of audit log entries, shown on a partner's page."""
 _GROUP_TITLES: Final = ("Connection", "Contacts and columns", "File", "Delivery")
 _ALWAYS_SHOWN: Final = {"port", "filters", "file_name", "delimiter", "encoding", "pgp_keys", "publishing", "keep_days"}
-"""The terms that a partner's page shows even when they have their default value."""
+"""The contract terms that always appear on a partner's page, even if they are set to their defaults."""
 
 
 def get_state(destination: Destination, *, is_held: bool) -> dict[str, str]:
@@ -45,7 +45,7 @@ def get_state(destination: Destination, *, is_held: bool) -> dict[str, str]:
 
 
 def _find_holds(destination: Destination | OuterRef) -> QuerySet[Hold]:
-    """Return a partner's active holds, except those caused by the partner's concurrency limit."""
+    """Return the active holds on a partner, except those caused by the concurrency limit."""
     return Hold.objects.filter(destination=destination, job_id=None, ended_at=None).exclude(cause=HoldCause.FULL)
 
 
@@ -92,10 +92,15 @@ class PartnerView(PartnerMixin, ConsoleView):
         return context
 
     def _describe_terms(self, contract: Contract) -> list[dict[str, Any]]:
-        """Describe the contract's terms, group by group.
+        """Describe the contract's terms for display, as one dict per group of terms.
 
-        Each group has a `title` and two lists of (label, lines). `notable` has the terms that are customized or always
-        shown, and `defaults` has the rest.
+        Each dict has three keys:
+
+        - `title`: The heading of the group.
+        - `notable`: The terms that differ from their defaults, and the terms that are always shown.
+        - `defaults`: All other terms.
+
+        Each term is a pair of a label and lines of text.
         """
         groups = []
         for title, group in zip(_GROUP_TITLES, GROUPS, strict=True):

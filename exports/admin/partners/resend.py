@@ -22,7 +22,10 @@ class ResendForm(ActionForm):
 
 
 class ResendView(PartnerMixin, ConsoleFormView):
-    """The page that makes a partner's next delta file include all contacts. It does not start an export."""
+    """The page for resending all contacts to a partner that receives deltas.
+
+    The partner's next delta file then includes every selected contact. The page does not start an export.
+    """
 
     permission_required = "exports.add_exportjob"
     form_class = ResendForm

@@ -28,7 +28,10 @@ MAX_NAME_LENGTH: Final = 200
 
 
 class AddPartnerForm(ActionForm):
-    """The form for a new partner's name and server. `destination_id` makes the submission idempotent."""
+    """The form for entering a new partner's name and server address.
+
+    The hidden `destination_id` field ensures that submitting the form twice creates only one partner.
+    """
 
     destination_id = hidden_uuid()
     name = forms.CharField(label="Name", max_length=MAX_NAME_LENGTH)
@@ -36,7 +39,7 @@ class AddPartnerForm(ActionForm):
     port = forms.IntegerField(label="Port", min_value=1, max_value=65_535, initial=22)
 
     def clean_host(self) -> str:
-        """Validate the host name with the same rule as the contract."""
+        """Validate the host name or IP address. The same check is used for a contract's `host` field."""
         try:
             return check_host(self.cleaned_data["host"])
         except ValueError as error:
@@ -59,7 +62,7 @@ class AddPartnerView(ConsoleFormView):
         return get_breadcrumbs()
 
     def get_initial(self) -> dict[str, Any]:
-        """Generate the new partner's ID as an initial form value."""
+        """Return the form's initial values, which contain a freshly generated ID for the new partner."""
         return {"destination_id": uuid.uuid4()}
 
     def form_valid(self, form: AddPartnerForm) -> HttpResponse:

@@ -1,4 +1,7 @@
-"""Renders a person's disclosure records as a console card, or as a file that the person can be given."""
+"""Renders a person's disclosure records, which show where their data was sent.
+
+The records are rendered either as a card in the console or as a file to give to the person.
+"""
 
 import csv
 from collections import Counter

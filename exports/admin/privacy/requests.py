@@ -94,7 +94,7 @@ class RequestView(RequestMixin, ConsoleView):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add the privacy request's contacts, notices and disclosure records to the context.
 
-        Also add the partners that have yet to receive a delta file that removes the person.
+        For an erasure, also add the partners that have not yet received the contact's removal in a delta file.
         """
         shown = self.privacy_request
         mentions = DestinationContract.objects.filter(id__in=shown.mentioned_in)
@@ -113,7 +113,7 @@ class RequestView(RequestMixin, ConsoleView):
         )
 
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
-        """Download the person's disclosure records, or retry the privacy notices that could not be sent to partners."""
+        """Return the person's disclosure records as a download, or retry the failed privacy notices."""
         shown = self.privacy_request
         if "download" in request.POST:
             audit(request, "Downloaded disclosure records", shown)
@@ -163,7 +163,7 @@ class LiftView(ActionView):
 
 
 class EraseView(ActionView):
-    """The page that erases the data of a person who has objected, by turning the objection into an erasure request."""
+    """The page that erases a person's data by turning their privacy objection into an erasure request."""
 
     permission_required = "exports.add_privacyrequest"
     form_class = forms.Form
@@ -191,7 +191,10 @@ class EraseView(ActionView):
 
 
 class DismissView(ActionView):
-    """The base class for pages that dismiss a pending step of a privacy request for one partner."""
+    """The base class for pages that dismiss one pending step of a privacy request.
+
+    A step concerns a single partner. An example is a notice that has not been sent yet.
+    """
 
     @cached_property
     def destination(self) -> Destination:
@@ -219,16 +222,20 @@ class DismissNoticeView(DismissView):
 
 
 class DismissRemovalView(DismissView):
-    """The page that stops an erasure from waiting for a partner's next delta file.
+    """The page for completing an erasure without waiting for a partner.
 
-    Normally, an erasure finishes only after a delta file has removed the person from the partner's contact list.
+    Normally, an erasure waits until the partner has received a delta file that removes the person from its
+    contact list.
     """
 
     submit_label = gettext_lazy("Dismiss removal row")
     effect = gettext_lazy("The person's key is deleted, so no delta will remove the person from this partner's list.")
 
     def form_valid(self, form: ReasonForm) -> HttpResponse:
-        """Let the erasure finish without waiting for a delta file to remove the person from this partner's list."""
+        """Stop waiting for the delta file that would remove the person from this partner's contact list.
+
+        The erasure can then finish without that file.
+        """
         actor = actor_name(self.request.user)
         requests.dismiss_removal(self.privacy_request, self.destination, actor, form.cleaned_data["reason"])
         return super().form_valid(form)

@@ -1,6 +1,6 @@
-"""Finds a person, shows who received their data, and records their objection or erasure.
+"""Pages to search for a person, see which partners received their data, and record an objection or erasure.
 
-Every step is a POST, which keeps IDs and addresses out of URLs, access logs and browser history.
+Every step uses POST. This keeps IDs and addresses out of URLs, access logs and the browser history.
 """
 
 import uuid
@@ -33,10 +33,10 @@ class SearchForm(forms.Form):
 
 
 class ContactNumbersField(forms.TypedMultipleChoiceField):
-    """A form field for a list of contact numbers, which `record_request()` validates later.
+    """A form field for a list of contact numbers. The numbers are validated later, by `record_request()`.
 
-    The field does not restrict the numbers to existing contacts. If it did, submitting an erasure form a second time
-    would fail validation, because the contacts would already be erased.
+    The field accepts a number even if no such contact exists. This lets a user resubmit an erasure form after the
+    contacts have been erased.
     """
 
     def validate(self, value: list[str]) -> None:
@@ -49,7 +49,8 @@ class ContactNumbersField(forms.TypedMultipleChoiceField):
 class ConfirmationForm(forms.Form):
     """The form on which a user confirms which contacts belong to the person in a privacy request.
 
-    If `kind` is empty, the submission only requests the disclosure records of those contacts.
+    If `kind` is empty, no privacy request is created. The page then just lists the exports that contained the
+    confirmed contacts.
     """
 
     request_id = forms.UUIDField(widget=forms.HiddenInput, initial=uuid.uuid4, validators=[validate_request_id])

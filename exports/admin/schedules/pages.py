@@ -96,7 +96,7 @@ class ScheduleView(AddScheduleView):
         return get_initial_values(self.schedule)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the runs and recent changes to the context."""
+        """Add the schedule's runs and change history to the context."""
         schedule = self.schedule
         first = self.schedule.next_run_at
         runs = schedule.runs.order_by("-due_at")[:MAX_RECENT_RUNS]
@@ -110,7 +110,7 @@ class ScheduleView(AddScheduleView):
         )
 
     def save(self, form: ScheduleForm) -> Schedule:
-        """Update the schedule. Its existing exports keep the contact selection with which they were created."""
+        """Update the schedule. Exports that already exist keep their original contact selection."""
         rows = Schedule.objects.filter(id=self.schedule.id)
         rows.update(**form.get_values(self.schedule))
         return rows.get()
@@ -145,7 +145,7 @@ class ScheduleAdmin(ConsoleAdmin):
         return schedules
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
-        """Link to the page that adds a schedule."""
+        """Return a link to the "Add a schedule" page, if the user has permission to add schedules."""
         may_add = request.user.has_perm("exports.add_schedule")
         return [(_("Add a schedule"), reverse("admin:exports_schedule_add"))] if may_add else []
 
@@ -156,7 +156,7 @@ class ScheduleAdmin(ConsoleAdmin):
 
     @admin.display(description=gettext_lazy("partner"))
     def partner(self, schedule: Schedule) -> str:
-        """Name the partner and its tenant."""
+        """Return the names of the schedule's partner and of that partner's tenant."""
         return f"{schedule.destination.name} ({schedule.destination.tenant.name})"
 
     @admin.display(description=gettext_lazy("contacts"))

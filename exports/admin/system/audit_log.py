@@ -17,9 +17,9 @@ from exports.queries.keyset import Page
 
 
 class AuditFilterForm(DateRangeForm):
-    """The filter form of the audit log.
+    """The form that filters the audit log.
 
-    The field `at` is the pagination cursor. It holds the time of the first entry on the page.
+    The `at` field serves as the pagination cursor: its value is the timestamp of the first entry on the page.
     """
 
     actor = forms.CharField(
@@ -33,7 +33,10 @@ class AuditFilterForm(DateRangeForm):
     at = forms.DateTimeField(required=False, widget=forms.HiddenInput)
 
     def get_condition(self) -> Q:
-        """Return the condition for the date range and the cursor."""
+        """Return a filter for audit log entries in the chosen date range.
+
+        If a pagination cursor is given, the filter also excludes entries that are newer than the cursor.
+        """
         condition = self.get_range("at")
         if cursor := self.cleaned_data["at"]:
             condition &= Q(at__lte=cursor)
@@ -63,9 +66,9 @@ class AuditLogView(ConsoleView):
         return super().get_context_data(form=form, page=Page(lines, next_cursor, None), **kwargs)
 
     def _get_scope(self) -> TenantScope:
-        """Return the tenant scope of the audit log.
+        """Return the tenants whose audit log entries are shown.
 
-        If the user is viewing every tenant, the scope also covers actions that belong to no tenant.
+        A user who is viewing all tenants gets an unrestricted scope. That scope also covers entries without a tenant.
         """
         if selected_tenant(self.request) is None and len(available_tenants(self.request)) == Tenant.objects.count():
             return TenantScope(None)

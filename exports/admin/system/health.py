@@ -25,7 +25,7 @@ COMPONENTS: Final[Mapping[str, tuple[Promise, Promise]]] = {
     "bulk": (_("Bulk queue"), _("No bulk worker is running. Schedules and bulk actions do not run.")),
     "imports": (_("Import queue"), _("No import worker is running. Uploads and database syncs are not imported.")),
 }
-"""The name of each monitored component, and the impact of its outage."""
+"""Maps each monitored component to its display name and a description of what fails while it is down."""
 PROCESSES: Final = {"worker", "dispatcher", "beat"}
 RAW_RECORDS: Final = (
     Entry(_("Attempt events"), "exports_exportattemptevent_changelist", "exports.view_exportattemptevent"),
@@ -38,7 +38,8 @@ RAW_RECORDS: Final = (
 def find_outages(request: HttpRequest, _scope: TenantScope) -> Iterator[AttentionItem]:
     """Yield a "Needs attention" item for each system component that is down.
 
-    While any process is down, idle queues are not reported, because they are only a symptom of that outage.
+    When a process stops, its queues also fail their health checks. So if any process is down, only
+    processes are reported.
     """
     if not request.user.has_perm("exports.view_exportjob"):
         return

@@ -1,4 +1,4 @@
-"""Pages that list holds, pause or stop exports, and end a hold (invariant I5)."""
+"""Pages for listing holds, pausing or stopping exports, and ending a hold (invariant I5)."""
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
@@ -49,7 +49,7 @@ from exports.states import HoldCause, Status
 
 Links = list[tuple[str, str]]
 MAX_COUNTED = 1_000
-"""The maximum number of exports counted when a page shows how many exports a new hold would affect."""
+"""The limit at which a page stops counting the exports that a new hold would affect."""
 FORM_TEMPLATE = "admin/exports/form.html"
 ALL_TENANTS_REQUIRED = gettext_lazy(
     "This affects the exports of all tenants, so it requires membership of every tenant."
@@ -67,7 +67,7 @@ class HoldAdmin(ConsoleAdmin):
     fields = ("applies_to", "cause_text", "reason", "opened", "until", "status", "end_reason")
 
     def get_urls(self) -> list[URLPattern]:
-        """Add the pause, freeze and end pages."""
+        """Add the URLs for pausing exports, freezing all exports and ending a hold."""
         view = self.admin_site.admin_view
         own = [
             path("pause/", view(pause_view), name="exports_hold_pause"),
@@ -77,17 +77,20 @@ class HoldAdmin(ConsoleAdmin):
         return [*own, *super().get_urls()]
 
     def narrow(self, rows: QuerySet[Hold], scope: TenantScope) -> QuerySet[Hold]:
-        """Filter the queryset to global holds and the holds of the tenants in scope."""
+        """Keep only the holds that are global or belong to a tenant in `scope`."""
         return filter_holds(rows, scope)
 
     def list_links(self, request: HttpRequest) -> Links:
-        """Return the link that stops all exports, if the user administers every tenant."""
+        """Return the "Stop all exports" link.
+
+        Omit the link if the user does not administer every tenant, or if all exports are already stopped.
+        """
         frozen = Hold.objects.filter(cause=HoldCause.FROZEN, ended_at=None)
         is_allowed = request.user.has_perm("exports.add_hold") and covers_all_tenants(request) and not frozen.exists()
         return [(_("Stop all exports"), reverse("admin:exports_hold_freeze"))] if is_allowed else []
 
     def links(self, request: HttpRequest, obj: Hold) -> Links:
-        """Return the link that ends the hold, if the user has permission."""
+        """Return a link to end the hold, if the user has permission to end it."""
         return end_links(request, [obj])
 
     @admin.display(description=gettext_lazy("applies to"))
@@ -107,7 +110,7 @@ class HoldAdmin(ConsoleAdmin):
 
     @admin.display(description=gettext_lazy("status"))
     def status(self, hold: Hold) -> SafeString:
-        """Return a badge if the hold is active, or else when and by whom it was ended."""
+        """Show an "Active" badge for an active hold. For an ended hold, show who ended it and when."""
         if hold.ended_at is None:
             return render_component("badge", label=_("Active"), tone="amber")
         return format_html(_("Ended {}"), render_component("byline", at=hold.ended_at, by=hold.ended_by))
@@ -121,8 +124,8 @@ class HoldAdmin(ConsoleAdmin):
 def may_end(request: HttpRequest, hold: Hold) -> bool:
     """Return whether the user may end a hold.
 
-    Operators can end a hold that a safety check opened. Any other hold that can be ended manually requires an
-    administrator.
+    Only some kinds of hold can be ended manually. An operator may end a hold that was caused by a failed
+    safety check. The remaining kinds require an administrator.
     """
     cause = HoldCause(hold.cause)
     if hold.ended_at is not None or cause not in MANUALLY_ENDED_CAUSES:
@@ -138,7 +141,11 @@ def _may_view(request: HttpRequest, hold: Hold) -> bool:
 
 
 def end_links(request: HttpRequest, holds: Iterable[Hold]) -> Links:
-    """Return a link for each of the holds that the user may end."""
+    """Return the links that let the user end the given holds, at most one link per hold.
+
+    If a hold was caused by a changed SSH host key and the user may propose contracts, its link leads to
+    the "Review new host key" page. Any other hold gets a link only if the user may end that hold.
+    """
     links = []
     for hold in holds:
         if hold.has_new_host_key and request.user.has_perm("exports.add_destinationcontract"):
@@ -162,9 +169,12 @@ def hold_links(request: HttpRequest, *, tenant_id: UUID, destination_id: UUID | 
 
 @dataclass(frozen=True, slots=True)
 class _HoldTarget:
-    """The partner, tenant or installation that a new hold will apply to.
+    """What a new hold will apply to: one partner, one tenant or the whole installation.
 
-    It provides the page title, the URL to return to, and the values of the hold's scope columns.
+    Attributes:
+        title: The title of the page that creates the hold.
+        url: The URL to return to afterwards.
+        scope: The values of the `Hold` columns that identify the partner or tenant.
     """
 
     title: str
@@ -173,7 +183,7 @@ class _HoldTarget:
 
 
 class PauseForm(ActionForm):
-    """The form that asks for the reason for pausing exports. `hold_id` makes the submission idempotent."""
+    """The form for pausing exports. It requires a reason. `hold_id` makes the submission idempotent."""
 
     hold_id = hidden_uuid()
     reason = long_text(gettext_lazy("Reason"), help_text=gettext_lazy("Shown on every export that waits for it."))
@@ -202,7 +212,7 @@ def pause_view(request: HttpRequest) -> HttpResponseBase:
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def freeze_view(request: HttpRequest) -> HttpResponseBase:
-    """Serve the page that stops all exports by opening a global hold.
+    """Serve the "Stop all exports" page, where a user can create a global hold.
 
     Until the hold ends, no export is claimed by a worker or authorized for delivery.
     """

@@ -20,9 +20,10 @@ from exports.queries.exports import as_uuid
 from exports.queries.keyset import Keyset
 
 MAX_SCANNED_EVENTS = 20_000
-"""The number of recent events that are scanned when the list is restricted to some tenants.
+"""The maximum number of recent export events that are scanned to build the event list.
 
-The limit is needed because events have no tenant column to index.
+The limit applies only if the user is restricted to specific tenants and enters no search term. The
+events table has no tenant column, so no index can filter it by tenant.
 """
 MAX_SUMMARY_LENGTH = 120
 MAX_DETAIL_LENGTH = 65_536
@@ -78,7 +79,7 @@ class ExportAttemptEventAdmin(ConsoleAdmin):
 
     @admin.display(description=gettext_lazy("recorded"))
     def recorded(self, event: ExportAttemptEvent) -> SafeString:
-        """Show how long ago the attempt event was recorded."""
+        """Show how long ago the event was recorded."""
         return time_tag(event.recorded_at)
 
 

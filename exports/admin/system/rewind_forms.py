@@ -1,7 +1,7 @@
-"""Forms for the review after a database rewind.
+"""Forms for the review that follows a database rewind, such as a restore from backup.
 
-One form records decisions on individual exports and missed runs. The other finishes the review, so that exports can
-resume.
+On the first form, a user decides which unfinished exports and missed scheduled runs to send. The second form finishes
+the review, so that exports can resume.
 """
 
 from collections.abc import Iterator, Sequence
@@ -18,16 +18,17 @@ MAX_SEQUENCE_NUMBER = 999_999_999
 
 
 class Decision(TextChoices):
-    """A reviewer's decision on an unfinished export or a missed run."""
+    """A user's choice, after a database rewind, of whether to send an unfinished export or a missed run."""
 
     SEND = "send", gettext_lazy("Send")
     DROP = "drop", gettext_lazy("Do not send")
 
 
 class DecisionsForm(forms.Form):
-    """The form for deciding which unfinished exports and missed scheduled runs to send after a database rewind.
+    """The form for deciding what to send after a database rewind.
 
-    Each export or run has an optional form field, named after its export ID.
+    It has one optional field for each unfinished export and for each scheduled run that was missed. The
+    field's name is the export ID.
     """
 
     others = forms.ChoiceField(
@@ -57,10 +58,11 @@ class DecisionsForm(forms.Form):
         return [(item, self[str(item.export_id)]) for item in self.items]
 
     def get_decisions(self) -> Iterator[tuple[ReviewItem, Decision]]:
-        """Yield (item, decision) for each item of the rewind review that the user has decided.
+        """Yield the user's decisions from the review of a database rewind, as `(item, decision)` pairs.
 
-        The field `others` holds the default decision for items that were displayed but left blank. If the default is to
-        send, it applies only to items whose file is known to be absent from the partner's server.
+        The form field `others` contains a default decision. The default applies to items that were displayed
+        but left blank. A default of "send" applies only if the item's file is known to be absent from the
+        partner's server.
         """
         others = self.cleaned_data["others"]
         for item, field in self.rows():
@@ -71,10 +73,10 @@ class DecisionsForm(forms.Form):
 
 
 class FinishForm(forms.Form):
-    """The form that finishes the review after a database rewind (a restore or failover that lost data).
+    """The form that finishes the review of a database rewind (data loss through a restore or failover).
 
-    The reviewer enters the next sequence numbers for partners' files, and confirms that the changes lost in the rewind
-    have been made again.
+    The reviewer enters the next sequence numbers for partners' file names. The reviewer also confirms that the lost
+    changes, such as cancellations and privacy requests, have been entered again.
     """
 
     cancellations = forms.BooleanField(label=gettext_lazy("Cancellations and pauses are entered again"))
@@ -106,13 +108,16 @@ class FinishForm(forms.Form):
             )
 
     def sequence_rows(self) -> list[tuple[NumberSequence, forms.BoundField]]:
-        """Return a (sequence, form field) pair for each sequence that numbers a partner's files."""
+        """Return a `(sequence, form field)` pair for each sequence that is used to number exported files."""
         return [(sequence, self[name]) for name, sequence in self._sequences.items()]
 
     def confirmations(self) -> list[forms.BoundField]:
-        """Return the form's confirmation fields, which are all fields except the sequence numbers."""
+        """Return the form fields that the user fills in to confirm the review.
+
+        The list contains every field except the sequence number fields.
+        """
         return [field for field in self if field.name not in self._sequences]
 
     def get_next_numbers(self) -> list[tuple[NumberSequence, int]]:
-        """Return a (sequence, next number) pair for each file sequence number that the reviewer entered."""
+        """Return the next file sequence numbers that the reviewer entered, as (`NumberSequence`, number) pairs."""
         return [(sequence, self.cleaned_data[name]) for name, sequence in self._sequences.items()]

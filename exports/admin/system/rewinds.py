@@ -23,7 +23,10 @@ from exports.queries.rewinds import find_open_rewind
 from exports.states import Status
 
 MAX_ITEMS = 100
-"""The maximum number of undecided items that the rewind review shows or saves at a time."""
+"""The maximum number of items that the review page for a database rewind shows or saves at once.
+
+Each item is an export or a missed scheduled run that awaits a user's decision.
+"""
 
 
 def may_review(request: HttpRequest) -> bool:
@@ -33,9 +36,9 @@ def may_review(request: HttpRequest) -> bool:
 
 
 def list_open_rewind(request: HttpRequest, _scope: TenantScope) -> Iterator[AttentionItem]:
-    """Yield a "Needs attention" item if a database rewind awaits review.
+    """Yield a "Needs attention" item if a database rewind (such as a restore from backup) awaits review.
 
-    Users who may not review the rewind get no item, but still see the banner that reports that exports are frozen.
+    Only users with permission to review it get the item. Other users still see the banner about frozen exports.
     """
     rewind = find_open_rewind()
     if rewind is not None and may_review(request):
@@ -52,17 +55,20 @@ class RewindReviewView(ConsoleView):
     title = gettext_lazy("Database rewind")
 
     def has_permission(self) -> bool:
-        """Require an administrator of all tenants."""
+        """Return whether the user may review a rewind, which requires `change_hold` and access to all tenants."""
         return may_review(self.request)
 
     @cached_property
     def review(self) -> Review | None:
-        """The `Review` of the database rewind that awaits review, or None if there is no such rewind."""
+        """The pending review of a database rewind, or None if no rewind needs a review."""
         rewind = find_open_rewind()
         return Review(rewind) if rewind else None
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the rewind review and its forms to the context. A bound form in `kwargs` takes precedence."""
+        """Add the review of the database rewind to the context, together with its forms.
+
+        If `kwargs` contains a submitted form, that form is used instead of the blank one.
+        """
         review = self.review
         if review is None:
             return super().get_context_data(**kwargs)
@@ -77,7 +83,10 @@ class RewindReviewView(ConsoleView):
         return super().get_context_data(**context | kwargs)
 
     def post(self, request: HttpRequest) -> HttpResponse:
-        """Perform the submitted review action. Change nothing if the form belongs to an earlier database rewind."""
+        """Handle the form for one step in the review of a database rewind.
+
+        If the form belongs to an earlier rewind, nothing is changed.
+        """
         review = self.review
         if review is None or request.POST.get("rewind") != str(review.rewind.pk):
             messages.error(request, _("That review has ended or was superseded. Nothing was changed."))

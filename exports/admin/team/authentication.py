@@ -25,16 +25,22 @@ SIGNED_IN_AT: Final = "signed_in_at"
 USED_AT: Final = "used_at"
 """The session key that holds the time of the user's last activity, as a Unix timestamp."""
 ACTIVITY_INTERVAL_SECONDS: Final = 60
-"""The minimum interval between updates of a user's activity time. Each update writes the session."""
+"""The minimum interval between updates of a user's last-activity time.
+
+Updates are limited because each one saves the session.
+"""
 SIGNUP_GRACE_SECONDS: Final = 300
-"""The period after sign-up in which a user can set up a second factor without entering the password again."""
+"""How long after sign-up a user can set up a second factor without entering the password again."""
 
 
 def has_second_factor(user: AbstractBaseUser | AnonymousUser) -> bool:
-    """Return whether the user meets the second factor requirement.
+    """Return whether the user meets the two-factor authentication requirement.
 
-    The user must have set up an authenticator app or a passkey, unless the requirement is turned off. There is no need
-    to check that this session used the second factor, because sign-in always requires it once it is set up.
+    If the installation does not require a second factor, every user meets it. Otherwise, the user must
+    have set up an authenticator app or a passkey.
+
+    There is no need to check the current session. Once a user has a second factor, every sign-in
+    requires it.
     """
     if not get_settings().second_factor:
         return True
@@ -86,17 +92,19 @@ class AccountAdapter(LockoutAdapter):
     def get_reauthentication_methods(self, user: AbstractBaseUser | AnonymousUser) -> list[dict[str, Any]]:
         """Return the methods with which a user can reauthenticate.
 
-        Users with a second factor cannot use their password, because a browser may autofill it.
+        A user who has a second factor must use it. The password alone is not accepted, because a browser may autofill
+        it.
         """
         methods = super().get_reauthentication_methods(user)
         return [method for method in methods if method["id"] != "reauthenticate"] or methods
 
 
 def limit_sessions(get_response: Callable[[HttpRequest], HttpResponse]) -> Callable[[HttpRequest], HttpResponse]:
-    """Return middleware that ends a session EXPORT_SESSION_SECONDS after sign-in.
+    """Return middleware that ends a user's session EXPORT_SESSION_SECONDS after sign-in.
 
-    Django also expires a session EXPORT_IDLE_SECONDS after it was last saved (SESSION_COOKIE_AGE), so the middleware
-    saves the session on user activity. Automatic page refreshes do not count as activity.
+    Sessions also have an idle timeout, EXPORT_IDLE_SECONDS, which is used as Django's SESSION_COOKIE_AGE. Django
+    measures this timeout from the last time the session was saved. The middleware therefore saves the session
+    when the user is active. Automatic page refreshes do not count as activity.
     """
 
     def middleware(request: HttpRequest) -> HttpResponse:

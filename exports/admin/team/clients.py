@@ -81,7 +81,7 @@ class BaseClientView(ConsoleFormView):
 
     @cached_property
     def client(self) -> Client:
-        """The client identified by the URL."""
+        """The API client whose ID is in the URL."""
         clients = tenant_scope(self.request).narrow(Client.objects.all(), "tenants").distinct()
         return get_object_or_404(clients, id=self.kwargs["client_id"])
 
@@ -143,7 +143,10 @@ class ClientView(BaseClientView):
         return super().get_form_kwargs() | {"request": self.request, "instance": self.client}
 
     def get_form(self, form_class: type[forms.BaseForm] | None = None) -> forms.BaseForm:
-        """Return the form, with a warning that giving the API client more access revokes its existing tokens."""
+        """Return the form for editing an API client.
+
+        The form warns that adding a scope or a tenant revokes the client's existing tokens.
+        """
         form: forms.BaseForm = super().get_form(form_class)
         form.fields["scopes"].help_text = _("Adding a scope or a tenant revokes the client's existing tokens.")
         return form
@@ -159,7 +162,7 @@ class ClientView(BaseClientView):
         )
 
     def form_valid(self, form: ClientForm) -> HttpResponse:
-        """Save the API client. The changes apply from the client's next request."""
+        """Save the API client. The changes take effect on the client's next request."""
         tenants = form.cleaned_data["tenants"]
         with transaction.atomic():
             for tenant in self.client.tenants.exclude(id__in=tenants):
@@ -208,8 +211,8 @@ class TokenForm(ActionForm):
 class IssueTokenView(BaseClientView):
     """The page that issues an API token and shows it once.
 
-    Only an approver can issue a token that may replace exports. Every replacement made with that token is attributed to
-    that approver.
+    Only an approver can issue a token that has permission to replace exports. Replacements created with
+    that token are attributed to the approver who issued it.
     """
 
     form_class = TokenForm
@@ -217,7 +220,10 @@ class IssueTokenView(BaseClientView):
     submit_label = gettext_lazy("Issue token")
 
     def has_permission(self) -> bool:
-        """Require the user to have all the access that the API client has, because the page shows a new API token."""
+        """Allow only users who have at least as much access as the API client.
+
+        The page shows a new API token, which carries all of the client's access.
+        """
         return super().has_permission() and may_change(self.request, self.client)
 
     def get_form(self, form_class: type[forms.BaseForm] | None = None) -> forms.BaseForm:
@@ -265,7 +271,10 @@ class IssueTokenView(BaseClientView):
 
 
 class RevokeTokenView(BaseClientView):
-    """The page that revokes an API token. An administrator of any of the client's tenants may use it."""
+    """The page that revokes an API client's token.
+
+    The user must be an administrator of at least one tenant that the client can access.
+    """
 
     form_class = forms.Form
     submit_label = gettext_lazy("Revoke token")

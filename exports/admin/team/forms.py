@@ -25,7 +25,7 @@ class RolesField(forms.ModelMultipleChoiceField):  # type: ignore[type-arg] # ge
 
 
 class AccessForm(forms.Form):
-    """The form for a user's roles, tenants and owner status."""
+    """The form that sets a user's roles and tenants, and whether the user is an owner (a superuser)."""
 
     def __init__(self, *args: Any, user: User, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -91,7 +91,7 @@ class EmailForm(forms.Form):
 
 
 class InvitationForm(AccessForm, EmailForm):
-    """The form for an invited colleague's email address and the access to be granted."""
+    """The form for inviting a colleague. It has fields for the email address and the access to grant."""
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

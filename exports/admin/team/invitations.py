@@ -29,9 +29,10 @@ logger = logging.getLogger(__name__)
 
 
 def find_invitations(scope: TenantScope) -> QuerySet[Invitation]:
-    """Return the pending invitations to any tenant in `scope`.
+    """Return the pending invitations to join any tenant in `scope`.
 
-    Each invitation's `visible_tenants` attribute lists its tenants that are in scope.
+    An invitation may also cover tenants outside `scope`. Each invitation therefore gets a
+    `visible_tenants` attribute, which omits those tenants.
     """
     pending = scope.narrow(Invitation.objects.filter(expires_at__gt=timezone.now()), "tenants").distinct()
     tenants = Prefetch("tenants", scope.narrow(Tenant.objects.all(), "id"), to_attr="visible_tenants")
@@ -83,7 +84,8 @@ class InviteView(ConsoleFormView):
 class InvitationView(ConsoleView):
     """The page of a pending invitation.
 
-    An administrator of any of the invitation's tenants can revoke it. Only the inviter can see the invitation link.
+    A user can revoke the invitation if they administer at least one of its tenants. Only the inviter can see the
+    invitation link.
     """
 
     permission_required = "exports.add_membership"

@@ -54,7 +54,7 @@ class TeamView(ConsoleView):
     title = gettext_lazy("Team")
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add one page of users and the invitations to the context."""
+        """Add the pending invitations and one page of users to the context."""
         scope = selected_scope(self.request)
         page = paginate(self.request, find_members(scope), Keyset(("username",), descending=False))
         return super().get_context_data(page=page, invitations=find_invitations(scope), **kwargs)
@@ -117,9 +117,9 @@ class MemberView(BaseMemberView):
 
 
 class RemoveMemberView(BaseMemberView):
-    """Removes a member from the current user's tenants.
+    """Removes a team member from the current user's tenants.
 
-    A member can be removed whatever their roles, but only an owner can remove another owner.
+    Members with any role can be removed, but only an owner can remove another owner.
     """
 
     permission_required = "exports.delete_membership"
@@ -128,7 +128,7 @@ class RemoveMemberView(BaseMemberView):
     is_dangerous = True
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add text to the context that explains the effect of removing the member."""
+        """Add a description of what removing the member will do to the template context."""
         names = ", ".join(membership.tenant.name for membership in self.member.memberships.all())
         effect = _("{} is removed from {}. An owner can undo this.").format(self.member, names)
         return super().get_context_data(effects=[effect], **kwargs)
@@ -150,7 +150,7 @@ class ChangeEmailView(BaseMemberView):
     extra_context = {"effects": [gettext_lazy("First verify that the owner of the address controls this account.")]}
 
     def get_initial(self) -> dict[str, Any]:
-        """Prefill the address to which the member's invitation was issued, if that address is still unconfirmed."""
+        """Prefill the email address from the member's invitation, unless that address has been confirmed."""
         unconfirmed = UnconfirmedAccount.objects.filter(user=self.member).first()
         return {"email": unconfirmed.invited_email} if unconfirmed else {}
 

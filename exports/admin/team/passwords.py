@@ -1,4 +1,7 @@
-"""Password reset, built on Django's views. A reset never signs the user in, so the second factor still applies."""
+"""The password reset pages, built on Django's views.
+
+A reset never signs the user in, so it cannot be used to bypass two-factor authentication.
+"""
 
 from django.contrib import messages
 from django.contrib.auth import views

@@ -1,4 +1,7 @@
-"""The two pages that create a user: first-run setup and accepting an invitation. Both require a signed link."""
+"""The two pages that create a user: the first-run setup page and the page for accepting an invitation.
+
+Both pages can be opened only through a signed link.
+"""
 
 import time
 from typing import Any

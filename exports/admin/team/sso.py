@@ -24,9 +24,9 @@ class SingleSignOnAdapter(DefaultSocialAccountAdapter):
     When an identity first signs in, it is linked to the user with the same email address. The provider must have
     verified the address.
 
-    django-allauth's SOCIALACCOUNT_EMAIL_AUTHENTICATION is not used, because any later identity with the same address
-    could take over the account. That setting would also remove the user's password, which is needed while the provider
-    is down.
+    django-allauth's SOCIALACCOUNT_EMAIL_AUTHENTICATION setting is not used, for two reasons. It would let any later
+    identity with the same address take over the account. It would also remove the user's password, which the user
+    needs when the provider is down.
     """
 
     def pre_social_login(self, request: HttpRequest, sociallogin: SocialLogin) -> None:

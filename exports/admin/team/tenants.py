@@ -26,7 +26,11 @@ from exports.queries.keyset import Keyset
 
 
 def make_self_approval_field() -> forms.BooleanField:
-    """Return the checkbox that lets users approve their own contracts and correct their own reconciliations."""
+    """Return the "Allow self-approval" checkbox for a tenant's settings.
+
+    With self-approval, users may approve a contract that they proposed. They may also correct the outcome
+    of an export that they reconciled themselves.
+    """
     return forms.BooleanField(
         label=gettext_lazy("Allow self-approval"),
         required=False,
@@ -78,7 +82,7 @@ class TenantFormView(ConsoleFormView):
         return [(_("Tenants"), reverse("admin:exports_tenant_changelist"))]
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Bind the form to the tenant."""
+        """Pass the tenant that is being edited, if any, to the form as `instance`."""
         return super().get_form_kwargs() | {"instance": self.instance}
 
     def form_valid(self, form: TenantForm) -> HttpResponse:
@@ -105,7 +109,7 @@ class TenantAdmin(ConsoleAdmin):
         return [(_("Add a tenant"), reverse("admin:tenant_new"))] if request.user.has_perm("exports.add_tenant") else []
 
     def links(self, request: HttpRequest, obj: Tenant) -> list[tuple[str, str]]:
-        """Return the links for listing a tenant's exports, pausing or resuming the tenant, and editing the tenant."""
+        """Return the links for listing a tenant's exports, pausing or resuming the tenant, and editing it."""
         links = [
             *export_list_links(request, tenant=obj.slug),
             *hold_links(request, tenant_id=obj.id, destination_id=None),

@@ -12,7 +12,7 @@ from exports.delivery.verdicts.facts import ExpectedFile
 
 
 def render_control_file(content: ControlContent, data: ExpectedFile) -> bytes:
-    """Return the content of a control file for the data file."""
+    """Return the content of a control file that accompanies the data file `data`."""
     match content:
         case ControlContent.EMPTY:
             return b""

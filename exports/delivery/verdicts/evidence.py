@@ -1,7 +1,8 @@
-"""Evidence records about a delivery: what the attempt observed, later checks and partner responses (invariant I6).
+"""The types of delivery evidence (invariant I6).
 
-Each record is stored as JSON in a `DeliveryEvidence` event. Adding a record never changes the export's status. The
-outcome is derived from all the records together.
+Evidence comes from an export attempt's own observations, from later checks, and from the partner's
+responses. Each record is stored as JSON in a `DeliveryEvidence` event. Adding a record never changes the
+export's status. The outcome is derived from all the records together.
 """
 
 from datetime import datetime
@@ -14,16 +15,19 @@ from pydantic import BaseModel, BeforeValidator, ConfigDict, Field, TypeAdapter,
 from exports.printable import make_printable
 
 MAX_DETAIL_LENGTH: Final = 65_536
-"""The maximum length of a stored evidence record that is parsed. Valid records are much shorter."""
+"""The maximum length of a stored delivery evidence record. Longer records are not parsed.
+
+Valid records are much shorter.
+"""
 
 Text = Annotated[str, BeforeValidator(make_printable)]
 """A string type for untrusted text. Values are truncated and escaped during validation."""
 
 
 class Found(StrEnum):
-    """The result of checking whether a remote file exists.
+    """The result of checking whether a file exists on the partner's server.
 
-    `HIDDEN` means that the server or the contract forbids the check.
+    `HIDDEN` means that the check is not allowed, either by the server or by the contract.
     """
 
     ABSENT = "absent"
@@ -33,7 +37,7 @@ class Found(StrEnum):
 
 
 class Reply(StrEnum):
-    """The result of an SFTP request. `NOT_SENT` means that the request to publish the file was never made."""
+    """The result of an SFTP request to publish a file. `NOT_SENT` means that no request was made."""
 
     ACCEPTED = "accepted"
     REFUSED = "refused"
@@ -54,10 +58,12 @@ class NotPublishedReason(StrEnum):
 
 
 class Binding(StrEnum):
-    """Identifies the delivery that a partner's acknowledgment or rejection refers to.
+    """Which delivery a partner's acknowledgment or rejection refers to.
 
-    `ATTEMPT` is the current attempt's delivery, and `ORIGINAL` is that of the export being replaced. `KEY` means any
-    delivery with the same file name.
+    Attributes:
+        ATTEMPT: The delivery made by the current export attempt.
+        ORIGINAL: The delivery made by the original export, which the current export replaces.
+        KEY: Any delivery that has the same file name.
     """
 
     ATTEMPT = "attempt"
@@ -66,7 +72,7 @@ class Binding(StrEnum):
 
 
 class EvidenceRecord(BaseModel):
-    """The immutable base class of evidence records and their parts."""
+    """The immutable base class for records of delivery evidence, and for the objects nested in those records."""
 
     model_config = ConfigDict(frozen=True, extra="forbid")
 
@@ -90,10 +96,12 @@ class ServerResponse(EvidenceRecord):
 
 
 class FileToPublish(EvidenceRecord):
-    """The part of an evidence record that describes one file just before the file is published.
+    """Delivery evidence about one file, recorded just before the file is published.
 
-    `before` is the stat result of the final name before publishing. `temporary` is empty if the file is written
-    directly under its final name.
+    Attributes:
+        temporary: The file's temporary name, or an empty string if the file is written directly.
+        final: The file's final name.
+        before: The stat result for the final name before publishing.
     """
 
     temporary: Text
@@ -102,9 +110,10 @@ class FileToPublish(EvidenceRecord):
 
 
 class PublishedFile(EvidenceRecord):
-    """The result of publishing one file.
+    """The result of the request that renames an uploaded file to its final file name.
 
-    It contains the server's response, and the stat results of the temporary and final names afterwards.
+    Besides the server's response, it records two checks made afterwards. `after` shows whether the file was
+    found under its final name, and `temporary` shows whether it was found under its temporary name.
     """
 
     final: Text
@@ -120,25 +129,28 @@ class AboutToPublish(EvidenceRecord):
     files: tuple[FileToPublish, ...]
     directly: bool = False
     host_key: Text = ""
-    """The type and fingerprint of the server's host key, from the connection that is used to publish the files."""
+    """The type and fingerprint of the SSH host key that the server presented during this delivery."""
     existing_responses: dict[str, StatResult] = Field(default_factory=dict)
-    """The acknowledgment and rejection files that existed before publishing, keyed by path.
+    """The acknowledgment and rejection files that were already on the server before this delivery, keyed by path.
 
-    They refer to an earlier delivery.
+    These files are the partner's responses to an earlier delivery.
     """
 
 
 class Published(EvidenceRecord):
-    """An evidence record with the results of the SFTP requests that publish a delivery's files.
+    """An evidence record that stores the server's responses to publishing a delivery's files.
 
-    `seconds` is the time from the first request to the last check of the files.
+    `seconds` is the time from the first SFTP request to the last check of the files.
     """
 
     kind: Literal["published"] = "published"
     files: tuple[PublishedFile, ...]
     seconds: float = 0.0
     collected_as: str | None = None
-    """The data file's temporary name, if the partner collected the file before it was renamed."""
+    """The temporary name that the data file had when the partner downloaded it.
+
+    This is None unless the partner downloaded and removed the file before the worker could rename it.
+    """
 
 
 class NotPublished(EvidenceRecord):
@@ -158,16 +170,16 @@ class Interrupted(EvidenceRecord):
 
 
 class HistoryLost(EvidenceRecord):
-    """An evidence record stating that the database may have lost transactions during the delivery.
+    """Evidence that the database may have lost committed transactions during this delivery.
 
-    The file may therefore have been published even if no other record shows that.
+    The file may have been published even if the database has no record of it.
     """
 
     kind: Literal["history_lost"] = "history_lost"
 
 
 class LaterCheck(EvidenceRecord):
-    """An evidence record of which files were found on the partner's server after the attempt had ended."""
+    """An evidence record that shows which files were on the partner's server after an attempt had ended."""
 
     kind: Literal["later_check"] = "later_check"
     files: dict[str, StatResult]
@@ -175,9 +187,10 @@ class LaterCheck(EvidenceRecord):
 
 
 class Fenced(EvidenceRecord):
-    """An evidence record stating that a later export has begun to fence this attempt (prevent it from publishing).
+    """Evidence that a later export has started fencing an earlier export's attempt.
 
-    From then on, changes on the partner's server may have been caused by the later export.
+    Fencing prevents that attempt from publishing its file. Once fencing has started, any change on the
+    partner's server may have been caused by the later export.
     """
 
     kind: Literal["fenced"] = "fenced"
@@ -204,7 +217,7 @@ class ManualRecord(EvidenceRecord):
 
 
 class PartnerStatement(ManualRecord):
-    """An evidence record of the partner's statement on whether a file arrived.
+    """Delivery evidence that records what the partner said about whether a file arrived.
 
     `lacks_control_files` means that the data file arrived without its control files.
     """
@@ -217,16 +230,20 @@ class PartnerStatement(ManualRecord):
 
 
 class AccessRevoked(ManualRecord):
-    """An evidence record stating that the SFTP credential used by a delivery attempt was revoked.
+    """An evidence record stating that the SFTP credential of a delivery attempt was revoked.
 
-    Even if that attempt's worker was only stalled and later resumes, it can no longer publish the file.
+    The attempt's worker might be stalled rather than dead. If the worker resumes, it cannot publish the file
+    without the credential.
     """
 
     kind: Literal["access_revoked"] = "access_revoked"
 
 
 class Document(ManualRecord):
-    """An evidence record that cites a ticket or document. By itself, it does not prove the delivery's outcome."""
+    """An evidence record that refers to a ticket or document.
+
+    Such a record alone does not prove whether the file was delivered.
+    """
 
     kind: Literal["document"] = "document"
 

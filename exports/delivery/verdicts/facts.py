@@ -1,4 +1,7 @@
-"""Reduces the evidence of a delivery to a finite set of facts, which are the input of the proof rules."""
+"""Summarizes the evidence records of a delivery as a fixed set of facts about each file.
+
+The rules in `proof_rules` use these facts to decide whether the file was delivered.
+"""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
@@ -23,9 +26,10 @@ from exports.delivery.verdicts.evidence import (
 )
 
 MAX_CHECK_DELAY_SECONDS: Final = 3_600.0
-"""A published file that is found missing within this many seconds counts as collected by the partner.
+"""The maximum delay between publishing a file and checking for it on the partner's server.
 
-A file that is first found missing later than this may have been removed by a clean-up job instead.
+If the file is gone within this time, the partner can be assumed to have collected it. After a longer
+delay, a clean-up job on the server may have removed the file instead.
 """
 
 
@@ -37,16 +41,16 @@ class ExpectedFile:
     size: int
     sha256: str
     rows: int | None = field(default=None, compare=False)
-    """The number of rows in the data file. It is loaded only if a control file includes the row count."""
+    """The number of rows in the data file. This number is loaded only if a control file includes it."""
 
 
 @dataclass(frozen=True)
 class Case:
-    """The data from which the outcome of one attempt's delivery is determined.
+    """The data that determines the outcome of one attempt's delivery.
 
     Attributes:
         files: The data file, then its control files.
-        evidence: The attempt's records, oldest first.
+        evidence: The attempt's evidence records, oldest first.
         original: For a replacement, the file of the original export.
         original_acknowledged: Whether the partner acknowledged the original export's file.
         may_overwrite: Whether the partner has agreed to an overwrite.
@@ -59,20 +63,24 @@ class Case:
     original_acknowledged: bool = False
     may_overwrite: bool = False
     namesakes: tuple[ExpectedFile, ...] = ()
-    """The other files sent under the same name: by any export if the contract reuses names, or by a replacement."""
+    """The files that other exports sent under the same name as this export's file.
+
+    If the contract reuses file names, these files can come from any export. Otherwise, they can come only from a
+    replacement export.
+    """
 
     @property
     def is_fenced(self) -> bool:
-        """Whether a later export has begun to prevent this attempt from publishing its files."""
+        """Whether a later export has started fencing this attempt. Fencing keeps an attempt from publishing files."""
         return any(isinstance(record, Fenced) for record in self.evidence)
 
     def with_evidence(self, record: Evidence) -> Self:
-        """Return a copy of the case with one more evidence record."""
+        """Return a copy of this `Case` with one more delivery evidence record."""
         return replace(self, evidence=(*self.evidence, record))
 
 
 class Before(StrEnum):
-    """What was found on the server under a file's final name before publishing."""
+    """What the server held at a file's final path before the file was published."""
 
     FREE = "free"
     OTHER_FILE = "other_file"
@@ -80,9 +88,9 @@ class Before(StrEnum):
 
 
 class After(StrEnum):
-    """What was found on the server under a file's final name after publishing.
+    """What was found at a file's final path on the server after the worker tried to publish the file.
 
-    `AS_BEFORE` means that the server still has the same file that was there before publishing.
+    `AS_BEFORE` means that an older file is still at that path, unchanged.
     """
 
     OURS_BY_CONTENT = "ours_by_content"
@@ -95,7 +103,7 @@ class After(StrEnum):
 
 
 class Temporary(StrEnum):
-    """Whether an uploaded file still has its temporary name after the request to publish (rename) it."""
+    """Whether an uploaded file still exists under its temporary name after the rename request."""
 
     PRESENT = "present"
     GONE = "gone"
@@ -121,10 +129,10 @@ class Facts:
 
 
 def is_same_file(observed: StatResult, expected: ExpectedFile, *, size_identifies: bool) -> bool:
-    """Return whether a remote file is the expected file.
+    """Return whether the file observed on the server is the expected file.
 
-    Hashes are compared if the remote hash is known. Otherwise an equal size counts as a match, but only if
-    `size_identifies` is true.
+    If the observed file's hash is known, the hashes are compared. If not, the sizes are compared, but only when
+    `size_identifies` is true. In every other case, the result is False.
     """
     if observed.found is not Found.PRESENT or not observed.is_file:
         return False
@@ -134,7 +142,10 @@ def is_same_file(observed: StatResult, expected: ExpectedFile, *, size_identifie
 
 
 def read_facts(case: Case, expected: ExpectedFile) -> Facts:
-    """Derive the `Facts` about one file from a delivery's evidence. Any sequence of evidence records is accepted."""
+    """Summarize a delivery's evidence records as `Facts` about the expected file.
+
+    This function accepts any combination of records, in any order.
+    """
     evidence = list(_discount_after_fence(case))
     announced = [each for each in evidence if isinstance(each, AboutToPublish)]
     planned = [file for each in announced for file in each.files if file.final == expected.name]
@@ -167,7 +178,10 @@ def read_facts(case: Case, expected: ExpectedFile) -> Facts:
 
 
 def _may_be_from_replacement(case: Case, after: After) -> bool:
-    """Return whether a remote file that matches this attempt's file could have come from a replacement export."""
+    """Return whether the file found on the server could have come from a replacement export.
+
+    The file appears to belong to this attempt, but a replacement's file may have the same size or content.
+    """
     if case.contract.has_reusable_name:
         return False
     data = case.files[0]
@@ -177,10 +191,11 @@ def _may_be_from_replacement(case: Case, after: After) -> bool:
 
 
 def _discount_after_fence(case: Case) -> Iterator[Evidence]:
-    """Yield an attempt's evidence records, omitting observations that a later export may have affected.
+    """Yield an export attempt's delivery evidence, but omit any observation that is unreliable because of fencing.
 
-    A later export fences this attempt by removing the attempt's temporary files. That export may also publish another
-    file under the same name.
+    Fencing means that a later export removes this attempt's temporary files. From then on, a missing temporary
+    file proves nothing. If file names are reusable, a file under the final name proves nothing either, because
+    the later export may have published it.
     """
     unknown = StatResult(found=Found.NO_RESPONSE)
     is_reusable = case.contract.has_reusable_name
@@ -196,9 +211,12 @@ def _discount_after_fence(case: Case) -> Iterator[Evidence]:
 
 
 def _read_reply(results: list[PublishedFile], *, requests: int) -> Reply:
-    """Combine the server's replies to a file's publish requests into one `Reply`.
+    """Combine the server's replies into one `Reply`.
 
-    If no request was accepted and any response was lost, the result is `NO_RESPONSE`, even if a retry was refused.
+    There can be several replies, because a worker may retry the request that publishes a file.
+
+    If any request was accepted, the result is `ACCEPTED`. Otherwise, if any reply was lost, the result is
+    `NO_RESPONSE`, even if the server refused a retry.
     """
     replies = [each.response.reply for each in results]
     if Reply.ACCEPTED in replies:
@@ -220,10 +238,10 @@ def _find_later_checks(evidence: Sequence[Evidence], name: str) -> list[StatResu
 def _read_after(
     observed: list[StatResult], planned: list[FileToPublish], expected: ExpectedFile, *, may_be_partial: bool
 ) -> After:
-    """Return what was found under a file's final name after publishing, using the most conclusive observation.
+    """Determine which file, if any, had the final name on the server after publishing.
 
-    Once the expected file has been seen on the server, the file counts as delivered even if the partner later removes
-    it.
+    If there are several observations, the most conclusive one is used. If any observation shows the
+    expected file, the file counts as delivered, even if the partner later removes it.
     """
     before = planned[0].before if planned else None
     found = [_compare(each, before, expected, may_be_partial=may_be_partial) for each in observed]
@@ -255,16 +273,21 @@ def _compare(observed: StatResult, before: StatResult | None, expected: Expected
 
 
 def _is_unchanged(observed: StatResult, before: StatResult) -> bool:
-    """Return whether two stat results have the same size and, if both are hashed, the same hash."""
+    """Return whether two stat results describe the same file content.
+
+    The sizes must be equal. If both results include a hash, the hashes must be equal too.
+    """
     return observed.size == before.size and (
         None in (observed.sha256, before.sha256) or observed.sha256 == before.sha256
     )
 
 
 def _read_temporary(results: list[PublishedFile], *, is_direct_and_unsent: bool) -> Temporary:
-    """Return whether the temporary file still existed after publishing, as a `Temporary` value.
+    """Return whether the temporary file was still on the server after the worker tried to publish it.
 
-    A direct write to the final name has no temporary file. If such a write never began, the result is `PRESENT`.
+    Under some contracts, the worker uses no temporary file and writes directly to the final file name. If
+    the worker never started writing, return `Temporary.PRESENT`, as for a temporary file that was never
+    renamed.
     """
     if is_direct_and_unsent:
         return Temporary.PRESENT
@@ -273,9 +296,11 @@ def _read_temporary(results: list[PublishedFile], *, is_direct_and_unsent: bool)
 
 
 def find_acknowledgments(case: Case, binding: Binding) -> list[Acknowledged]:
-    """Return the partner's acknowledgments and rejections that have the given `Binding`.
+    """Return the partner's acknowledgments and rejections that refer to a particular delivery.
 
-    The list is empty if the contract defines neither acknowledgment files nor rejection files.
+    `binding` selects the delivery. For example, `Binding.ATTEMPT` selects the delivery made by the current
+    export attempt. The list is empty if the contract defines neither acknowledgment files nor rejection
+    files.
     """
     if not (case.contract.acknowledgment_name or case.contract.rejection_name):
         return []

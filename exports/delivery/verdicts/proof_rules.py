@@ -1,7 +1,8 @@
-"""The rules that derive a verdict from a delivery's evidence.
+"""The rules that derive a verdict from the evidence about a delivery.
 
-Each file's outcome is decided by the first rule that matches. A delivery is `Completed` only if all of its files
-arrived. The partner's acknowledgments and statements take precedence over the rules.
+The first matching rule determines the outcome of each file. A delivery is `Completed` only if all of
+its files arrived. If the partner has sent an acknowledgment or has stated whether the files arrived,
+that evidence takes precedence over the rules.
 """
 
 from collections.abc import Callable, Mapping
@@ -58,7 +59,10 @@ class Proof(StrEnum):
 
 
 class Evaluator(StrEnum):
-    """The process or user that evaluates a delivery's evidence. Not every evaluator may record every outcome."""
+    """The kind of process or user that evaluates the evidence about a delivery.
+
+    The outcomes that may be recorded depend on the evaluator.
+    """
 
     ATTEMPT = "attempt"
     RECOVERY = "recovery"
@@ -100,22 +104,28 @@ def _not_delivered(name: str, proof: Proof, reason: str, applies: Callable[[Fact
 def _is_invisible(facts: Facts) -> bool:
     """Return whether a published file could not be observed on the server.
 
-    Either the server hides the file, or the file was written directly under its final name and is now gone. In the
-    second case, the partner may have picked up the file as soon as the upload ended.
+    This is true in two cases:
+
+    - The server hides the file.
+    - The file was written directly under its final name, and is now gone. The partner may have picked it up as
+      soon as the upload ended.
     """
     return facts.after is After.HIDDEN or (facts.directly and facts.after is After.GONE)
 
 
 def _is_missing_under_both_names(facts: Facts) -> bool:
-    """Return whether a file is missing under both its temporary and final names.
+    """Return whether a file is missing from the server under both its temporary name and its final name.
 
-    The result is true only if no other file had the final name before publishing.
+    The result can be True only if a check before publishing showed that no file had the final name.
     """
     return facts.before is Before.FREE and facts.after is After.GONE and facts.temporary is Temporary.GONE
 
 
 def _is_final_name_unchanged(facts: Facts) -> bool:
-    """Return whether a file's final name is still unused, or still belongs to the same file as before publishing."""
+    """Return whether the final file name is in the same state as before the attempt to publish.
+
+    Either the name was unused and is still unused, or it still belongs to the same file.
+    """
     free = facts.before is Before.FREE and facts.after is After.GONE
     return free or facts.after is After.AS_BEFORE
 
@@ -176,10 +186,13 @@ If no rule matches, the outcome is `OutcomeUnknown`.
 
 
 def is_unpublished(facts: Facts) -> bool:
-    """Return whether a file is still unpublished.
+    """Return whether the evidence shows that a file has not been published under its final file name.
 
-    Three conditions must be met. The server accepted no request to publish the file. The temporary file still exists.
-    The final name is still unused, or still belongs to the file that had it before publishing.
+    All three of these conditions must be met:
+
+    - The server accepted no request to publish the file.
+    - The temporary file still exists.
+    - Nothing has changed at the final file name: either there is still no file, or the old file is still there.
     """
     return (
         facts.reply is not Reply.ACCEPTED and facts.temporary is Temporary.PRESENT and _is_final_name_unchanged(facts)
@@ -199,9 +212,10 @@ def apply_rules(facts: Facts) -> Verdict:
 
 
 def evaluate(case: Case, evaluator: Evaluator) -> Verdict:
-    """Evaluate a delivery's evidence, and return the verdict.
+    """Decide from a delivery's evidence whether its files were delivered, and return the verdict.
 
-    If `evaluator` is not permitted to record that verdict, the outcome is `OutcomeUnknown` instead (invariant I6).
+    `evaluator` is the user or process that makes the decision, such as the recovery job. Each evaluator may
+    reach only certain conclusions. Any other conclusion is replaced with `OutcomeUnknown` (invariant I6).
     """
     verdict = _apply_partner_responses(case, evaluate_files(case))
     if _may_conclude(evaluator, verdict, case):
@@ -222,13 +236,21 @@ def evaluate_files(case: Case) -> Verdict:
 
 
 def find_missing_files(case: Case) -> list[ExpectedFile]:
-    """If a delivery's data file arrived, return the control files whose arrival is not proved."""
+    """Return the control files of a delivery that have no proof of arrival.
+
+    If the data file itself has no proof of arrival, return an empty list.
+    """
     arrived = [apply_rules(read_facts(case, file)).conclusion is Conclusion.COMPLETED for file in case.files]
     return [file for file, has_arrived in zip(case.files, arrived, strict=True) if arrived[0] and not has_arrived]
 
 
 def _explain_not_delivered(case: Case, verdict: Verdict) -> Verdict:
-    """Add the cause to a `NotDelivered` verdict: either a specific failure reason or the delivery's last error."""
+    """Return a verdict that explains why the file was not delivered.
+
+    If the evidence shows a specific obstacle, such as an existing file with the same name, return the
+    verdict for that obstacle. Otherwise, return the given `NotDelivered` verdict, with the delivery's last
+    error message appended to the explanation.
+    """
     obstacles = {each.reason for each in case.evidence if isinstance(each, NotPublished)}
     if NotPublishedReason.ORIGINAL_DELIVERED in obstacles:
         reason = gettext_noop("The original export had already delivered this file. Nothing was sent.")
@@ -243,7 +265,7 @@ def _explain_not_delivered(case: Case, verdict: Verdict) -> Verdict:
 def find_obstacle(case: Case, found: Mapping[str, StatResult]) -> NotPublishedReason | None:
     """Return the reason why the files must not be published, or None if publishing may proceed (invariant I8).
 
-    `found` shows what the server already has under each name that is about to be published.
+    `found` maps each final file name to the result of checking that name on the partner's server.
     """
     if case.original_acknowledged or any(each.accepted for each in find_acknowledgments(case, Binding.ORIGINAL)):
         return NotPublishedReason.ORIGINAL_DELIVERED
@@ -256,10 +278,10 @@ def find_obstacle(case: Case, found: Mapping[str, StatResult]) -> NotPublishedRe
 
 
 def _apply_partner_responses(case: Case, observed: Verdict) -> Verdict:
-    """Return the verdict on a delivery after considering the partner's acknowledgments and statements.
+    """Adjust a verdict to account for the partner's acknowledgment files and statements about receipt.
 
-    The partner's responses take precedence over `observed`, the verdict based on checking the server. Contradictory
-    evidence results in `OutcomeUnknown`.
+    `observed` is the verdict that resulted from checking the server. The partner's responses take
+    precedence over that verdict. If the evidence is contradictory, the result is `OutcomeUnknown`.
     """
     acknowledged = find_acknowledgments(case, Binding.ATTEMPT)
     statements = [each for each in case.evidence if isinstance(each, PartnerStatement)]
@@ -286,10 +308,12 @@ def _apply_partner_responses(case: Case, observed: Verdict) -> Verdict:
 
 
 def _evaluate_denial(case: Case, observed: Verdict) -> Verdict:
-    """Return the verdict after the partner has stated that no file arrived.
+    """Return the verdict on a delivery after the partner has stated that no file arrived.
 
-    The statement is accepted only if no evidence contradicts it and the SFTP credential used for the delivery has been
-    revoked.
+    The statement is accepted only if both of these conditions are met:
+
+    - No other evidence contradicts the statement.
+    - The delivery's SFTP credential has been revoked.
     """
     if observed.conclusion is Conclusion.COMPLETED:
         return replace(UNPROVEN, reason=f"The partner says that it has no file, but: {observed.reason}")
@@ -303,9 +327,10 @@ def _evaluate_denial(case: Case, observed: Verdict) -> Verdict:
 
 
 def _identifies(case: Case, statement: PartnerStatement) -> bool:
-    """Return whether a partner's statement unambiguously describes this attempt's file.
+    """Return whether the partner's statement clearly refers to the file from this export attempt.
 
-    The statement is ambiguous if its size or hash also matches another file that was sent under the same name.
+    The size or hash in the statement must match this file. It must not also match another file that was
+    sent under the same name.
     """
     described = StatResult(found=Found.PRESENT, size=statement.size, sha256=statement.sha256)
     agreed = case.contract.size_identifies
@@ -315,10 +340,12 @@ def _identifies(case: Case, statement: PartnerStatement) -> bool:
 
 
 def _may_conclude(evaluator: Evaluator, verdict: Verdict, case: Case) -> bool:
-    """Return whether `evaluator` is allowed to record this verdict as the outcome of a delivery.
+    """Return whether `evaluator` is allowed to record `verdict` as the outcome of a delivery.
 
-    Recovery may not base an outcome on a server's refusal or a partner's statement. The partner poll may record only
-    `Completed`, and only if the contract sets `acknowledgment_completes`.
+    The recovery job must not rely on a server's refusal or on a partner's statement.
+
+    The job that polls for acknowledgments can record only `Completed`, and only if the contract sets
+    `acknowledgment_completes`.
     """
     completed = verdict.conclusion is Conclusion.COMPLETED
     match evaluator:

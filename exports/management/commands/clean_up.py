@@ -4,7 +4,7 @@ from exports.periodic import PeriodicCommand
 
 
 class Command(PeriodicCommand):
-    """Delete abandoned files from this host's spool directory, and stale heartbeats and progress records."""
+    """Delete stale heartbeats, stale progress records, and abandoned files in this host's spool directory."""
 
     help = __doc__ or ""
     job_name = "exports.clean_up"

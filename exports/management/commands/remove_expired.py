@@ -4,7 +4,7 @@ from exports.periodic import PeriodicCommand
 
 
 class Command(PeriodicCommand):
-    """Delete expired disclosure lists and delivery evidence, and obsolete rows of internal tables."""
+    """Delete expired disclosure lists, expired delivery evidence, and obsolete rows in internal tables."""
 
     help = __doc__ or ""
     job_name = "retention"

@@ -10,7 +10,10 @@ from exports.conf import get_settings
 
 
 class Command(BaseCommand):
-    """Prints the setup link. Safe to run at every start: standard output is empty once a user exists."""
+    """Prints the link to the first-run setup page.
+
+    The command is safe to run at every startup. Once a user exists, it prints nothing to standard output.
+    """
 
     help = "Print a one-time link that creates the first user and tenant. The link is valid for 24 hours."
 

@@ -4,7 +4,7 @@ from exports.periodic import PeriodicCommand
 
 
 class Command(PeriodicCommand):
-    """Queue a new broker message for each export that has been waiting too long for a worker."""
+    """Send a new wake-up message for each export that has been waiting too long for a worker."""
 
     help = __doc__ or ""
     job_name = "exports.sweep"

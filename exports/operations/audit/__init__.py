@@ -1,7 +1,8 @@
 """Check the invariants against a live database, without writing to it.
 
-Each file in sql/ is one audit rule: a SELECT statement with a header comment that names an invariant. Each returned row
-is a finding: either a violation of the invariant, or a notice about an anomaly that has a recorded explanation.
+Each file in sql/ is one audit rule. It contains a SELECT statement, and its header comment names an invariant.
+Each row that the statement returns is a finding. A finding is either a violation of the invariant or an informational
+notice. A notice reports an anomaly that has a recorded explanation.
 """
 
 import re
@@ -17,7 +18,7 @@ HEADER = re.compile(r"Invariant:\s+(?P<invariant>I\d+)\s+(?P<kind>Violation|Noti
 RULE_TIMEOUT_SECONDS = 600
 """The statement timeout for each audit rule. It is long because a rule scans whole tables."""
 FETCH_SIZE = 1000
-"""Findings are streamed in batches of this size to limit memory use."""
+"""The number of audit findings to fetch at a time. Fetching in batches limits memory use."""
 
 
 @dataclass(frozen=True, slots=True)

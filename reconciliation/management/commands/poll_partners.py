@@ -11,5 +11,5 @@ class Command(PeriodicCommand):
     job_name = "poll_partners"
 
     def run_job(self, _job: PeriodicJob) -> object:
-        """Poll the partners one after another instead of queuing a task for each."""
+        """Poll each partner that is due, one after another, instead of queuing a task for each."""
         return polling.poll_due_destinations()

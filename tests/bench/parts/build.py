@@ -1,4 +1,8 @@
-r"""Compares a build with psql's \copy of the same query, and measures the build's memory and formatting cost."""
+r"""Benchmarks the building of export files.
+
+The speed is compared with that of psql's \copy for the same query. Memory use and the cost of formatting
+values are also measured.
+"""
 
 import time
 from collections.abc import Iterator, Sequence

@@ -1,4 +1,7 @@
-"""Measures how quickly a cancellation request gets a response under load, and stops a blocked file build."""
+"""Benchmarks for canceling an export.
+
+They measure the response time under load, and the time to stop a file build that is blocked.
+"""
 
 import time
 from collections.abc import Iterator
@@ -28,7 +31,10 @@ SECONDS_TO_STOP = """
 
 
 def run(bench: Bench) -> Iterator[Figure]:
-    """Benchmark how quickly a canceled export stops and how quickly the API responds. Yield the 99th percentiles."""
+    """Benchmark cancellation requests.
+
+    Yield the 99th percentile of the time to stop a running export, then that of the API's response time.
+    """
     with run_partner() as partner, deployment.run_dispatcher(bench), deployment.run_workers(bench, 1):
         destination = create_destination(partner)
         with deployment.run_web(bench, destination.tenant) as api:

@@ -31,11 +31,11 @@ from tests.support.roles import RoleClient, role, run_as
 
 MAX_P95_MS = 300.0
 MIN_ERROR_STATUS = 400
-"""The lowest HTTP error status. The benchmark does not repeat requests to a page that returns an error."""
+"""The lowest HTTP error status. If a page returns an error, the benchmark does not request it again."""
 SAMPLES = 20
-"""The number of requests per page and user."""
+"""How many times the benchmark requests each page as each user."""
 SIZE_FACTOR = 2
-"""The console benchmark multiplies the `--jobs` option by this factor to get its number of exports."""
+"""The number of exports in the console benchmark, as a multiple of the `--jobs` option."""
 TENANTS = 20
 SECONDARY_INDEXES = """
     SELECT 'DROP INDEX ' || indexrelid::regclass, pg_get_indexdef(indexrelid)
@@ -46,7 +46,7 @@ HISTORY = Path(__file__).with_name("history.sql")
 USERS = {"a superuser": None, "medium tenant": "tenant-7", "dormant tenant": "tenant-20"}
 """Maps each benchmark user to a tenant slug, or to None for the superuser.
 
-These users were chosen because their query plans differ the most.
+The benchmark signs in as each of these users, because the query plans for their pages differ the most.
 """
 
 
@@ -63,8 +63,8 @@ class PageTiming:
 def run(bench: Bench) -> Iterator[Figure]:
     """Benchmark the console pages, and count the queries that scan a whole table.
 
-    Each page is requested by several users. The 95th percentile of the response times is calculated for each user, and
-    the highest is reported.
+    Several users request each page. The reported time is the 95th percentile for the user with the slowest
+    responses.
     """
     admin.autodiscover()  # the console is not loaded in a worker process
     jobs = SIZE_FACTOR * bench.sizes.finished_jobs
@@ -120,10 +120,10 @@ def _measure_as_user(alias: str, slug: str | None) -> list[PageTiming]:
 
 
 def _measure_pages(web_client: RoleClient, pages: list[Page], times: int) -> Iterator[PageTiming]:
-    """Measure the queries and response times of each page.
+    """Measure the database queries and response times of each page.
 
-    A page that is reached through a form takes two steps: submitting the form and loading the page. The time of the
-    slower step is recorded.
+    Some pages take two requests: one to submit a form, and one to load the resulting page. For those pages, only
+    the slower request is recorded.
     """
     for page in pages:
         path = resolve_url(web_client, page)
@@ -183,7 +183,7 @@ def fill(owner: psycopg.Connection, jobs: int) -> None:
 
 @contextmanager
 def _defer_indexes(owner: psycopg.Connection) -> Iterator[None]:
-    """Drop secondary indexes during a bulk load, because building them afterwards is faster."""
+    """Drop the secondary indexes, and recreate them after the `with` block. This speeds up a bulk load."""
     owner.execute("SET maintenance_work_mem = '512MB'")
     indexes = owner.execute(SECONDARY_INDEXES).fetchall()
     for drop, _create in indexes:

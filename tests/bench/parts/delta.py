@@ -1,6 +1,7 @@
 """Benchmarks delta files, which contain only changed contacts.
 
-Compares a delta of 1% of the contacts with a full file, and checks that successive deltas do not get slower.
+One benchmark compares a full file with a delta in which 1% of the contacts have changed. Another checks that
+a series of deltas does not get slower over time.
 """
 
 import uuid
@@ -18,9 +19,9 @@ from tests.support.sftp.partner import TestPartner
 
 DELTAS = 100
 DELTAS_PER_VACUUM = 20
-"""The number of delta exports between two VACUUM runs.
+"""The number of delta exports that the benchmark runs before each VACUUM.
 
-This imitates autovacuum, which by default runs once a fifth of the rows are dead.
+This imitates autovacuum, whose default threshold is reached when a fifth of the rows are dead.
 """
 MAX_RATIO_TO_FULL = 3.0
 MAX_GROWTH = 1.3
@@ -30,10 +31,12 @@ CHANGE_ONE_PERCENT = "UPDATE contacts SET originals[2] = %s WHERE tenant_id = %s
 
 
 def run(bench: Bench) -> Iterator[Figure]:
-    """Benchmark building delta files, including the time to compact their baseline.
+    """Benchmark building delta files. The times include compacting the delta baseline.
 
-    The small data set is used to time a long series of deltas. The large data set is used to compare a delta with a
-    full file.
+    There are two measurements:
+
+    - On the small data set: whether builds get slower over a long series of deltas.
+    - On the large data set: how the time for a delta compares with the time for a full file.
     """
     with run_partner() as partner, deployment.run_workers(bench, 1), deployment.run_dispatcher(bench):
         count = bench.sizes.small_contacts

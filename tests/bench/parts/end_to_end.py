@@ -23,14 +23,18 @@ DURATION = """
     SELECT extract(epoch FROM max(e.recorded_at) - least(min(e.recorded_at), min(o.published_at)))::float8
     FROM export_attempt_events e JOIN outbox o USING (job_id)
     WHERE job_id = ANY (%s)"""
-"""SQL that measures the seconds from the first export's dispatch to the last export event.
+"""SQL that returns the duration of a batch of exports, in seconds.
 
-Process startup is excluded, as it is for the plain Celery task that the benchmark compares with.
+The duration starts when the first wake-up message is published and ends when the last export event is
+recorded. It excludes process startup, as does the comparison benchmark of a plain Celery task.
 """
 
 
 def run(bench: Bench) -> Iterator[Figure]:
-    """Benchmark export throughput against a plain Celery task, and count SFTP connections per worker process."""
+    """Compare the throughput of exports with that of a plain Celery task.
+
+    Also count the SFTP connections that each worker process opens.
+    """
     tenant = TenantFactory.create(contacts=CONTACTS)
     with run_partner() as partner:
         destination = create_destination(partner, tenant)
@@ -55,9 +59,10 @@ def _time_exports(bench: Bench, destination: Destination) -> float:
 
 
 def _time_plain_tasks(bench: Bench, tenant: Tenant, partner: TestPartner) -> float:
-    """Return the seconds that a plain Celery task takes to upload the benchmark's files.
+    """Run the benchmark's uploads with a minimal Celery task, and return the duration in seconds.
 
-    The task uses as many processes and threads as the application does.
+    The task takes the place of the application. For a fair comparison, it runs with the same number of
+    processes and threads.
     """
     key = bench.directory / "plain_key"
     key.write_text(partner.secret.private_key)

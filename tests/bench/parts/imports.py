@@ -1,6 +1,7 @@
-"""Benchmarks for contact imports, the daily import and export, and contact search.
+"""Benchmarks for importing and searching contacts.
 
-Imports are compared with PostgreSQL's COPY. The daily import and export is compared with a plain script.
+Importing is compared with PostgreSQL's COPY. A typical daily run (an import and then an export) is compared
+with a plain script.
 """
 
 import hashlib
@@ -62,9 +63,10 @@ def _measure_first_import(bench: Bench, tenant: Tenant, worker: Executor) -> Fig
 
 
 def _measure_daily_job(bench: Bench, tenant: Tenant, worker: Executor) -> Iterator[Figure]:
-    """Benchmark a daily import and export against a plain script that delivers the same data.
+    """Benchmark the daily routine of importing contacts and exporting them.
 
-    The rounds alternate between two CRM files. The plain script runs only once because it is slow.
+    The application is compared with a plain script that delivers the same data. The application runs for
+    several rounds, alternating between two CRM files. The script is slow, so it runs only once.
     """
     imports = []
     jobs = []
@@ -90,7 +92,10 @@ def _measure_daily_job(bench: Bench, tenant: Tenant, worker: Executor) -> Iterat
 
 
 def _time_copy(bench: Bench, path: Path) -> float:
-    """Time a plain COPY into a table that is indexed by contact number, ID and email address."""
+    """Measure how long a plain COPY takes to load the contact file, for comparison with an import.
+
+    The target table has indexes on contact number, ID and email address.
+    """
     columns = ", ".join(f"{name} text" for name in HEADER)
     with bench.session() as admin, path.open("rb") as file:
         admin.execute("DROP SCHEMA IF EXISTS anchor CASCADE; CREATE SCHEMA anchor; SET search_path = anchor")

@@ -1,4 +1,4 @@
-"""Measures the time from an export's creation to its claim, on an idle system and under load."""
+"""Measures the time from creating an export until a worker claims it, both when idle and under load."""
 
 import time
 from collections.abc import Iterator
@@ -37,7 +37,10 @@ def run(bench: Bench) -> Iterator[Figure]:
 
 
 def _get_latencies(ids: list[UUID]) -> list[float]:
-    """Wait for the exports to complete, and return the milliseconds from each export's creation to its claim."""
+    """Wait for the exports to complete, and return their latencies in milliseconds.
+
+    The latency is the time from when an export is created until a worker claims it.
+    """
     wait_for_status(ids, Status.COMPLETED)
     claims = ExportAttemptEvent.objects.filter(job_id__in=ids, kind=EventKind.CLAIMED)
     times = claims.values_list("job__created_at", "recorded_at")

@@ -63,7 +63,7 @@ def get_overflow(tab: BrowserTab) -> int:
     return int(tab.page.evaluate("document.documentElement.scrollWidth - document.documentElement.clientWidth"))
 
 
-def test_main_pages_are_accessible_on_a_phone(
+def test_main_pages_pass_accessibility_checks_on_a_phone(
     open_tab: Callable[..., BrowserTab], owner: User, urls: dict[str, str]
 ) -> None:
     tab = open_tab(owner, viewport={"width": min(WIDTHS), "height": 800})

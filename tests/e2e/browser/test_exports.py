@@ -24,7 +24,9 @@ def get_url(job: ExportJob, action: str = "change") -> str:
     return f"{LIST}{job.id}/{action}/"
 
 
-def test_double_click_and_back_button_record_one_cancellation(operator: BrowserTab, destination: Destination) -> None:
+def test_submitting_the_form_repeatedly_records_only_one_cancellation(
+    operator: BrowserTab, destination: Destination
+) -> None:
     job = ExportFactory.create(destination=destination)
     page = operator.open(get_url(job, "cancel"))
     page.get_by_role("button", name="Cancel this export").dblclick()
@@ -40,7 +42,7 @@ def test_double_click_and_back_button_record_one_cancellation(operator: BrowserT
     assert CancellationRequest.objects.count() == 1
 
 
-def test_export_can_be_cancelled_with_keyboard_only(operator: BrowserTab, destination: Destination) -> None:
+def test_export_can_be_canceled_with_keyboard_only(operator: BrowserTab, destination: Destination) -> None:
     page = operator.open(get_url(ExportFactory.create(destination=destination)))
 
     for text in ("Cancel", "Cancel this export"):
@@ -111,7 +113,7 @@ def test_list_shows_fourteen_exports_without_scrolling(operator: BrowserTab, des
     assert last_row.evaluate("row => row.getBoundingClientRect().bottom") <= 800
 
 
-def test_live_update_reports_expired_session(operator: BrowserTab, destination: Destination) -> None:
+def test_export_list_shows_a_message_when_the_session_expires(operator: BrowserTab, destination: Destination) -> None:
     ExportFactory.create(destination=destination)
     page = operator.open(LIST)
 
@@ -120,7 +122,7 @@ def test_live_update_reports_expired_session(operator: BrowserTab, destination: 
     page.get_by_text("Signed out: reload the page").wait_for()
 
 
-def test_filtering_and_cancelling_work_without_javascript(
+def test_filtering_and_canceling_work_without_javascript(
     open_tab: Callable[..., BrowserTab], tenant: Tenant, destination: Destination
 ) -> None:
     olga = open_tab(UserFactory.create(tenants=[tenant], role="Export operators"), java_script_enabled=False)
@@ -143,7 +145,7 @@ def test_filtering_and_cancelling_work_without_javascript(
 
 
 @pytest.mark.parametrize("has_scripts", [True, False])
-def test_export_can_be_started_and_run_again(
+def test_user_can_start_an_export_and_run_it_again(
     open_tab: Callable[..., BrowserTab], tenant: Tenant, *, has_scripts: bool
 ) -> None:
     destination = DestinationFactory.create(approved=True, tenant=tenant)
@@ -210,7 +212,7 @@ def submit_cancellation(tab: BrowserTab, job: ExportJob) -> str:
         ("authorize.after", "Too late to stop: it was released for sending at", "Delivered.", Status.COMPLETED),
     ],
 )
-def test_cancellation_result_page_refreshes_until_the_export_ends(  # noqa: PLR0917 - fixtures and parameters
+def test_page_shows_the_final_export_status_automatically_after_a_cancellation_request(  # noqa: PLR0917 - fixtures and parameters
     open_tab: Callable[..., BrowserTab],
     recipient: Recipient,
     local_worker: LocalWorker,

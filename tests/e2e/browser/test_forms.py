@@ -1,4 +1,4 @@
-"""Notifications and bulk reconciliation in a browser, with and without JavaScript."""
+"""Browser tests for the notification and bulk reconciliation forms, with and without JavaScript."""
 
 from collections.abc import Callable
 from pathlib import Path
@@ -44,7 +44,7 @@ def test_user_can_subscribe_to_notifications_and_unsubscribe(
 
 
 @pytest.mark.parametrize("has_scripts", [True, False])
-def test_unknown_outcomes_are_reconciled_from_an_uploaded_partner_file_list(
+def test_user_can_reconcile_unknown_outcomes_from_an_uploaded_file_list(
     open_tab: Callable[..., BrowserTab], tenant: Tenant, tmp_path: Path, *, has_scripts: bool
 ) -> None:
     destination = DestinationFactory.create(approved=True, tenant=tenant)

@@ -148,7 +148,7 @@ DECISIONS = {"reconcile": (Status.OUTCOME_UNKNOWN, "Reconcile"), "correct": (Sta
 
 
 @pytest.mark.parametrize("action", DECISIONS)
-def test_outcome_decision_is_saved_after_user_must_reauthenticate(
+def test_outcome_form_is_saved_after_the_user_reauthenticates(
     anonymous: BrowserTab, rita: User, destination: Destination, settings: Any, action: str
 ) -> None:
     status, button = DECISIONS[action]

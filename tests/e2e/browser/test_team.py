@@ -1,4 +1,4 @@
-"""Creating the first user and inviting a second user in a browser."""
+"""Browser tests for creating the first user and inviting a second user."""
 
 from collections.abc import Callable
 

@@ -42,7 +42,8 @@ pytestmark = [
 SHORT_RUN_SEED = 39799
 """The random seed for the short version of the test.
 
-It produces a broker flush, two connection resets, a killed process, a frozen process and a clock jump.
+With this seed, the test injects these faults: an emptied broker, two connection resets, one killed process, one
+suspended process and a clock jump.
 """
 SEED = int(os.environ.get("EXPORT_TEST_SEED", "16"))
 COUNT = int(os.environ.get("EXPORT_TEST_EXPORTS", "100000"))

@@ -29,7 +29,7 @@ from tests.support.queries import get_export
 
 
 def respond_before_commit(patch: pytest.MonkeyPatch, _: Path) -> None:
-    """Make cancellations report success although their transaction rolls back."""
+    """Roll back the transaction of each cancellation, but still return a successful response."""
 
     @contextmanager
     def atomic(**_: Any) -> Iterator[None]:

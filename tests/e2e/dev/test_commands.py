@@ -1,4 +1,4 @@
-"""Tests of `manage.py devstack` and `manage.py demo`, started with an empty environment."""
+"""Tests that run `manage.py devstack` and `manage.py demo` in an empty environment."""
 
 import contextlib
 import hashlib
@@ -42,9 +42,7 @@ def test_devstack_writes_usable_env_file_and_stops_on_sigint(directory: Path) ->
     assert find_processes(directory) == []
 
 
-def test_management_commands_find_and_start_a_local_installation_using_its_env_file(
-    directory: Path, tmp_path: Path
-) -> None:
+def test_management_commands_can_start_and_use_a_local_installation(directory: Path, tmp_path: Path) -> None:
     plan = {
         "contacts_per_tenant": 0,
         "tenants": {"acme": "Acme"},
@@ -72,7 +70,7 @@ def test_management_commands_find_and_start_a_local_installation_using_its_env_f
             assert response.json()["results"] == []
 
 
-def test_devstack_interrupted_during_migration_leaves_no_processes(directory: Path) -> None:
+def test_interrupting_a_devstack_migration_leaves_no_processes(directory: Path) -> None:
     run = RunningCommand("manage.py", "devstack", directory)
     run.read_until("creating roles and tables")
     assert run.stop(signal.SIGINT) == 0, run.output
@@ -81,8 +79,11 @@ def test_devstack_interrupted_during_migration_leaves_no_processes(directory: Pa
 
 
 @pytest.mark.soak
-def test_demo_still_runs_after_following_the_first_change_tutorial(directory: Path, tmp_path: Path) -> None:
-    """The demo runs twice. Before the second run, the tutorial's changes are applied and port 8000 is occupied."""
+def test_demo_still_runs_with_the_changes_from_the_tutorial(directory: Path, tmp_path: Path) -> None:
+    """The demo runs twice: first unchanged, then with the code changes from the tutorial.
+
+    During the second run, port 8000 is already in use.
+    """
     run = RunningCommand("manage.py", "demo", directory, "--once")
     assert run.wait() == 0, run.output
     assert_every_outcome(run, directory)
@@ -127,7 +128,7 @@ def apply_first_change(project: Path) -> None:
         pytest.param(["contacts-k1.csv", ".contacts-k1.csv.part"], CONTENT, False, id="a part left behind"),
     ],
 )
-def test_demo_verification_accepts_only_a_folder_with_exactly_the_expected_file(
+def test_demo_verifies_that_exactly_the_expected_file_was_delivered(
     tmp_path: Path, names: list[str], content: bytes, *, is_as_intended: bool
 ) -> None:
     for name in names:
@@ -145,7 +146,7 @@ def test_demo_verification_accepts_only_a_folder_with_exactly_the_expected_file(
 
 
 @pytest.mark.soak
-def test_next_test_run_stops_orphaned_servers(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_pytest_stops_servers_left_over_from_a_killed_run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     test = tmp_path / "test_kill.py"
     test.write_text("import os\n\ndef test_kill():\n    os.kill(os.getpid(), 9)\n")
     options = ["-c", str(PROJECT / "pyproject.toml"), "-p", "no:cacheprovider"]
@@ -159,6 +160,6 @@ def test_next_test_run_stops_orphaned_servers(tmp_path: Path, monkeypatch: pytes
     assert list(tmp_path.glob("contact-exports-tests-*")) == []
 
 
-def test_first_change_tutorial_applies_to_the_current_code(tmp_path: Path) -> None:
+def test_tutorial_changes_can_be_applied_to_the_current_code(tmp_path: Path) -> None:
     apply_first_change(tmp_path)
     assert "birth_year" in (tmp_path / "config/dev/demo/run.py").read_text()

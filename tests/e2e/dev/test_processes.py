@@ -1,4 +1,7 @@
-"""The development stack records each process's PID before the process runs, and never stops unrelated processes."""
+"""Tests for how the development stack starts and stops processes.
+
+A process runs only after its PID has been saved. The stack never stops a process that it did not start.
+"""
 
 import json
 import signal
@@ -23,7 +26,7 @@ def sleeper() -> Iterator[subprocess.Popen[bytes]]:
 
 
 @pytest.mark.parametrize(("seconds_later", "stopped"), [(0, True), (5, False)])
-def test_stop_all_ignores_process_with_reused_pid(
+def test_stop_all_does_not_stop_another_process_with_the_same_pid(
     tmp_path: Path, sleeper: subprocess.Popen[bytes], seconds_later: int, *, stopped: bool
 ) -> None:
     started = processes._get_start_time(psutil.Process(sleeper.pid))
@@ -48,7 +51,7 @@ def test_process_does_not_run_if_its_pid_cannot_be_saved(tmp_path: Path, monkeyp
     assert not mark.exists()
 
 
-def test_process_does_not_run_if_its_parent_dies_before_saving_the_pid(tmp_path: Path) -> None:
+def test_child_does_not_run_if_parent_dies_before_recording_its_pid(tmp_path: Path) -> None:
     mark = tmp_path / "it ran"
     gate = subprocess.Popen([*processes._GATE, "/bin/touch", mark], stdin=subprocess.PIPE)
     gate.communicate(timeout=10)

@@ -1,6 +1,7 @@
-"""Stopping the embedded development servers leaves no process running and preserves their data.
+"""Tests for stopping the embedded development servers.
 
-The tests cover different system users and different kinds of shutdown.
+After the servers stop, no process may remain and their data must be intact. The tests cover different
+system users and different kinds of shutdown.
 """
 
 import os
@@ -84,7 +85,7 @@ def test_devstack_can_start_again_after_an_interrupted_startup(
     assert find_processes(directory) == []
 
 
-def test_second_devstack_in_same_directory_is_rejected(directory: Path) -> None:
+def test_two_devstacks_cannot_share_a_directory(directory: Path) -> None:
     with run_stack(directory):
         second = RunningCommand(*SERVERS, directory)
         assert second.wait() == 1
@@ -92,7 +93,7 @@ def test_second_devstack_in_same_directory_is_rejected(directory: Path) -> None:
         write_row(directory)
 
 
-def test_root_user_can_start_a_devstack_created_by_an_ordinary_user(directory: Path, nobody: dict[str, Any]) -> None:
+def test_root_can_start_a_devstack_created_by_an_ordinary_user(directory: Path, nobody: dict[str, Any]) -> None:
     directory.mkdir(mode=0o700)
     os.chown(directory, nobody["user"], nobody["group"])
     with run_stack(directory, nobody):
@@ -102,7 +103,7 @@ def test_root_user_can_start_a_devstack_created_by_an_ordinary_user(directory: P
         assert read_row(directory) == (42,)
 
 
-def test_devstack_does_not_change_the_permissions_of_private_parent_directories(private_directory: Path) -> None:
+def test_devstack_keeps_the_permissions_of_private_parent_directories(private_directory: Path) -> None:
     def get_modes() -> list[tuple[int, int, int]]:
         found = [path.stat() for path in private_directory.parents]
         return [(stat.st_mode, stat.st_uid, stat.st_gid) for stat in found]
@@ -126,7 +127,7 @@ def test_devstack_reports_a_missing_database_directory(private_directory: Path, 
     assert "is gone" in run.output
 
 
-def test_inaccessible_postgres_executables_are_copied(
+def test_devstack_starts_postgres_even_if_installed_in_a_private_directory(
     private_directory: Path, directory: Path, nobody: dict[str, Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     package = find_postgres_programs().parents[1]

@@ -48,7 +48,7 @@ def new_server(tmp_path: Path) -> Iterator[dict[str, str]]:
 
 
 def run_example(program: str, environment: Mapping[str, str], directory: Path) -> str:
-    """Run the backup guide's shell example that calls `program`, and return its output."""
+    """Find the shell example for `program` in the backup guide, run it, and return its output."""
     block = get_example("backups.md", program, "sh")
     path = [str(PROJECT), str(Path(sys.executable).parent), str(find_postgres_programs()), os.environ["PATH"]]
     result = subprocess.run(

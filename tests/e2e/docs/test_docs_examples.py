@@ -46,7 +46,7 @@ def acme(monkeypatch: pytest.MonkeyPatch) -> ModuleType:
     return module
 
 
-def test_example_policy_can_allow_or_hold_or_reject_an_export(
+def test_example_policy_can_return_allow_hold_and_reject_decisions(
     acme: ModuleType, recipient: Recipient, settings: Any
 ) -> None:
     exec(get_example("integrating.md", "class OfficeHours"), acme.__dict__)  # noqa: S102 - runs the documented example
@@ -66,7 +66,7 @@ def test_example_policy_can_allow_or_hold_or_reject_an_export(
 
 
 @pytest.mark.processes
-def test_partner_created_by_example_script_receives_export_after_approval(
+def test_example_script_creates_a_partner_that_can_receive_exports(
     stack: Stack, spool: Path, recipient: Recipient, local_worker: LocalWorker, partner: PartnerAccount
 ) -> None:
     terms = {name: value for name, value in recipient.contract.terms.items() if name != "credential_id"}

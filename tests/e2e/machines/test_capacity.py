@@ -1,4 +1,4 @@
-"""Measure throughput with one, two and three worker machines, and the CPU time of each component."""
+"""Measure throughput and CPU time per component, using one, two and three worker machines."""
 
 from __future__ import annotations
 
@@ -66,7 +66,7 @@ def measure_processor_time() -> Counter[str]:
 
 
 @pytest.mark.parametrize("count", [1, 2, 3])
-def test_throughput_by_number_of_worker_machines(
+def test_throughput_is_measured_on_one_two_and_three_machines(
     count: int, stack: Stack, partner: PartnerAccount, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     ports = (stack.postgres.port, stack.broker.port, partner.port)

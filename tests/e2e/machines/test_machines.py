@@ -25,15 +25,15 @@ pytestmark = [
 
 SMALL = (60, 240.0)
 LARGE = pytest.param((5_000, 7_200.0), marks=pytest.mark.soak)
-"""The test parameters for the large run: the number of exports and the timeout in seconds."""
+"""The size of the soak test, as a pair: (number of exports, timeout in seconds)."""
 SKIP_AS_ROOT = pytest.mark.skipif(
     os.geteuid() == 0, reason="Covered by the network partition test when running as root"
 )
 TWO_LEASES_SECONDS = 2 * float(DEFAULT_VARIABLES["EXPORT_LEASE_SECONDS"])
 SLOTS = 4
-"""The maximum number of deliveries that a network partition can interrupt.
+"""The number of exports that one worker runs at once.
 
-This equals the concurrency of one worker.
+A network partition can therefore interrupt at most this many deliveries.
 """
 
 
@@ -58,7 +58,7 @@ def test_redundant_processes_deliver_every_export_once(
 
 
 @pytest.mark.parametrize("size", [SMALL, LARGE])
-def test_no_export_is_lost_or_duplicated_in_a_network_partition_with_clock_skew(
+def test_network_partition_neither_loses_nor_duplicates_exports(
     size: tuple[int, float], stack: Stack, partner: PartnerAccount, tmp_path: Path, increment_counter: IncrementCounter
 ) -> None:
     require_root()
@@ -93,9 +93,11 @@ def test_no_export_is_lost_or_duplicated_in_a_network_partition_with_clock_skew(
 
 
 def has_resumed(another: set[UUID], requested: set[UUID], pid: int, before: set[UUID]) -> bool:
-    """Return whether the worker process `pid` has claimed an export whose ID is not in `before`.
+    """Return whether the worker process `pid` has claimed a new export.
 
-    As a side effect, add `another` (a set of export IDs) to the set `requested`.
+    Args:
+        another: The IDs of newly requested exports. This function adds them to the set `requested`.
+        before: The IDs of earlier exports, which are ignored.
     """
     requested |= another
     return bool(claimed_by(pid) - before)

@@ -1,4 +1,4 @@
-"""Account pages are served under the web process's database role."""
+"""Fixtures for the account pages, which the tests serve under the web process's database role."""
 
 from collections.abc import Iterator
 from typing import Any

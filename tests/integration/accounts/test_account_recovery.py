@@ -63,7 +63,7 @@ def test_password_reset_requests_are_throttled(web_client: RoleClient) -> None:
     assert [web_client.post(RESET, {"email": "ada@example.com"}).status_code for _ in range(6)] == [302] * 5 + [429]
 
 
-def test_owner_can_reset_a_users_credentials_without_sending_email(administrator: User, owner: User) -> None:
+def test_owner_can_reset_user_credentials_without_sending_email(administrator: User, owner: User) -> None:
     lost_device = sign_in(PASSWORD).client
     AuthenticatorFactory.create(user=administrator)
     credentials = {"credentials": ["password", "two-factor"]}
@@ -87,7 +87,7 @@ def test_owner_can_change_user_email_to_unused_address(administrator: User, owne
     assert User.objects.get(email="new@example.com") == administrator
 
 
-def test_sign_in_rate_limit_applies_to_a_whole_ipv6_network(administrator: User) -> None:
+def test_sign_in_is_rate_limited_per_ipv6_network(administrator: User) -> None:
     def post(password: str, address: str) -> int:
         form = {"login": administrator.username, "password": password}
         return RoleClient().post("/admin/account/login/", form, REMOTE_ADDR=address).status_code

@@ -1,7 +1,9 @@
-"""Clients cannot misuse the IDs that they submit in forms and request bodies.
+"""Tests that clients cannot misuse the IDs that they submit in forms and request bodies.
 
-A submitted ID cannot give access to another tenant's data, or collide with an ID that the application derives. IDs
-in URLs are covered by the tests of each console section.
+A submitted ID must not give access to another tenant's data. It also must not collide with an ID that the
+application reserves for itself, such as the ID of a scheduled export.
+
+IDs in URLs are covered by the tests of each console section.
 """
 
 from uuid import uuid4
@@ -22,7 +24,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"
 SEARCH = "/admin/privacy-requests/search/"
 
 
-def test_api_and_console_reject_the_id_reserved_for_a_scheduled_export(destination: Destination, owner: User) -> None:
+def test_cannot_use_the_reserved_id_of_a_scheduled_export(destination: Destination, owner: User) -> None:
     schedule = ScheduleFactory.create()
     assert schedule.next_run_at is not None
     job_id = str(schedule.export_id(schedule.next_run_at))
@@ -39,7 +41,7 @@ def test_api_and_console_reject_the_id_reserved_for_a_scheduled_export(destinati
     assert ExportJob.objects.get(id=job_id).created_by == schedule.actor
 
 
-def test_api_client_cannot_use_a_request_id_reserved_for_a_bulk_action(destination: Destination, owner: User) -> None:
+def test_client_cannot_reuse_the_id_of_a_bulk_action(destination: Destination, owner: User) -> None:
     job = ExportFactory.create(destination=destination)
     web_client = signed_in(owner)
     submit_form(
@@ -53,7 +55,7 @@ def test_api_client_cannot_use_a_request_id_reserved_for_a_bulk_action(destinati
     assert response.json()["fields"] == {"request_id": ["This ID is reserved. Use a random UUID."]}
 
 
-def test_another_tenant_cannot_use_the_id_reserved_for_an_erasure_request(tenant: Tenant) -> None:
+def test_privacy_request_cannot_use_an_id_reserved_for_another_tenant(tenant: Tenant) -> None:
     ContactFactory.create(tenant=tenant, external_id="C-1")
     objection = suppress(tenant, external_id="C-1")
     erasure_id = str(get_erasure_id(objection))
@@ -71,7 +73,7 @@ def test_another_tenant_cannot_use_the_id_reserved_for_an_erasure_request(tenant
     assert not Contact.objects.exists()
 
 
-def test_privacy_request_form_rejects_contact_and_request_ids_of_another_tenant(tenant: Tenant) -> None:
+def test_privacy_request_form_rejects_ids_from_another_tenant(tenant: Tenant) -> None:
     contact = ContactFactory.create(external_id="C-1")
     objection = suppress(contact.tenant, external_id="C-1")
     web_client = sign_in_as("Privacy officers", tenant)
@@ -89,7 +91,7 @@ def test_privacy_request_form_rejects_contact_and_request_ids_of_another_tenant(
 @pytest.mark.parametrize(
     "path", ["/admin/contacts/", "/admin/fields/new/", "/admin/imports/new/", "/admin/imports/syncs/new/", SEARCH]
 )
-def test_submitting_a_form_with_the_id_of_an_inaccessible_tenant_returns_404(tenant: Tenant, path: str) -> None:
+def test_form_returns_404_if_the_tenant_is_inaccessible(tenant: Tenant, path: str) -> None:
     web_client = sign_in_as("Privacy officers" if path == SEARCH else "Contact managers", tenant)
     form = {"q": "a", "external_id": "C-1", "key": "vip", "label": "VIP", "type": "boolean"}
 

@@ -61,7 +61,7 @@ def test_first_run_setup_continues_with_second_factor_enrollment(web_client: Rol
     assert response.redirect_chain[-1][0] == "/admin/account/second-factor/"
 
 
-def test_new_owner_can_add_a_second_factor_without_reauthentication_during_a_grace_period(
+def test_new_owner_can_add_a_second_factor_without_reauthenticating(
     web_client: RoleClient,
 ) -> None:
     web_client.post(setup_link(), FORM)
@@ -75,7 +75,7 @@ def test_new_owner_can_add_a_second_factor_without_reauthentication_during_a_gra
     assert "reauthenticate" in web_client.get(reverse("mfa_activate_totp"))["Location"]
 
 
-def test_enabling_self_approval_during_setup_is_recorded_in_the_audit_log(web_client: RoleClient) -> None:
+def test_setup_writes_the_self_approval_setting_to_the_audit_log(web_client: RoleClient) -> None:
     web_client.post(setup_link(), FORM | {"allows_self_approval": "on", "organization": "株式会社"})
 
     entry = AuditEntry.objects.about(Tenant.objects.get(allows_self_approval=True, slug="main")).get()

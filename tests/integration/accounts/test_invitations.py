@@ -111,7 +111,7 @@ def test_only_the_inviter_sees_the_invitation_link(owner: User, administrator: U
     assert "vera@" not in text_of(outsider.get("/admin/team/"))
 
 
-def test_account_has_no_email_address_if_its_invitation_link_was_copied_from_the_console(
+def test_copied_invitation_link_creates_an_account_with_no_email_address(
     administrator: User, tenant: Tenant, mail_server: MailServer
 ) -> None:
     other = TenantFactory.create()
@@ -137,7 +137,7 @@ def test_accepting_an_invitation_does_not_delete_invitations_from_other_tenants(
     assert "This address now has an account" in text_of(page.client.get(page.wsgi_request.path))
 
 
-def test_unconfirmed_account_cannot_get_more_access_than_its_inviter(
+def test_user_cannot_get_more_access_than_inviter_until_email_is_confirmed(
     owner: User, administrator: User, tenant: Tenant
 ) -> None:
     accept(invite(administrator, tenant).context["link"])
@@ -161,7 +161,7 @@ def test_unconfirmed_account_cannot_get_more_access_than_its_inviter(
     assert User.objects.get(email="vera@example.com").memberships.get().tenant == other
 
 
-def test_unconfirmed_account_can_be_deactivated_after_its_inviter_loses_access(
+def test_owner_can_deactivate_an_unconfirmed_user_whose_inviter_has_lost_access(
     owner: User, administrator: User, tenant: Tenant
 ) -> None:
     accept(invite(administrator, tenant).context["link"])
@@ -172,5 +172,5 @@ def test_unconfirmed_account_can_be_deactivated_after_its_inviter_loses_access(
     assert not User.objects.get(username="vera").is_active
 
 
-def test_invitation_by_email_is_not_offered_without_a_mail_server(administrator: User) -> None:
+def test_cannot_send_invitations_by_email_without_a_mail_server(administrator: User) -> None:
     assert "send_email" not in signed_in(administrator).get("/admin/team/invite/").context["form"].fields

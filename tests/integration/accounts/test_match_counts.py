@@ -1,6 +1,7 @@
-"""Tests for showing how many contacts match a filter to a user who may not view contacts.
+"""Tests for the number of matching contacts that the console shows for a filter.
 
-The console either hides the count, or shows it and adds an entry to the audit log.
+This count could reveal contact data. If a user lacks permission to view contacts, the console
+either hides the count, or shows it and writes an audit log entry.
 """
 
 from datetime import timedelta
@@ -45,9 +46,7 @@ def condition(field: str, value: str) -> dict[str, str]:
     return {"filters-TOTAL_FORMS": "1", "filters-0-field": field, "filters-0-operator": "is", "filters-0-value": value}
 
 
-def test_contract_editor_hides_the_number_of_matching_contacts_if_a_filter_identifies_a_person(
-    web_client: RoleClient, editor_url: str
-) -> None:
+def test_contact_count_is_hidden_if_a_filter_identifies_a_person(web_client: RoleClient, editor_url: str) -> None:
     for field, value in ANNA.items():
         for columns in ({}, {"columns-TOTAL_FORMS": "0"}):
             page = submit_form(
@@ -58,9 +57,7 @@ def test_contract_editor_hides_the_number_of_matching_contacts_if_a_filter_ident
             assert page.context["live"]["count"] is None
 
 
-def test_draft_contract_that_filters_by_email_address_does_not_show_a_contact_count(
-    web_client: RoleClient, editor_url: str
-) -> None:
+def test_contact_count_is_hidden_if_a_draft_filters_by_email(web_client: RoleClient, editor_url: str) -> None:
     submit_form(web_client, f"{editor_url}selection/", **condition("email", ANNA["email"]))
     assert web_client.get(f"{editor_url}review/").context["effect"] == "Counted once submitted"
 
@@ -71,7 +68,7 @@ def test_draft_contract_that_filters_by_email_address_does_not_show_a_contact_co
 
 
 @pytest.mark.usefixtures("editor_url")
-def test_match_count_for_specific_people_requires_permission_to_view_contacts(
+def test_preview_hides_counts_that_identify_people_if_user_lacks_contact_access(
     web_client: RoleClient, administrator: User
 ) -> None:
     probes = [condition("email", ANNA["email"]), condition("city", "Berlin") | {"external_ids": "C-1\nC-2"}]
@@ -87,7 +84,7 @@ def test_match_count_for_specific_people_requires_permission_to_view_contacts(
 
 
 @pytest.mark.usefixtures("editor_url")
-def test_counting_the_contacts_that_match_a_filter_is_subject_to_a_daily_limit(
+def test_preview_counts_contacts_for_a_limited_number_of_selections_daily(
     web_client: RoleClient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(match_counts, "MAX_SELECTIONS_PER_DAY", 2)

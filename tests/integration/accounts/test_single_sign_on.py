@@ -53,7 +53,7 @@ def test_sso_login_keeps_the_existing_password_valid(administrator: User) -> Non
     assert administrator.check_password(PASSWORD)
 
 
-def test_second_oidc_identity_is_rejected_until_owner_unlinks_the_first(administrator: User, owner: User) -> None:
+def test_user_cannot_link_two_sso_identities_at_once(administrator: User, owner: User) -> None:
     sign_in("first")
 
     rejected = sign_in("second")
@@ -73,7 +73,7 @@ def test_sso_rejects_an_unverified_or_unknown_email_address(subject: str) -> Non
     assert (User.objects.count(), SocialAccount.objects.count()) == (1, 0)
 
 
-def test_sso_is_refused_for_an_account_whose_invitation_link_was_not_emailed(administrator: User) -> None:
+def test_sso_requires_an_email_invitation(administrator: User) -> None:
     web_client = signed_in(administrator)
     role = Group.objects.get(name="Export viewers")
     invited = submit_form(web_client, "/admin/team/invite/", email="eve@example.com", roles=role.id, send_email="")

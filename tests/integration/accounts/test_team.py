@@ -1,4 +1,4 @@
-"""Managing users and tenants without privilege escalation."""
+"""Tests for managing users and tenants, including protection against privilege escalation."""
 
 from typing import Any
 
@@ -24,7 +24,7 @@ def save(user: User, member: User, role: str, *tenants: Tenant, **fields: Any) -
     return signed_in(user).post(f"/admin/team/{member.id}/", form | fields).status_code
 
 
-def test_change_to_a_users_permissions_takes_effect_on_their_next_request(
+def test_changed_permissions_take_effect_on_the_next_request(
     owner: User, tenant: Tenant, destination: Destination
 ) -> None:
     page = f"/admin/exports/exportjob/{ExportFactory.create(destination=destination).id}/cancel/"

@@ -21,7 +21,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"
 
 
 @pytest.mark.parametrize("in_bulk", [False, True])
-def test_replacement_from_the_console_waits_until_the_cancellation_window_ends(*, in_bulk: bool) -> None:
+def test_console_delays_a_replacement_until_the_cancellation_window_ends(*, in_bulk: bool) -> None:
     original = ExportFactory.create(failed=True)
     web_client = sign_in_as(APPROVERS, original.tenant)
     path = f"{EXPORTS}{original.id}/replace/"
@@ -42,7 +42,7 @@ def test_replacement_from_the_console_waits_until_the_cancellation_window_ends(*
 
 
 @pytest.mark.parametrize("seconds", [0, 300])
-def test_api_replacement_uses_the_api_cancellation_window(seconds: int) -> None:
+def test_api_delays_a_replacement_until_the_cancellation_window_ends(seconds: int) -> None:
     destination = DestinationFactory.create(approved=True, terms={"cancellation_seconds": seconds})
     original = ExportFactory.create(destination=destination, failed=True)
     approver = UserFactory.create(tenants=[destination.tenant], role=APPROVERS)
@@ -53,7 +53,7 @@ def test_api_replacement_uses_the_api_cancellation_window(seconds: int) -> None:
     assert (response.json()["held"] is not None) == (seconds > 0)
 
 
-def test_send_now_endpoint_enqueues_the_export_and_is_idempotent(approved_destination: Destination) -> None:
+def test_send_now_endpoint_enqueues_the_export_only_once(approved_destination: Destination) -> None:
     api_client = ApiTestClientFactory.create(tenants=[approved_destination.tenant])
     body = {"destination_id": approved_destination.id, "not_before": timezone.now() + timedelta(days=1)}
     job = get_export(api_client.post(body).json()["id"])
@@ -67,7 +67,7 @@ def test_send_now_endpoint_enqueues_the_export_and_is_idempotent(approved_destin
     assert Hold.objects.get(job_id=job.id).ended_by == f"client:{api_client.name}"
 
 
-def test_send_now_endpoint_rejects_a_cancelled_export(approved_destination: Destination) -> None:
+def test_cannot_send_a_canceled_export_early(approved_destination: Destination) -> None:
     api_client = ApiTestClientFactory.create(tenants=[approved_destination.tenant])
     body = {"destination_id": approved_destination.id, "not_before": timezone.now() + timedelta(days=1)}
     job = get_export(api_client.post(body).json()["id"])

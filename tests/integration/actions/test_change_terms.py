@@ -1,4 +1,7 @@
-"""Changing a queued export's destination, including races and lost responses (invariants I1 and I5)."""
+"""Tests for changing the destination of a queued export (invariants I1 and I5).
+
+They also cover race conditions and lost database responses.
+"""
 
 from __future__ import annotations
 
@@ -103,7 +106,7 @@ def test_editing_an_export_enqueues_a_message_for_the_new_version(
     assert claim_version(reload(job), other_destination, version=2) is Claim.CLAIMED
 
 
-def test_editing_an_export_records_who_changed_its_destination_and_why(
+def test_destination_change_is_recorded_with_the_user_and_reason(
     destination: Destination, other_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -153,7 +156,7 @@ def another_tenants(_: Destination) -> Destination:
 
 
 @pytest.mark.parametrize("target", [disabled, another_tenants])
-def test_export_can_be_moved_only_to_an_enabled_destination_of_the_same_tenant(
+def test_cannot_move_an_export_to_an_ineligible_destination(
     destination: Destination, target: Callable[[Destination], Destination]
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -162,7 +165,9 @@ def test_export_can_be_moved_only_to_an_enabled_destination_of_the_same_tenant(
     assert (reload(job).destination_id, len(get_wake_up_ids(job))) == (destination.id, 1)
 
 
-def test_replacement_destination_cannot_be_changed(destination: Destination, other_destination: Destination) -> None:
+def test_replacement_cannot_move_to_another_destination(
+    destination: Destination, other_destination: Destination
+) -> None:
     replacement = ExportFactory.create(
         original=finish(ExportFactory.create(destination=destination, delivering=True), Status.OUTCOME_UNKNOWN)
     )
@@ -198,7 +203,7 @@ def test_editing_an_export_fails_if_a_worker_claims_it_first(
     assert (reload(job).status, reload(job).version) == (Status.RUNNING, 1)
 
 
-def test_worker_cannot_claim_an_export_if_a_concurrent_edit_commits_first(
+def test_claim_fails_if_a_concurrent_edit_commits_first(
     destination: Destination, other_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -226,7 +231,7 @@ def end_session(admin_url: str) -> None:
         admin.execute("SELECT pg_terminate_backend(%s, 5000)", [pid])
 
 
-def test_export_edit_succeeds_if_the_database_response_is_lost_after_commit(
+def test_editing_an_export_succeeds_despite_a_lost_commit_response(
     destination: Destination, other_destination: Destination, admin_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -243,7 +248,7 @@ def test_export_edit_succeeds_if_the_database_response_is_lost_after_commit(
     assert TermsChange.objects.count() == 1
 
 
-def test_export_edit_returns_a_busy_result_if_the_connection_is_lost_before_the_update(
+def test_editing_returns_a_busy_result_if_the_connection_drops_before_updating(
     destination: Destination, other_destination: Destination, admin_url: str
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -254,7 +259,7 @@ def test_export_edit_returns_a_busy_result_if_the_connection_is_lost_before_the_
 
 
 @pytest.mark.parametrize("differs", [{"changed_by": "user:bob"}, {"reason": "another reason"}], ids=["who", "why"])
-def test_export_edit_detects_a_competing_edit_after_losing_its_database_connection(
+def test_edit_is_refused_if_export_changed_while_the_connection_was_lost(
     destination: Destination, other_destination: Destination, admin_url: str, differs: dict[str, str]
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -271,9 +276,7 @@ def test_export_edit_detects_a_competing_edit_after_losing_its_database_connecti
     assert TermsChange.objects.count() == 1
 
 
-def test_editing_an_export_takes_the_woken_at_timestamp_from_the_database_clock(
-    destination: Destination, other_destination: Destination
-) -> None:
+def test_editing_an_export_uses_the_database_clock(destination: Destination, other_destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     with capture_statements("api") as captured:
         submit_edit(build_edit(job, other_destination))

@@ -1,4 +1,8 @@
-"""A cancellation request is decided and recorded once, under the export's row lock (invariant I9)."""
+"""Tests for the row lock that is taken when an export is canceled.
+
+The lock guarantees that the outcome of each cancellation request is determined and recorded exactly
+once (invariant I9).
+"""
 
 from __future__ import annotations
 
@@ -50,7 +54,7 @@ def lock_export(connection: psycopg.Connection[Any], job: ExportJob) -> None:
     assert run_statement(connection, LOCK, tenant_id=job.tenant_id, job_id=job.id)
 
 
-def test_concurrent_duplicate_cancellation_requests_are_recorded_once(
+def test_cancellation_is_recorded_once_if_submitted_twice_concurrently(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -68,7 +72,7 @@ def test_concurrent_duplicate_cancellation_requests_are_recorded_once(
     assert sorted(result.repeated for result in results) == [False, True]
 
 
-def test_concurrent_use_of_request_id_for_another_export_is_a_conflict(
+def test_concurrent_cancellations_cannot_share_a_request_id_across_exports(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -90,7 +94,7 @@ def test_concurrent_use_of_request_id_for_another_export_is_a_conflict(
     assert reload(job).status == Status.QUEUED
 
 
-def test_duplicate_cancellation_returns_the_recorded_outcome_after_a_unique_violation(
+def test_concurrent_duplicate_cancellation_returns_the_recorded_outcome(
     destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -108,7 +112,7 @@ def test_duplicate_cancellation_returns_the_recorded_outcome_after_a_unique_viol
     assert again.request.recorded_at == assert_recorded(first).recorded_at
 
 
-def test_cancellation_returns_busy_on_a_lock_timeout_and_succeeds_when_retried(
+def test_cancellation_can_be_retried_after_a_lock_timeout(
     destination: Destination, holder: psycopg.Connection[Any], settings: Any
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, cancel_lock_timeout_ms=100)
@@ -149,7 +153,7 @@ def test_cancellation_lock_timeout_applies_only_to_its_transaction(destination: 
     assert lock_timeout() == role_default != "123ms"
 
 
-def test_cancellation_inside_outer_transaction_raises_an_error(
+def test_cancellation_cannot_run_inside_an_outer_transaction(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -178,10 +182,13 @@ def try_claim(job: ExportJob, destination: Destination) -> Claim:
     return ExportJob.objects.db_manager("worker").claim(**claim_arguments(job, destination))
 
 
-def test_claim_would_succeed_during_a_cancellation_without_the_row_lock(
+def test_worker_could_race_a_cancellation_without_the_row_lock(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
-    """Negative control: without a row lock, a worker can claim an export that a cancellation has read as queued."""
+    """This control test shows why a cancellation needs the row lock.
+
+    Without the lock, a worker can still claim the export after the cancellation has read its status as queued.
+    """
     job = ExportFactory.create(destination=destination)
     read = STATEMENTS[LOCK].text.replace("FOR NO KEY UPDATE", "")
     row = holder.execute(read.encode(), {"tenant_id": job.tenant_id, "job_id": job.id}).fetchone()
@@ -192,7 +199,7 @@ def test_claim_would_succeed_during_a_cancellation_without_the_row_lock(
     assert reload(job).status == Status.RUNNING
 
 
-def test_cancellation_lock_does_not_block_evidence_inserts(
+def test_evidence_can_be_inserted_while_a_cancellation_locks_the_export(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
@@ -205,10 +212,14 @@ def test_cancellation_lock_does_not_block_evidence_inserts(
     assert len(appended) == 1
 
 
-def test_for_update_lock_on_an_export_would_block_evidence_inserts(
+def test_for_update_lock_would_block_evidence_inserts(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
-    """Negative control: a FOR UPDATE lock would block the foreign key check when delivery evidence is inserted."""
+    """This negative control shows why exports are not locked with FOR UPDATE.
+
+    When delivery evidence is inserted, PostgreSQL checks its foreign key to the export. A FOR UPDATE lock would
+    block that check.
+    """
     job = ExportFactory.create(destination=destination, running=True)
     read = STATEMENTS[LOCK].text.replace("FOR NO KEY UPDATE", "FOR UPDATE")
     holder.execute(read.encode(), {"tenant_id": job.tenant_id, "job_id": job.id})
@@ -225,7 +236,7 @@ def _evidence(job: ExportJob) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("status", ["Queued", "Running"])
-def test_cancellation_rolls_back_if_the_export_status_changes_despite_the_row_lock(
+def test_cancellation_rolls_back_if_the_locked_export_changes_unexpectedly(
     destination: Destination, status: str, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
     job = (
@@ -256,7 +267,7 @@ def test_cancellation_rolls_back_if_the_export_status_changes_despite_the_row_lo
     "failure",
     ["lock timeout", "statement cancelled"],
 )
-def test_cancellation_returns_busy_and_records_nothing_if_its_query_is_aborted(
+def test_cancellation_returns_busy_if_its_query_is_aborted(
     holder: psycopg.Connection[Any], failure: str, admin_url: str, settings: Any
 ) -> None:
     limit = 2_000 if failure == "lock timeout" else 60_000

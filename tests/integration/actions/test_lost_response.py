@@ -1,6 +1,6 @@
-"""Tests for cancellations whose database response is lost (invariants I6 and I9).
+"""Tests for canceling an export when the database's response is lost (invariants I6 and I9).
 
-The caller receives an outcome only if that outcome can be read back from the database.
+`request_cancellation()` must not return an outcome unless it can read that outcome from the database.
 """
 
 from __future__ import annotations
@@ -49,7 +49,7 @@ def test_cancellation_returns_busy_if_the_connection_is_lost_before_commit(admin
     assert assert_recorded(submit(cancellation)).outcome == CancellationOutcome.CANCELED_WHILE_QUEUED
 
 
-def test_cancellation_returns_its_outcome_if_the_connection_is_lost_after_commit(
+def test_cancellation_succeeds_if_the_connection_drops_after_commit(
     admin_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     job = ExportFactory.create()
@@ -71,7 +71,7 @@ def test_cancellation_returns_its_outcome_if_the_connection_is_lost_after_commit
     assert CancellationRequest.objects.count() == 1
 
 
-def test_cancellation_returns_busy_if_the_connection_is_lost_while_waiting_for_the_lock(
+def test_cancellation_returns_busy_if_the_connection_drops_while_waiting(
     admin_url: str,
 ) -> None:
     job = ExportFactory.create()

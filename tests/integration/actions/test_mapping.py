@@ -1,4 +1,4 @@
-"""The SQL statements for cancellations return the same columns, in the same order, as the Django models."""
+"""Tests that the SQL statements for cancellations return columns in the same order as the model fields."""
 
 from __future__ import annotations
 
@@ -19,13 +19,13 @@ def mapped_columns(model: type[ExportJob | CancellationRequest]) -> list[str]:
     return [str(field.column) for field in model._meta.concrete_fields]
 
 
-def test_cancellation_lock_query_selects_the_model_fields_in_order() -> None:
+def test_cancellation_selects_the_export_columns_in_model_order() -> None:
     columns = re.search(r"SELECT(.*?)FROM", STATEMENTS["lock_for_cancellation"].text, re.DOTALL)
     assert columns is not None
     assert [name.strip() for name in columns[1].split(",")] == mapped_columns(ExportJob)
 
 
-def test_sql_that_inserts_a_cancellation_request_returns_the_model_fields_in_order() -> None:
+def test_cancellation_statement_returns_columns_in_model_order() -> None:
     columns = re.search(r"RETURNING(.*)", STATEMENTS["record_cancellation"].text, re.DOTALL)
     assert columns is not None
     assert [name.strip() for name in columns[1].split(",")] == mapped_columns(CancellationRequest)
@@ -37,7 +37,7 @@ def test_export_model_maps_every_table_column() -> None:
     assert {column.name for column in described} == set(mapped_columns(ExportJob))
 
 
-def test_cancellation_lock_query_returns_the_same_values_as_the_orm() -> None:
+def test_locking_query_returns_the_same_values_as_the_orm() -> None:
     for job in (ExportFactory.create(), ExportFactory.create(running=True)):
         with transaction.atomic("api"):
             locked = ExportJob.objects.db_manager("api").lock_for_cancellation(tenant_id=job.tenant_id, job_id=job.id)

@@ -1,4 +1,4 @@
-"""The effect and recorded outcome of a cancellation request in each export status (invariant I9)."""
+"""Tests for cancelling an export in each status: what happens, and which outcome is recorded (invariant I9)."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def columns_of(job: ExportJob) -> dict[str, object]:
     return {field.attname: getattr(reload(job), field.attname) for field in type(job)._meta.concrete_fields}
 
 
-def test_cancelling_a_queued_export_links_it_to_the_cancellation_request() -> None:
+def test_queued_export_is_canceled_and_references_the_cancellation_request() -> None:
     job = ExportFactory.create()
     cancellation = build_cancellation(job)
 
@@ -49,7 +49,7 @@ def test_second_stop_request_does_not_replace_the_first() -> None:
 
 
 @pytest.mark.parametrize("outcome", [None, Status.COMPLETED, Status.OUTCOME_UNKNOWN])
-def test_cancellation_after_delivery_authorization_is_too_late(outcome: Status | None) -> None:
+def test_cannot_cancel_after_delivery_is_authorized(outcome: Status | None) -> None:
     job = ExportFactory.create(delivering=True)
     job = finish(job, outcome) if outcome else job
     before = columns_of(job)
@@ -73,7 +73,7 @@ def test_second_cancellation_is_recorded_as_already_canceled() -> None:
     assert CancellationRequest.objects.filter(job_id=job.id).count() == 2
 
 
-def test_cancellation_request_records_the_current_attempt_of_the_export() -> None:
+def test_cancellation_request_is_saved_with_the_current_export_attempt() -> None:
     job = ExportFactory.create(running=True)
 
     request = assert_recorded(submit(build_cancellation(job)))
@@ -107,7 +107,7 @@ def test_repeated_cancellation_request_keeps_the_original_reason() -> None:
     assert CancellationRequest.objects.get().reason == "first"
 
 
-def test_cancellation_request_id_cannot_be_reused_for_another_export() -> None:
+def test_cannot_reuse_a_cancellation_request_id_for_another_export() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination)
     other = ExportFactory.create(destination=destination)
@@ -131,7 +131,7 @@ def test_cancellation_request_id_cannot_be_reused_by_another_user() -> None:
     assert result == RequestIdReused(cancellation.request_id)
 
 
-def test_cancellation_request_ids_are_independent_across_tenants() -> None:
+def test_different_tenants_can_use_the_same_cancellation_request_id() -> None:
     job = ExportFactory.create()
     other_job = ExportFactory.create()
     cancellation = build_cancellation(job)
@@ -160,7 +160,7 @@ def test_cancellation_treats_an_inaccessible_export_as_not_found(case: str, capl
     assert (logged.getMessage(), logged.__dict__["job_id"]) == ("export_to_cancel_not_found", str(requested_id))
 
 
-def test_cancellation_records_attempt_count() -> None:
+def test_cancellation_stores_the_number_of_attempts_so_far() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination)
     claim(job, destination)

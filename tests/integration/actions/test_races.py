@@ -54,7 +54,7 @@ def authorize_params(job: ExportJob, attempt_id: UUID, destination: Destination)
     }
 
 
-def test_claim_fails_if_the_export_is_cancelled_after_the_worker_reads_it(
+def test_claim_fails_if_the_export_was_canceled_in_the_meantime(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -69,7 +69,7 @@ def test_claim_fails_if_the_export_is_cancelled_after_the_worker_reads_it(
     assert (reload(job).status, get_event_kinds(job)) == (Status.CANCELED, [])
 
 
-def test_claim_without_a_status_check_would_start_a_cancelled_export(destination: Destination) -> None:
+def test_canceled_export_is_started_if_the_claim_omits_its_status_check(destination: Destination) -> None:
     """Negative control: an UPDATE that does not check the status would start a cancelled export."""
     job = ExportFactory.create(destination=destination)
     submit(build_cancellation(job))
@@ -80,7 +80,7 @@ def test_claim_without_a_status_check_would_start_a_cancelled_export(destination
     assert len(ran) == 1
 
 
-def test_cancellation_becomes_a_stop_request_if_a_worker_claims_the_export_first(
+def test_cancellation_becomes_a_stop_request_if_the_claim_commits_first(
     destination: Destination, worker: psycopg.Connection[Any]
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -95,7 +95,7 @@ def test_cancellation_becomes_a_stop_request_if_a_worker_claims_the_export_first
     assert (reload(job).status, reload(job).stop_request_id) == (Status.RUNNING, request.id)
 
 
-def test_cancellation_succeeds_if_a_workers_concurrent_claim_rolls_back(
+def test_cancellation_succeeds_if_a_concurrent_claim_rolls_back(
     destination: Destination, worker: psycopg.Connection[Any]
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -109,7 +109,7 @@ def test_cancellation_succeeds_if_a_workers_concurrent_claim_rolls_back(
     assert (reload(job).status, get_event_kinds(job)) == (Status.CANCELED, [])
 
 
-def test_worker_cannot_claim_an_export_if_its_cancellation_commits_first(
+def test_worker_cannot_claim_an_export_if_cancellation_commits_first(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -149,7 +149,7 @@ def test_stop_request_prevents_delivery_authorization(destination: Destination) 
     assert (reload(job).status, reload(job).delivery_authorized_at) == (Status.RUNNING, None)
 
 
-def test_delivery_authorization_fails_if_stop_request_commits_first(
+def test_delivery_is_not_authorized_if_stop_request_is_committed_first(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)

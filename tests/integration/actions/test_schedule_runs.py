@@ -56,7 +56,7 @@ def test_concurrent_workers_create_only_one_export_per_scheduled_run() -> None:
     assert schedule.next_run_at == new_year(-1)
 
 
-def test_setting_the_clock_back_does_not_repeat_a_scheduled_run() -> None:
+def test_schedule_does_not_run_twice_if_the_clock_goes_back() -> None:
     schedule = ScheduleFactory.create()
     run_as("api", run)
     Schedule.objects.update(next_run_at=new_year())  # as if the schedule was edited after the clock was set back
@@ -79,14 +79,14 @@ def test_schedule_starts_only_the_latest_of_its_overdue_runs() -> None:
     assert ExportJob.objects.count() == 1
 
 
-def test_scheduled_run_is_recorded_as_missed_after_the_maximum_delay() -> None:
+def test_scheduled_run_counts_as_missed_after_the_maximum_delay() -> None:
     schedule = ScheduleFactory.create(window_hours=0)
     run_as("api", run)
     assert outcomes(schedule) == [MISSED]
     assert not ExportJob.objects.exists()
 
 
-def test_scheduled_run_is_skipped_while_previous_export_is_unfinished() -> None:
+def test_schedule_skips_a_run_if_the_previous_export_is_unfinished() -> None:
     schedule = ScheduleFactory.create()
     run_as("api", run)
     make_next_run_due()
@@ -95,7 +95,7 @@ def test_scheduled_run_is_skipped_while_previous_export_is_unfinished() -> None:
     assert ExportJob.objects.count() == 1
 
 
-def test_postponed_scheduled_run_starts_after_the_previous_export_ends() -> None:
+def test_schedule_postpones_its_next_run_until_the_previous_export_ends() -> None:
     schedule = ScheduleFactory.create(waits=True)
     run_as("api", run)
     make_next_run_due()

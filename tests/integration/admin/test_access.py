@@ -1,4 +1,7 @@
-"""Tests for the role and tenant checks on export pages, hold pages, and the list and detail pages of each model."""
+"""Console pages check the user's role and tenant.
+
+These tests cover the export pages, the hold pages, and each model's list and detail pages.
+"""
 
 import uuid
 from dataclasses import dataclass
@@ -60,7 +63,7 @@ ACTION_ROLES = {
     "correct": STAFF,
     "evidence": STAFF,
 }
-"""Maps each export action in the console to the user role that may open the action's page."""
+"""Maps each export action in the console to the user role that is needed to open the action's page."""
 BULK_ACTION_TYPES = {"cancel": OPERATORS, "dismiss": OPERATORS, "replace": APPROVERS, "reconcile": STAFF}
 LIST_PAGES = {"start", "many", "bulk", "bulk_table", "download"}
 HOLD_PAGES = {"pause", "freeze", "end"}
@@ -88,7 +91,7 @@ class TenantPages:
         return f"{url}?kind=document" if name == "evidence" else url
 
     def records(self) -> dict[str, object]:
-        """Return a mapping from each model name to the primary key of one object that belongs to this tenant."""
+        """Map each model name to the primary key of a sample object in this tenant."""
         return {
             "exportjob": self.job.id,
             "exportattemptevent": ExportAttemptEvent.objects.filter(job_id=self.job.id).latest("id").id,
@@ -116,12 +119,12 @@ def get_url(name: str, key: object) -> str:
 
 
 def count_rows() -> tuple[int, ...]:
-    """Return the row counts of the tables that console actions write."""
+    """Return a row count for each table that console actions can change."""
     tables: tuple[Any, ...] = (CancellationRequest, ExportAttemptEvent, ExportJob, OverwriteAgreement, Dismissal)
     return (*(table.objects.count() for table in tables), Hold.objects.filter(ended_at=None).count())
 
 
-def test_access_tests_cover_all_export_and_hold_urls() -> None:
+def test_all_export_and_hold_urls_have_an_access_test() -> None:
     assert list_custom_urls("exportjob") == ACTION_ROLES.keys() | LIST_PAGES | {
         "receipt",
         "contacts",
@@ -130,7 +133,7 @@ def test_access_tests_cover_all_export_and_hold_urls() -> None:
 
 
 @pytest.mark.parametrize("group", list_roles(OPERATORS))
-def test_model_list_and_detail_pages_enforce_role_and_tenant(group: str) -> None:
+def test_model_pages_enforce_role_and_tenant(group: str) -> None:
     mine = create_tenant_pages()
     own = mine.records()
     inaccessible = create_tenant_pages().records()
@@ -174,7 +177,7 @@ def test_export_actions_enforce_role_and_tenant(group: str) -> None:
 
 
 @pytest.mark.parametrize("group", list_roles(STAFF))
-def test_bulk_actions_enforce_role_and_ownership(group: str) -> None:
+def test_bulk_action_is_accessible_only_to_its_author(group: str) -> None:
     own = create_tenant_pages()
     has_bulk_actions = group in BULK_ACTION_TYPES.values()
     author = sign_in_as(OPERATORS, own.tenant)
@@ -253,7 +256,7 @@ def test_anonymous_requests_redirect_to_sign_in(web_client: RoleClient) -> None:
     assert count_rows() == before
 
 
-def test_user_without_role_can_open_only_the_overview() -> None:
+def test_user_sees_only_the_overview_if_they_have_no_role() -> None:
     records = create_tenant_pages()
     web_client = signed_in(UserFactory.create(tenants=[records.tenant]))
 

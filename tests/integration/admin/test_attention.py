@@ -1,4 +1,4 @@
-"""Which exports are listed under "Needs attention"."""
+"""Tests for the list of exports under "Needs attention"."""
 
 import json
 from typing import get_args
@@ -55,7 +55,7 @@ def test_attention_list_shows_the_oldest_export_first(operator: RoleClient, appr
     assert "Needs attention 2 Schedules" in text_of(operator.get("/admin/"))
 
 
-def test_attention_list_omits_dismissed_exports_and_exports_with_an_active_replacement(
+def test_attention_list_omits_dismissed_and_replaced_exports(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
     replaced = ExportFactory.create(destination=approved_destination, failed=True)
@@ -75,7 +75,7 @@ def test_attention_list_omits_dismissed_exports_and_exports_with_an_active_repla
     assert set(list_export_ids(operator, ATTENTION)) == {str(replaced.id), str(dismissed.id)}
 
 
-def test_attention_items_offer_only_permitted_actions(
+def test_needs_attention_page_shows_only_actions_the_user_may_perform(
     staff: RoleClient, operator: RoleClient, viewer: RoleClient, approved_destination: Destination
 ) -> None:
     unknown = ExportFactory.create(destination=approved_destination, publish_timed_out=True)
@@ -113,7 +113,7 @@ def test_export_needs_attention_if_evidence_contradicts_its_outcome(
     assert str(arrived.id) in list_export_ids(staff, ATTENTION)  # now listed as a failure
 
 
-def test_export_needs_no_attention_if_later_evidence_agrees_with_its_outcome(
+def test_export_needs_no_attention_if_new_evidence_confirms_its_outcome(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, completed=True)
@@ -149,7 +149,7 @@ def is_routine(detail: str) -> bool:
         return bool(cursor.fetchone()[0])
 
 
-def test_only_evidence_of_normal_delivery_steps_is_classified_as_routine() -> None:
+def test_evidence_is_routine_only_if_it_records_normal_delivery_steps() -> None:
     kinds = {each.model_fields["kind"].default for each in get_args(seen.Evidence)}
     routine = {kind for kind in kinds if is_routine(json.dumps({"text": "", "kind": kind}))}
 
@@ -176,7 +176,7 @@ def test_attention_list_uses_constant_number_of_queries(staff: RoleClient, appro
     assert counts[0] == counts[1]
 
 
-def test_reconciled_export_needs_attention_after_contradicting_evidence(
+def test_reconciled_export_needs_attention_if_new_evidence_contradicts_it(
     staff: RoleClient, destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination, unknown=True)

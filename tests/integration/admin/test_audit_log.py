@@ -33,7 +33,7 @@ def list_actions(web_client: RoleClient, **query: Any) -> list[str]:
     return [line.what for line in web_client.get(LOG, query).context["page"].rows]
 
 
-def test_audit_log_lists_actions_in_the_users_tenants_newest_first(
+def test_audit_log_lists_actions_newest_first_for_accessible_tenants(
     approved_destination: Destination, operator: RoleClient
 ) -> None:
     admin = sign_in_as("Export administrators", approved_destination.tenant, username="ada")
@@ -61,7 +61,7 @@ def test_audit_log_lists_actions_in_the_users_tenants_newest_first(
     assert operator.get(LOG).status_code == 403
 
 
-def test_audit_entries_without_a_tenant_require_access_to_all_tenants(tenant: Tenant) -> None:
+def test_global_audit_entries_require_access_to_all_tenants(tenant: Tenant) -> None:
     admin = sign_in_as("Export administrators", tenant)
     AuditEntry.objects.record("user:root", "Deactivated user", UserFactory.create())
     assert list_actions(admin) == ["Deactivated user"]
@@ -82,7 +82,7 @@ def test_pagination_lists_each_audit_entry_once(tenant: Tenant, monkeypatch: pyt
     assert list_actions(admin, at=admin.get(LOG).context["page"].next_cursor) == ["a"]
 
 
-def test_audit_log_shows_that_a_schedule_or_api_client_started_an_export(destination: Destination) -> None:
+def test_audit_log_includes_exports_from_schedules_and_api_clients(destination: Destination) -> None:
     admin = sign_in_as("Export administrators", destination.tenant)
     ExportFactory.create(destination=destination, created_by=ScheduleFactory.create(destination=destination).actor)
     ExportFactory.create(destination=destination, created_by="client:crm")
@@ -95,7 +95,7 @@ def test_audit_log_shows_that_a_schedule_or_api_client_started_an_export(destina
     assert list_actions(admin, category="exports") == []
 
 
-def test_audit_log_records_that_an_api_client_started_an_export_early(approved_destination: Destination) -> None:
+def test_audit_log_shows_that_a_client_started_an_export_early(approved_destination: Destination) -> None:
     api_client = ApiTestClientFactory.create(tenants=[approved_destination.tenant])
     body = {"destination_id": approved_destination.id, "not_before": timezone.now() + timedelta(days=1)}
     job_id = api_client.post(body).json()["id"]

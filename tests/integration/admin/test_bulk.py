@@ -91,7 +91,7 @@ def test_bulk_cancel_records_an_outcome_for_each_matching_export(
     assert {row["reason"] for row in rows} == {"the wrong list"}
 
 
-def test_oversized_bulk_cancellation_prioritizes_running_exports_over_queued_and_finished_ones(
+def test_bulk_cancellation_selects_running_exports_first(
     operator: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("exports.admin.exports.bulk.MAX_EXPORTS", 3)
@@ -168,7 +168,9 @@ def test_bulk_dismissal_removes_failures_from_attention_list(operator: RoleClien
     assert list_export_ids(operator, attention="yes") == []
 
 
-def test_bulk_replacement_creates_each_replacement_once(destination: Destination, tenant: Tenant) -> None:
+def test_bulk_replacement_creates_no_duplicates_when_rerun_after_a_crash(
+    destination: Destination, tenant: Tenant
+) -> None:
     ruth = sign_in_as("Export replacement approvers", tenant, username="ruth")
     jobs = [ExportFactory.create(destination=destination, failed=True) for _ in range(2)]
     path = plan(
@@ -215,7 +217,7 @@ def test_bulk_action_ignores_exports_of_other_tenants(operator: RoleClient, dest
 
 
 @pytest.mark.parametrize("formula", ["=1+1", "\uff1d1+1"], ids=["ascii", "full-width"])
-def test_csv_of_bulk_action_results_escapes_spreadsheet_formulas(
+def test_bulk_results_csv_escapes_spreadsheet_formulas(
     operator: RoleClient, destination: Destination, formula: str
 ) -> None:
     path = plan(operator, "cancel", ExportFactory.create(destination=destination))
@@ -250,7 +252,7 @@ def test_bulk_action_continues_after_one_item_raises_an_exception(
     assert not ExportJob.objects.exclude(status=Status.CANCELED).exists()
 
 
-def test_bulk_replacement_of_unsent_exports_needs_only_a_reason(destination: Destination, tenant: Tenant) -> None:
+def test_bulk_replacement_requires_only_a_reason_for_unsent_exports(destination: Destination, tenant: Tenant) -> None:
     ruth = sign_in_as("Export replacement approvers", tenant)
     failed = ExportFactory.create(destination=destination, failed=True)
     sending = ExportFactory.create(destination=destination, delivering=True)

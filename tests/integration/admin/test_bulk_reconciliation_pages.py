@@ -44,7 +44,7 @@ def outcomes(*jobs: ExportJob) -> list[str]:
     return [str(found[job.id]) for job in jobs]
 
 
-def test_bulk_reconciliation_completes_only_exports_that_match_the_partner_file_list(
+def test_bulk_reconciliation_completes_only_exports_that_the_partner_confirms(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     listed, named, missing, other = (
@@ -100,7 +100,7 @@ def test_bulk_reconciliation_rejects_exports_of_more_than_one_partner(
     assert not BulkActionItem.objects.exclude(proposal={}).exists()
 
 
-def test_bulk_reconciliation_skips_exports_that_share_both_file_name_and_hash(
+def test_bulk_reconciliation_skips_indistinguishable_exports(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     approved_destination = DestinationFactory.create(
@@ -220,7 +220,7 @@ def test_bulk_reconciliation_is_denied_to_operators(operator: RoleClient, approv
 
 
 @pytest.mark.parametrize("has_hash", [True, False])
-def test_file_of_a_replacement_does_not_prove_that_the_original_arrived(
+def test_replacement_file_does_not_prove_that_the_original_arrived(
     partner: PartnerAccount, local_worker: LocalWorker, *, has_hash: bool
 ) -> None:
     series = ExportSeries(partner, local_worker)

@@ -1,4 +1,7 @@
-"""The page for cancelling an export records each cancellation request once and shows the outcome (invariant I9)."""
+"""Tests for the page that cancels an export.
+
+Each cancellation request is recorded once, and its outcome is shown (invariant I9).
+"""
 
 import uuid
 from collections.abc import Callable
@@ -126,7 +129,7 @@ def test_submitting_the_cancellation_form_twice_records_one_request(
     assert "You have already made this request." in text_of(back)
 
 
-def test_each_newly_opened_cancellation_form_records_a_separate_request(
+def test_cancellation_is_recorded_separately_if_the_form_is_reopened(
     operator: RoleClient, destination: Destination, tenant: Tenant
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
@@ -139,7 +142,7 @@ def test_each_newly_opened_cancellation_form_records_a_separate_request(
     assert CancellationRequest.objects.filter(job_id=job.id).count() == 3
 
 
-def test_cancelling_locked_export_records_nothing_and_offers_retry(
+def test_cancellation_is_not_saved_and_offers_retry_if_export_is_locked(
     operator: RoleClient, destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -157,7 +160,7 @@ def test_cancelling_locked_export_records_nothing_and_offers_retry(
     assert "Cancelled. It had not started" in text_of(operator.post(get_url(job), fields_of(busy), follow=True))
 
 
-def test_cancelling_during_database_outage_offers_retry(
+def test_canceling_during_a_database_outage_offers_a_retry(
     operator: RoleClient, destination: Destination, admin_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -166,7 +169,7 @@ def test_cancelling_during_database_outage_offers_retry(
     with psycopg.connect(admin_url, autocommit=True) as admin:
 
         def disconnect(_point: str) -> None:
-            """Terminate the `api` role's database session before its commit, and block new connections for the role."""
+            """Reject new connections for the `api` role, and terminate its database session before it commits."""
             pid = connections["api"].connection.info.backend_pid
             admin.execute("ALTER ROLE exports_api CONNECTION LIMIT 0")
             admin.execute("SELECT pg_terminate_backend(%s, 5000)", [pid])
@@ -195,7 +198,7 @@ def test_cancellation_rejects_reused_request_id(operator: RoleClient, destinatio
     assert CancellationRequest.objects.count() == 1
 
 
-def test_cancellation_outcome_page_returns_404_for_the_wrong_export_or_tenant(
+def test_outcome_page_returns_404_for_the_wrong_export_or_tenant(
     operator: RoleClient, destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)

@@ -1,4 +1,4 @@
-"""Managing API clients and their tokens in the console."""
+"""Tests for the console pages that manage API clients and their tokens."""
 
 import uuid
 from concurrent.futures import ThreadPoolExecutor
@@ -61,7 +61,7 @@ def test_new_client_token_works_and_is_shown_once(ada: RoleClient, tenant: Tenan
     assert "Created API client by ada, now Active. Scopes: create, view." in text_of(shown)
 
 
-def test_api_client_form_rejects_a_duplicate_name_or_an_inaccessible_tenant(ada: RoleClient, tenant: Tenant) -> None:
+def test_api_client_form_rejects_duplicate_names_and_inaccessible_tenants(ada: RoleClient, tenant: Tenant) -> None:
     taken = ApiTestClientFactory.create(tenants=[tenant]).name
     for name, client_tenant in ((taken, tenant), ("crm", TenantFactory.create())):
         page = submit_form(ada, f"{CLIENTS}add/", name=name, tenants=[str(client_tenant.id)], scopes=["view"])
@@ -125,7 +125,7 @@ def test_issuing_a_token_requires_reauthentication(ada: RoleClient, tenant: Tena
     assert response["Location"].startswith("/admin/account/reauthenticate/")
 
 
-def test_changes_to_an_api_client_take_effect_on_its_next_request(
+def test_api_client_changes_apply_to_the_next_request(
     ada: RoleClient, tenant: Tenant, destination: Destination
 ) -> None:
     api_client = ApiTestClientFactory.create(tenants=[tenant])
@@ -138,9 +138,7 @@ def test_changes_to_an_api_client_take_effect_on_its_next_request(
     assert api_client.get(f"{job.id}/").status_code == 401
 
 
-def test_replacing_an_export_through_the_api_requires_a_token_linked_to_an_approver(
-    ada: RoleClient, destination: Destination
-) -> None:
+def test_replacement_api_requires_a_token_issued_to_an_approver(ada: RoleClient, destination: Destination) -> None:
     api_client = ApiTestClientFactory.create(tenants=[destination.tenant], scopes=["replace"])
     ruth = UserFactory.create(tenants=[destination.tenant], role=APPROVERS, username="ruth")
     ruth.groups.add(Group.objects.get(name="Export administrators"))
@@ -162,9 +160,7 @@ def test_replacing_an_export_through_the_api_requires_a_token_linked_to_an_appro
     assert f"API client {api_client.name}" in text_of(ada.get(f"/admin/exports/exportjob/{replacement['id']}/change/"))
 
 
-def test_administrator_can_revoke_but_not_issue_tokens_if_the_api_client_also_has_other_tenants(
-    ada: RoleClient, tenant: Tenant
-) -> None:
+def test_administrator_can_revoke_tokens_but_cannot_edit_a_shared_client(ada: RoleClient, tenant: Tenant) -> None:
     api_client = ApiTestClientFactory.create(tenants=[tenant, TenantFactory.create()])
 
     assert ada.get(get_url(api_client)).status_code == 200
@@ -174,7 +170,7 @@ def test_administrator_can_revoke_but_not_issue_tokens_if_the_api_client_also_ha
     assert api_client.get().status_code == 401
 
 
-def test_revoking_token_of_another_client_returns_404(ada: RoleClient, tenant: Tenant) -> None:
+def test_cannot_revoke_another_clients_token(ada: RoleClient, tenant: Tenant) -> None:
     mine = ApiTestClientFactory.create(tenants=[tenant])
     theirs = ApiTestClientFactory.create(tenants=[TenantFactory.create()])
 
@@ -184,7 +180,7 @@ def test_revoking_token_of_another_client_returns_404(ada: RoleClient, tenant: T
     assert theirs.get().status_code == 200
 
 
-def test_client_page_shows_token_use_and_expiry(ada: RoleClient, tenant: Tenant) -> None:
+def test_client_page_shows_when_tokens_were_used_and_when_they_expire(ada: RoleClient, tenant: Tenant) -> None:
     api_client = ApiTestClientFactory.create(tenants=[tenant], scopes=())
     issue_token(api_client.client, timedelta(seconds=-60))
     page = text_of(ada.get(get_url(api_client)))
@@ -201,7 +197,7 @@ def test_client_page_shows_token_use_and_expiry(ada: RoleClient, tenant: Tenant)
 
 
 @pytest.mark.parametrize("scope", sorted(set(ClientScope.values) - {"create", "view", "cancel", "terms", "replace"}))
-def test_user_without_contact_access_cannot_grant_contact_scopes(ada: RoleClient, tenant: Tenant, scope: str) -> None:
+def test_cannot_grant_contact_scopes_without_having_contact_access(ada: RoleClient, tenant: Tenant, scope: str) -> None:
     privileged = ApiTestClientFactory.create(tenants=[tenant], scopes=[scope])
 
     assert submit_form(ada, f"{CLIENTS}add/", name="crm", scopes=[scope]).status_code == 400
@@ -225,7 +221,7 @@ def test_granting_an_api_client_more_access_revokes_its_tokens(
     assert api_client.get().status_code == 401
 
 
-def test_token_is_not_issued_if_the_client_gains_a_tenant_during_the_request(
+def test_token_is_not_issued_if_client_concurrently_joins_an_inaccessible_tenant(
     ada: RoleClient, tenant: Tenant, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     api_client = ApiTestClientFactory.create(tenants=[tenant])

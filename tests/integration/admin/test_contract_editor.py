@@ -105,7 +105,7 @@ def test_submitting_the_partner_form_twice_adds_one_partner(ann: RoleClient) -> 
     assert "Another partner already has this name" in text_of(submit_form(ann, ADD, name="Post", host="b.example"))
 
 
-def test_add_partner_rejects_the_id_of_another_partner(ann: RoleClient, destination: Destination) -> None:
+def test_new_partner_cannot_reuse_the_id_of_an_existing_partner(ann: RoleClient, destination: Destination) -> None:
     other = DestinationFactory.create(name="Post")
 
     for target in (other, destination):
@@ -114,7 +114,7 @@ def test_add_partner_rejects_the_id_of_another_partner(ann: RoleClient, destinat
     assert (Destination.objects.count(), ContractDraft.objects.count()) == (2, 0)
 
 
-def test_host_key_of_an_unreachable_server_can_be_pasted(ann: RoleClient) -> None:
+def test_user_can_paste_a_host_key_if_the_server_is_unreachable(ann: RoleClient) -> None:
     submit_form(ann, ADD, name="Post", host="away.example")
     destination = Destination.objects.get()
     assert "away.example did not respond." in text_of(ann.get(url(destination)))
@@ -142,9 +142,7 @@ def test_invalid_contract_draft_is_saved_but_cannot_be_submitted(ann: RoleClient
     assert not DestinationContract.objects.exists()
 
 
-def test_contract_filters_and_columns_are_validated_against_the_field_types(
-    ann: RoleClient, destination: Destination
-) -> None:
+def test_editor_validates_filters_and_columns_against_field_types(ann: RoleClient, destination: Destination) -> None:
     data = rows(
         "filters", {"field": "country", "operator": "is", "value": "Atlantis"}, {"operator": "is", "value": "x"}
     )
@@ -205,7 +203,9 @@ def test_contract_editor_can_move_add_and_remove_columns(ann: RoleClient, destin
     assert [column["field"] for column in submit(ann, destination).terms["columns"]] == ["phone", "email"]
 
 
-def test_preview_counts_contacts_excluded_because_of_invalid_values(ann: RoleClient, destination: Destination) -> None:
+def test_preview_shows_how_many_contacts_are_excluded_for_invalid_values(
+    ann: RoleClient, destination: Destination
+) -> None:
     activate(destination, filters=GERMAN)
     for country in ("DE", "FR", "Atlantis"):
         ContactFactory.create(tenant=destination.tenant, country=country)
@@ -213,7 +213,9 @@ def test_preview_counts_contacts_excluded_because_of_invalid_values(ann: RoleCli
     assert "1 contact is left out because" in text_of(ann.get(url(destination, "selection")))
 
 
-def test_preview_lists_contacts_excluded_because_of_invalid_values(ann: RoleClient, destination: Destination) -> None:
+def test_preview_shows_which_contacts_are_excluded_because_of_invalid_values(
+    ann: RoleClient, destination: Destination
+) -> None:
     activate(destination, filters=GERMAN)
     ContactFactory.create(tenant=destination.tenant, external_id="misspelled", country="Germny")
     ContactFactory.create(tenant=destination.tenant, country="DE", email="n/a")
@@ -228,7 +230,7 @@ def test_preview_lists_contacts_excluded_because_of_invalid_values(ann: RoleClie
 @pytest.mark.parametrize(
     ("encoding", "expected"), [("latin-1", ["euro", "turkish"]), ("windows-1252", ["turkish"]), ("utf-8", [])]
 )
-def test_previews_list_contacts_with_characters_that_the_file_encoding_cannot_represent(
+def test_preview_lists_contacts_with_unencodable_values(
     ann: RoleClient, destination: Destination, encoding: str, expected: list[str]
 ) -> None:
     activate(destination, filters=GERMAN, columns=("given_name", "email"), encoding=encoding)
@@ -254,7 +256,7 @@ def test_previews_list_contacts_with_characters_that_the_file_encoding_cannot_re
     assert "turkish" not in restricted.content.decode()
 
 
-def test_columns_can_be_filled_from_a_pasted_header_row_or_a_preset(ann: RoleClient, destination: Destination) -> None:
+def test_editor_fills_in_columns_from_a_header_row_or_preset(ann: RoleClient, destination: Destination) -> None:
     activate(destination, filters=GERMAN)
 
     submit_form(ann, url(destination, "selection"), header_row='"EMAIL";PLZ;Shoe;Customer ID')
@@ -286,9 +288,7 @@ def test_contract_preview_shows_matching_contacts_only_with_permission(destinati
     assert not ContractDraft.objects.exists()
 
 
-def test_preview_without_matches_explains_how_filters_treat_empty_values(
-    ann: RoleClient, destination: Destination
-) -> None:
+def test_empty_preview_explains_how_filters_treat_empty_values(ann: RoleClient, destination: Destination) -> None:
     ContactFactory.create(tenant=destination.tenant, country="")
     condition = {"field": "country", "operator": "is_not", "value": "FR"}
 
@@ -315,7 +315,7 @@ def test_contract_draft_is_private_and_can_be_discarded(
     assert "filters-0-field" in fields_of(ann.get(url(destination, "selection")))
 
 
-def test_contract_draft_must_be_reviewed_again_if_another_user_proposes_a_version_first(
+def test_draft_must_be_reviewed_again_if_a_colleague_proposes_a_version(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
     activate(destination)
@@ -338,7 +338,7 @@ def test_contract_draft_must_be_reviewed_again_if_another_user_proposes_a_versio
 @pytest.mark.parametrize(
     "change", [{"host": "evil.example"}, {"port": "2222"}, {"user": "root"}, {"pasted_host_keys": OTHER_KEY}], ids=str
 )
-def test_stored_credential_is_not_sent_to_new_server_before_approval(
+def test_new_server_receives_no_stored_credential_before_approval(
     ann: RoleClient, bob: RoleClient, destination: Destination, change: dict[str, str]
 ) -> None:
     activate(destination)
@@ -358,7 +358,7 @@ def test_stored_credential_is_not_sent_to_new_server_before_approval(
     assert get_active_version_id(destination) == open_tests.get().contract_id == second.id
 
 
-def test_new_credential_is_tested_only_at_its_intended_server(
+def test_new_credential_is_sent_only_to_its_intended_server(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
     contract = activate(destination)
@@ -421,7 +421,7 @@ def test_expired_pgp_key_is_rejected_with_the_reason(ann: RoleClient, destinatio
     assert "The PGP key has expired. Ask the partner for its current encryption key." in text_of(response)
 
 
-def test_ssh_private_key_is_rejected_if_decrypting_it_takes_too_long(ann: RoleClient, destination: Destination) -> None:
+def test_ssh_key_is_rejected_if_decryption_takes_too_long(ann: RoleClient, destination: Destination) -> None:
     encryption = serialization.BestAvailableEncryption(b"secret")
     key = (
         Ed25519PrivateKey.generate()
@@ -443,7 +443,7 @@ def test_ssh_private_key_is_rejected_if_decrypting_it_takes_too_long(ann: RoleCl
     assert DestinationSecret.objects.get().public_key.startswith("ssh-ed25519 ")
 
 
-def test_url_for_privacy_notices_cannot_contain_a_password(ann: RoleClient, destination: Destination) -> None:
+def test_privacy_notice_url_cannot_contain_a_password(ann: RoleClient, destination: Destination) -> None:
     activate(destination)
 
     rejected = submit_form(ann, url(destination, "file"), notices_to="https://us:secret@partner.example/notices")
@@ -471,9 +471,7 @@ def test_approval_page_opens_when_contacts_cannot_be_counted(bob: RoleClient, de
         assert "could not be counted in time; sends ID, Email" in text_of(bob.get(version_url(version)))
 
 
-def test_contract_editor_reports_a_filter_on_a_renamed_field_instead_of_dropping_the_filter(
-    ann: RoleClient, destination: Destination
-) -> None:
+def test_contract_editor_flags_a_filter_on_a_renamed_field(ann: RoleClient, destination: Destination) -> None:
     activate(destination)
     submit_form(ann, url(destination, "selection"), **rows("filters", {"field": "city", "operator": "not_empty"}))
     destination.tenant.contact_fields.filter(key="city").update(key="town")
@@ -482,7 +480,7 @@ def test_contract_editor_reports_a_filter_on_a_renamed_field_instead_of_dropping
         assert "no field city" in text_of(submit_form(ann, url(destination, step), reason="x"))
 
 
-def test_contract_editor_restores_a_declined_first_proposal_only_for_the_user_who_proposed_it(
+def test_editor_prefills_a_declined_first_version_only_for_its_author(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
     decline(propose(destination, contract=make_contract(folder="/typo")))

@@ -71,7 +71,9 @@ def test_search_finds_an_export_by_any_of_its_identifiers(
     assert list_export_ids(viewer, q="nothing of the kind") == []
 
 
-def test_search_finds_custom_delivery_keys_and_replacements(viewer: RoleClient, destination: Destination) -> None:
+def test_search_finds_exports_and_their_replacements_by_delivery_key(
+    viewer: RoleClient, destination: Destination
+) -> None:
     named = ExportFactory.create(destination=destination, delivery_key="spring-2030").id
     original = ExportFactory.create(destination=destination, failed=True)
 
@@ -84,9 +86,7 @@ def test_search_finds_custom_delivery_keys_and_replacements(viewer: RoleClient, 
     assert list_export_ids(viewer, q=original.delivery_key) == [str(replacement.id), str(original.id)]
 
 
-def test_search_finds_a_file_name_that_does_not_contain_the_delivery_key(
-    viewer: RoleClient, destination: Destination
-) -> None:
+def test_search_finds_file_names_that_lack_the_delivery_key(viewer: RoleClient, destination: Destination) -> None:
     jobs = [ExportFactory.create(destination=destination, completed=True) for _ in range(2)]
     for number, job in enumerate(jobs):
         ExportJob.objects.filter(id=job.id).update(expected_file_name=f"acme_20260131_{number}.csv")
@@ -120,7 +120,7 @@ def test_filters_return_only_matching_exports(viewer: RoleClient, destination: D
     assert get_choices(page, "destination", "filters").count(str(destination.id)) == 1
 
 
-def test_date_range_is_inclusive_in_the_users_time_zone(viewer: RoleClient, destination: Destination) -> None:
+def test_date_range_is_inclusive_and_uses_the_local_time_zone(viewer: RoleClient, destination: Destination) -> None:
     old = ExportFactory.create(destination=destination)
     new = ExportFactory.create(destination=destination)
     ExportJob.objects.filter(id=old.id).update(created_at="2020-01-31T23:30Z")
@@ -149,7 +149,7 @@ def test_csv_download_is_refused_rather_than_truncated(
 
 
 @pytest.mark.parametrize("model_name", ["destination", "tenant"])
-def test_export_list_can_be_filtered_by_a_value_that_the_dropdown_omits(
+def test_export_list_can_be_filtered_by_values_not_in_the_dropdown(
     viewer: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch, model_name: str
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -184,7 +184,7 @@ def test_export_list_shows_each_status_with_the_file_name_or_reason(
 
 
 @pytest.mark.parametrize("path", [EXPORTS, "/admin/exports/exportattemptevent/", "/admin/exports/outboxmessage/"])
-def test_export_list_uses_a_constant_number_of_queries_and_no_count_query(
+def test_export_list_runs_a_fixed_number_of_queries_without_counting_rows(
     viewer: RoleClient, destination: Destination, path: str
 ) -> None:
     counts = []

@@ -149,7 +149,7 @@ def test_failure_message_starts_with_the_cause(reason: FailureReason, message: s
     assert failure_detail(job).startswith(message)
 
 
-def test_export_page_does_not_report_a_lost_worker_if_the_worker_released_its_lease(
+def test_export_page_does_not_mistake_released_leases_for_worker_crashes(
     viewer: RoleClient, approved_destination: Destination, settings: Any
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, max_attempts=1)
@@ -202,7 +202,7 @@ def test_timeline_lists_events_in_order(viewer: RoleClient, approved_destination
     ]
 
 
-def test_export_page_shows_the_file_hash_and_raw_records_under_technical_details(
+def test_export_page_keeps_technical_details_in_a_separate_section(
     viewer: RoleClient, destination: Destination
 ) -> None:
     export = ExportFactory.create(destination=destination, completed=True)
@@ -248,7 +248,7 @@ def test_long_timeline_is_truncated_without_extra_queries(
     assert "Only the newest 20 events are shown." in text
 
 
-def test_limit_on_loaded_history_rows_applies_to_each_export_separately(
+def test_history_limit_applies_to_each_export_separately(
     destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     jobs = ExportFactory.create_batch(2, destination=destination, unknown=True)
@@ -280,7 +280,7 @@ class FailingPolicy(policy.BuiltInPolicy):
     ("policy_class", "message"),
     [(SundayPolicy, "On hold: Nothing goes out on a Sunday. Nothing has been sent."), (FailingPolicy, "Waiting.")],
 )
-def test_export_page_explains_why_an_export_is_waiting_under_a_custom_policy(
+def test_export_page_explains_why_a_custom_policy_delays_an_export(
     policy_class: type[policy.Policy],
     message: str,
     viewer: RoleClient,
@@ -304,9 +304,7 @@ def test_queued_export_shows_why_it_is_waiting(viewer: RoleClient, approved_dest
     assert state(viewer, job).endswith("It will not be allowed: The partner is disabled.")
 
 
-def test_progress_display_shows_the_stage_at_which_an_export_ended(
-    viewer: RoleClient, destination: Destination
-) -> None:
+def test_page_shows_the_stages_that_an_export_reached(viewer: RoleClient, destination: Destination) -> None:
     expected = {
         _canceled(destination): ["Cancelled"],
         _stopped(destination): ["Queued", "Stopped"],
@@ -324,7 +322,7 @@ def test_progress_display_shows_the_stage_at_which_an_export_ended(
         assert [stage.label for stage in shown if stage.tone] == reached
 
 
-def test_lost_worker_is_not_reported_as_a_connection_problem(
+def test_export_page_reports_a_worker_crash_not_an_earlier_connection_error(
     viewer: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, delivering=True)

@@ -1,4 +1,7 @@
-"""Pausing, freezing and resuming exports, and releasing safety holds (invariant I5)."""
+"""Tests for the console pages that manage holds (invariant I5).
+
+Users can pause, freeze and resume exports. They can also release an export that did not pass a safety check.
+"""
 
 import pytest
 from django.contrib.auth.models import User
@@ -104,7 +107,7 @@ def test_freezing_all_exports_affects_every_tenant(
     assert "All exports are stopped" not in text_of(viewer.get("/admin/"))
 
 
-def test_freezing_all_exports_requires_membership_of_all_active_tenants(administrator: RoleClient) -> None:
+def test_user_must_belong_to_every_active_tenant_to_freeze_all_exports(administrator: RoleClient) -> None:
     TenantFactory.create(is_active=False)
     assert administrator.get(f"{HOLDS}freeze/").status_code == 200
     TenantFactory.create()
@@ -138,7 +141,7 @@ def test_timeline_shows_the_release_of_a_safety_hold(operator: RoleClient, tenan
     assert "Hold ended · olga There are none this week." in text
 
 
-def test_administrator_can_end_holds_caused_by_an_unreachable_server_but_not_by_the_concurrency_limit(
+def test_administrator_can_end_an_outage_hold_but_not_a_concurrency_hold(
     administrator: RoleClient, destination: Destination
 ) -> None:
     full = HoldFactory.create(destination=destination, cause=HoldCause.FULL, reason="Full.", created_by="worker-1")
@@ -153,7 +156,7 @@ def test_administrator_can_end_holds_caused_by_an_unreachable_server_but_not_by_
     assert find_hold(job) == NO_CONTRACT
 
 
-def test_ending_an_already_ended_hold_shows_why_it_was_first_ended(
+def test_ending_an_already_ended_hold_shows_the_original_reason(
     administrator: RoleClient, tenant: Tenant, destination: Destination
 ) -> None:
     hold = HoldFactory.create(destination=destination)
@@ -165,7 +168,7 @@ def test_ending_an_already_ended_hold_shows_why_it_was_first_ended(
     assert "ended it now: It has moved." in text_of(response)
 
 
-def test_pausing_exports_rejects_a_reused_hold_id(administrator: RoleClient, destination: Destination) -> None:
+def test_cannot_pause_exports_with_a_reused_hold_id(administrator: RoleClient, destination: Destination) -> None:
     taken = HoldFactory.create(destination=DestinationFactory.create())
 
     response = administrator.post(pause_url(destination), {"hold_id": str(taken.id), "reason": "mine"})
@@ -175,9 +178,7 @@ def test_pausing_exports_rejects_a_reused_hold_id(administrator: RoleClient, des
 
 
 @pytest.mark.parametrize("state", ["open", "ended"])
-def test_list_of_holds_can_be_filtered_by_state(
-    administrator: RoleClient, destination: Destination, state: str
-) -> None:
+def test_holds_can_be_filtered_by_state(administrator: RoleClient, destination: Destination, state: str) -> None:
     HoldFactory.create(destination=destination, reason="Still.")
     ended = HoldFactory.create(destination=destination, reason="No more.")
     submit_form(administrator, end_url(ended), reason="x")

@@ -1,4 +1,4 @@
-"""A user with any role can open every link that the console shows to that user."""
+"""For every role, the console shows only links that a user with that role can open."""
 
 import re
 from html import unescape
@@ -22,8 +22,8 @@ EXPORT = "/admin/exports/exportjob/*/change/"
 def classify_url(url: str) -> set[tuple[str, str]]:
     """Return keys that identify the kind of page at `url`, so that the crawler can skip similar URLs.
 
-    Each key is a pair of a path and a query parameter name. IDs in the path are replaced by `*`, except on export
-    pages, whose links differ with the export's status.
+    Each key is a pair of a path and a query parameter name. IDs in the path are replaced by `*`. An export's page
+    keeps its ID, because the links on that page depend on the export's status.
     """
     parts = urlsplit(url)
     page = IDS.sub("*", parts.path)
@@ -50,7 +50,7 @@ def follow_all(web_client: RoleClient) -> dict[str, tuple[int, str]]:
 
 
 @pytest.mark.parametrize("group", [*list_roles("Export viewers"), pytest.param("superuser", marks=pytest.mark.soak)])
-def test_each_role_can_open_every_link_that_it_is_shown(group: str) -> None:
+def test_users_in_each_role_can_open_every_link_they_see(group: str) -> None:
     data = PageData()
     data.grow(1)
     user = (

@@ -47,7 +47,7 @@ def test_sidebar_shows_only_entries_that_the_user_can_use(viewer: RoleClient) ->
     assert not [label for label in ("Audit log", "API clients", "All tenants") if label in text]
 
 
-def test_form_keeps_its_tenant_after_the_user_switches_tenants_in_another_tab() -> None:
+def test_form_keeps_its_tenant_if_another_tab_switches_tenants() -> None:
     first = TenantFactory.create()
     second = TenantFactory.create()
     web_client = sign_in_as("Export administrators", first, second)

@@ -61,7 +61,7 @@ def test_overview_reports_failed_exports_but_not_healthy_ones(
         (None, "The workers are busy or unavailable. 2 h ago Check health"),
     ],
 )
-def test_overview_lists_delayed_exports_by_partner_with_the_reason_for_the_delay(
+def test_overview_shows_why_exports_to_a_partner_are_delayed(
     held: dict[str, Any] | None, message: str, viewer: RoleClient, approved_destination: Destination
 ) -> None:
     if held:
@@ -75,7 +75,7 @@ def test_overview_lists_delayed_exports_by_partner_with_the_reason_for_the_delay
     assert ALL_CLEAR not in text
 
 
-def test_exports_without_approved_contract_need_attention(
+def test_overview_warns_about_exports_that_have_no_approved_contract(
     viewer: RoleClient, approved_destination: Destination
 ) -> None:
     without = DestinationFactory.create(tenant=approved_destination.tenant)
@@ -107,7 +107,9 @@ def test_component_outage_is_shown_with_its_impact(missing: list[str], message: 
     assert message in text_of(viewer.get("/admin/health/"))
 
 
-def test_overview_numbers_agree_with_the_linked_lists(viewer: RoleClient, approved_destination: Destination) -> None:
+def test_overview_shows_the_same_counts_as_its_linked_lists(
+    viewer: RoleClient, approved_destination: Destination
+) -> None:
     for destination in (approved_destination, DestinationFactory.create()):
         ExportFactory.create(destination=destination)
         ExportFactory.create(destination=destination)
@@ -146,7 +148,7 @@ def test_proposed_contract_is_listed_until_it_is_approved(viewer: RoleClient, de
     assert "needs approval" not in overview(viewer)
 
 
-def test_long_running_upload_is_shown_as_stuck_unless_it_reports_progress(
+def test_overview_flags_a_slow_upload_unless_it_reports_progress(
     viewer: RoleClient, approved_destination: Destination
 ) -> None:
     attempt = ExportFactory.create(destination=approved_destination, delivering=True)
@@ -159,7 +161,9 @@ def test_long_running_upload_is_shown_as_stuck_unless_it_reports_progress(
     assert "64% of 100 bytes" in text_of(viewer.get("/admin/exports/exportjob/"))
 
 
-def test_pgp_key_expiring_within_30_days_needs_attention(viewer: RoleClient, approved_destination: Destination) -> None:
+def test_overview_shows_a_warning_30_days_before_a_pgp_key_expires(
+    viewer: RoleClient, approved_destination: Destination
+) -> None:
     with run_gnupg() as partner:
         keys = [partner.make_key(f"{lifetime}@partner.example", lifetime) for lifetime in ("31d", "29d")]
     version = DestinationContract.objects.get(destination=approved_destination)

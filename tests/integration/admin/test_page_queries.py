@@ -62,7 +62,7 @@ def find_repeated(queries: list[CapturedQuery]) -> list[str]:
     return [text for text, count in Counter(query.text for query in queries).items() if count > MAX_REPEATS]
 
 
-def test_crawler_covers_all_console_urls() -> None:
+def test_every_console_url_has_a_query_count_test() -> None:
     data = PageData()
     data.grow(1)
     web_client = sign_in_with_all_roles(data.tenant)

@@ -39,7 +39,7 @@ INVALID_DATA = {"confirmed": "yes"}
 
 
 Urls = dict[tuple[str, str], str]
-"""Maps a (model name, page name) pair to the console URL of one tenant's record."""
+"""The console URLs of one tenant's objects, keyed by (model name, page name)."""
 
 
 def create_records(tenant: Tenant) -> Urls:
@@ -79,7 +79,7 @@ def test_access_tests_cover_all_partner_urls() -> None:
 
 
 @pytest.mark.parametrize("group", list_roles("Export operators", ADMINISTRATORS))
-def test_partner_and_client_pages_require_administrator_of_the_tenant(group: str) -> None:
+def test_managing_partners_and_clients_requires_administrator_role_and_tenant_access(group: str) -> None:
     mine = TenantFactory.create()
     own = create_records(mine)
     inaccessible = create_records(TenantFactory.create())

@@ -82,7 +82,7 @@ def test_failed_connection_test_prevents_approval(ann: RoleClient, bob: RoleClie
     assert ConnectionTest.objects.filter(finished_at=None).count() == 1
 
 
-def test_failed_connection_test_shows_its_error_once(ann: RoleClient, destination: Destination) -> None:
+def test_console_shows_the_error_once_if_a_connection_test_fails(ann: RoleClient, destination: Destination) -> None:
     version = propose(destination, is_tested=False)
     steps = [
         {"name": "connect", "passed": True, "text": "Authenticated.", "seconds": 0},
@@ -94,9 +94,7 @@ def test_failed_connection_test_shows_its_error_once(ann: RoleClient, destinatio
     assert "OK Authenticated. No file could be written. Check the folder." in text_of(ann.get(version_url(version)))
 
 
-def test_applying_connection_test_suggestions_creates_a_new_contract_version(
-    ann: RoleClient, destination: Destination
-) -> None:
+def test_applying_suggested_settings_creates_a_new_contract_version(ann: RoleClient, destination: Destination) -> None:
     version = propose(destination, is_tested=False)
     found = {"publishing": "rename", "existence_check": "list", "may_read": True, "may_remove": True}
     ConnectionTest.objects.update(finished_at=version.created_at, report={"findings": found})
@@ -110,9 +108,7 @@ def test_applying_connection_test_suggestions_creates_a_new_contract_version(
     assert (contract.existence_check, contract.may_read) == ("list", False)
 
 
-def test_connection_test_suggestions_are_rejected_if_they_make_the_contract_invalid(
-    ann: RoleClient, destination: Destination
-) -> None:
+def test_cannot_apply_suggestions_that_make_the_contract_invalid(ann: RoleClient, destination: Destination) -> None:
     version = propose(destination, is_tested=False)
     ConnectionTest.objects.update(
         finished_at=version.created_at, report={"findings": {"existence_check": "not_allowed", "may_read": False}}
@@ -167,7 +163,7 @@ def test_contracts_are_read_only_for_non_administrators(tenant: Tenant, destinat
         assert web_client.post(version_url(version), {"do": verb, "reason": "x"}).status_code == 403
 
 
-def test_partner_of_another_tenant_returns_404(ann: RoleClient) -> None:
+def test_cannot_open_a_partner_of_another_tenant(ann: RoleClient) -> None:
     other = DestinationFactory.create()
     version = try_to_propose(other)
     assert version is not None

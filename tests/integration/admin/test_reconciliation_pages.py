@@ -37,7 +37,7 @@ def get_url(job: ExportJob, action: str = "reconcile") -> str:
 
 
 def create_proven_export(destination: Destination) -> ExportJob:
-    """Create an export that has an unknown outcome, and evidence which proves that its file was delivered."""
+    """Create an export with the status `OutcomeUnknown`, then add evidence that its file was delivered."""
     job = ExportFactory.create(destination=destination, unknown=True)
     transitions.append_evidence(job, transitions.published(job, Reply.NO_RESPONSE))
     return job
@@ -58,7 +58,7 @@ def submit(web_client: RoleClient, path: str, page: Any, **values: str) -> Any:
     return web_client.post(path, fields_of(page) | values)
 
 
-def test_reconciliation_page_shows_the_evidence_and_explains_what_it_proves(
+def test_reconciliation_page_shows_and_explains_the_evidence(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = create_proven_export(approved_destination)
@@ -124,7 +124,7 @@ def test_decisions_are_shown_in_full_if_their_references_contain_separators(
     assert [each["detail"] for each in events[-2:]] == details
 
 
-def test_proven_outcome_is_reconciled_without_further_input(
+def test_reconciling_a_proven_outcome_needs_no_further_input(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = create_proven_export(approved_destination)
@@ -134,7 +134,7 @@ def test_proven_outcome_is_reconciled_without_further_input(
     assert status_of(job) == Status.COMPLETED
 
 
-def test_recording_an_unproven_outcome_requires_an_evidence_reference_and_a_reason(
+def test_reconciliation_requires_a_reference_and_reason_if_the_outcome_is_unproven(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
@@ -149,7 +149,7 @@ def test_recording_an_unproven_outcome_requires_an_evidence_reference_and_a_reas
 
 
 @pytest.mark.parametrize("size_identifies", [True, False])
-def test_help_text_describes_evidence_required_for_correction(
+def test_form_explains_which_evidence_a_correction_requires(
     staff: RoleClient, tenant: Tenant, *, size_identifies: bool
 ) -> None:
     job = ExportFactory.create(
@@ -204,7 +204,7 @@ def test_correction_form_rejects_repeated_and_self_approved_corrections(
     assert status_of(mine) == Status.FAILED
 
 
-def test_correcting_an_outcome_to_delivered_requires_proof(
+def test_cannot_change_a_failed_export_to_delivered_without_proof(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, reconciled_to_failed=True)
@@ -224,7 +224,7 @@ def test_correcting_an_outcome_to_delivered_requires_proof(
     assert status_of(job) == Status.COMPLETED
 
 
-def test_correction_form_accepts_original_delivered_as_a_failure_reason(
+def test_correction_can_set_the_failure_reason_to_original_delivered(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     replacement = replacement_of(ExportFactory.create(destination=approved_destination, reconciled_to_failed=True))
@@ -237,7 +237,7 @@ def test_correction_form_accepts_original_delivered_as_a_failure_reason(
     assert reload(replacement).failure_reason == FailureReason.ORIGINAL_DELIVERED
 
 
-def test_outcome_cannot_be_corrected_while_it_is_unknown_or_the_export_is_running(
+def test_correction_page_accepts_only_delivered_or_failed_exports(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     for job in (
@@ -282,7 +282,7 @@ def test_new_evidence_must_be_reviewed_before_an_outcome_is_recorded(
 
 
 @pytest.mark.parametrize("action", ["reconcile", "correct"])
-def test_reconciliation_or_correction_without_an_attempt_id_is_rejected(
+def test_reconciliation_and_correction_require_an_attempt_id(
     staff: RoleClient, approved_destination: Destination, action: str
 ) -> None:
     job = (
@@ -301,7 +301,7 @@ def test_reconciliation_or_correction_without_an_attempt_id_is_rejected(
 STATEMENT = {"statement": "received", "reference": "mail of 3 May", "observed_at": "2020-05-03T10:00"}
 
 
-def test_partners_statement_about_a_delivery_is_recorded_once_as_evidence(
+def test_repeated_partner_statement_is_recorded_as_evidence_only_once(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
@@ -320,7 +320,7 @@ def test_partners_statement_about_a_delivery_is_recorded_once_as_evidence(
     assert (event.attempt_id, status_of(job)) == (job.attempt_id, Status.OUTCOME_UNKNOWN)
 
 
-def test_reporting_a_missing_control_file_schedules_a_poll_of_the_partner_server(
+def test_reporting_a_missing_control_file_triggers_a_partner_poll(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
@@ -333,7 +333,7 @@ def test_reporting_a_missing_control_file_schedules_a_poll_of_the_partner_server
 
 
 @pytest.mark.parametrize(("kind", "record"), [("revoked", seen.AccessRevoked), ("document", seen.Document)])
-def test_revocations_and_documents_can_be_recorded_as_delivery_evidence(
+def test_user_can_record_a_document_or_access_revocation_as_evidence(
     staff: RoleClient, approved_destination: Destination, kind: str, record: type
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, completed_without_proof=True)
@@ -352,7 +352,7 @@ print(" ".join(str(p.name) for g in admin.site.urls[0] for p in getattr(g, "url_
 
 
 @pytest.mark.parametrize("has_role", [True, False])
-def test_reconciliation_urls_exist_only_if_the_reconciler_database_role_is_configured(*, has_role: bool) -> None:
+def test_reconciliation_urls_exist_only_if_the_reconciler_role_is_configured(*, has_role: bool) -> None:
     environment = {**os.environ, "DJANGO_SETTINGS_MODULE": "config.settings.local", "EXPORT_ROLE": "api"}
     if not has_role:
         del environment["RECONCILIATION_DATABASE_URL"]

@@ -1,6 +1,6 @@
 """Tests for the page on which a user replaces an export (invariant I8).
 
-The tests cover the form's questions, refused requests, and a partner's agreement that a file may be overwritten.
+The tests cover the form's questions, refused requests, and a partner's agreement to have a file overwritten.
 """
 
 from datetime import timedelta
@@ -46,9 +46,7 @@ def replacements_of(job: ExportJob) -> list[ExportJob]:
     return list(ExportJob.objects.filter(replaces_job_id=job.id).order_by("created_at"))
 
 
-def test_replacing_an_unsent_export_needs_only_a_reason_and_is_idempotent(
-    approver: RoleClient, failed: ExportJob
-) -> None:
+def test_user_needs_only_a_reason_to_replace_an_unsent_export(approver: RoleClient, failed: ExportJob) -> None:
     page = approver.get(get_url(failed))
     assert [field.name for field in page.context["form"].visible_fields()] == ["reason"]
 
@@ -89,7 +87,7 @@ def test_replacement_form_warns_of_a_duplicate_after_new_evidence(
     assert replacements_of(attempt) == []
 
 
-def test_replacement_questionnaire_is_partly_answered_from_the_recorded_evidence(
+def test_replacement_form_answers_worker_and_reconciliation_questions_from_recorded_evidence(
     approver: RoleClient, destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination, publish_timed_out=True)
@@ -105,10 +103,10 @@ def test_replacement_questionnaire_is_partly_answered_from_the_recorded_evidence
 
 @pytest.fixture
 def doubtful(failed: ExportJob) -> ExportJob:
-    """Return a failed export that has a replacement whose file may have reached the partner.
+    """Return a failed export whose replacement may have been delivered.
 
-    The replacement began to publish its file. A user then marked the replacement as `Failed` without proof of
-    non-delivery.
+    The replacement began to publish its file, and its outcome became unknown. A user then marked the replacement
+    as `Failed` without proof, so the file may still have arrived.
     """
     attempt = ExportFactory.create(original=failed, delivering=True)
     transitions.append_evidence(attempt, transitions.about_to_publish(attempt))
@@ -116,7 +114,7 @@ def doubtful(failed: ExportJob) -> ExportJob:
     return failed
 
 
-def test_replacement_needs_a_justification_if_the_partner_does_not_ignore_duplicates(
+def test_replacement_needs_a_justification_unless_the_partner_ignores_duplicates(
     approver: RoleClient, doubtful: ExportJob
 ) -> None:
     answers = REPLACEMENT_ANSWERS | {"deduplicates": "no", "deduplicates_source": ""}
@@ -128,7 +126,7 @@ def test_replacement_needs_a_justification_if_the_partner_does_not_ignore_duplic
 
 
 @pytest.mark.parametrize("missing", REPLACEMENT_ANSWERS)
-def test_replacement_form_requires_each_answer_and_its_source(
+def test_replacement_form_requires_an_answer_and_source_for_each_question(
     approver: RoleClient, doubtful: ExportJob, missing: str
 ) -> None:
     response = submit_form(approver, get_url(doubtful), **{**REPLACEMENT_ANSWERS, missing: ""})
@@ -165,7 +163,7 @@ def test_risky_replacement_requires_justification(
     assert "nobody can settle it" in str(created.replacement_reason)
 
 
-def test_replacing_an_export_with_an_unknown_outcome_requires_a_justification(
+def test_replacement_requires_a_justification_if_the_outcome_is_unknown(
     approver: RoleClient, destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination, publish_timed_out=True)
@@ -206,9 +204,7 @@ def test_delivered_export_cannot_be_replaced(approver: RoleClient, destination: 
     assert replacements_of(ended) == []
 
 
-def test_replacing_a_rejected_replacement_creates_a_replacement_of_the_original_export(
-    approver: RoleClient, failed: ExportJob
-) -> None:
+def test_replacing_a_rejected_replacement_links_to_the_original_export(approver: RoleClient, failed: ExportJob) -> None:
     submit_form(approver, get_url(failed), **REPLACEMENT_ANSWERS)
     (first,) = replacements_of(failed)
     ExportJob.objects.db_manager("worker").reject(job_id=first.id, checked_version=1, reasons=("no",))
@@ -220,7 +216,7 @@ def test_replacing_a_rejected_replacement_creates_a_replacement_of_the_original_
     assert len(replacements_of(failed)) == 2
 
 
-def test_overwrite_agreement_is_recorded_once_and_preselected(
+def test_overwrite_agreement_is_saved_and_preselected_in_the_replacement_form(
     approver: RoleClient, failed: ExportJob, tenant: Tenant
 ) -> None:
     back = submit_form(approver, f"{get_url(failed)}agreement/", **AGREEMENT)
@@ -239,7 +235,7 @@ def test_overwrite_agreement_is_recorded_once_and_preselected(
     assert replacements_of(failed)[0].overwrite_agreement_ref == "letter 12"
 
 
-def test_overwrite_agreement_of_another_tenant_cannot_be_selected(approver: RoleClient, failed: ExportJob) -> None:
+def test_cannot_select_an_overwrite_agreement_from_another_tenant(approver: RoleClient, failed: ExportJob) -> None:
     OverwriteAgreementFactory.create(destination=failed.destination, ref="ours")
     OverwriteAgreementFactory.create(destination=failed.destination, ref="theirs", tenant=TenantFactory.create())
     page = approver.get(get_url(failed))
@@ -273,7 +269,7 @@ def test_invalid_overwrite_agreement_is_rejected(
     assert OverwriteAgreement.objects.count() == 1
 
 
-def test_replacing_locked_export_offers_retry(
+def test_replacement_form_can_be_resubmitted_after_a_lock_timeout(
     approver: RoleClient, failed: ExportJob, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("exports.actions.create_replacement.RETRY_TIMEOUT_SECONDS", 0.0)
@@ -302,7 +298,9 @@ def test_replacement_rejects_reused_request_id(
     assert replacements_of(failed) == []
 
 
-def test_overwrite_agreement_references_are_scoped_to_the_tenant(approver: RoleClient, failed: ExportJob) -> None:
+def test_two_tenants_can_use_the_same_reference_for_overwrite_agreements(
+    approver: RoleClient, failed: ExportJob
+) -> None:
     OverwriteAgreementFactory.create(
         destination=failed.destination, ref=AGREEMENT["ref"], tenant=TenantFactory.create()
     )

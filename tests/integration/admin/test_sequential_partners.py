@@ -43,7 +43,7 @@ def propose_change(series: ExportSeries, **changes: Any) -> str:
 @pytest.mark.parametrize(
     ("choice", "marker"), [(BaselineChoice.SAME_LIST, ",changed"), (BaselineChoice.NEW_LIST, ",new")]
 )
-def test_approver_must_choose_the_delta_baseline_when_the_delivery_folder_changes(
+def test_changing_the_folder_requires_choosing_a_delta_baseline(
     series: ExportSeries, choice: BaselineChoice, marker: str
 ) -> None:
     (live := series.recipient.inbox / "live").mkdir()
@@ -58,7 +58,7 @@ def test_approver_must_choose_the_delta_baseline_when_the_delivery_folder_change
     assert [file.read_text().count(marker) for file in live.iterdir()] == [2]
 
 
-def test_changing_the_column_that_identifies_rows_requires_a_new_delta_baseline(series: ExportSeries) -> None:
+def test_changing_the_key_column_requires_a_new_delta_baseline(series: ExportSeries) -> None:
     approver = sign_in_as("Export administrators", series.recipient.tenant)
     url = propose_change(series, key_column="email")
 
@@ -77,7 +77,7 @@ def test_approval_page_warns_if_delivery_order_is_not_guaranteed(series: ExportS
     assert warning in text_of(approver.get(propose_change(series, publishing="direct")))
 
 
-def test_operator_can_resend_all_contacts_to_a_partner_that_receives_deltas(series: ExportSeries) -> None:
+def test_operator_can_resend_all_contacts_instead_of_a_delta(series: ExportSeries) -> None:
     tenant = series.recipient.tenant
     destination = series.recipient.destination
     operator = sign_in_as("Export operators", tenant)
@@ -93,7 +93,7 @@ def test_operator_can_resend_all_contacts_to_a_partner_that_receives_deltas(seri
     assert AuditEntry.objects.filter(detail=data["reason"]).exists()
 
 
-def test_export_to_a_sequential_partner_can_be_run_again_but_not_replaced(series: ExportSeries) -> None:
+def test_sequential_exports_can_be_rerun_but_not_replaced(series: ExportSeries) -> None:
     user = sign_in_as("Export operators", series.recipient.tenant, is_superuser=True)
     job = series.run_and_lose_file()
 
@@ -104,7 +104,7 @@ def test_export_to_a_sequential_partner_can_be_run_again_but_not_replaced(series
     assert "cannot be replaced" in text_of(user.get(f"{EXPORTS}{job.id}/replace/"))
 
 
-def test_export_page_shows_that_the_partner_has_not_picked_up_the_previous_file(series: ExportSeries) -> None:
+def test_export_page_shows_that_the_previous_file_awaits_pickup(series: ExportSeries) -> None:
     series.change_contract(file_name="people.csv")
     series.deliver()
     job = series.run()

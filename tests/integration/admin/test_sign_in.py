@@ -80,7 +80,10 @@ def test_malformed_username_fails_without_server_error(username: Any) -> None:
 
 
 def test_anonymous_request_cannot_make_the_server_parse_a_huge_url(web_client: RoleClient, settings: Any) -> None:
-    """The test's URL takes quadratic time to parse, so parsing it would block every server thread for seconds."""
+    """An oversized URL must be rejected before it is parsed.
+
+    The URL in this test takes quadratic time to parse, which would block every server thread for seconds.
+    """
     settings.MFA_WEBAUTHN_ALLOW_INSECURE_ORIGIN = False  # as in production
     url = "https://a" + "\u0301" * 20_000 + "\u0316" * 20_000
     client_data = json.dumps({"type": "webauthn.get", "challenge": "", "origin": url}).encode()

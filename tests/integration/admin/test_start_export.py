@@ -22,7 +22,7 @@ def add_contacts(destination: Destination, *names: str) -> None:
         ContactFactory.create(tenant=destination.tenant, external_id=f"C-{number}", email=f"{name}@example.org")
 
 
-def test_review_before_starting_an_export_mentions_that_the_export_is_a_delta(
+def test_confirmation_page_mentions_that_a_delta_contains_only_changes(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
     add_contacts(approved_destination, "zoe")
@@ -36,7 +36,9 @@ def test_review_before_starting_an_export_mentions_that_the_export_is_a_delta(
     assert "Only changes since the last delivery are sent." in shown
 
 
-def test_reviewed_export_is_created_once(operator: RoleClient, approved_destination: Destination) -> None:
+def test_confirming_a_new_export_twice_creates_only_one(
+    operator: RoleClient, approved_destination: Destination
+) -> None:
     add_contacts(approved_destination, "zoe", "sean", "ingrid", "ali")
     destination = str(approved_destination.id)
 
@@ -57,7 +59,7 @@ def test_reviewed_export_is_created_once(operator: RoleClient, approved_destinat
     assert (job.destination_id, job.created_by) == (approved_destination.id, "user:olga")
 
 
-def test_submitting_the_same_start_form_for_two_partners_creates_two_exports(
+def test_export_form_creates_a_second_export_if_resubmitted_for_another_partner(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
     other = DestinationFactory.create(tenant=approved_destination.tenant)
@@ -85,7 +87,7 @@ def test_preview_shows_real_contacts_only_with_permission(
     assert "fictitious" not in shown
 
 
-def test_review_before_starting_an_export_warns_about_holds(
+def test_start_page_warns_if_the_export_would_be_on_hold(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
     HoldFactory.create(destination=approved_destination, reason="The partner moves.")
@@ -129,7 +131,7 @@ def test_starting_an_export_requires_operator_role(approved_destination: Destina
         assert START not in web_client.get("/admin/exports/exportjob/").content.decode()
 
 
-def test_rerunning_a_failed_export_suggests_a_replacement(
+def test_rerun_page_suggests_a_replacement_if_the_export_failed(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
     def again(job: ExportJob, web_client: RoleClient = operator) -> str:
@@ -157,9 +159,7 @@ def test_rerunning_a_failed_export_suggests_a_replacement(
     )
 
 
-def test_tooltip_with_the_start_time_of_an_export_contains_no_html(
-    operator: RoleClient, approved_destination: Destination
-) -> None:
+def test_start_time_tooltip_contains_no_html(operator: RoleClient, approved_destination: Destination) -> None:
     submit_form(operator, START, destination=str(approved_destination.id), confirmed="yes")
 
     assert re.search(r'title="Starts at [^<"]+"', operator.get("/admin/exports/exportjob/").text)

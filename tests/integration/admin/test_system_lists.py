@@ -19,7 +19,7 @@ REQUESTS = "/admin/exports/cancellationrequest/"
 DELIVERIES = "/admin/exports/delivery/"
 
 
-def test_outbox_page_hides_published_messages_unless_the_user_searches_for_them(
+def test_outbox_page_shows_published_messages_only_in_search_results(
     viewer: RoleClient, destination: Destination
 ) -> None:
     waiting = ExportFactory.create(destination=destination)
@@ -33,7 +33,7 @@ def test_outbox_page_hides_published_messages_unless_the_user_searches_for_them(
     assert "None of your exports is among the newest events." in text_of(viewer.get(EVENTS))
 
 
-def test_event_search_finds_export_id(viewer: RoleClient, destination: Destination) -> None:
+def test_events_can_be_searched_by_export_id(viewer: RoleClient, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     other = ExportFactory.create(destination=destination, running=True)
 

@@ -37,7 +37,7 @@ def move(job: ExportJob, target: Destination) -> None:
     assert isinstance(run_as("api", change_terms, edit), Changed)
 
 
-def test_changing_the_partner_of_an_export_is_recorded_once_with_user_and_reason(
+def test_partner_change_is_recorded_only_once_with_user_and_reason(
     operator: RoleClient, destination: Destination, other_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -85,7 +85,7 @@ def submit_conflicting(operator: RoleClient, job: ExportJob, review_page: Any) -
 
 
 @pytest.mark.parametrize("same_target", [False, True])
-def test_form_for_changing_an_exports_partner_reports_a_concurrent_edit(
+def test_partner_change_is_refused_if_another_user_moved_the_export(
     operator: RoleClient, destination: Destination, other_destination: Destination, *, same_target: bool
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -102,7 +102,7 @@ def test_form_for_changing_an_exports_partner_reports_a_concurrent_edit(
     assert reload(job).destination_id == target.id
 
 
-def test_form_for_changing_an_exports_partner_reports_that_the_export_is_no_longer_queued(
+def test_cannot_change_the_partner_once_the_export_leaves_the_queue(
     operator: RoleClient, destination: Destination, other_destination: Destination
 ) -> None:
     started = ExportFactory.create(destination=destination)
@@ -120,7 +120,7 @@ def test_form_for_changing_an_exports_partner_reports_that_the_export_is_no_long
     assert "Cancelled before it started." in submit_conflicting(operator, ended, pages[1])
 
 
-def test_form_for_changing_an_exports_partner_offers_a_retry_if_the_export_is_locked(
+def test_reassigning_an_export_can_be_retried_if_it_is_locked(
     operator: RoleClient, destination: Destination, other_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -137,7 +137,7 @@ def test_form_for_changing_an_exports_partner_offers_a_retry_if_the_export_is_lo
     assert reload(job).version == 2
 
 
-def test_page_for_changing_an_exports_partner_explains_why_no_change_is_possible(
+def test_page_explains_why_the_partner_cannot_be_changed(
     operator: RoleClient, destination: Destination, tenant: Tenant
 ) -> None:
     waiting = ExportFactory.create(destination=destination)
@@ -147,7 +147,7 @@ def test_page_for_changing_an_exports_partner_explains_why_no_change_is_possible
     assert "The partner can be changed only while the export is waiting." in text_of(started)
 
 
-def test_button_to_change_the_partner_is_shown_only_if_another_partner_exists(
+def test_page_offers_to_change_the_partner_only_if_another_exists(
     operator: RoleClient, destination: Destination
 ) -> None:
     page = f"/admin/exports/exportjob/{ExportFactory.create(destination=destination).id}/change/"

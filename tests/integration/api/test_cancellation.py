@@ -68,7 +68,7 @@ def test_repeated_cancellation_returns_200_with_the_original_response_body(
     assert again.json() == first.json()
 
 
-def test_cancelling_running_export_records_stop_request(destination: Destination, api_client: ApiTestClient) -> None:
+def test_canceling_a_running_export_records_a_stop_request(destination: Destination, api_client: ApiTestClient) -> None:
     job = ExportFactory.create(destination=destination, running=True)
 
     assert post_cancellation(api_client, job.id).json()["outcome"] == "StopRequested"
@@ -76,7 +76,7 @@ def test_cancelling_running_export_records_stop_request(destination: Destination
     assert authorize(job, destination) == "StopRecorded"
 
 
-def test_reusing_a_cancellation_request_id_for_another_export_returns_409(
+def test_api_returns_409_if_another_export_used_the_cancellation_id(
     destination: Destination, api_client: ApiTestClient
 ) -> None:
     request_id = str(uuid.uuid4())
@@ -100,7 +100,7 @@ def test_inaccessible_export_returns_404(api_client: ApiTestClient, case: str) -
     assert (CancellationRequest.objects.count(), reload(inaccessible).status) == (0, Status.QUEUED)
 
 
-def test_cancelling_a_locked_export_returns_503_and_a_retry_succeeds(
+def test_cancellation_returns_a_retryable_503_if_the_export_is_locked(
     destination: Destination, api_client: ApiTestClient, settings: Any
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, cancel_lock_timeout_ms=100)
@@ -125,7 +125,7 @@ def test_cancelling_a_locked_export_returns_503_and_a_retry_succeeds(
         {"request_id": str(uuid.uuid4()), "reason": "nul\u0000"},
     ],
 )
-def test_cancellation_request_with_invalid_fields_returns_400(
+def test_cancellation_returns_400_for_invalid_fields(
     destination: Destination, api_client: ApiTestClient, body: dict[str, Any]
 ) -> None:
     job = ExportFactory.create(destination=destination)

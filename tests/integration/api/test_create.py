@@ -30,9 +30,7 @@ def nothing_was_written() -> bool:
     return not any(table.objects.exists() for table in tables)
 
 
-def test_export_is_created_with_a_delivery_row_and_a_request_record_and_an_outbox_message(
-    api_client: ApiTestClient, tenant: Tenant
-) -> None:
+def test_creating_an_export_writes_all_related_rows(api_client: ApiTestClient, tenant: Tenant) -> None:
     response = api_client.post(build_body(DestinationFactory.create(approved=True, tenant=tenant)))
 
     body = response.json()
@@ -45,9 +43,7 @@ def test_export_is_created_with_a_delivery_row_and_a_request_record_and_an_outbo
     assert OutboxMessage.objects.get().job_id == uuid.UUID(body["id"])
 
 
-def test_client_supplied_id_is_used_as_the_export_id_but_not_in_the_delivery_key(
-    api_client: ApiTestClient, destination: Destination
-) -> None:
+def test_delivery_key_does_not_reveal_the_export_id(api_client: ApiTestClient, destination: Destination) -> None:
     request_id = uuid.uuid4()
 
     body = api_client.post(build_body(destination, request_id)).json()
@@ -57,7 +53,7 @@ def test_client_supplied_id_is_used_as_the_export_id_but_not_in_the_delivery_key
     assert request_id.hex not in body["delivery_key"].replace("-", "")
 
 
-def test_export_creation_stores_the_http_request_id_from_the_server_and_not_from_the_client(
+def test_export_creation_ignores_a_client_supplied_request_id_header(
     api_client: ApiTestClient, destination: Destination, caplog: pytest.LogCaptureFixture
 ) -> None:
     headers = api_client.headers | {"x-request-id": "mine"}
@@ -82,7 +78,7 @@ def test_repeated_creation_request_returns_the_same_export(api_client: ApiTestCl
     assert ExportJob.objects.count() == OutboxMessage.objects.count() == 1
 
 
-def test_repeated_creation_request_returns_the_current_state_of_the_export(
+def test_repeated_creation_request_returns_the_export_in_its_current_state(
     api_client: ApiTestClient, destination: Destination, tenant: Tenant
 ) -> None:
     request = build_body(destination, uuid.uuid4())
@@ -105,7 +101,7 @@ def test_repeated_creation_request_returns_the_current_state_of_the_export(
     assert TermsChange.objects.count() == 1
 
 
-def test_repeated_creation_request_must_name_the_original_destination(
+def test_repeated_request_is_rejected_if_it_names_the_changed_destination(
     api_client: ApiTestClient, destination: Destination, tenant: Tenant
 ) -> None:
     request_id = uuid.uuid4()
@@ -123,7 +119,7 @@ def test_repeated_creation_request_must_name_the_original_destination(
     assert api_client.post(build_body(other, request_id)).status_code == 409
 
 
-def test_repeated_creation_request_returns_the_export_even_if_it_was_cancelled(
+def test_repeated_request_returns_the_existing_export_even_after_cancellation(
     api_client: ApiTestClient, destination: Destination, tenant: Tenant
 ) -> None:
     request_id = uuid.uuid4()
@@ -140,7 +136,7 @@ def test_repeated_creation_request_returns_the_export_even_if_it_was_cancelled(
     assert again.json()["cancellable"] == "AlreadyCanceled"
 
 
-def test_every_kind_of_export_id_conflict_returns_the_same_409_response(
+def test_api_returns_the_same_409_for_any_conflicting_export_id(
     api_client: ApiTestClient, destination: Destination, tenant: Tenant
 ) -> None:
     request_id = uuid.uuid4()
@@ -161,7 +157,7 @@ def test_every_kind_of_export_id_conflict_returns_the_same_409_response(
     assert ExportJob.objects.count() == 1
 
 
-def test_creating_an_export_for_a_destination_of_another_tenant_returns_404(
+def test_cannot_export_to_a_destination_of_another_tenant(
     api_client: ApiTestClient,
 ) -> None:
     inaccessible = DestinationFactory.create()

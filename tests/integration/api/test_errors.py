@@ -69,7 +69,7 @@ def test_deeply_nested_value_is_rejected(
     assert send(web_client, api_client, body).status_code == 400
 
 
-def test_response_to_an_empty_request_body_lists_the_required_fields(
+def test_error_lists_the_required_fields_if_the_body_is_empty(
     web_client: RoleClient, api_client: ApiTestClient
 ) -> None:
     assert list(assert_error(send(web_client, api_client, b""), 400, "Invalid")["fields"]) == ["destination_id"]
@@ -106,7 +106,7 @@ UNKNOWN_ID = "0b0d1e5c-0000-4000-8000-000000000000"
     ],
     ids=str,
 )
-def test_validation_error_names_invalid_field(api_client: ApiTestClient, body: Any, field: str) -> None:
+def test_validation_error_identifies_the_invalid_field(api_client: ApiTestClient, body: Any, field: str) -> None:
     response = api_client.post(json.dumps(body))
 
     found = assert_error(response, 400, "Invalid")
@@ -146,7 +146,7 @@ def test_invalid_token_returns_401(web_client: RoleClient, header: str) -> None:
     assert response["WWW-Authenticate"] == "Token"
 
 
-def test_token_with_one_wrong_character_returns_401(web_client: RoleClient, api_client: ApiTestClient) -> None:
+def test_mistyped_token_returns_401(web_client: RoleClient, api_client: ApiTestClient) -> None:
     token = api_client.token[:-1] + ("0" if api_client.token[-1] != "0" else "1")
 
     assert_error(web_client.get(EXPORTS_URL, headers={"authorization": f"Token {token}"}), 401, "NotAuthenticated")
@@ -165,9 +165,7 @@ def test_inactive_client_returns_401(api_client: ApiTestClient) -> None:
     assert_error(api_client.get(), 401, "NotAuthenticated")
 
 
-def test_api_returns_the_same_404_for_malformed_and_unknown_and_inaccessible_ids(
-    api_client: ApiTestClient, destination: Destination
-) -> None:
+def test_api_returns_the_same_404_for_every_kind_of_bad_id(api_client: ApiTestClient, destination: Destination) -> None:
     inaccessible = ExportFactory.create(destination=destination)
     stranger = ApiTestClientFactory.create()
     paths = ["x/", f"{uuid.uuid4()}/", f"{inaccessible.id}/", "%00/", "-1/", "..%2f/"]
@@ -180,7 +178,7 @@ def test_api_returns_the_same_404_for_malformed_and_unknown_and_inaccessible_ids
     assert api_client.get(f"{inaccessible.id}/").status_code == 200
 
 
-def test_missing_and_inaccessible_exports_have_equal_query_counts(
+def test_query_count_is_equal_for_missing_and_inaccessible_exports(
     destination: Destination,
 ) -> None:
     inaccessible = ExportFactory.create(destination=destination)
@@ -195,7 +193,7 @@ def test_missing_and_inaccessible_exports_have_equal_query_counts(
     assert counts[0] == counts[1]
 
 
-def test_request_for_an_export_of_another_tenant_is_logged(
+def test_request_is_logged_if_the_export_belongs_to_another_tenant(
     destination: Destination, caplog: pytest.LogCaptureFixture
 ) -> None:
     inaccessible = ExportFactory.create(destination=destination)
@@ -230,14 +228,16 @@ def unavailable_database(admin_url: str) -> Iterator[None]:
 
 
 @pytest.mark.usefixtures("unavailable_database")
-def test_unavailable_database_returns_503_with_retry_after(api_client: ApiTestClient, destination: Destination) -> None:
+def test_api_returns_a_retryable_503_if_the_database_is_unavailable(
+    api_client: ApiTestClient, destination: Destination
+) -> None:
     for response in (api_client.get(), api_client.post({"destination_id": str(destination.id)})):
         assert_error(response, 503, "Unavailable")
         assert int(response["Retry-After"]) > 0
     assert not ExportJob.objects.exists()
 
 
-def test_error_response_is_truthful_if_the_change_was_already_committed(
+def test_error_message_does_not_suggest_a_rollback_after_a_successful_commit(
     api_client: ApiTestClient, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def lose_the_database(jobs: list[ExportJob]) -> Any:

@@ -49,7 +49,7 @@ def get_example(web_client: RoleClient, path: str) -> dict[str, Any]:
     return value
 
 
-def test_creation_example_creates_export(
+def test_openapi_example_creates_an_export(
     web_client: RoleClient, api_client: ApiTestClient, destination: Destination
 ) -> None:
     response = api_client.post(get_example(web_client, ""))
@@ -58,7 +58,7 @@ def test_creation_example_creates_export(
     assert response["Location"].endswith(f"/api/v1/exports/{EXPORT_ID}/")
 
 
-def test_cancellation_example_cancels_export(
+def test_openapi_example_cancels_an_export(
     web_client: RoleClient, api_client: ApiTestClient, destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -70,7 +70,7 @@ def test_cancellation_example_cancels_export(
     assert (response.status_code, response.json()["outcome"]) == (201, "CanceledWhileQueued")
 
 
-def test_openapi_example_for_editing_an_export_changes_its_destination(
+def test_openapi_example_moves_an_export_to_another_destination(
     web_client: RoleClient, api_client: ApiTestClient, destination: Destination, tenant: Tenant
 ) -> None:
     example = get_example(web_client, "{job_id}/terms/")
@@ -83,7 +83,7 @@ def test_openapi_example_for_editing_an_export_changes_its_destination(
     assert response.json()["destination_id"] == example["destination_id"]
 
 
-def test_replacement_example_creates_replacement(
+def test_openapi_example_replaces_an_export(
     web_client: RoleClient, api_client: ApiTestClient, destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination, failed=True)
@@ -93,7 +93,7 @@ def test_replacement_example_creates_replacement(
     assert (response.status_code, response.json()["replaces_job_id"]) == (201, str(job.id))
 
 
-def test_shell_example_in_the_guide_creates_and_reads_an_export(
+def test_documented_shell_example_creates_and_reads_an_export(
     api_client: ApiTestClient, destination: Destination, settings: Any
 ) -> None:
     if shutil.which("curl") is None:

@@ -18,6 +18,6 @@ def test_unknown_path_returns_json_404(web_client: RoleClient, path: str, method
     assert (response.status_code, response.json()["code"]) == (404, "NotFound")
 
 
-def test_path_without_trailing_slash_explains_the_404(web_client: RoleClient) -> None:
+def test_missing_trailing_slash_returns_404_with_a_hint(web_client: RoleClient) -> None:
     assert "ends with a slash" in web_client.post("/api/v1/exports").json()["detail"]
     assert "ends with a slash" not in web_client.post("/api/v1/unknown/").json()["detail"]

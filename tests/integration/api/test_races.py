@@ -33,7 +33,7 @@ def post_in_its_own_thread(api_client: ApiTestClient, body: dict[str, str], read
 
 
 @pytest.mark.parametrize("_round", range(5))
-def test_concurrent_requests_with_same_id_create_one_export(
+def test_concurrent_requests_create_one_export_if_they_share_an_id(
     api_client: ApiTestClient, destination: Destination, _round: int
 ) -> None:
     body = {"id": str(uuid.uuid4()), "destination_id": str(destination.id)}
@@ -48,7 +48,7 @@ def test_concurrent_requests_with_same_id_create_one_export(
     assert ExportJob.objects.count() == OutboxMessage.objects.count() == 1
 
 
-def test_response_to_creating_an_export_includes_a_concurrent_destination_change(
+def test_creating_an_export_returns_the_new_destination_after_a_concurrent_change(
     api_client: ApiTestClient, destination: Destination
 ) -> None:
     other_destination = DestinationFactory.create(tenant=destination.tenant)
@@ -87,7 +87,7 @@ def create_uncommitted(api_client: ApiTestClient, destination: Destination, requ
 
 
 @pytest.mark.parametrize(("first_commits", "status"), [(True, 200), (False, 201)])
-def test_duplicate_creation_request_waits_until_the_first_request_commits_or_rolls_back(
+def test_duplicate_request_waits_for_the_first_transaction_to_end(
     api_client: ApiTestClient, destination: Destination, *, first_commits: bool, status: int
 ) -> None:
     request_id = uuid.uuid4()
@@ -105,7 +105,7 @@ def test_duplicate_creation_request_waits_until_the_first_request_commits_or_rol
     assert ExportJob.objects.count() == 1
 
 
-def test_export_creation_succeeds_if_the_database_response_is_lost_after_commit(
+def test_export_is_created_even_if_the_database_response_is_lost(
     api_client: ApiTestClient, destination: Destination, proxy: WireProxy, proxied_api: str
 ) -> None:
     proxy.inject("create_export", Fault.CUT_REPLY)
@@ -116,7 +116,7 @@ def test_export_creation_succeeds_if_the_database_response_is_lost_after_commit(
     assert response.json()["id"] == str(ExportJob.objects.get().id)
 
 
-def test_export_creation_can_be_retried_if_its_insert_never_reaches_the_database(
+def test_client_can_retry_if_the_insert_never_reaches_the_database(
     api_client: ApiTestClient, destination: Destination, proxy: WireProxy, proxied_api: str
 ) -> None:
     proxy.inject("create_export", Fault.DROP_REQUEST)
@@ -130,7 +130,7 @@ def test_export_creation_can_be_retried_if_its_insert_never_reaches_the_database
     assert [response.status_code for response in again] == [201, 200]
 
 
-def test_repeated_creation_request_returns_200_despite_a_lost_database_response(
+def test_duplicate_create_request_returns_200_if_the_database_response_is_lost(
     api_client: ApiTestClient, destination: Destination, proxy: WireProxy, proxied_api: str
 ) -> None:
     body = {"id": str(uuid.uuid4()), "destination_id": str(destination.id)}

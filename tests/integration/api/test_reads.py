@@ -1,4 +1,4 @@
-"""Reading, listing and filtering exports and their history."""
+"""Tests for reading, listing and filtering exports and their history through the API."""
 
 from __future__ import annotations
 
@@ -85,7 +85,7 @@ def test_pagination_is_stable_while_exports_are_created(api_client: ApiTestClien
 
 
 @pytest.mark.usefixtures("_short_pages")
-def test_previous_link_returns_preceding_page(api_client: ApiTestClient, destination: Destination) -> None:
+def test_pagination_links_back_to_the_previous_page(api_client: ApiTestClient, destination: Destination) -> None:
     for _ in range(5):
         ExportFactory.create(destination=destination)
     first = api_client.get()
@@ -98,7 +98,9 @@ def test_previous_link_returns_preceding_page(api_client: ApiTestClient, destina
 
 
 @pytest.mark.usefixtures("_short_pages")
-def test_exports_with_equal_timestamps_are_ordered_by_id(api_client: ApiTestClient, destination: Destination) -> None:
+def test_exports_are_ordered_by_id_if_their_timestamps_are_equal(
+    api_client: ApiTestClient, destination: Destination
+) -> None:
     created = [ExportFactory.create(destination=destination) for _ in range(4)]
     ExportJob.objects.update(created_at=created[0].created_at)
 
@@ -165,7 +167,7 @@ def test_export_id_is_case_insensitive(api_client: ApiTestClient, destination: D
     assert api_client.get(f"{str(job.id).upper()}/").json()["id"] == str(job.id)
 
 
-def test_api_reports_whether_an_export_is_cancellable_in_its_current_state(
+def test_api_reports_whether_an_export_can_be_canceled(
     api_client: ApiTestClient, destination: Destination, tenant: Tenant
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -206,7 +208,7 @@ def test_api_hides_the_reason_for_a_global_hold(api_client: ApiTestClient, desti
     }
 
 
-def test_export_without_approved_contract_is_reported_as_held(
+def test_export_is_reported_as_held_if_no_contract_is_approved(
     api_client: ApiTestClient, destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -298,7 +300,7 @@ def test_failed_export_includes_failure_detail(api_client: ApiTestClient, destin
     assert api_client.get(f"{waiting.id}/").json()["failure_detail"] is None
 
 
-def test_delivery_key_filter_includes_replacements(api_client: ApiTestClient, destination: Destination) -> None:
+def test_filtering_by_delivery_key_includes_replacements(api_client: ApiTestClient, destination: Destination) -> None:
     original = ExportFactory.create(destination=destination, failed=True)
     replacement = ExportFactory.create(original=original)
 

@@ -75,7 +75,7 @@ def count_replacements() -> int:
     return ExportJob.objects.exclude(replaces_job_id=None).count()
 
 
-def test_replacement_is_attributed_to_the_approver_linked_to_the_token(
+def test_replacement_is_attributed_to_the_user_linked_to_the_api_client(
     api_client: ApiTestClient, failed: ExportJob
 ) -> None:
     response = post_replacement(api_client, failed)
@@ -103,7 +103,7 @@ def test_repeated_request_returns_same_replacement(api_client: ApiTestClient, fa
     assert count_replacements() == 1
 
 
-def test_replacing_a_rejected_replacement_creates_a_replacement_of_the_original_export(
+def test_replacing_a_rejected_replacement_links_to_the_original_export(
     api_client: ApiTestClient, failed: ExportJob
 ) -> None:
     first = post_replacement(api_client, failed).json()["id"]
@@ -112,17 +112,13 @@ def test_replacing_a_rejected_replacement_creates_a_replacement_of_the_original_
     assert post_replacement(api_client, uuid.UUID(first)).json()["replaces_job_id"] == str(failed.id)
 
 
-def test_replacement_is_refused_if_the_api_token_is_not_linked_to_an_approver(
-    tenant: Tenant, failed: ExportJob
-) -> None:
+def test_replacement_requires_a_token_linked_to_an_approver(tenant: Tenant, failed: ExportJob) -> None:
     for scopes in (("replace",), ("add", "view")):
         assert_error(post_replacement(bound_to(None, tenant, scopes=scopes), failed), 403, "PersonRequired")
     assert count_replacements() == 0
 
 
-def test_replacement_requires_an_active_user_with_the_approver_role_in_the_tenant(
-    tenant: Tenant, failed: ExportJob
-) -> None:
+def test_only_active_approvers_of_the_tenant_can_replace_an_export(tenant: Tenant, failed: ExportJob) -> None:
     inactive = UserFactory.create(tenants=[tenant], role=APPROVERS, is_active=False)
     outsider = UserFactory.create(tenants=[TenantFactory.create()], role=APPROVERS)
     operator = UserFactory.create(tenants=[tenant], role="Export operators")
@@ -144,13 +140,13 @@ def test_replacement_is_refused_after_the_approver_loses_access(
     assert count_replacements() == 0
 
 
-def test_replacement_requires_replace_scope(tenant: Tenant, approver: User, failed: ExportJob) -> None:
+def test_replacement_requires_a_token_with_the_replace_scope(tenant: Tenant, approver: User, failed: ExportJob) -> None:
     assert_error(
         post_replacement(bound_to(approver, tenant, scopes=("create", "view", "cancel")), failed), 403, "Forbidden"
     )
 
 
-def test_replacing_an_export_of_another_tenant_returns_404(
+def test_replacing_another_tenants_export_returns_404(
     api_client: ApiTestClient, approver: User, failed: ExportJob
 ) -> None:
     stranger = bound_to(approver, TenantFactory.create())
@@ -161,7 +157,7 @@ def test_replacing_an_export_of_another_tenant_returns_404(
     assert responses[0].content == responses[1].content
 
 
-def test_error_for_an_export_that_cannot_be_replaced_includes_its_status(
+def test_error_includes_the_status_if_the_export_is_not_replaceable(
     api_client: ApiTestClient, destination: Destination
 ) -> None:
     body = assert_error(
@@ -178,17 +174,13 @@ def test_error_for_an_export_that_cannot_be_replaced_includes_its_status(
     assert (body["status"], body["failure_reason"]) == ("Failed", "FinalNameOccupied")
 
 
-def test_second_replacement_request_returns_409_with_the_id_of_the_existing_replacement(
-    api_client: ApiTestClient, failed: ExportJob
-) -> None:
+def test_requesting_a_second_replacement_returns_409(api_client: ApiTestClient, failed: ExportJob) -> None:
     first = post_replacement(api_client, failed).json()["id"]
 
     assert assert_error(post_replacement(api_client, failed), 409, "ReplacementExists")["replacement_id"] == first
 
 
-def test_replacement_request_that_reuses_the_id_of_another_export_returns_409(
-    api_client: ApiTestClient, failed: ExportJob
-) -> None:
+def test_replacement_cannot_reuse_the_id_of_another_export(api_client: ApiTestClient, failed: ExportJob) -> None:
     assert_error(post_replacement(api_client, failed, id=str(failed.id)), 409, "IdReused")
 
 
@@ -202,9 +194,7 @@ def test_risky_replacement_requires_justification(api_client: ApiTestClient, des
     assert post_replacement(api_client, job, answers=JUSTIFIED_ANSWERS).status_code == 201
 
 
-def test_replacement_can_refer_only_to_a_recorded_overwrite_agreement(
-    api_client: ApiTestClient, failed: ExportJob
-) -> None:
+def test_replacement_cannot_cite_an_unknown_overwrite_agreement(api_client: ApiTestClient, failed: ExportJob) -> None:
     body = assert_error(post_replacement(api_client, failed, overwrite_agreement_ref="letter 12"), 400, "Invalid")
     assert list(body["fields"]) == ["overwrite_agreement_ref"]
 
@@ -227,18 +217,18 @@ def test_replacement_can_refer_only_to_a_recorded_overwrite_agreement(
         ({"id": 7}, "id"),
     ],
 )
-def test_validation_error_names_invalid_field(
+def test_validation_error_identifies_the_invalid_field(
     api_client: ApiTestClient, failed: ExportJob, changes: dict[str, Any], field: str
 ) -> None:
     assert list(assert_error(post_replacement(api_client, failed, **changes), 400, "Invalid")["fields"]) == [field]
     assert count_replacements() == 0
 
 
-def test_get_request_to_the_replacement_endpoint_returns_405(api_client: ApiTestClient, failed: ExportJob) -> None:
+def test_replacement_endpoint_rejects_get_requests(api_client: ApiTestClient, failed: ExportJob) -> None:
     assert_error(api_client.get(f"{failed.id}/replacements/"), 405, "MethodNotAllowed")
 
 
-def test_replacement_leaves_original_status_unchanged(api_client: ApiTestClient, failed: ExportJob) -> None:
+def test_replacing_an_export_does_not_change_its_status(api_client: ApiTestClient, failed: ExportJob) -> None:
     post_replacement(api_client, failed)
 
     assert ExportJob.objects.get(id=failed.id).status == Status.FAILED

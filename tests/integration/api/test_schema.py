@@ -71,7 +71,7 @@ def document(live_server_url: str) -> OpenApiSchema:
 
 @pytest.fixture
 def client(tenant: Tenant) -> ApiTestClient:
-    """Create an API client that has every scope. Its token is issued by a user who may approve replacements."""
+    """Create an API client with every scope, and a token from a user who can approve replacement exports."""
     return ApiTestClientFactory.create(
         tenants=[tenant],
         scopes=ClientScope.values,

@@ -49,7 +49,7 @@ def test_unknown_query_parameter_is_rejected_by_every_operation(document: Any, t
             assert "colour" in response.json()["fields"]
 
 
-def test_every_request_body_rejects_unknown_fields_at_every_nesting_level(document: Any) -> None:
+def test_api_rejects_unknown_fields_at_every_nesting_level(document: Any) -> None:
     bodies = [operation.get("requestBody") for path in document["paths"].values() for operation in path.values()]
 
     schemas = list(object_schemas(bodies, document["components"]["schemas"]))
@@ -65,7 +65,7 @@ def test_unknown_body_field_creates_no_export(api_client: ApiTestClient, destina
     assert not ExportJob.objects.exists()
 
 
-def test_misspelled_field_causes_errors_for_both_the_unknown_field_and_the_missing_field(
+def test_misspelled_field_is_reported_as_both_unknown_and_missing(
     api_client: ApiTestClient,
 ) -> None:
     assert set(api_client.post({"destination": "x"}).json()["fields"]) == {"destination", "destination_id"}

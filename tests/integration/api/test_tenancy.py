@@ -43,14 +43,14 @@ def send(web_client: RoleClient, api_client: ApiTestClient, name: str, method: s
     return web_client.post(path, body, content_type="application/json", headers=api_client.headers)
 
 
-def test_endpoint_discovery_finds_known_endpoints() -> None:
+def test_endpoint_discovery_finds_the_known_endpoints() -> None:
     assert {("export", "get"), ("events", "get"), ("cancellation-requests", "post"), ("terms", "post")} <= set(
         ENDPOINTS
     )
 
 
 @pytest.mark.parametrize(("name", "method"), ENDPOINTS)
-def test_export_of_another_tenant_returns_the_same_404_as_a_missing_export(
+def test_endpoints_return_the_same_404_for_missing_and_inaccessible_exports(
     web_client: RoleClient, name: str, method: str
 ) -> None:
     theirs = ExportFactory.create(destination=DestinationFactory.create())

@@ -1,4 +1,4 @@
-"""The endpoint `exports/{id}/terms/`, which changes a queued export's destination."""
+"""Tests for changing the destination of a queued export through the endpoint `exports/{id}/terms/`."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def other_destination(destination: Destination) -> Destination:
 
 @pytest.fixture
 def api_client(destination: Destination) -> ApiTestClient:
-    """Return an API client that may view the test tenant's exports and change their destinations."""
+    """Return an API client that may view exports in the test tenant and change an export's destination."""
     return ApiTestClientFactory.create(tenants=[destination.tenant], scopes=("view", "terms"))
 
 
@@ -53,7 +53,7 @@ def test_editing_an_export_returns_200_with_the_new_version(
     assert reload(job).version == 2
 
 
-def test_editing_an_outdated_export_version_returns_409_with_the_current_export(
+def test_editing_an_outdated_version_returns_409(
     destination: Destination, other_destination: Destination, api_client: ApiTestClient
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -83,7 +83,7 @@ def test_repeating_an_export_edit_returns_the_original_result(
     assert reload(job).version == 3
 
 
-def test_edit_of_running_export_returns_409(
+def test_editing_a_running_export_returns_409(
     destination: Destination, other_destination: Destination, api_client: ApiTestClient
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
@@ -93,7 +93,7 @@ def test_edit_of_running_export_returns_409(
     assert (response.status_code, response.json()["export"]["status"]) == (409, "Running")
 
 
-def test_export_edit_returns_the_same_error_for_unknown_and_inaccessible_destinations(
+def test_editing_returns_the_same_error_for_inaccessible_and_unknown_destinations(
     destination: Destination, api_client: ApiTestClient
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -108,9 +108,7 @@ def test_export_edit_returns_the_same_error_for_unknown_and_inaccessible_destina
     assert responses[0].json() == responses[1].json()
 
 
-def test_editing_an_export_of_another_tenant_returns_404(
-    other_destination: Destination, api_client: ApiTestClient
-) -> None:
+def test_editing_another_tenants_export_returns_404(other_destination: Destination, api_client: ApiTestClient) -> None:
     inaccessible = ExportFactory.create()
 
     assert edit(api_client, inaccessible, other_destination).status_code == 404
@@ -121,7 +119,7 @@ def test_editing_an_export_of_another_tenant_returns_404(
     "body",
     [{"destination_id": "x"}, {"expected_version": 0}, {"expected_version": 2**31}, {"expected_version": None}],
 )
-def test_export_edit_with_invalid_fields_returns_400(
+def test_editing_returns_400_if_a_field_is_invalid(
     destination: Destination, other_destination: Destination, api_client: ApiTestClient, body: dict[str, Any]
 ) -> None:
     response = edit(api_client, ExportFactory.create(destination=destination), other_destination, **body)
@@ -129,7 +127,9 @@ def test_export_edit_with_invalid_fields_returns_400(
     assert (response.status_code, set(response.json()["fields"])) == (400, set(body))
 
 
-def test_editing_an_export_requires_the_terms_scope(destination: Destination, other_destination: Destination) -> None:
+def test_editing_an_export_requires_the_api_scope_named_terms(
+    destination: Destination, other_destination: Destination
+) -> None:
     viewer = ApiTestClientFactory.create(tenants=[destination.tenant], scopes=("view", "cancel"))
 
     assert edit(viewer, ExportFactory.create(destination=destination), other_destination).status_code == 403

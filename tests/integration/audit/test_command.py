@@ -36,7 +36,7 @@ def create_violation() -> ExportJob:
     return job
 
 
-def test_audit_command_exits_with_status_0_if_there_are_no_violations() -> None:
+def test_audit_command_exits_with_0_if_there_are_no_violations() -> None:
     ExportFactory.create()
 
     assert run_command() == (0, "violations: 0\n")
@@ -53,7 +53,7 @@ def test_audit_command_prints_a_violation_and_exits_with_status_1() -> None:
     assert last == "violations: 1"
 
 
-def test_audit_reports_a_notice_if_a_correction_reveals_a_duplicate_delivery() -> None:
+def test_audit_warns_if_a_correction_reveals_a_duplicate_delivery() -> None:
     replacement = replaced(DestinationFactory.create(approved=True))
     assert replacement.replaces_job_id is not None
     original = correct(get_export(replacement.replaces_job_id), Status.COMPLETED)
@@ -66,7 +66,7 @@ def test_audit_reports_a_notice_if_a_correction_reveals_a_duplicate_delivery() -
     assert output.endswith("violations: 0\n")
 
 
-def test_audit_json_output_lists_rules_and_findings() -> None:
+def test_audit_command_can_print_rules_and_findings_as_json() -> None:
     job = create_violation()
 
     code, output = run_command("--json")
@@ -78,7 +78,7 @@ def test_audit_json_output_lists_rules_and_findings() -> None:
 
 
 def test_audit_rules_do_not_time_out_on_large_tables(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The test audits 5,000 exports. An audit rule whose cost grew quadratically would time out."""
+    """The audit must finish on 5,000 exports. A rule that took quadratic time would time out."""
     destination = DestinationFactory.create(approved=True)
     ExportBatchFactory.create(destination=destination, state=BatchState.PUBLISHED, count=4_000, expired_seconds=-60)
     ExportBatchFactory.create(destination=destination, state=BatchState.LAST_ATTEMPT, count=1_000, expired_seconds=-60)

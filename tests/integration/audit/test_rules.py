@@ -1,7 +1,8 @@
-"""Tests that the audit accepts valid exports and detects a violation of each condition in each audit rule.
+"""Tests that the audit accepts valid exports and detects corrupted ones.
 
-Each test case corrupts a valid export in a transaction that is rolled back. The transaction uses the table owner's
-role to bypass grants and triggers.
+For each condition of each audit rule, one test case corrupts a valid export so that the condition is
+violated. The change is made in a transaction that is then rolled back. The tests connect as the table
+owner to bypass grants and triggers.
 """
 
 from collections.abc import Callable, Iterator
@@ -50,7 +51,7 @@ def update_request(outcome: str, changes: str) -> str:
 
 
 def keep_only_request(outcome: str, changes: str) -> str:
-    """Return SQL that applies `changes` to the export under test.
+    """Return SQL that updates the export under test, using `changes` as the SET clause.
 
     The SQL also deletes the export's cancellation requests, except those with the given `outcome`.
     """
@@ -59,9 +60,10 @@ def keep_only_request(outcome: str, changes: str) -> str:
 
 
 def claimed_under(terms: str) -> str:
-    """Return SQL that makes an attempt appear to have been claimed under different contract terms.
+    """Return SQL that changes the recorded contract terms of an export attempt.
 
-    The SQL copies the attempt's contract, merges the JSON in `terms` into the copy, and links the attempt to the copy.
+    The SQL copies the attempt's contract, merges the JSON `terms` into the copy, and links the attempt to that
+    copy.
     """
     return f"""WITH changed AS (
         INSERT INTO destination_contracts (id, destination_id, version, terms, reason, created_by)
@@ -75,7 +77,10 @@ SECOND_REQUEST = "(SELECT id FROM cancellation_requests WHERE job_id = %(job)s A
 
 
 def privacy_request(kind: str) -> str:
-    """Return SQL that records a contact as exported despite an earlier privacy request for that contact."""
+    """Return SQL that plants a privacy violation for the audit to find.
+
+    The SQL inserts a privacy request for a contact, and records that the contact was exported afterwards.
+    """
     return f"""
     WITH contact AS (
         INSERT INTO contacts (id, tenant_id, external_id, id_hash)
@@ -409,7 +414,7 @@ SCHEMA_VIOLATIONS: dict[str, tuple[str, str]] = {
         "ALTER TABLE export_jobs ENABLE TRIGGER tg_export_jobs_transition",
     ),
 }
-"""Maps each audit rule for the database schema to two SQL statements: a violation, and its reversal."""
+"""Maps each schema audit rule to two SQL statements. The first violates the rule, and the second repairs it."""
 
 
 CASES = [(rule, history, statement) for rule, cases in VIOLATIONS.items() for history, statement in cases]
@@ -434,7 +439,7 @@ def test_valid_export_histories_pass_the_audit(exports: dict[str, ExportJob]) ->
     assert find_violations() == set()
 
 
-def test_every_audit_rule_has_a_test_case_that_violates_it() -> None:
+def test_every_audit_rule_has_a_test() -> None:
     assert VIOLATIONS.keys() | SCHEMA_VIOLATIONS.keys() == {rule.name for rule in RULES if rule.is_violation}
     assert {rule.invariant for rule in RULES} >= {f"I{number}" for number in (*range(1, 13), 14)}
 
@@ -442,7 +447,7 @@ def test_every_audit_rule_has_a_test_case_that_violates_it() -> None:
 @pytest.mark.parametrize(
     ("rule", "history", "statement"), CASES, ids=lambda part: getattr(part, "__name__", str(part))[:80]
 )
-def test_audit_rule_detects_injected_violation(
+def test_each_audit_rule_detects_an_injected_violation(
     exports: dict[str, ExportJob], rule: str, history: History, statement: str
 ) -> None:
     job = exports[history.__name__]
@@ -470,14 +475,14 @@ def changed_schema(admin_url: str, statement: str, undo: str) -> Iterator[None]:
 
 @pytest.mark.usefixtures("exports")
 @pytest.mark.parametrize("rule", SCHEMA_VIOLATIONS)
-def test_audit_rule_detects_schema_change(rule: str, admin_url: str) -> None:
+def test_audit_detects_each_schema_violation(rule: str, admin_url: str) -> None:
     with changed_schema(admin_url, *SCHEMA_VIOLATIONS[rule]):
         assert {name for name, _ in find_violations()} == {rule}
     assert find_violations() == set()
 
 
 @pytest.mark.usefixtures("exports")
-def test_audit_detects_disabling_of_any_trigger() -> None:
+def test_audit_detects_any_disabled_trigger() -> None:
     rules = [rule for rule in RULES if rule.name == "trigger_disabled"]
     with transaction.atomic(), connections["default"].cursor() as cursor:
         cursor.execute("SELECT tgrelid::regclass::text, tgname FROM pg_trigger WHERE NOT tgisinternal")

@@ -61,8 +61,11 @@ def test_consecutive_exports_share_one_sftp_connection(deliver: Callable[[], Non
     assert count_sftp_connections() - before == 1
 
 
-def test_export_needs_one_round_trip_per_statement(deliver: Callable[[], None]) -> None:
-    """The test does not count the COPY statement that reads the contacts, because COPY uses libpq directly."""
+def test_export_makes_one_database_round_trip_per_sql_statement(deliver: Callable[[], None]) -> None:
+    """Each SQL statement of an export must take only one round trip to the database.
+
+    The COPY statement that reads the contacts is not counted, because it uses libpq directly.
+    """
     deliver()
     connections["worker"].close_if_unusable_or_obsolete()  # as before each Celery task
 
@@ -74,7 +77,7 @@ def test_export_needs_one_round_trip_per_statement(deliver: Callable[[], None]) 
     assert roles.count(Role.API) == 1
 
 
-def test_worker_prepares_each_sql_write_statement_once_per_database_session(deliver: Callable[[], None]) -> None:
+def test_worker_prepares_each_write_statement_once_per_session(deliver: Callable[[], None]) -> None:
     deliver()
     deliver()
     with connections["worker"].cursor() as cursor:
@@ -84,7 +87,7 @@ def test_worker_prepares_each_sql_write_statement_once_per_database_session(deli
         assert prepared.count(PARAMETER.sub("?", STATEMENTS[name].text)) == 1, name
 
 
-def test_cached_query_plans_contain_no_table_scans_while_enable_seqscan_is_off(deliver: Callable[[], None]) -> None:
+def test_cached_plans_avoid_table_scans_if_seqscan_is_disabled(deliver: Callable[[], None]) -> None:
     deliver()
     with connections["default"].cursor() as cursor:
         cursor.execute("VACUUM ANALYZE export_jobs, export_attempt_events, creation_requests, outbox")

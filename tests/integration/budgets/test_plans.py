@@ -1,4 +1,4 @@
-"""Queries on a large export table use the intended indexes."""
+"""Tests that queries use the intended indexes when the table of exports is large."""
 
 import re
 from collections.abc import Iterator
@@ -27,7 +27,10 @@ HALF_DELIVERING = """
 
 @pytest.fixture(autouse=True)
 def superuser(stack: Stack, transactional_db: None) -> Iterator[psycopg.Connection]:  # noqa: ARG001 - needs the database
-    """Fill the export tables while triggers are disabled, and yield the superuser connection that filled them."""
+    """Fill the export tables with test data, and yield a superuser connection.
+
+    Triggers are disabled for this connection.
+    """
     url = stack.postgres.url(database=connections["default"].settings_dict["NAME"])
     with psycopg.connect(url, autocommit=True) as session:
         session.execute("SET session_replication_role = replica")
@@ -37,7 +40,7 @@ def superuser(stack: Stack, transactional_db: None) -> Iterator[psycopg.Connecti
         yield session
 
 
-def test_lookups_by_export_id_use_the_index_despite_stale_statistics(
+def test_queries_use_the_id_index_despite_stale_statistics(
     superuser: psycopg.Connection,
 ) -> None:
     superuser.execute("DELETE FROM export_jobs WHERE status <> 'Completed'")
@@ -54,9 +57,9 @@ def test_lookups_by_export_id_use_the_index_despite_stale_statistics(
 
 
 def _find_indexes(superuser: psycopg.Connection, statement: str) -> set[str]:
-    """Return the names of the export_jobs indexes used by a statement's generic plan.
+    """Return the names of the `export_jobs` indexes that appear in a statement's generic query plan.
 
-    If the plan scans the table itself, the table's name is included.
+    If the plan scans the table itself, the result includes the table's name.
     """
     return set(re.findall(r"Scan (?:using|on) (\w*export_jobs\w*)", _explain(superuser, statement)))
 
@@ -86,7 +89,7 @@ def test_previous_file_is_found_without_sorting_the_export_history(superuser: ps
     assert "Sort" in _explain(superuser, without_hint), "the planner no longer needs the hint"
 
 
-def test_query_for_exports_to_re_enqueue_uses_an_index_range_scan() -> None:
+def test_sweeper_query_uses_an_index_range_scan() -> None:
     params = {"sweep_after_seconds": get_settings().sweep_after_seconds, "batch": 100}
     with connections["worker"].cursor() as cursor:
         cursor.execute(f"EXPLAIN {STATEMENTS['sweep'].text}", params)
@@ -96,7 +99,7 @@ def test_query_for_exports_to_re_enqueue_uses_an_index_range_scan() -> None:
     assert "Seq Scan on export_jobs" not in plan
 
 
-def test_query_for_expired_attempts_uses_an_index_of_running_exports() -> None:
+def test_expired_lease_query_uses_the_index_of_running_exports() -> None:
     with CaptureQueriesContext(connections["worker"]) as queries:
         assert run_as("worker", find_expired_attempts)
     with connections["worker"].cursor() as cursor:

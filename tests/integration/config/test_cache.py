@@ -1,6 +1,6 @@
-"""Login lockouts, rate limits and cancellations with a real Redis cache.
+"""Tests for login lockouts, rate limits and cancellations, run against a real Redis cache.
 
-The tests cover malicious cache entries, a full server, an outage and Redis Sentinel.
+The tests cover malicious cache entries, a full Redis server, an outage and Redis Sentinel.
 """
 
 import pickle
@@ -31,7 +31,8 @@ ALLOWED_FAILURES = 5
 def use_cache(settings: Any, url: str) -> None:
     """Switch to the Redis cache backend that production uses.
 
-    Each Redis URL gets a separate fallback cache, so different URLs simulate different web processes.
+    The backend has a separate in-memory fallback for each Redis URL. A test can therefore simulate several web
+    processes by passing different URLs.
     """
     shared = {"BACKEND": "config.cache.SharedCache", "LOCATION": url, "OPTIONS": {"master_name": "main"}}
     settings.CACHES = settings.CACHES | {"default": shared}
@@ -98,7 +99,7 @@ def test_login_lockout_is_shared_through_redis_sentinel(servers: Stack, settings
         assert is_locked_out()
 
 
-def test_deleted_cache_entry_is_not_returned_while_redis_rejects_the_deletion(
+def test_cache_treats_a_deleted_entry_as_missing_while_redis_is_read_only(
     servers: Stack, caplog: pytest.LogCaptureFixture
 ) -> None:
     cache.set("failures", 4)

@@ -49,7 +49,10 @@ def get_role_urls() -> list[str]:
 
 
 ROLE_BY_PREFIX = {"migration": "owner"}
-"""Maps the prefix of a database URL variable to its EXPORT_ROLE value, if the two differ."""
+"""Maps the lowercase prefix of a `<PREFIX>_DATABASE_URL` variable to the matching `EXPORT_ROLE` value.
+
+A prefix is listed only if it differs from that value.
+"""
 COMMANDS = {
     "worker": ("-m", "celery", "-A", "config", "worker"),
     "dispatcher": ("manage.py", "dispatch_outbox"),
@@ -83,7 +86,7 @@ def test_process_refuses_to_run_with_transaction_or_statement_pooling(
         if process.roles
     ],
 )
-def test_every_process_in_the_process_list_refuses_transaction_pooling(
+def test_every_process_refuses_to_start_with_transaction_pooling(
     name: str, stack: Stack, spool: Path, pooler_directory: Path
 ) -> None:
     with pgbouncer(pooler_directory, stack.postgres.port, get_role_urls(), "transaction") as port:

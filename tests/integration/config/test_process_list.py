@@ -1,4 +1,4 @@
-"""`manage.py serve` with real child processes."""
+"""Tests that run `manage.py serve` with real child processes."""
 
 import os
 import signal
@@ -30,7 +30,7 @@ pytestmark = [
 ]
 
 
-def test_bulk_action_process_executes_confirmed_bulk_actions(stack: Stack, spool: Path, recipient: Recipient) -> None:
+def test_confirmed_bulk_actions_are_run_by_the_bulk_process(stack: Stack, spool: Path, recipient: Recipient) -> None:
     jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(3)]
     omar = UserFactory.create(username="omar")
     action = run_as(
@@ -48,7 +48,7 @@ def test_bulk_action_process_executes_confirmed_bulk_actions(stack: Stack, spool
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="requires /proc")
-def test_process_memory_is_unreadable_by_the_same_system_user(stack: Stack, spool: Path) -> None:
+def test_service_hides_its_memory_and_environment_from_other_processes(stack: Stack, spool: Path) -> None:
     # Without capabilities, root is subject to the same checks as any other account.
     unprivileged = ["setpriv", "--bounding-set=-all", "--inh-caps=-all"] if os.geteuid() == 0 else []
 
@@ -71,7 +71,7 @@ def test_process_memory_is_unreadable_by_the_same_system_user(stack: Stack, spoo
             assert not can_open(f"/proc/{pid}/mem")
 
 
-def test_import_process_imports_a_file_uploaded_to_the_web_process(stack: Stack, spool: Path, tenant: Tenant) -> None:
+def test_separate_process_imports_an_uploaded_file(stack: Stack, spool: Path, tenant: Tenant) -> None:
     headers = ApiTestClientFactory.create(tenants=[tenant], scopes=["import"]).headers
     url = RoleClient().post("/api/v1/imports/", "id,city\n1,Bonn\n", "text/csv", headers=headers)["Location"]
     assert read_values(tenant, "city") == {}
@@ -122,9 +122,7 @@ app.start(["beat"])
 """
 
 
-def test_celery_beat_stops_even_if_sigterm_causes_an_error_while_a_task_is_being_sent(
-    stack: Stack, spool: Path
-) -> None:
+def test_celery_beat_exits_on_sigterm_even_if_its_cleanup_fails(stack: Stack, spool: Path) -> None:
     command = [sys.executable, "-c", INTERRUPTED_BEAT]
     with run_service(command, worker_environment(stack.broker.url(), spool), spool.parent / "log") as beat:
         beat.wait_for("Cleaning up after the signal failed.")

@@ -55,5 +55,5 @@ def test_response_has_security_header(response: dict[str, Any], header: str, exp
 
 
 @pytest.mark.parametrize("cookie", ["csrf", "session"])
-def test_cookies_are_secure_http_only_and_same_site(response: dict[str, Any], cookie: str) -> None:
+def test_cookies_have_the_secure_httponly_and_samesite_attributes(response: dict[str, Any], cookie: str) -> None:
     assert response[cookie] == [True, True, "Lax"]

@@ -1,4 +1,4 @@
-"""Imports run under the API's database role, as they do in production."""
+"""Fixtures for the contact import tests. Imports run under the API's database role, as they do in production."""
 
 import pytest
 

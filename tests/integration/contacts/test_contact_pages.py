@@ -34,7 +34,7 @@ def use_in_contract(tenant: Tenant, key: str) -> None:
     ContractFactory.create(destination__tenant=tenant, terms=make_contract(columns=[key]).model_dump(mode="json"))
 
 
-def test_import_mapping_suggests_date_format_only_if_unambiguous(manager: RoleClient) -> None:
+def test_import_suggests_a_date_format_only_if_it_is_unambiguous(manager: RoleClient) -> None:
     def suggest(first: str, second: str) -> str:
         url = upload(manager, f"id,birthday\n1,{first}\n2,{second}\n")
         return str(fields_of(manager.get(f"{url}mapping/"))["date_order"])
@@ -83,7 +83,7 @@ def test_uploaded_file_is_imported_only_after_confirmation(manager: RoleClient, 
     assert "crm.csv Completed Upload 0 1 1 0 0" in text_of(manager.get("/admin/imports/"))
 
 
-def test_confirming_an_import_does_nothing_if_its_column_mapping_changed_after_the_preview(manager: RoleClient) -> None:
+def test_cannot_confirm_an_import_with_an_outdated_preview(manager: RoleClient) -> None:
     url = upload(manager, "id,x\n1,a\n")
     submit_form(manager, f"{url}mapping/", column_1="notes")
     run_imports()
@@ -113,9 +113,7 @@ def test_overview_shows_a_failed_import_until_it_is_dismissed(manager: RoleClien
     assert "Line 3" not in text_of(manager.get("/admin/"))
 
 
-def test_contact_field_can_be_renamed_or_given_a_new_type_until_a_contract_uses_it(
-    manager: RoleClient, tenant: Tenant
-) -> None:
+def test_field_can_be_redefined_until_a_contract_uses_it(manager: RoleClient, tenant: Tenant) -> None:
     for key, status in [("joined", 302), ("joined", 400), ("external_id", 400), ("No Key", 400)]:
         assert submit_form(manager, "/admin/fields/new/", label="Joined", key=key).status_code == status
     content = "id,joined\n1,05.06.2007\n2,\n"
@@ -156,7 +154,7 @@ def test_deleting_a_field_removes_its_values_permanently(manager: RoleClient, te
     assert "Ignored columns: nickname" in import_text(tenant, content, "--full", "--add-fields")
 
 
-def test_field_in_use_cannot_be_deleted(manager: RoleClient, tenant: Tenant) -> None:
+def test_cannot_delete_a_field_that_is_in_use(manager: RoleClient, tenant: Tenant) -> None:
     import_text(tenant, "id,city\n1,Bonn\n")
     url = f"/admin/fields/{get_fields(tenant.id)['city'].id}/delete/"
     preview = submit_form(manager, url).url
@@ -171,7 +169,7 @@ def test_field_in_use_cannot_be_deleted(manager: RoleClient, tenant: Tenant) -> 
     assert read_values(tenant, "city") == {"1": "Bonn"}
 
 
-def test_uploaded_file_without_a_header_row_is_rejected_and_not_stored(manager: RoleClient) -> None:
+def test_upload_is_rejected_if_the_file_has_no_header_row(manager: RoleClient) -> None:
     for content in (b"a,zoe@example.org\nb,ann@example.org\n", b"C-9,Zoe,Tann\nC-10,Ann,Lee\n"):
         response = manager.post(
             "/admin/imports/new/", {"file": SimpleUploadedFile("crm.csv", content), "mode": "merge"}
@@ -207,7 +205,7 @@ def test_contact_list_is_paginated(manager: RoleClient, tenant: Tenant) -> None:
     assert [str(row[0]) for row in manager.get("/admin/contacts/", {"at": cursor}).context["rows"]] == ["ü_/~ 50"]
 
 
-def test_viewing_contacts_is_logged_without_their_field_values(
+def test_contact_pages_log_who_viewed_them_but_no_field_values(
     manager: RoleClient, tenant: Tenant, caplog: pytest.LogCaptureFixture
 ) -> None:
     contact = ContactFactory.create(tenant=tenant, email="zoe@example.org", country="Germany", birthday="soon")
@@ -223,7 +221,7 @@ def test_viewing_contacts_is_logged_without_their_field_values(
     assert "zoe" not in str([vars(each) for each in caplog.records])
 
 
-def test_contact_pages_enforce_permission_and_tenant(manager: RoleClient) -> None:
+def test_contact_management_pages_require_permission_and_access_to_the_tenant(manager: RoleClient) -> None:
     other = TenantFactory.create()
     administrator = sign_in_as("Export administrators", other)
     record = ImportFactory.create(tenant=other, name="theirs")
@@ -255,7 +253,7 @@ def test_contact_pages_enforce_permission_and_tenant(manager: RoleClient) -> Non
 
 
 @pytest.mark.parametrize(("first_mode", "mode"), [("full", "full"), ("merge", "full"), ("merge", "merge")])
-def test_upload_preview_warns_if_a_column_of_the_previous_import_is_missing(
+def test_preview_warns_if_a_previously_imported_column_is_missing(
     manager: RoleClient, tenant: Tenant, first_mode: str, mode: str
 ) -> None:
     warning = "Columns of the previous import are missing: Consent. Their fields will keep their old values."

@@ -63,9 +63,7 @@ def test_import_is_idempotent(api_client: ApiTestClient, tenant: Tenant) -> None
     assert call(api_client, "GET imports/").json()["results"] == [result]
 
 
-def test_field_omitted_from_a_json_record_is_cleared_only_by_a_full_import(
-    api_client: ApiTestClient, tenant: Tenant
-) -> None:
+def test_only_full_imports_clear_omitted_json_fields(api_client: ApiTestClient, tenant: Tenant) -> None:
     first = '{"id": 1, "consent": true}\n{"id": 2, "consent": true}\nnot json\n{"id": 3, "consent": []}\n'
     second = '{"id": 1}\n{"id": 2, "consent": null}\n'
     result = import_body(api_client, first, "unknown_columns=add", JSON_LINES)
@@ -77,16 +75,14 @@ def test_field_omitted_from_a_json_record_is_cleared_only_by_a_full_import(
     assert read_values(tenant, "consent") == {"1": None, "2": None}
 
 
-def test_import_fails_on_an_unknown_column_unless_the_column_is_mapped_or_ignored(
-    api_client: ApiTestClient, tenant: Tenant
-) -> None:
+def test_import_fails_if_a_column_is_neither_known_nor_ignored(api_client: ApiTestClient, tenant: Tenant) -> None:
     assert import_body(api_client, "id,a,b\n1,x,y\n")["detail"].startswith("Unknown columns: a, b.")
 
     assert import_body(api_client, "id,a,b\n1,x,y\n", 'columns={"a":"city","b":""}')["ignored_columns"] == ["b"]
     assert read_values(tenant, "city") == {"1": "x"}
 
 
-def test_import_awaiting_confirmation_can_be_confirmed_or_canceled(api_client: ApiTestClient) -> None:
+def test_pending_import_can_be_confirmed_or_canceled(api_client: ApiTestClient) -> None:
     import_body(api_client, "id\n1\n2\n")
     canceled, confirmed = (import_body(api_client, body, "mode=full") for body in ("id\n1\n", "id\n2\n"))
     confirm = f"POST imports/{confirmed['id']}/confirmation/"
@@ -181,7 +177,7 @@ def test_contact_endpoints_enforce_scope_and_tenant(api_client: ApiTestClient, t
     )
 
 
-def test_shell_examples_in_the_contacts_guide_work(
+def test_contacts_guide_has_working_shell_examples(
     api_client: ApiTestClient, live_server_url: str, tmp_path: Path
 ) -> None:
     (tmp_path / "contacts.csv").write_text("id,email\n1,a@example.org\n")

@@ -43,7 +43,7 @@ def crm(server: CrmDatabase, settings: Any) -> CrmDatabase:
 
 
 def set_up(manager: RoleClient, crm: CrmDatabase, **changes: str) -> str:
-    """Submit the database sync form, run the sync's query, and return the URL of the resulting import."""
+    """Create a database sync through the console, run the sync, and return the resulting import's URL."""
     values = {
         "name": "CRM",
         "engine": crm.engine,
@@ -67,7 +67,7 @@ def run_now(manager: RoleClient) -> ContactImport:
     return ContactImport.objects.latest("created_at")
 
 
-def test_scheduled_contact_sync_reuses_the_saved_column_mapping(
+def test_scheduled_database_sync_reuses_the_saved_column_mapping(
     manager: RoleClient, tenant: Tenant, crm: CrmDatabase
 ) -> None:
     preview_and_confirm(manager, set_up(manager, crm, cron_line="0 5 1 1 *"))
@@ -87,13 +87,12 @@ def test_scheduled_contact_sync_reuses_the_saved_column_mapping(
     assert "are missing: consent" in run_now(manager).detail
 
 
-def test_no_contacts_are_deleted_if_the_connection_is_lost_during_a_contact_sync(
-    manager: RoleClient, crm: CrmDatabase
-) -> None:
+def test_database_sync_deletes_no_contacts_if_its_connection_is_lost(manager: RoleClient, crm: CrmDatabase) -> None:
     class CutNearTheEnd(TrafficHandler):
-        """A proxy handler that drops the database connection near the end of a query result.
+        """A proxy handler that drops the database connection shortly before the end of a query result.
 
-        Only a few contacts are lost, so the safety check for mass deletions is not triggered.
+        Only a few contacts are then missing from the result. That is too few to trigger the safety check against
+        mass deletions.
         """
 
         def from_server(self, data: bytes) -> None:
@@ -116,7 +115,7 @@ def test_no_contacts_are_deleted_if_the_connection_is_lost_during_a_contact_sync
         assert "Could not read" not in text_of(manager.get("/admin/"))
 
 
-def test_contact_sync_with_huge_rows_fails_instead_of_exhausting_memory(manager: RoleClient, crm: CrmDatabase) -> None:
+def test_database_sync_rejects_huge_rows_instead_of_exhausting_memory(manager: RoleClient, crm: CrmDatabase) -> None:
     set_up(
         manager,
         crm,
@@ -129,9 +128,7 @@ def test_contact_sync_with_huge_rows_fails_instead_of_exhausting_memory(manager:
     assert "Could not read from 127.0.0.1" in record.detail
 
 
-def test_cancelling_a_contact_sync_frees_the_worker_even_if_the_source_database_does_not_respond(
-    manager: RoleClient, crm: CrmDatabase
-) -> None:
+def test_user_can_cancel_a_database_sync_if_the_source_hangs(manager: RoleClient, crm: CrmDatabase) -> None:
     is_waiting = Event()
 
     class IgnoreQuery(TrafficHandler):
@@ -156,7 +153,7 @@ def test_cancelling_a_contact_sync_frees_the_worker_even_if_the_source_database_
         worker.result(timeout=20)
 
 
-def test_contact_sync_query_cannot_write_to_the_source_database(manager: RoleClient, crm: CrmDatabase) -> None:
+def test_database_sync_cannot_write_to_the_source_database(manager: RoleClient, crm: CrmDatabase) -> None:
     body = {
         "postgresql": "LANGUAGE sql AS 'DELETE FROM people; SELECT 1'",
         "mysql": "BEGIN DELETE FROM people; RETURN 1; END",
@@ -170,7 +167,7 @@ def test_contact_sync_query_cannot_write_to_the_source_database(manager: RoleCli
     assert Contact.objects.count() == 5
 
 
-def test_contact_sync_errors_are_explained_without_revealing_contact_data(
+def test_database_sync_errors_include_the_cause_but_no_contact_data(
     manager: RoleClient, crm: CrmDatabase, settings: Any
 ) -> None:
     def fail(**changes: str) -> str:
@@ -231,9 +228,7 @@ def test_mysql_server_cannot_request_a_local_file_during_a_contact_sync(
     assert ContactImport.objects.get().status == "Failed"
 
 
-def test_changing_the_database_server_of_a_contact_sync_requires_reentering_the_password(
-    manager: RoleClient, tenant: Tenant
-) -> None:
+def test_database_sync_requires_the_password_again_if_its_server_changes(manager: RoleClient, tenant: Tenant) -> None:
     url = f"/admin/imports/syncs/{SyncFactory.create(tenant=tenant).id}/"
 
     for name, value in {"host": "other.example", "port": "1", "engine": "mysql", "tls_mode": "off"}.items():
@@ -247,7 +242,7 @@ def test_changing_the_database_server_of_a_contact_sync_requires_reentering_the_
     assert (DatabaseSync.objects.count(), ContactImport.objects.get().status) == (0, "Canceled")
 
 
-def test_contact_sync_password_is_not_stored_in_the_user_session_during_reauthentication(
+def test_session_does_not_store_the_crm_password_during_reauthentication(
     manager: RoleClient, tenant: Tenant, settings: Any
 ) -> None:
     url = f"/admin/imports/syncs/{SyncFactory.create(tenant=tenant).id}/"
@@ -263,7 +258,7 @@ def test_contact_sync_password_is_not_stored_in_the_user_session_during_reauthen
     assert fields_of(resumed)["name"] == "Renamed"
 
 
-def test_scheduled_contact_sync_does_not_apply_changes_from_an_unconfirmed_preview(
+def test_scheduled_database_sync_does_not_apply_unconfirmed_changes(
     manager: RoleClient, tenant: Tenant, crm: CrmDatabase
 ) -> None:
     preview_and_confirm(manager, set_up(manager, crm, cron_line="0 5 1 1 *"))

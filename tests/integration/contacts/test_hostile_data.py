@@ -1,4 +1,7 @@
-"""Contact data that is crafted to exhaust the memory or CPU of a process that all tenants share."""
+"""Tests with malicious contact data that is designed to exhaust memory or CPU.
+
+Such data must not overload the processes that all tenants share.
+"""
 
 import io
 import json
@@ -52,13 +55,13 @@ def make_workbook(rows: str) -> bytes:
     return content.getvalue()
 
 
-def test_workbook_with_a_huge_row_number_is_rejected(manager: RoleClient) -> None:
+def test_workbook_is_rejected_if_a_row_number_is_huge(manager: RoleClient) -> None:
     response = upload(manager, make_workbook('<row r="999999999999"><c><v>1</v></c></row>'))
 
     assert "The workbook is too large" in text_of(response)
 
 
-def test_workbook_that_exhausts_memory_does_not_affect_the_web_process(manager: RoleClient) -> None:
+def test_web_process_survives_a_workbook_that_exhausts_memory(manager: RoleClient) -> None:
     content = make_workbook('<row r="2">' + '<c a=""/>' * 4_000_000 + "</row>")
 
     with memory_below(50 * MIB):
@@ -83,10 +86,13 @@ def test_no_parser_subprocess_remains_after_a_workbook_upload(manager: RoleClien
     "text", ["\u0301" * 250_000 + "\u0316" * 250_000, "a." * 500_000], ids=["marks", "punctuation"]
 )
 @pytest.mark.parametrize("key", ["family_name", "email", "phone", "country"])
-def test_long_value_is_stored_listed_and_searched_in_linear_time(
+def test_very_long_contact_value_does_not_take_quadratic_time(
     manager: RoleClient, tenant: Tenant, key: str, text: str
 ) -> None:
-    """If processing a long field value took quadratic time, each request would make the test time out."""
+    """A very long field value must not make a request slow.
+
+    If any step took quadratic time, this test would time out.
+    """
     api_client = ApiTestClientFactory.create(tenants=[tenant], scopes=[ClientScope.WRITE_CONTACTS])
     body = json.dumps({"values": {key: text}}, ensure_ascii=False)
 
@@ -105,7 +111,7 @@ def test_long_value_is_stored_listed_and_searched_in_linear_time(
     ],
     ids=["wide rows", "endless record"],
 )
-def test_csv_with_millions_of_cells_is_rejected_early(
+def test_huge_csv_is_rejected_without_exhausting_memory(
     manager: RoleClient, row: bytes, count: int, message: str
 ) -> None:
     content = b"id,email\n" + row * count
@@ -116,7 +122,7 @@ def test_csv_with_millions_of_cells_is_rejected_early(
     assert message in text_of(response)
 
 
-def test_import_does_not_keep_json_lines_in_memory_while_scanning_for_column_names(tenant: Tenant) -> None:
+def test_import_scans_json_lines_in_bounded_memory(tenant: Tenant) -> None:
     api_client = ApiTestClientFactory.create(tenants=[tenant], scopes=[ClientScope.IMPORT])
     body = "".join(json.dumps({f"key_{number}": [[]] * 50_000}) + "\n" for number in range(30))
     assert (
@@ -129,9 +135,7 @@ def test_import_does_not_keep_json_lines_in_memory_while_scanning_for_column_nam
     assert "No ID column" in ContactImport.objects.get().detail
 
 
-def test_large_uploads_are_accepted_only_from_users_who_may_import_contacts(
-    manager: RoleClient, tenant: Tenant
-) -> None:
+def test_large_uploads_require_permission_to_import_contacts(manager: RoleClient, tenant: Tenant) -> None:
     content = b"id,notes\n" + (b"1," + b"x" * 100_000 + b"\n") * 400
     anonymous = RoleClient().post("/admin/", {"file": SimpleUploadedFile("crm", content)})
 

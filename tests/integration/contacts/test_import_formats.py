@@ -1,4 +1,7 @@
-"""Contact imports read the files that common programs produce, and report errors with their line numbers."""
+"""Tests for importing contacts from the files that common programs produce.
+
+Errors must be reported with their line numbers.
+"""
 
 import csv
 import io
@@ -53,7 +56,7 @@ def test_import_detects_the_file_layout_and_reports_skipped_lines(tenant: Tenant
 
 
 @pytest.mark.parametrize("content", ["id,name\nC 1,\n", "id\nC 1\n", "last name,id\nTotal,C 1\n"])
-def test_last_row_with_empty_cells_is_not_mistaken_for_a_footer(tenant: Tenant, content: str) -> None:
+def test_import_does_not_mistake_a_sparse_last_row_for_a_footer(tenant: Tenant, content: str) -> None:
     import_text(tenant, content)
 
     assert Contact.objects.get().external_id == "C 1"
@@ -78,7 +81,7 @@ def test_special_characters_are_stored_verbatim(tenant: Tenant, delimiter: str) 
         ("5 €", "iso-8859-15", ["--encoding=iso-8859-15"]),
     ],
 )
-def test_encoding_is_detected_even_if_the_first_megabyte_of_the_file_is_ascii(
+def test_encoding_is_detected_even_if_the_first_megabyte_is_ascii(
     tenant: Tenant, text: str, encoding: str, arguments: list[str]
 ) -> None:
     filler = "x" * 600_000
@@ -100,9 +103,10 @@ EXPORTS = {
     ",Mobile Phone=,Account=x,E-mail Address=E,E-mail 2 Address=F,Notes=N",
     "Thunderbird": "First Name=G,Last Name=L,Primary Email=E,Secondary Email=F,Work Phone=P,Organization=O,Notes=N",
 }
-"""A sample contact from each CRM or address book program, as `header=value` pairs.
+"""One sample contact for each CRM or address book program, with the column headers of that program.
 
-`LETTERS` maps each value to the field that should receive it. The value 1 is the contact ID.
+A sample consists of `header=value` pairs. The values are placeholders: for example, `E` stands for the
+email address and `1` for the contact ID. `LETTERS` maps each contact field to its placeholder.
 """
 LETTERS = {
     "email": "E",
@@ -116,9 +120,7 @@ LETTERS = {
 
 
 @pytest.mark.parametrize("program", EXPORTS)
-def test_column_headers_exported_by_common_applications_are_mapped_to_contact_fields(
-    tenant: Tenant, program: str
-) -> None:
+def test_import_recognizes_column_headers_from_common_applications(tenant: Tenant, program: str) -> None:
     cells = dict(cell.split("=") for cell in EXPORTS[program].split(","))
     address = "Ann@example.org"
     has_id = "1" in cells.values()
@@ -169,7 +171,7 @@ def test_zip_bomb_is_rejected_before_extraction(tenant: Tenant) -> None:
         (b"2,private\xfc", "the row is not in the file's encoding"),
     ],
 )
-def test_import_reports_the_line_number_of_an_unreadable_row_but_not_its_values(
+def test_import_reports_unreadable_rows_without_revealing_their_values(
     tenant: Tenant, row: bytes, message: str
 ) -> None:
     output = import_text(tenant, 'id,notes\n1,"é\nb"\n\n'.encode() + row)
@@ -222,7 +224,7 @@ REPORT_FOOTER = [
 
 
 @pytest.mark.parametrize("layout", ["csv", "padded csv", "xlsx"])
-def test_report_footer_with_a_title_and_a_company_name_is_skipped(tenant: Tenant, layout: str) -> None:
+def test_import_skips_a_footer_with_a_title_and_company_name(tenant: Tenant, layout: str) -> None:
     rows = [["id", "email"], ["1", "a@b.example"], ["2", ""], [], *([text] for text in REPORT_FOOTER)]
     if layout == "xlsx":
         content = samples.xlsx_file(rows)
@@ -242,6 +244,6 @@ def test_report_footer_with_a_title_and_a_company_name_is_skipped(tenant: Tenant
 @pytest.mark.parametrize(
     "rows", ["1,x\n2,\nTotal: 2,\n", '1,"x\ny"\n2,\nTotal: 2,\n', "1,x\n\n2,\n,\n", "1,x\n,call him back\n2,\n"]
 )
-def test_contact_with_only_an_id_is_not_mistaken_for_part_of_the_footer(tenant: Tenant, rows: str) -> None:
+def test_import_does_not_mistake_a_bare_id_for_a_footer(tenant: Tenant, rows: str) -> None:
     import_text(tenant, f"id,notes\n{rows}")
     assert read_values(tenant, "notes").keys() == {"1", "2"}

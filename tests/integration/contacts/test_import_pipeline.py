@@ -1,6 +1,6 @@
-"""A contact import is atomic and stores exactly the data in the file.
+"""Tests that a contact import is atomic and stores exactly the data in the file.
 
-It deletes contacts only if the deletion is safe or a user has confirmed it.
+An import deletes contacts only if the deletion is safe or a user has confirmed it.
 """
 
 import io
@@ -163,7 +163,7 @@ def test_deleted_contact_keeps_its_internal_id_when_it_is_imported_again(tenant:
         ("123456", make_csv("12345") + "6", "unreadable rows", "12345"),
     ],
 )
-def test_import_with_risky_deletions_waits_for_confirmation(
+def test_import_waits_for_confirmation_if_its_deletions_are_risky(
     tenant: Tenant, before: str, content: str, reason: str, after: str
 ) -> None:
     import_text(tenant, make_csv(before))
@@ -179,7 +179,7 @@ def test_import_with_risky_deletions_waits_for_confirmation(
     assert (get_latest().sample, ContactImportChunk.objects.count()) == ([], 0)
 
 
-def test_import_that_allows_deletions_supersedes_an_import_awaiting_confirmation(tenant: Tenant) -> None:
+def test_new_import_supersedes_an_unconfirmed_import(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12"))
     with pytest.raises(CommandError):
         import_text(tenant, make_csv("1"), "--full")
@@ -190,7 +190,7 @@ def test_import_that_allows_deletions_supersedes_an_import_awaiting_confirmation
     assert not ContactImport.objects.filter(finished_at=None).exists()
 
 
-def test_stale_import_preview_is_recomputed_even_if_its_counts_are_unchanged(tenant: Tenant) -> None:
+def test_stale_preview_is_recomputed_even_if_its_counts_are_unchanged(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12"))
     queue(tenant, make_csv("1"), mode="full")
     run_imports()
@@ -206,7 +206,7 @@ def test_stale_import_preview_is_recomputed_even_if_its_counts_are_unchanged(ten
     assert get_ids(tenant) == "1"
 
 
-def test_missing_mapped_column_fails_the_import(tenant: Tenant) -> None:
+def test_import_fails_if_a_mapped_column_is_missing(tenant: Tenant) -> None:
     import_text(tenant, "id,Opt Out\n1,no\n", "--full", "--map=Opt Out=opt_out:boolean")
 
     with pytest.raises(CommandError, match="previous import are missing: Opt Out"):
@@ -220,7 +220,7 @@ def test_missing_mapped_column_fails_the_import(tenant: Tenant) -> None:
     assert "Ignored columns: Other" in import_text(tenant, "id,Other\n1,x\n", "--full", "--map=Opt Out=")
 
 
-def test_import_with_the_check_option_shows_a_preview_without_saving(tenant: Tenant) -> None:
+def test_import_command_saves_nothing_with_the_check_option(tenant: Tenant) -> None:
     output = import_text(tenant, "id,Consent\n1,yes\n", "--check", "--add-fields")
 
     assert "Consent -> consent (boolean)\nPreview: 1 added" in output
@@ -243,7 +243,7 @@ def test_running_import_can_be_canceled_before_it_commits(tenant: Tenant) -> Non
     assert (record.status, visible, get_ids(tenant)) == ("Canceled", [""], "")
 
 
-def test_import_that_lost_its_lease_cannot_commit(tenant: Tenant) -> None:
+def test_import_cannot_commit_after_losing_its_lease(tenant: Tenant) -> None:
     def take_over(_rows: int, _percent: int) -> None:
         ContactImport.objects.update(attempt_id=tenant.id)
 
@@ -251,7 +251,7 @@ def test_import_that_lost_its_lease_cannot_commit(tenant: Tenant) -> None:
     assert get_ids(tenant) == ""
 
 
-def test_import_keeps_waiting_for_another_writer_after_a_lock_timeout(tenant: Tenant) -> None:
+def test_second_import_keeps_waiting_after_a_lock_timeout(tenant: Tenant) -> None:
     ContactFactory.create(tenant=tenant, external_id="2")
     checkpoints: list[int] = []
 
@@ -264,7 +264,7 @@ def test_import_keeps_waiting_for_another_writer_after_a_lock_timeout(tenant: Te
     assert (second.result().added, second.result().changed) == (0, 1)
 
 
-def test_erasing_a_contact_stops_an_import_that_is_saving_contacts(tenant: Tenant) -> None:
+def test_running_import_fails_if_a_contact_is_erased(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12"))
     is_saving = threading.Event()
 
@@ -286,9 +286,7 @@ def test_erasing_a_contact_stops_an_import_that_is_saving_contacts(tenant: Tenan
 
 
 @pytest.mark.parametrize("rows", [("old", "new"), ("new", "old")])
-def test_import_fails_on_conflicting_duplicate_ids_even_if_one_row_is_unchanged(
-    tenant: Tenant, rows: tuple[str, str]
-) -> None:
+def test_import_rejects_a_conflicting_duplicate_of_an_unchanged_row(tenant: Tenant, rows: tuple[str, str]) -> None:
     import_text(tenant, "id,notes\n1,old\n")
 
     with patch("exports.contacts.pipeline.BATCH_SIZE", 1), pytest.raises(CommandError, match="Line 3 repeats the ID"):
@@ -308,7 +306,7 @@ background.run_queued_imports()
 """
 
 
-def test_import_whose_worker_was_killed_is_retried_before_later_imports(tenant: Tenant) -> None:
+def test_interrupted_import_is_retried_before_later_imports(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12345"))
     queue(tenant, make_csv("12346"), mode="full")
 
@@ -333,7 +331,7 @@ def test_import_fails_if_it_is_abandoned_or_repeatedly_interrupted(tenant: Tenan
     assert (get_ids(tenant), ContactImportChunk.objects.count()) == ("", 0)
 
 
-def test_import_requires_every_chunk_of_its_stored_file(tenant: Tenant) -> None:
+def test_import_fails_if_a_chunk_of_its_stored_file_is_missing(tenant: Tenant) -> None:
     content = "id,notes\n" + "".join(f"{number},{'é' * 200_000}\n" for number in range(6))
     damaged = queue(tenant, content)
     ContactImportChunk.objects.filter(contact_import=damaged, index=2).delete()
@@ -358,7 +356,7 @@ def test_import_command_shows_a_progress_bar_only_on_a_terminal(
     assert "3 rows: 100%|" in capsys.readouterr().err
 
 
-def test_phone_number_is_reparsed_when_the_contacts_country_is_set_to_the_imports_default_country(
+def test_phone_number_is_reparsed_even_if_the_country_is_the_default(
     tenant: Tenant,
 ) -> None:
     import_text(tenant, "id,phone\n1,030 1234567\n", "--default-country=DE")

@@ -1,4 +1,4 @@
-"""Tests that import contacts, export them, and check the file on a real SFTP server."""
+"""Tests for the whole path from a contact import to an export file on a real SFTP server."""
 
 import io
 import json
@@ -41,7 +41,7 @@ def export(recipient: Recipient, local_worker: LocalWorker) -> list[str]:
     return recipient.file_path(deliver(recipient, local_worker)).read_text().splitlines()[1:]
 
 
-def test_inconsistently_formatted_contacts_are_filtered_and_normalized_on_export(
+def test_messy_contact_data_is_filtered_and_normalized_when_exported(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(
@@ -76,7 +76,7 @@ def test_inconsistently_formatted_contacts_are_filtered_and_normalized_on_export
     assert ["Suppressed" in page for page in (sent, suppressed)] == [False, True]
 
 
-def test_delta_export_reports_a_contact_that_a_full_import_deleted(
+def test_delta_file_lists_a_contact_deleted_by_a_full_import(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     columns = ["external_id", {"header": "change", "format": "change", "value": "new/changed/gone"}]
@@ -108,7 +108,7 @@ def test_erasure_deletes_uploaded_files_and_blocks_reimport(partner: PartnerAcco
     assert export(recipient, local_worker) == ["2", "3"]
 
 
-def test_disclosure_records_omit_fields_that_were_added_after_the_export(
+def test_disclosure_does_not_list_fields_added_after_the_export(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=0, terms={"columns": ["external_id"]})
@@ -153,7 +153,7 @@ def test_export_never_contains_a_partially_applied_import(partner: PartnerAccoun
 
 
 @pytest.mark.parametrize("action", ["object", "erase", "opt_out", "delete"])
-def test_api_finds_a_contact_by_a_mixed_case_email_address_used_as_its_id(
+def test_api_ignores_case_if_contact_ids_are_email_addresses(
     partner: PartnerAccount, local_worker: LocalWorker, action: str
 ) -> None:
     consenting = {"field": "notes", "operator": "empty"}
@@ -173,7 +173,7 @@ def test_api_finds_a_contact_by_a_mixed_case_email_address_used_as_its_id(
     assert export(recipient, local_worker) == ["bob@example.org"]
 
 
-def test_contact_filter_ignores_case_when_excluding_an_id_that_is_an_email_address(
+def test_exclusion_ignores_case_if_the_contact_id_is_an_email_address(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     excluded = {"field": "external_id", "operator": "is_not", "values": ["Ann@Example.org"]}

@@ -1,4 +1,7 @@
-"""A contract version becomes active when a second user approves it. Approval requires a successful connection test."""
+"""Tests for the approval of contract versions.
+
+A version becomes active when a second user approves it. Approval requires a successful connection test.
+"""
 
 from typing import Any
 
@@ -51,7 +54,7 @@ def get_applied_version_id(job: ExportJob) -> object:
     return decision.contract_id if isinstance(decision, Allow) else None
 
 
-def test_approval_by_a_second_user_activates_the_contract_version(destination: Destination) -> None:
+def test_contract_becomes_active_when_a_second_user_approves_it(destination: Destination) -> None:
     first = propose(destination)
     assert get_active_version_id(destination) is None
     assert load_versions(destination).proposed == first
@@ -77,7 +80,7 @@ def test_unapproved_contract_version_does_not_affect_exports(destination: Destin
     assert get_applied_version_id(ExportFactory.create(destination=destination)) == second.id
 
 
-def test_first_contract_approval_enqueues_waiting_exports(destination: Destination) -> None:
+def test_approving_the_first_contract_enqueues_waiting_exports(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     transitions.backdate_wake_up(job, seconds=60)
 
@@ -91,7 +94,7 @@ def test_first_contract_approval_enqueues_waiting_exports(destination: Destinati
     assert Destination.objects.get(id=destination.id).wake_requested_at is None
 
 
-def test_user_who_proposed_any_pending_contract_version_cannot_approve_the_latest_version(
+def test_user_cannot_approve_a_contract_while_their_own_proposal_is_pending(
     destination: Destination,
 ) -> None:
     first = propose(destination, ANN)
@@ -106,7 +109,7 @@ def test_user_who_proposed_any_pending_contract_version_cannot_approve_the_lates
 
 
 @pytest.mark.parametrize("decide", [approve, decline])
-def test_user_can_approve_a_contract_version_once_their_own_proposal_is_no_longer_pending(
+def test_author_can_approve_later_versions_once_theirs_is_no_longer_pending(
     destination: Destination, decide: Any
 ) -> None:
     decide(propose(destination, ANN), CID)
@@ -177,7 +180,7 @@ def test_draft_starts_from_the_active_version_after_a_proposal_is_declined(
     assert propose(destination).version == 3
 
 
-def test_contract_proposal_with_wrong_base_version_is_refused(destination: Destination) -> None:
+def test_cannot_propose_a_contract_from_the_wrong_base_version(destination: Destination) -> None:
     propose(destination)
 
     for number in (0, 2):
@@ -194,7 +197,7 @@ def test_repeated_proposal_creates_one_version(destination: Destination) -> None
     assert ConnectionTest.objects.count() == 1
 
 
-def test_contract_proposal_cannot_use_credential_of_another_destination(destination: Destination) -> None:
+def test_proposed_contract_cannot_use_the_credential_of_another_destination(destination: Destination) -> None:
     other = DestinationSecretFactory.create()
 
     with pytest.raises(AssertionError):
@@ -221,7 +224,7 @@ def test_contract_lookup_returns_only_valid_versions(destination: Destination) -
 
 @pytest.mark.parametrize("first", [Approval.CONFIRMED, Approval.DECLINED])
 @pytest.mark.parametrize("second", [approve, decline])
-def test_second_of_two_concurrent_contract_decisions_is_refused(
+def test_concurrent_contract_decisions_cannot_both_succeed(
     destination: Destination, first: Approval, second: Any
 ) -> None:
     version = propose(destination)
@@ -241,7 +244,7 @@ def test_second_of_two_concurrent_contract_decisions_is_refused(
     assert ContractDecision.objects.get().decided_by == BOB
 
 
-def test_second_of_two_concurrent_contract_proposals_is_refused(destination: Destination) -> None:
+def test_concurrent_contract_proposals_cannot_both_succeed(destination: Destination) -> None:
     with session("api") as connection:
         connection.autocommit = False
         connection.execute("SELECT 1 FROM destinations WHERE id = %s FOR NO KEY UPDATE", [destination.id])
@@ -258,7 +261,7 @@ def test_second_of_two_concurrent_contract_proposals_is_refused(destination: Des
     assert DestinationContract.objects.get().created_by == ANN
 
 
-def test_contract_approval_lock_does_not_block_export_creation(destination: Destination) -> None:
+def test_export_can_be_created_while_a_contract_is_being_approved(destination: Destination) -> None:
     with session("api") as connection:
         connection.autocommit = False
         connection.execute("SELECT 1 FROM destinations WHERE id = %s FOR NO KEY UPDATE", [destination.id])

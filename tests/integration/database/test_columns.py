@@ -1,4 +1,7 @@
-"""Tests for the export columns that each database role may update, in each status and during each status change."""
+"""Tests that each database role can update only its permitted columns of the export table.
+
+The tests cover each export status and each status change.
+"""
 
 import uuid
 from typing import Any
@@ -47,7 +50,8 @@ IMMUTABLE = {
 }
 """The export columns that never change after creation.
 
-Only the table owner has the UPDATE privilege on them. A trigger also rejects changes by other roles.
+No role except the table owner has the UPDATE privilege on these columns. Even if another role is
+granted that privilege, a trigger rejects its changes.
 """
 
 # The results of changing a single column without changing the status. All other such updates are rejected.
@@ -61,7 +65,7 @@ SINGLE_COLUMN_UPDATES: dict[tuple[Status, str, str], str] = {
 STATUS_CHANGES = [transition for transition in TRANSITIONS if transition[0] is not None]
 
 
-def test_test_data_has_a_value_for_every_export_column_except_status() -> None:
+def test_column_tests_cover_every_export_table_column_except_status() -> None:
     assert OTHER_VALUE.keys() | {"status"} == {field.column for field in ExportJob._meta.concrete_fields}
 
 
@@ -79,7 +83,9 @@ def test_only_permitted_columns_can_be_updated_without_a_status_change(
 
 
 @pytest.mark.parametrize("transition", STATUS_CHANGES)
-def test_status_change_cannot_update_unrelated_columns(sandbox: Sandbox, transition: tuple[Status, Status]) -> None:
+def test_unrelated_columns_cannot_be_updated_during_a_status_change(
+    sandbox: Sandbox, transition: tuple[Status, Status]
+) -> None:
     sandbox.grant_all()
     role = next(iter(TRANSITIONS[transition]))
     row = row_before(*transition)
@@ -96,7 +102,7 @@ def test_status_change_cannot_update_unrelated_columns(sandbox: Sandbox, transit
 
 
 @pytest.mark.parametrize("role", [role for role in Role if role is not Role.OWNER])
-def test_roles_lack_update_privilege_on_immutable_columns(sandbox: Sandbox, role: Role) -> None:
+def test_database_roles_have_no_privilege_to_update_immutable_columns(sandbox: Sandbox, role: Role) -> None:
     row = job(Status.QUEUED)
     sandbox.seed(row)
     for column in IMMUTABLE:
@@ -114,13 +120,13 @@ TERMS: list[tuple[str, dict[str, Any], str]] = [
 
 
 @pytest.mark.parametrize(("changes", "result"), [case[1:] for case in TERMS], ids=[case[0] for case in TERMS])
-def test_changing_an_exports_terms_must_increment_its_version(sandbox: Sandbox, changes: Row, result: str) -> None:
+def test_database_requires_a_new_version_when_export_terms_change(sandbox: Sandbox, changes: Row, result: str) -> None:
     row = job(Status.QUEUED)
     sandbox.seed(row)
     assert sandbox.update(Role.API, row, changes) == result
 
 
-def test_terms_of_replacement_export_cannot_change(sandbox: Sandbox) -> None:
+def test_database_refuses_to_move_a_replacement_to_another_destination(sandbox: Sandbox) -> None:
     original = job(Status.OUTCOME_UNKNOWN)
     row = replacement(original, Status.QUEUED)
     sandbox.seed(original, row)
@@ -138,7 +144,7 @@ SWEEPS: list[tuple[str, dict[str, Any], str]] = [
 
 
 @pytest.mark.parametrize(("changes", "result"), [case[1:] for case in SWEEPS], ids=[case[0] for case in SWEEPS])
-def test_re_enqueuing_an_export_must_advance_its_wake_up_time_and_sweep_count(
+def test_sweeper_cannot_increment_sweep_count_without_advancing_woken_at(
     sandbox: Sandbox, changes: Row, result: str
 ) -> None:
     row = job(Status.QUEUED, sweep_count=2)
@@ -155,13 +161,13 @@ def test_re_enqueuing_an_export_must_advance_its_wake_up_time_and_sweep_count(
     ],
     ids=["a second stop request", "a stop request withdrawn", "a second cancellation"],
 )
-def test_cancellation_request_id_of_an_export_cannot_change_once_set(sandbox: Sandbox, row: Row, changes: Row) -> None:
+def test_cannot_change_a_stored_cancellation_request_id(sandbox: Sandbox, row: Row, changes: Row) -> None:
     sandbox.seed(row)
     assert sandbox.update(Role.API, row, changes) == FAILED_CONDITION
 
 
 @pytest.mark.parametrize("status", [Status.RUNNING, Status.DELIVERING])
-def test_lease_of_active_attempt_cannot_be_cleared(sandbox: Sandbox, status: Status) -> None:
+def test_cannot_clear_the_lease_of_an_active_attempt(sandbox: Sandbox, status: Status) -> None:
     row = job(status)
     sandbox.seed(row)
     assert sandbox.update(Role.WORKER, row, {"lease_expires_at": None}) == FAILED_CONDITION

@@ -71,7 +71,7 @@ REASONS: dict[tuple[Status, Status], set[FailureReason]] = {
     (Status.OUTCOME_UNKNOWN, Status.FAILED): {FailureReason.NOT_DELIVERED},
     (Status.COMPLETED, Status.FAILED): {FailureReason.NOT_DELIVERED, FailureReason.ORIGINAL_DELIVERED},
 }
-"""Maps each status change to the failure reasons that a replacement export may be given."""
+"""Maps each (old status, new status) pair to the valid failure reasons for a replacement export."""
 
 
 def _role(source: Status, target: Status) -> Role:
@@ -79,7 +79,7 @@ def _role(source: Status, target: Status) -> Role:
 
 
 @pytest.mark.parametrize(("source", "target", "row_overrides", "update_overrides"), BROKEN)
-def test_status_change_is_rejected_if_any_of_its_preconditions_is_not_met(
+def test_status_change_is_rejected_if_any_precondition_fails(
     sandbox: Sandbox, source: Status, target: Status, row_overrides: Row, update_overrides: Row
 ) -> None:
     row = row_before(source, target) | row_overrides
@@ -93,7 +93,7 @@ def test_status_change_is_rejected_if_any_of_its_preconditions_is_not_met(
 
 @pytest.mark.parametrize("reason", FailureReason)
 @pytest.mark.parametrize("transition", REASONS)
-def test_each_status_change_accepts_only_the_failure_reasons_defined_for_it(
+def test_each_transition_accepts_only_its_own_failure_reasons(
     sandbox: Sandbox, transition: tuple[Status, Status], reason: FailureReason
 ) -> None:
     original = job(Status.OUTCOME_UNKNOWN)
@@ -119,7 +119,7 @@ def test_completed_export_cannot_have_a_failure_reason(sandbox: Sandbox) -> None
     assert sandbox.update(Role.RECONCILER, row, {"status": Status.COMPLETED}) == CHECK_VIOLATED
 
 
-def test_export_can_be_marked_as_failed_with_attempts_exhausted_after_its_lease_expires(sandbox: Sandbox) -> None:
+def test_export_can_fail_as_attempts_exhausted_after_its_lease_expires(sandbox: Sandbox) -> None:
     row = job(Status.RUNNING, lease_expires_at=ago() + EXPIRED)
     sandbox.seed(row)
     changes = changes_for(Status.RUNNING, Status.FAILED) | {"failure_reason": FailureReason.ATTEMPTS_EXHAUSTED}
@@ -127,7 +127,7 @@ def test_export_can_be_marked_as_failed_with_attempts_exhausted_after_its_lease_
 
 
 @pytest.mark.parametrize("original_status", Status)
-def test_replacement_cannot_start_delivery_once_the_original_export_is_completed(
+def test_replacement_cannot_start_delivery_if_the_original_is_completed(
     sandbox: Sandbox, original_status: Status
 ) -> None:
     original = job(original_status)

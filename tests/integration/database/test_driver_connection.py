@@ -8,7 +8,7 @@ from exports.sql import execute
 
 
 @pytest.mark.django_db(transaction=True)
-def test_driver_connection_is_the_session_that_django_uses() -> None:
+def test_driver_connection_shares_its_database_session_with_django() -> None:
     connection = connections["default"]
     connection.close()
     assert get_driver_connection(connection) is None

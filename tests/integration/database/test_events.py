@@ -26,7 +26,7 @@ from tests.support.database.initial_states import Row, ago, changes_for, job
 
 
 @pytest.mark.parametrize("role", NON_OWNER_ROLES)
-def test_trigger_restricts_event_kinds_by_role(sandbox: Sandbox, role: str) -> None:
+def test_database_trigger_restricts_which_event_kinds_each_role_can_insert(sandbox: Sandbox, role: str) -> None:
     sandbox.grant_all()
     row = job(Status.OUTCOME_UNKNOWN)
     sandbox.seed(row)
@@ -36,9 +36,7 @@ def test_trigger_restricts_event_kinds_by_role(sandbox: Sandbox, role: str) -> N
 
 
 @pytest.mark.parametrize("role", [role for role in Role if role is not Role.OWNER])
-def test_each_role_can_insert_only_its_permitted_event_kinds_under_production_grants(
-    sandbox: Sandbox, role: Role
-) -> None:
+def test_each_database_role_can_insert_only_its_permitted_event_kinds(sandbox: Sandbox, role: Role) -> None:
     row = job(Status.OUTCOME_UNKNOWN)
     sandbox.seed(row)
     another = row | {"attempt_id": uuid.uuid4()}
@@ -96,7 +94,7 @@ CANCELLATIONS = [
 
 
 @pytest.mark.parametrize(("status", "outcome", "column"), CANCELLATIONS)
-def test_cancellation_requires_matching_request_record(
+def test_database_rejects_a_cancellation_unless_a_matching_request_is_recorded(
     sandbox: Sandbox, status: Status, outcome: str, column: str
 ) -> None:
     row = job(status)
@@ -118,7 +116,7 @@ def test_cancellation_requires_matching_request_record(
     assert results == {what: OK if what == "the request" else MISSING_PROOF for what in recorded}
 
 
-def test_rejecting_an_export_requires_reasons_recorded_for_the_exports_current_version(sandbox: Sandbox) -> None:
+def test_rejection_requires_a_reason_recorded_with_the_current_export_version(sandbox: Sandbox) -> None:
     row = job(Status.QUEUED, version=3)
     sandbox.seed(row)
     reasons = "INSERT INTO export_rejections (job_id, version, reasons) VALUES (%s, %s, '[]')"
@@ -128,7 +126,7 @@ def test_rejecting_an_export_requires_reasons_recorded_for_the_exports_current_v
     assert sandbox.update(Role.WORKER, row, changes, [(reasons, [row["id"], 3])], check_deferred=True) == OK
 
 
-def test_changing_an_exports_terms_requires_a_history_row_and_an_outbox_message(sandbox: Sandbox) -> None:
+def test_export_edit_must_write_a_history_row_and_an_outbox_message(sandbox: Sandbox) -> None:
     row = job(Status.QUEUED)
     sandbox.seed(row)
     changes = {"version": 2, "destination_id": uuid.uuid4(), "woken_at": ago()}
@@ -140,7 +138,7 @@ def test_changing_an_exports_terms_requires_a_history_row_and_an_outbox_message(
     assert sandbox.update(Role.API, row, changes, [change, insert_wake_up(row)], check_deferred=True) == OK
 
 
-def test_re_enqueuing_an_export_requires_an_outbox_message_for_that_export(sandbox: Sandbox) -> None:
+def test_cannot_enqueue_an_export_again_without_a_new_outbox_message(sandbox: Sandbox) -> None:
     row = job(Status.QUEUED)
     another = job(Status.QUEUED)
     sandbox.seed(row, another)
@@ -149,7 +147,7 @@ def test_re_enqueuing_an_export_requires_an_outbox_message_for_that_export(sandb
     assert sandbox.update(Role.WORKER, row, changes, [insert_wake_up(row)], check_deferred=True) == OK
 
 
-def test_status_change_fails_if_its_event_belongs_to_another_attempt_or_export(sandbox: Sandbox) -> None:
+def test_status_change_rejects_an_event_from_another_attempt_or_export(sandbox: Sandbox) -> None:
     row = job(Status.DELIVERING)
     another = job(Status.DELIVERING)
     sandbox.seed(row, another)
@@ -160,9 +158,7 @@ def test_status_change_fails_if_its_event_belongs_to_another_attempt_or_export(s
 
 
 @pytest.mark.parametrize("kind", ["Finished", "ResolvedByRecovery"])
-def test_crash_recovery_cannot_mark_an_export_as_failed_once_its_intent_to_publish_is_recorded(
-    sandbox: Sandbox, kind: str
-) -> None:
+def test_recovery_cannot_record_a_failure_once_publishing_has_begun(sandbox: Sandbox, kind: str) -> None:
     row = job(Status.DELIVERING)
     sandbox.seed(row)
     record = (
@@ -177,7 +173,7 @@ def test_crash_recovery_cannot_mark_an_export_as_failed_once_its_intent_to_publi
     assert sandbox.update(Role.WORKER, row, changes, [publishing, end], check_deferred=True) == allowed
 
 
-def test_status_change_succeeds_if_its_event_was_inserted_in_a_released_savepoint(sandbox: Sandbox) -> None:
+def test_event_can_be_inserted_in_a_savepoint_after_status_change(sandbox: Sandbox) -> None:
     row = job(Status.DELIVERING)
     sandbox.seed(row)
     steps: list[Step] = [

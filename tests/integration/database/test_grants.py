@@ -1,4 +1,4 @@
-"""The database's privileges match the declared grants, and differences are repaired."""
+"""Tests that the database's privileges match the declared grants, and that any differences are repaired."""
 
 from typing import Any
 
@@ -71,7 +71,7 @@ def find_columns(sandbox: Sandbox, *privileges: str, tables: Any = TABLES, roles
     return dict(sandbox.connection.execute(_COLUMNS, parameters).fetchall())
 
 
-def test_core_export_tables_have_the_expected_insert_and_update_privileges(sandbox: Sandbox) -> None:
+def test_core_tables_have_the_expected_insert_and_update_privileges(sandbox: Sandbox) -> None:
     tables = ("export_jobs", "deliveries", "export_attempt_events", "cancellation_requests", "outbox")
     assert find_columns(sandbox, "INSERT", "UPDATE", tables=tables) == WRITE_PRIVILEGES
 
@@ -150,7 +150,7 @@ def test_wrong_grant_is_reported_and_repaired(sandbox: Sandbox, statement: str) 
     assert find_differences(sandbox.connection) == []
 
 
-def test_grant_to_unrelated_role_is_reported_but_not_revoked(sandbox: Sandbox) -> None:
+def test_extra_grant_to_an_unrelated_role_is_reported_but_not_revoked(sandbox: Sandbox) -> None:
     sandbox.connection.execute(f"CREATE ROLE {UNRELATED_ROLE}; GRANT SELECT ON tenants TO {UNRELATED_ROLE}")
     sandbox.set_role(Role.OWNER)
     reported = [f"excess: SELECT ON TABLE tenants TO {UNRELATED_ROLE}"]
@@ -158,17 +158,17 @@ def test_grant_to_unrelated_role_is_reported_but_not_revoked(sandbox: Sandbox) -
     assert find_differences(sandbox.connection) == reported
 
 
-def test_table_with_wrong_owner_is_reported(sandbox: Sandbox) -> None:
+def test_wrong_table_owner_is_reported(sandbox: Sandbox) -> None:
     sandbox.connection.execute("ALTER TABLE tenants OWNER TO postgres")
     assert "table tenants belongs to postgres" in find_differences(sandbox.connection)
 
 
-def test_grant_check_ignores_unrelated_tables(sandbox: Sandbox) -> None:
+def test_privilege_check_ignores_unrelated_tables(sandbox: Sandbox) -> None:
     sandbox.connection.execute("CREATE TABLE crm_people (id int); GRANT SELECT ON crm_people TO exports_worker")
     assert find_differences(sandbox.connection) == []
 
 
-def test_correct_grants_are_not_rewritten(sandbox: Sandbox) -> None:
+def test_reapplying_correct_grants_changes_nothing(sandbox: Sandbox) -> None:
     version = (
         "SELECT string_agg(xmin::text, ' ' ORDER BY oid) FROM pg_class WHERE relnamespace = 'public'::regnamespace"
     )
@@ -178,7 +178,7 @@ def test_correct_grants_are_not_rewritten(sandbox: Sandbox) -> None:
     assert sandbox.value(version) == before
 
 
-def test_concurrent_grant_repairs_are_serialized(connect_as: Connect) -> None:
+def test_database_grants_are_repaired_by_one_transaction_at_a_time(connect_as: Connect) -> None:
     first = connect_as(Role.OWNER)
     second = connect_as(Role.OWNER)
     with first.transaction():

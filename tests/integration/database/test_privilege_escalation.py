@@ -1,4 +1,4 @@
-"""An application role cannot bypass the grants and triggers, even with arbitrary SQL."""
+"""Tests that an application's database role cannot bypass the grants and triggers, even with arbitrary SQL."""
 
 from __future__ import annotations
 
@@ -71,7 +71,9 @@ def test_database_role_cannot_choose_the_id_of_an_event(connect_as: Connect, rol
 
 @pytest.mark.parametrize("table", ["terms_changes", "export_rejections"])
 @pytest.mark.parametrize("role", ROLES)
-def test_database_role_cannot_choose_the_id_of_a_history_row(connect_as: Connect, role: Role, table: str) -> None:
+def test_history_tables_reject_explicit_ids_from_every_database_role(
+    connect_as: Connect, role: Role, table: str
+) -> None:
     session = connect_as(role)
     session.execute("SET default_transaction_read_only = off")
     assert get_sqlstate(session, f"INSERT INTO {table} (id) OVERRIDING SYSTEM VALUE VALUES (1)") == DENIED
@@ -89,7 +91,7 @@ def test_api_role_lacks_reconciler_privileges(connect_as: Connect) -> None:
     assert get_sqlstate(session, "INSERT INTO export_attempt_events (kind) VALUES ('DeliveryEvidence')") == DENIED
 
 
-def test_dispatcher_role_cannot_read_export_columns_other_than_ids(connect_as: Connect) -> None:
+def test_dispatcher_can_read_only_the_id_columns_of_exports(connect_as: Connect) -> None:
     session = connect_as(Role.DISPATCHER)
     assert get_sqlstate(session, "SELECT id, tenant_id, destination_id FROM export_jobs") == ""
     assert get_sqlstate(session, "SELECT status FROM export_jobs") == DENIED

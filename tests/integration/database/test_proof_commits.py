@@ -38,7 +38,7 @@ def mark_completed(session: psycopg.Connection[Any], row: Row) -> None:
     session.execute(*update_job(row, changes_for(Status.DELIVERING, Status.COMPLETED)))
 
 
-def test_status_change_fails_if_its_event_was_inserted_by_an_earlier_transaction(connect_as: Connect) -> None:
+def test_status_change_fails_if_its_event_is_from_an_earlier_transaction(connect_as: Connect) -> None:
     row = commit_job(connect_as, job(Status.DELIVERING))
     worker = connect_as(Role.WORKER)
     worker.execute(*insert_event(row, "Finished"))
@@ -48,7 +48,7 @@ def test_status_change_fails_if_its_event_was_inserted_by_an_earlier_transaction
     assert get_status(connect_as, row) == Status.DELIVERING
 
 
-def test_status_change_fails_if_its_event_was_inserted_by_a_concurrent_transaction(connect_as: Connect) -> None:
+def test_status_change_rejects_an_event_from_a_concurrent_transaction(connect_as: Connect) -> None:
     row = commit_job(connect_as, job(Status.DELIVERING))
     worker = connect_as(Role.WORKER)
     another = connect_as(Role.WORKER)
@@ -64,7 +64,7 @@ def test_status_change_fails_if_its_event_was_inserted_by_a_concurrent_transacti
 
 @pytest.mark.parametrize("isolation", ["READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"])
 @pytest.mark.parametrize("savepoint", [False, True])
-def test_status_change_and_its_event_commit_together_at_every_isolation_level(
+def test_status_change_commits_with_its_event_at_every_isolation_level(
     connect_as: Connect,
     isolation: str,
     savepoint: bool,  # noqa: FBT001 - passed by pytest
@@ -80,7 +80,7 @@ def test_status_change_and_its_event_commit_together_at_every_isolation_level(
     assert get_status(connect_as, row) == Status.COMPLETED
 
 
-def test_cancellation_is_rolled_back_unless_its_request_is_recorded(connect_as: Connect) -> None:
+def test_cancellation_is_rolled_back_if_no_cancellation_request_is_recorded(connect_as: Connect) -> None:
     row = commit_job(connect_as, job(Status.QUEUED))
     api = connect_as(Role.API)
     names = {"tenant_id": row["tenant_id"], "job_id": row["id"], "request_id": uuid.uuid4()}
@@ -92,7 +92,7 @@ def test_cancellation_is_rolled_back_unless_its_request_is_recorded(connect_as: 
     assert get_status(connect_as, row) == Status.QUEUED
 
 
-def test_status_change_requires_its_event_even_if_constraints_are_checked_immediately(connect_as: Connect) -> None:
+def test_status_change_requires_an_event_even_with_immediate_constraints(connect_as: Connect) -> None:
     row = commit_job(connect_as, job(Status.DELIVERING))
     worker = connect_as(Role.WORKER)
     worker.execute("BEGIN")
@@ -103,7 +103,7 @@ def test_status_change_requires_its_event_even_if_constraints_are_checked_immedi
     worker.execute("ROLLBACK")
 
 
-def test_triggers_apply_to_the_superuser_but_not_to_the_table_owner(connect_as: Connect, database: str) -> None:
+def test_triggers_apply_to_the_superuser_but_not_the_table_owner(connect_as: Connect, database: str) -> None:
     row = commit_job(connect_as, job(Status.DELIVERING))
     with psycopg.connect(database, autocommit=True) as superuser, pytest.raises(psycopg.Error) as refused:
         mark_completed(superuser, row)
@@ -112,7 +112,7 @@ def test_triggers_apply_to_the_superuser_but_not_to_the_table_owner(connect_as: 
     assert get_status(connect_as, row) == Status.COMPLETED
 
 
-def test_each_status_change_in_a_transaction_needs_its_own_event(connect_as: Connect) -> None:
+def test_each_status_change_needs_its_own_event_within_one_transaction(connect_as: Connect) -> None:
     row = commit_job(connect_as, job(Status.RUNNING))
     worker = connect_as(Role.WORKER)
     both = [changes_for(Status.RUNNING, Status.DELIVERING), changes_for(Status.DELIVERING, Status.COMPLETED)]

@@ -43,7 +43,10 @@ def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
 
 @pytest.fixture
 def urls(server: Stack) -> Iterator[ConnectionUrls]:
-    """Yield the connection URLs of an empty PostgreSQL server, and drop the database and roles afterwards."""
+    """Yield the connection URLs of an empty PostgreSQL server.
+
+    After the test, drop the application's database and roles if they exist.
+    """
     url = server.postgres.url
     yield ConnectionUrls(url(), {role: url(role, DATABASE) for role in Role})
     with connect(url()) as admin:
@@ -137,7 +140,7 @@ def test_database_sessions_start_with_the_timeouts_of_their_role(provisioned: Co
         assert all(int(settings[name][0]) > 0 and settings[name][1] == "ms" for name in TIMEOUTS)
 
 
-def test_worker_database_timeouts_are_shorter_than_the_lease_renewal_interval() -> None:
+def test_worker_role_has_short_lock_and_statement_timeouts() -> None:
     worker = roles.DEFAULTS[Role.WORKER]
     assert (worker["lock_timeout"], worker["statement_timeout"]) == ("5s", "15s")  # renewed every 20 s, lapses at 60 s
 
@@ -170,7 +173,7 @@ def test_provisioning_reports_and_repairs_misconfigurations(provisioned: Connect
     assert check(provisioned) == []
 
 
-def test_provisioning_revokes_a_role_membership_granted_by_another_role(provisioned: ConnectionUrls) -> None:
+def test_provisioning_revokes_a_role_membership_regardless_of_who_granted_it(provisioned: ConnectionUrls) -> None:
     execute_as_admin(
         provisioned, f"CREATE ROLE {MANAGER} CREATEROLE; GRANT exports_owner TO {MANAGER} WITH ADMIN OPTION"
     )
@@ -189,7 +192,7 @@ def test_dropped_role_is_recreated_with_privileges(provisioned: ConnectionUrls) 
     assert value(provisioned.role_urls[Role.AUDITOR], "SELECT current_user") == Role.AUDITOR
 
 
-def test_provisioning_resets_a_roles_password_to_the_one_in_the_configured_url(provisioned: ConnectionUrls) -> None:
+def test_provisioning_resets_database_passwords_to_match_the_configured_urls(provisioned: ConnectionUrls) -> None:
     execute_as_admin(provisioned, "ALTER ROLE exports_api PASSWORD 'another'")
     with pytest.raises(psycopg.OperationalError):
         connect(provisioned.role_urls[Role.API])
@@ -197,7 +200,7 @@ def test_provisioning_resets_a_roles_password_to_the_one_in_the_configured_url(p
     assert value(provisioned.role_urls[Role.API], "SELECT 1") == 1
 
 
-def test_provisioning_keeps_the_password_of_a_role_that_has_no_configured_url(provisioned: ConnectionUrls) -> None:
+def test_provisioning_keeps_the_password_of_a_role_without_a_url(provisioned: ConnectionUrls) -> None:
     fewer = replace(
         provisioned, role_urls={role: url for role, url in provisioned.role_urls.items() if role is not Role.RECONCILER}
     )
@@ -286,9 +289,7 @@ def test_provisioning_works_without_access_to_postgres_database(urls: Connection
         "OWNER TO postgres; GRANT ALL ON SCHEMA public TO PUBLIC",
     ],
 )
-def test_provisioning_works_on_a_database_created_by_a_hosting_provider(
-    urls: ConnectionUrls, attributes: str, schema: str
-) -> None:
+def test_provisioning_works_on_a_managed_database(urls: ConnectionUrls, attributes: str, schema: str) -> None:
     managed = as_manager(urls, attributes)
     execute_as_admin(urls, f"CREATE DATABASE {DATABASE} OWNER {MANAGER}")
     execute_as_admin(urls, f"ALTER SCHEMA public {schema}", DATABASE)
@@ -314,14 +315,14 @@ def test_schema_permission_error_suggests_a_working_fix(urls: ConnectionUrls) ->
     assert check(managed) == []
 
 
-def test_database_of_another_application_is_not_taken_over(urls: ConnectionUrls) -> None:
+def test_provisioning_rejects_a_database_that_belongs_to_another_application(urls: ConnectionUrls) -> None:
     execute_as_admin(urls, f"CREATE DATABASE {DATABASE}")
     execute_as_admin(urls, "CREATE TABLE invoices ()", DATABASE)
     with pytest.raises(ProvisioningError, match="invoices"):
         provision(urls)
 
 
-def test_changing_all_role_passwords_requires_the_reset_passwords_option(provisioned: ConnectionUrls) -> None:
+def test_role_passwords_change_only_with_the_reset_passwords_option(provisioned: ConnectionUrls) -> None:
     changed = replace(
         provisioned, role_urls={role: make_conninfo(url, password="new") for role, url in provisioned.role_urls.items()}
     )
@@ -333,20 +334,20 @@ def test_changing_all_role_passwords_requires_the_reset_passwords_option(provisi
     assert value(changed.role_urls[Role.API], "SELECT 1") == 1
 
 
-def test_database_url_with_the_wrong_role_name_is_rejected(urls: ConnectionUrls) -> None:
+def test_provisioning_rejects_a_url_with_the_wrong_role_name(urls: ConnectionUrls) -> None:
     with pytest.raises(ProvisioningError, match="exports_api is fixed"):
         replace(urls, role_urls=dict(urls.role_urls) | {Role.API: urls.role_urls[Role.WORKER]})
 
 
 @pytest.mark.parametrize("missing", [{"admin_url": ""}, {"role_urls": {}}], ids=["administrator", "owner"])
-def test_error_for_a_missing_database_url_lists_the_required_settings(
+def test_error_lists_the_required_settings_if_the_database_url_is_missing(
     urls: ConnectionUrls, missing: dict[str, Any]
 ) -> None:
     with pytest.raises(ProvisioningError, match="ADMIN_DATABASE_URL and MIGRATION_DATABASE_URL"):
         replace(urls, **missing)
 
 
-def test_provisioning_in_check_mode_fails_if_it_finds_differences(provisioned: ConnectionUrls, settings: Any) -> None:
+def test_check_mode_fails_if_it_finds_differences(provisioned: ConnectionUrls, settings: Any) -> None:
     settings.ADMIN_DATABASE_URL = provisioned.admin_url
     settings.ROLE_DATABASE_URLS = {role.removeprefix("exports_"): url for role, url in provisioned.role_urls.items()}
     execute_as_admin(provisioned, "ALTER ROLE exports_api CREATEDB")
@@ -358,9 +359,7 @@ def test_provisioning_in_check_mode_fails_if_it_finds_differences(provisioned: C
     call_command("provision_roles", check=True, stdout=io.StringIO())
 
 
-def test_provisioning_raises_command_error_if_the_database_server_is_unreachable(
-    urls: ConnectionUrls, settings: Any
-) -> None:
+def test_provisioning_fails_if_the_database_server_is_unreachable(urls: ConnectionUrls, settings: Any) -> None:
     unreachable_url = urlsplit(urls.admin_url)._replace(netloc="postgres:x@127.0.0.1:1").geturl()
     settings.ADMIN_DATABASE_URL = unreachable_url
     settings.ROLE_DATABASE_URLS = {"owner": urls.role_urls[Role.OWNER]}

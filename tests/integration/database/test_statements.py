@@ -21,10 +21,10 @@ PERMITTED_TO_OTHERS = {
     ("wake_waiting", Role.API),
     ("complete_acknowledged", Role.RECONCILER),
 }
-"""The (SQL statement, database role) pairs in which the role can run a statement that is meant for other roles.
+"""The known cases in which a database role can run an SQL statement that is meant for other roles.
 
-The role's privileges allow the statement, although the statement's header comment does not list the role. The triggers
-still check the statement's writes.
+Each entry is a (statement, role) pair. The statement's header comment does not list the role, but the role
+has enough privileges to run the statement. The database triggers still check every write.
 """
 
 
@@ -42,7 +42,7 @@ def is_permitted(shared_connection: Connect, name: str, role: Role) -> bool:
 
 
 @pytest.mark.parametrize("name", sorted(STATEMENTS))
-def test_sql_statement_can_be_run_by_the_roles_listed_in_its_header(shared_connection: Connect, name: str) -> None:
+def test_only_the_expected_roles_can_run_each_sql_statement(shared_connection: Connect, name: str) -> None:
     permitted = {role for role in Role if role is not Role.OWNER and is_permitted(shared_connection, name, role)}
     assert permitted == {role for role in Role if role in STATEMENTS[name].roles or (name, role) in PERMITTED_TO_OTHERS}
 
@@ -67,9 +67,7 @@ LOCKS_AND_CTES = re.compile(r"LockRows|CTE \w+$")
 
 
 @pytest.mark.parametrize("statement", EVALUATED_UNDER_LOCK)
-def test_generic_and_custom_query_plans_take_locks_in_the_same_order(
-    shared_connection: Connect, statement: str
-) -> None:
+def test_lock_order_is_the_same_in_generic_and_custom_query_plans(shared_connection: Connect, statement: str) -> None:
     session = shared_connection(EVALUATED_UNDER_LOCK[statement])
     types = dict(re.findall(r"%\((\w+)\)s::(\w+(?:\[\])?)", STATEMENTS[statement].text))
     text = re.sub(r"%\((\w+)\)s", lambda match: f"${list(types).index(match[1]) + 1}", STATEMENTS[statement].text)

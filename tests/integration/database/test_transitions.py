@@ -1,4 +1,7 @@
-"""Tests for the trigger that restricts export status changes, with every pair of statuses and every database role."""
+"""Tests for the database trigger that restricts how an export's status may change.
+
+Every pair of statuses is tested under every database role.
+"""
 
 from typing import Any
 
@@ -69,7 +72,7 @@ WRITERS = {Role.API, Role.WORKER, Role.RECONCILER, Role.ACKNOWLEDGER}
 
 @pytest.mark.parametrize("source", Status)
 @pytest.mark.parametrize("role", [role for role in Role if role is not Role.OWNER])
-def test_undeclared_transitions_fail_with_production_grants(sandbox: Sandbox, role: Role, source: Status) -> None:
+def test_no_runtime_role_can_make_a_forbidden_status_transition(sandbox: Sandbox, role: Role, source: Status) -> None:
     row = job(source)
     sandbox.seed(row)
     forbidden = [target for target in Status if expected(role, source, target) == FORBIDDEN_TRANSITION]
@@ -102,7 +105,9 @@ def test_status_change_commits_only_if_its_event_is_recorded(
 
 
 @pytest.mark.parametrize("transition", REQUIRED_EVENTS)
-def test_status_change_rejects_event_of_wrong_kind(sandbox: Sandbox, transition: tuple[Status, Status]) -> None:
+def test_database_rejects_a_status_change_with_the_wrong_event(
+    sandbox: Sandbox, transition: tuple[Status, Status]
+) -> None:
     row = row_before(*transition)
     changes = changes_for(*transition)
     sandbox.seed(row)

@@ -23,7 +23,7 @@ def shared_directory() -> Iterator[Path]:
 
 @pytest.fixture(scope="session", params=["openssh", "proftpd", "rclone", "rclone-cached"])
 def partner(request: pytest.FixtureRequest, shared_directory: Path) -> Iterator[TestPartner]:
-    """Run a third-party SFTP server. A test that uses this fixture runs once for each server."""
+    """Run a third-party SFTP server. Tests that use this fixture are repeated for each server."""
     name = request.param
     directory = Path(tempfile.mkdtemp(prefix=f"{name}-", dir=shared_directory))
     directory.chmod(0o755)

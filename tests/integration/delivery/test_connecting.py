@@ -91,7 +91,7 @@ def test_fetch_host_key_returns_the_server_key(partner: TestPartner) -> None:
     assert fetch_host_key("127.0.0.1", partner.contract.port) == partner.contract.host_keys[0]
 
 
-def test_connecting_to_a_private_ip_address_is_refused_by_default(partner: TestPartner, settings: Any) -> None:
+def test_private_ip_addresses_are_refused_by_default(partner: TestPartner, settings: Any) -> None:
     settings.EXPORTS = replace(get_settings(), allowed_networks=())
     for host in ("127.0.0.1", "localhost"):
         assert get_connect_error(partner, host=host).kind is ConnectFailure.ADDRESS
@@ -106,7 +106,7 @@ def test_unknown_host_and_closed_port_have_distinct_errors(partner: TestPartner)
 
 @contextmanager
 def listen(serve: Callable[[socket.socket], None]) -> Iterator[int]:
-    """Listen on a local port and yield its number. Each incoming connection is handled by `serve` in a thread."""
+    """Listen on a local port and yield the port number. Call `serve` in a new thread for each connection."""
     sockets: list[socket.socket] = []
 
     def accept() -> None:
@@ -178,7 +178,7 @@ class StalledServer(paramiko.ServerInterface):
 
 @contextmanager
 def run_stuck_server(at: str) -> Iterator[dict[str, Any]]:
-    """Run an SSH server that stops responding at the step named by `at`.
+    """Run an SSH server that stops responding at a given step. `at` is the name of that step.
 
     Yield the contract terms for connecting to the server: its port and host keys.
     """
@@ -272,10 +272,14 @@ class TwoMethodServer(paramiko.ServerInterface):
 
 
 @pytest.mark.parametrize("methods", ["publickey,password", "password,publickey"])
-def test_ssh_key_and_password_authentication_follow_the_order_that_the_server_requires(
+def test_ssh_client_uses_authentication_methods_in_the_order_the_server_requires(
     methods: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The client must request the SSH authentication service only once, or the test server disconnects."""
+    """The test server requires both a key and a password.
+
+    It disconnects any client that requests the SSH authentication service a second time. The client must
+    therefore request the service once, and then use both authentication methods.
+    """
     server: Any = paramiko.auth_handler.AuthHandler
     accept = server._parse_service_request
     handlers = list[Any]()
@@ -347,7 +351,7 @@ def test_incompatible_server_error_names_the_missing_feature(shared_directory: P
         assert message in str(get_connect_error(partner))
 
 
-def test_ssh_keys_in_the_home_directory_are_not_offered_to_the_server(
+def test_client_does_not_offer_ssh_keys_from_the_home_directory(
     shared_directory: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / ".ssh").mkdir()

@@ -20,7 +20,7 @@ HIDES_FILES = "ForceCommand internal-sftp -P stat,lstat,fstat,opendir,readdir,re
 
 
 def run_test(partner: TestPartner, **contract: Any) -> tuple[ConnectionReport, dict[str, Any]]:
-    """Run a connection test, and return its report and the contract changes that the report suggests."""
+    """Run a connection test, and return a tuple: (test report, suggested changes to the contract)."""
     partner = partner.with_terms(**contract)
     report = run_connection_test(partner.contract, partial(connections.connect, secret=partner.secret))
     return report, report.suggest_changes(partner.contract)
@@ -30,7 +30,7 @@ def failed_steps(report: ConnectionReport) -> list[StepName]:
     return [step.name for step in report.steps if not step.passed]
 
 
-def test_connection_test_passes_and_leaves_the_folder_unchanged(partner: TestPartner) -> None:
+def test_testing_a_connection_leaves_the_folder_unchanged(partner: TestPartner) -> None:
     partner.put("contacts-1.csv", b"unrelated")
     before = partner.names()
 
@@ -43,7 +43,7 @@ def test_connection_test_passes_and_leaves_the_folder_unchanged(partner: TestPar
     assert partner.names() == before
 
 
-def test_connection_test_suggests_disabling_the_file_existence_check_if_the_server_hides_files(
+def test_testing_a_connection_detects_that_the_server_hides_files(
     shared_directory: Path,
 ) -> None:
     with run_openssh(shared_directory / "box", HIDES_FILES) as partner:
@@ -53,7 +53,7 @@ def test_connection_test_suggests_disabling_the_file_existence_check_if_the_serv
     assert changes == {"existence_check": ExistenceCheck.NOT_ALLOWED}
 
 
-def test_connection_test_suggests_direct_writes_if_renaming_is_forbidden(shared_directory: Path) -> None:
+def test_direct_uploads_are_suggested_if_the_server_forbids_renaming(shared_directory: Path) -> None:
     forbidden = ("AllowOverwrite on", "<Limit RNFR RNTO>", "DenyAll", "</Limit>")
     with run_proftpd(shared_directory / "no-rename", *forbidden) as partner:
         report, changes = run_test(partner, may_read=True, temporary_folder=str(partner.root))
@@ -61,7 +61,7 @@ def test_connection_test_suggests_direct_writes_if_renaming_is_forbidden(shared_
     assert changes == {"publishing": Publishing.DIRECT, "temporary_folder": ""}
 
 
-def test_connection_test_reports_that_the_server_forbids_deleting_files(shared_directory: Path) -> None:
+def test_testing_a_connection_detects_that_the_server_forbids_deletion(shared_directory: Path) -> None:
     with run_openssh(shared_directory / "no-remove", "ForceCommand internal-sftp -P remove") as partner:
         report, changes = run_test(partner, may_read=True)
         left = [path.name for path in partner.root.iterdir()]
@@ -83,7 +83,7 @@ async def _change(request: str, _: FlakyFiles, *, after: str, change: Callable[[
         ("rename", {"immediate_pickup": True}),
     ],
 )
-def test_connection_test_detects_that_the_partner_picks_up_files_immediately(
+def test_report_shows_that_the_partner_removes_files_immediately(
     tmp_path: Path, taken_after: str, changes: dict[str, Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(connection_test, "MAX_VISIBILITY_DELAY_SECONDS", 0.2)
@@ -111,7 +111,7 @@ def test_corrupted_upload_is_detected(tmp_path: Path) -> None:
     assert changes == {}
 
 
-def test_connection_test_returns_a_partial_report_if_the_connection_drops(tmp_path: Path) -> None:
+def test_report_is_partial_if_the_connection_drops(tmp_path: Path) -> None:
     async def drop(request: str, files: FlakyFiles) -> None:
         if request == "rename":
             await files.drop()
@@ -125,13 +125,13 @@ def test_connection_test_returns_a_partial_report_if_the_connection_drops(tmp_pa
     assert [len(each.steps) for each in reports] == [*range(1, len(report.steps) + 1), len(report.steps)]
 
 
-def test_error_for_a_missing_folder_includes_the_servers_message(openssh: TestPartner) -> None:
+def test_report_includes_the_server_response_if_the_folder_is_missing(openssh: TestPartner) -> None:
     report, _ = run_test(openssh, folder="/nowhere")
     assert failed_steps(report) == [StepName.WRITE]
     assert "/nowhere: the server responded “No such file”" in report.problem
 
 
-def test_unknown_host_key_is_included_in_the_connection_test_report(openssh: TestPartner) -> None:
+def test_testing_a_connection_reports_an_unknown_host_key(openssh: TestPartner) -> None:
     report, _ = run_test(openssh, host_keys=(public_line(make_key()),))
     assert failed_steps(report) == [StepName.CONNECT]
     assert report.offered_host_key.split()[:2] == openssh.contract.host_keys[0].split()[:2]

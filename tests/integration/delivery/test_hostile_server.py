@@ -48,16 +48,14 @@ def test_content_arrives_intact_despite_server_quirks(make_partner: MakePartner,
         (Quirk.HUGE_LIMITS, MAX_WRITE_BYTES),
     ],
 )
-def test_sftp_write_size_follows_the_server_limit_up_to_the_maximum(
-    make_partner: MakePartner, quirk: Quirk, max_bytes: int
-) -> None:
+def test_upload_respects_the_maximum_write_size(make_partner: MakePartner, quirk: Quirk, max_bytes: int) -> None:
     export = DeliveryAttempt(make_partner(quirk), content=bytes(range(250)) * 8_000)
     export.deliver_completely()
     assert int((export.partner.root / MAX_WRITE_FILE).read_text()) == max_bytes
 
 
 def refuse(partner: TestPartner) -> ServerResponse:
-    """Try to rename a file to a name that already exists, and return the SFTP server's response."""
+    """Rename one file to the name of another, and return the SFTP server's refusal."""
     for name in ("t", NAME):
         (partner.root / name).write_bytes(b"1")
     with partner.session() as session:
@@ -74,9 +72,7 @@ def refuse(partner: TestPartner) -> ServerResponse:
         (Quirk.ENDLESS_TEXT, ("no " * 200)[:499] + "…"),
     ],
 )
-def test_message_from_the_sftp_server_is_truncated_and_escaped(
-    make_partner: MakePartner, quirk: Quirk, text: str
-) -> None:
+def test_server_messages_are_truncated_and_escaped(make_partner: MakePartner, quirk: Quirk, text: str) -> None:
     assert refuse(make_partner(quirk)) == ServerResponse(reply=Reply.REFUSED, code=4, text=text)
 
 
@@ -101,19 +97,19 @@ def test_oversized_sftp_file_handle_is_rejected(make_partner: MakePartner) -> No
     assert created.reply is Reply.NO_RESPONSE
 
 
-def test_endless_directory_listing_is_treated_as_no_response_from_the_server(make_partner: MakePartner) -> None:
+def test_endless_directory_listing_is_treated_as_no_response(make_partner: MakePartner) -> None:
     with make_partner(Quirk.ENDLESS_NAMES).with_terms(existence_check=ExistenceCheck.LIST).session() as session:
         assert session.inspect(NAME).found is Found.NO_RESPONSE
 
 
-def test_sftp_directory_listing_skips_file_names_that_are_not_utf8(make_partner: MakePartner) -> None:
+def test_sftp_listing_skips_names_that_are_not_utf8(make_partner: MakePartner) -> None:
     partner = make_partner(Quirk.LATIN1_NAMES).with_terms(existence_check=ExistenceCheck.LIST)
     (partner.root / NAME).write_bytes(b"1234567")
     with partner.session() as session:
         assert [session.inspect(name).found for name in (NAME, "contacts-y.csv")] == [Found.PRESENT, Found.ABSENT]
 
 
-def test_waiting_for_a_slow_sftp_response_stops_at_the_deadline(make_partner: MakePartner) -> None:
+def test_session_stops_waiting_for_a_slow_server_at_the_deadline(make_partner: MakePartner) -> None:
     partner = make_partner(Quirk.SLOW_RESPONSE)
     (partner.root / NAME).write_bytes(b"there")
     with partner.session() as session:

@@ -1,4 +1,7 @@
-"""A file is published at most once and the recorded outcome is correct, no matter when the SFTP server fails."""
+"""Tests that a file is published at most once, no matter when the SFTP server fails.
+
+The recorded outcome must also be correct.
+"""
 
 import asyncio
 import itertools
@@ -43,9 +46,11 @@ def partner(tmp_path: Path, behaviour: Behaviour) -> Iterator[TestPartner]:
 
 
 def test_frozen_worker_cannot_publish_after_its_export_is_replaced(partner: TestPartner) -> None:
-    """The original export's worker pauses just before it renames the uploaded file.
+    """A worker that resumes late must not deliver a second copy of the file.
 
-    During the pause, a replacement export is delivered, and the partner picks up the replacement's file.
+    The original export's worker pauses just before it renames the uploaded file. Meanwhile, a replacement export
+    is delivered, and the partner downloads and removes the replacement's file. When the original worker resumes,
+    it must not publish its own file.
     """
     original = DeliveryAttempt(partner)
     replacement = original.replace()
@@ -78,7 +83,9 @@ def test_replacement_waits_if_an_earlier_temporary_file_cannot_be_removed(
     assert wait.call_args.args[0] == pytest.approx(3_600, rel=0.1)
 
 
-def test_data_file_is_not_published_if_a_control_file_upload_fails(partner: TestPartner, behaviour: Behaviour) -> None:
+def test_data_file_is_not_published_if_uploading_a_control_file_fails(
+    partner: TestPartner, behaviour: Behaviour
+) -> None:
     delivery = DeliveryAttempt(partner.with_terms(control_files=[{"suffix": ".ready"}])).plan()
     opened = itertools.count()
 
@@ -97,9 +104,7 @@ def test_data_file_is_not_published_if_a_control_file_upload_fails(partner: Test
     assert partner.names() == []
 
 
-def test_retrying_a_control_file_upload_does_not_upload_the_data_file_again(
-    partner: TestPartner, behaviour: Behaviour
-) -> None:
+def test_data_file_is_uploaded_once_despite_control_file_retries(partner: TestPartner, behaviour: Behaviour) -> None:
     seen: list[str] = []
 
     async def refuse_second(request: str, _files: FlakyFiles) -> None:
@@ -112,7 +117,7 @@ def test_retrying_a_control_file_upload_does_not_upload_the_data_file_again(
     assert seen.count("write") == 1
 
 
-def test_uploaded_file_is_renamed_only_after_the_intent_to_publish_is_recorded(
+def test_worker_does_not_publish_without_first_recording_the_intent_to_publish(
     partner: TestPartner, behaviour: Behaviour
 ) -> None:
     export = DeliveryAttempt(partner, recorder=MemoryRecorder(may_publish=lambda _: False))
@@ -121,12 +126,11 @@ def test_uploaded_file_is_renamed_only_after_the_intent_to_publish_is_recorded(
     assert partner.names() == []
 
 
-def test_rename_is_not_repeated_if_the_connection_drops_partway_through_it(
-    partner: TestPartner, behaviour: Behaviour
-) -> None:
-    """The SFTP server renames a file in two steps, and drops the connection after the first step.
+def test_rename_is_not_repeated_if_the_connection_drops_midway(partner: TestPartner, behaviour: Behaviour) -> None:
+    """An interrupted rename must not be repeated.
 
-    The first step creates a hard link with the final file name. The second step removes the temporary file.
+    The SFTP server in this test renames in two steps. It creates a hard link with the final file name, and then
+    removes the temporary file. The connection drops between these steps.
     """
 
     async def link_and_disconnect(request: str, files: FlakyFiles) -> None:
@@ -148,10 +152,13 @@ def test_rename_is_not_repeated_if_the_connection_drops_partway_through_it(
 
 
 @pytest.mark.parametrize(("min_wait", "upload"), [(0.3, 0.0), (0.0, 0.3)])
-def test_delayed_rename_is_awaited_and_not_repeated(
+def test_worker_waits_for_a_slow_rename_instead_of_repeating_it(
     partner: TestPartner, behaviour: Behaviour, monkeypatch: pytest.MonkeyPatch, min_wait: float, upload: float
 ) -> None:
-    """Some servers rename a file by copying it, so the worker waits at least as long as the upload took."""
+    """A rename can be slow, because some servers implement it by copying the file.
+
+    The worker therefore waits for the rename at least as long as the upload took.
+    """
     monkeypatch.setattr(final_names, "MIN_RENAME_WAIT_SECONDS", min_wait)
 
     async def delay(request: str, files: FlakyFiles) -> None:
@@ -166,12 +173,11 @@ def test_delayed_rename_is_awaited_and_not_repeated(
     assert behaviour.requests.count("rename") == 1
 
 
-def test_rename_between_two_existence_checks_is_not_mistaken_for_a_lost_file(
-    partner: TestPartner, behaviour: Behaviour
-) -> None:
-    """The SFTP server completes a delayed rename while the worker is checking which files exist.
+def test_delayed_rename_is_not_mistaken_for_a_missing_file(partner: TestPartner, behaviour: Behaviour) -> None:
+    """The worker must report a file as delivered even if its rename completes between two checks.
 
-    The worker has already found the temporary file, but has not yet checked for a file with the final name.
+    The worker first finds the file under its temporary name. The delayed rename then completes, before the
+    worker checks the final file name.
     """
     stats = itertools.count()
 
@@ -190,7 +196,7 @@ def test_rename_between_two_existence_checks_is_not_mistaken_for_a_lost_file(
     assert behaviour.requests.count("rename") == 1
 
 
-def test_retried_rename_records_a_new_publish_intent(partner: TestPartner, behaviour: Behaviour) -> None:
+def test_worker_records_its_intent_before_every_rename(partner: TestPartner, behaviour: Behaviour) -> None:
     renames = itertools.count()
 
     async def drop_first(request: str, files: FlakyFiles) -> None:
@@ -205,9 +211,10 @@ def test_retried_rename_records_a_new_publish_intent(partner: TestPartner, behav
 
 
 def test_accepted_rename_is_not_repeated_after_a_reconnect(partner: TestPartner, behaviour: Behaviour) -> None:
-    """The connection drops after the server confirms the rename.
+    """The worker must not repeat a confirmed rename, even if the renamed file has disappeared.
 
-    The partner picks up the published file before the worker can check that the file exists.
+    Here, the server confirms the rename and then the connection drops. The partner downloads and removes the
+    file before the worker can check that it exists.
     """
 
     async def take_and_drop(request: str, files: FlakyFiles) -> None:
@@ -223,12 +230,13 @@ def test_accepted_rename_is_not_repeated_after_a_reconnect(partner: TestPartner,
     assert behaviour.requests.count("rename") == 1
 
 
-def test_accepted_rename_is_not_repeated_if_the_temporary_name_remains(
+def test_confirmed_rename_is_not_repeated_even_if_the_temporary_file_remains(
     partner: TestPartner, behaviour: Behaviour
 ) -> None:
-    """The server confirms the rename but keeps the temporary file, and the partner picks up the published file.
+    """The server confirms a rename, but the folder then looks unchanged. The rename must not be repeated.
 
-    The folder then looks as if the rename had never happened.
+    The folder looks unchanged because the temporary file is still there, and the partner has already removed the
+    renamed file.
     """
     export = DeliveryAttempt(partner)
 
@@ -244,7 +252,7 @@ def test_accepted_rename_is_not_repeated_if_the_temporary_name_remains(
 
 
 @pytest.mark.parametrize("offered", [True, False])
-def test_only_atomic_renames_are_retried_if_the_partner_picks_up_files_immediately(
+def test_immediate_pickup_allows_retrying_a_rename_only_if_it_is_atomic(
     partner: TestPartner, behaviour: Behaviour, monkeypatch: pytest.MonkeyPatch, *, offered: bool
 ) -> None:
     if not offered:
@@ -264,9 +272,7 @@ def test_only_atomic_renames_are_retried_if_the_partner_picks_up_files_immediate
     assert ("rename" in behaviour.requests) is not offered
 
 
-def test_full_disk_on_the_partner_server_causes_a_hold_until_a_delivery_succeeds(
-    partner: TestPartner, behaviour: Behaviour
-) -> None:
+def test_full_remote_disk_causes_a_hold_until_a_delivery_succeeds(partner: TestPartner, behaviour: Behaviour) -> None:
     refusals = itertools.count()
 
     async def refuse_some(request: str, _files: FlakyFiles) -> None:
@@ -296,10 +302,8 @@ def test_partner_is_paused_if_it_picks_up_temporary_files(partner: TestPartner, 
     assert not behaviour.published
 
 
-def test_hold_reason_suggests_a_quota_problem_if_the_server_discards_the_upload(
-    partner: TestPartner, behaviour: Behaviour
-) -> None:
-    """Some servers accept every request of an upload that exceeds the quota, then delete the file."""
+def test_hold_mentions_the_quota_if_the_server_discards_the_upload(partner: TestPartner, behaviour: Behaviour) -> None:
+    """Some servers handle an exceeded quota by accepting the whole upload and then deleting the file."""
     closes = itertools.count()
 
     async def delete_long(request: str, _files: FlakyFiles) -> None:
@@ -314,7 +318,7 @@ def test_hold_reason_suggests_a_quota_problem_if_the_server_discards_the_upload(
     assert "Our quota may be exceeded" in export.recorder.holds[0][1]
 
 
-def test_direct_upload_creates_the_file_only_after_recording_the_intent_to_publish(
+def test_direct_upload_records_its_intent_before_creating_the_remote_file(
     partner: TestPartner, behaviour: Behaviour
 ) -> None:
     opened_before = []

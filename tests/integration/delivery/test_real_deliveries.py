@@ -65,7 +65,7 @@ def test_replacement_overwrites_the_existing_file_if_the_partner_has_agreed(part
     assert original.delivered == replacement.content
 
 
-def test_outcome_of_an_overwrite_is_unknown_unless_the_file_is_read_back_for_verification(partner: TestPartner) -> None:
+def test_outcome_is_unknown_if_an_overwrite_cannot_be_verified(partner: TestPartner) -> None:
     original = DeliveryAttempt(partner)
     partner.put(original.file.name, b"damaged")
     assert original.replace(may_overwrite=True).deliver().conclusion is Conclusion.OUTCOME_UNKNOWN
@@ -83,7 +83,10 @@ def test_delivery_does_not_exceed_the_maximum_number_of_sftp_requests(shared_dir
 
 
 def test_failed_upload_closes_all_handles(shared_directory: Path) -> None:
-    """A server cannot free the disk space of a deleted file while a client still has that file open."""
+    """After a failed upload, the client must close its file handles so that the server can free the disk space.
+
+    A deleted file keeps using disk space while any handle to it is open.
+    """
     log = shared_directory / "requests.log"
     logging = f"ForceCommand /usr/lib/openssh/sftp-server -e -l DEBUG3 -P write 2>>{log}"
     with run_openssh(shared_directory / "refusing", logging) as partner:
@@ -93,7 +96,9 @@ def test_failed_upload_closes_all_handles(shared_directory: Path) -> None:
     assert handles.count("open") == handles.count("close") >= len(["to write", "to read"])
 
 
-def test_file_over_the_proftpd_quota_is_not_delivered(shared_directory: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_file_is_not_delivered_if_it_exceeds_the_proftpd_quota(
+    shared_directory: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """ProFTPD reports success for every write and close request, but then deletes a file that exceeds the quota."""
     monkeypatch.setattr(temporary_files, "MAX_VISIBILITY_DELAY_SECONDS", 0.5)
     limits = shared_directory / "limits"
@@ -115,7 +120,7 @@ def test_file_over_the_proftpd_quota_is_not_delivered(shared_directory: Path, mo
         assert export.file.name not in partner.names()
 
 
-def test_overwriting_a_file_also_replaces_its_marker_file_and_leaves_no_temporary_folder(partner: TestPartner) -> None:
+def test_overwriting_also_replaces_the_marker_and_leaves_no_temporary_folder(partner: TestPartner) -> None:
     partner.put("people.csv.ready", b"old")
 
     DeliveryAttempt(partner.with_terms(**OVERWRITE_WITH_MARKER), may_overwrite=True).deliver_completely()
@@ -124,7 +129,7 @@ def test_overwriting_a_file_also_replaces_its_marker_file_and_leaves_no_temporar
     assert list(partner.root.glob(".trash.*")) == []
 
 
-def test_sftp_session_cannot_move_a_file_to_a_removed_trash_folder(partner: TestPartner) -> None:
+def test_moving_a_file_fails_if_another_session_removed_the_trash_folder(partner: TestPartner) -> None:
     partner.put("later.ready", b"later")
     with partner.session() as frozen, partner.session() as later:
         assert later.remove_trash("missing", "").reply is Reply.ACCEPTED
@@ -134,7 +139,7 @@ def test_sftp_session_cannot_move_a_file_to_a_removed_trash_folder(partner: Test
     assert partner.read("later.ready") == b"later"
 
 
-def test_export_that_must_overwrite_a_marker_file_is_held_if_the_server_forbids_mkdir(tmp_path: Path) -> None:
+def test_marker_file_is_not_overwritten_if_the_server_forbids_mkdir(tmp_path: Path) -> None:
     with run_openssh(tmp_path, "ForceCommand internal-sftp -P mkdir") as partner:
         partner.put("people.csv.ready", b"old")
         export = DeliveryAttempt(partner.with_terms(**OVERWRITE_WITH_MARKER), may_overwrite=True)

@@ -34,7 +34,7 @@ def read_folder(partner: TestPartner) -> dict[str, bytes]:
     return {path.name: path.read_bytes() for path in partner.root.iterdir()}
 
 
-def test_erlang_server_passes_the_connection_test_and_receives_a_file(tmp_path: Path) -> None:
+def test_export_is_delivered_to_an_erlang_sftp_server(tmp_path: Path) -> None:
     with run_erlang(tmp_path) as partner:
         assert run_test(partner).problem == ""
         export = DeliveryAttempt(partner.with_terms(may_read=True))
@@ -43,7 +43,7 @@ def test_erlang_server_passes_the_connection_test_and_receives_a_file(tmp_path: 
 
 
 @pytest.mark.parametrize("publishing", ["rename", "direct"])
-def test_existing_file_is_preserved_even_if_the_server_requires_the_truncate_flag(
+def test_existing_file_is_preserved_even_if_server_requires_the_truncate_flag(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, publishing: str
 ) -> None:
     original_open = FlakyFiles.open
@@ -63,7 +63,7 @@ def test_existing_file_is_preserved_even_if_the_server_requires_the_truncate_fla
 
 
 @pytest.mark.parametrize("existence_check", ["stat", "list", "not_allowed"])
-def test_downloading_the_uploaded_file_proves_delivery_if_the_server_hides_files(
+def test_worker_verifies_delivery_by_downloading_if_the_server_hides_files(
     tmp_path: Path, existence_check: str
 ) -> None:
     with run_openssh(tmp_path, HIDES_FILES) as partner:
@@ -73,7 +73,7 @@ def test_downloading_the_uploaded_file_proves_delivery_if_the_server_hides_files
     assert read_folder(partner) == {export.file.name: export.content}
 
 
-def test_file_is_not_sent_if_delivery_would_be_unverifiable(tmp_path: Path) -> None:
+def test_file_is_not_sent_if_the_server_prevents_delivery_verification(tmp_path: Path) -> None:
     with run_openssh(tmp_path, HIDES_FILES) as partner:
         with pytest.raises(PartnerRefusedError, match="could not be proved"):
             DeliveryAttempt(partner).deliver()
@@ -86,7 +86,7 @@ def test_file_is_not_sent_if_delivery_would_be_unverifiable(tmp_path: Path) -> N
 
 @pytest.mark.parametrize("error", [asyncssh.SFTPOpUnsupported, asyncssh.SFTPPermissionDenied])
 @pytest.mark.parametrize("loses_response", [False, True])
-def test_refused_posix_rename_falls_back_to_one_plain_rename(
+def test_worker_tries_one_plain_rename_if_posix_rename_is_refused(
     tmp_path: Path, error: type[Exception], *, loses_response: bool
 ) -> None:
     async def refuse(request: str, files: FlakyFiles) -> None:
@@ -113,7 +113,7 @@ def test_partner_is_put_on_hold_if_its_server_cannot_rename_files(tmp_path: Path
     assert [cause for cause, _ in export.recorder.holds] == [HoldCause.PAUSED]
 
 
-def test_connection_test_can_run_without_writing_to_the_delivery_folder(tmp_path: Path) -> None:
+def test_can_test_a_connection_without_writing_to_the_delivery_folder(tmp_path: Path) -> None:
     (tmp_path / "live").mkdir()
     (tmp_path / "test").mkdir()
     behaviour = Behaviour()
@@ -128,7 +128,7 @@ def test_connection_test_can_run_without_writing_to_the_delivery_folder(tmp_path
     assert (tmp_path / "live").stat().st_mtime_ns == modified_at
 
 
-def test_contract_accepts_ssh_keyscan_output_and_a_folder_with_a_trailing_slash(openssh: TestPartner) -> None:
+def test_contract_accepts_ssh_keyscan_output_and_trailing_slashes(openssh: TestPartner) -> None:
     command = [require_program("ssh-keyscan"), "-t", "ed25519", "-p", str(openssh.contract.port), "127.0.0.1"]
     output = subprocess.check_output(command, stderr=subprocess.STDOUT, text=True, timeout=30)
     assert openssh.with_terms(host_keys=output.splitlines(), folder=f"{openssh.root}/").contract == openssh.contract

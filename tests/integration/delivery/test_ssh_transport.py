@@ -24,7 +24,7 @@ def start_transport(partner: TestPartner) -> Transport:
     return transport
 
 
-def test_ssh_service_request_fails_when_the_connection_closes(
+def test_ssh_authentication_fails_promptly_if_the_connection_closes(
     openssh: TestPartner, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     with closing(start_transport(openssh)) as transport:
@@ -33,7 +33,7 @@ def test_ssh_service_request_fails_when_the_connection_closes(
             transport.auth_password("user", "password")
 
 
-def test_ssh_transport_does_not_miss_an_authentication_response_that_arrives_immediately(
+def test_ssh_transport_handles_an_immediate_authentication_response(
     openssh: TestPartner, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     with closing(start_transport(openssh)) as transport:

@@ -35,7 +35,10 @@ SLOTS = 4
 BEFORE = "before the worker starts"
 AFTERWARDS = "after the worker finishes"
 PHASES = ((BEFORE,), BEFORE_AUTHORIZATION, AFTER_AUTHORIZATION, (AFTERWARDS,))
-"""Lifecycle phases with different cancellation outcomes. Each phase is equally likely to be chosen."""
+"""The points at which the test may cancel an export, grouped by phase of the export's lifecycle.
+
+A cancellation has a different outcome in each phase. Each phase is equally likely to be chosen.
+"""
 MOMENTS = tuple(moment for phase in PHASES for moment in phase)
 
 ALLOWED_STATUSES = {
@@ -49,7 +52,11 @@ ALLOWED_STATUSES = {
 
 
 class RandomCanceler:
-    """Runs exports concurrently, and sends two cancellation requests for each at a random failpoint."""
+    """Runs exports concurrently and tries to cancel them at random moments.
+
+    For each export, one failpoint is chosen at random. Two cancellation requests are sent when the export
+    reaches that failpoint.
+    """
 
     def __init__(self, seed: int) -> None:
         self._random = random.Random(seed)  # noqa: S311 - not used for security
@@ -61,7 +68,10 @@ class RandomCanceler:
         self._worker = WorkerProcess()
 
     def run(self, jobs: list[ExportJob]) -> None:
-        """Run all exports, and wait for their cancellation requests."""
+        """Run the exports, and request the cancellation of each at a random point.
+
+        Return when all exports and all cancellation requests have finished.
+        """
         for job in jobs:
             self._moments[job.id] = self._random.choice(self._random.choice(PHASES))
         for point in MOMENTS:
@@ -80,7 +90,11 @@ class RandomCanceler:
         connections["worker"].close()
 
     def _cancel_if_due(self, moment: str) -> None:
-        """Send two cancellation requests in the background if `moment` is the failpoint chosen for this export."""
+        """Cancel this thread's export if `moment` is the failpoint that was randomly chosen for it.
+
+        `moment` is the name of the failpoint that the export has just reached. Two cancellation requests are
+        sent in the background.
+        """
         job: ExportJob = self._local.job
         if self._moments.get(job.id) == moment:
             del self._moments[job.id]
@@ -95,7 +109,7 @@ class RandomCanceler:
 
 
 @pytest.mark.parametrize("count", [60, pytest.param(1_000, marks=pytest.mark.soak)])
-def test_outcome_of_each_cancellation_matches_the_final_status_of_its_export(
+def test_random_cancellations_return_outcomes_consistent_with_the_final_export_status(
     count: int, partner: PartnerAccount
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"control_files": (ControlFile(suffix=".done"),)})

@@ -1,4 +1,4 @@
-"""The invariants hold after an exception, a lost connection or SIGKILL at each failpoint."""
+"""Tests that the invariants survive an exception, a lost connection or SIGKILL at each failpoint."""
 
 from __future__ import annotations
 
@@ -36,14 +36,17 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 CASES = [(scenario, point) for scenario in SCENARIOS for point in scenario.points]
 SINGLE_TRANSACTION = {"create", "reject", "cancel", "edit", "sweep", "wake", "requeue", "exhaust", "stop expired"}
-"""Crash scenarios that run a single transaction. They have no clean-up code, so only SIGKILL is tested."""
+"""The names of the crash scenarios that consist of a single transaction.
+
+These scenarios are tested only with SIGKILL, because they have no clean-up code for an exception to trigger.
+"""
 
 
 def get_marks(scenario: Scenario, point: str) -> list[pytest.MarkDecorator]:
-    """Return the pytest marks for a failpoint's test case.
+    """Return a list with the `soak` mark, or an empty list if the regular suite should test this failpoint.
 
-    The regular suite covers the whole `deliver` scenario, and the first failpoint of each other scenario. All other
-    cases are soak tests.
+    The regular suite tests every failpoint of the `deliver` scenario. For all other scenarios, it tests
+    only the first failpoint.
     """
     return [] if scenario.name == "deliver" or point == scenario.points[0] else [pytest.mark.soak]
 
@@ -74,7 +77,7 @@ def test_unarmed_failpoint_does_nothing() -> None:
 
 
 @multi_step_cases
-def test_invariants_hold_after_an_exception(
+def test_invariants_hold_after_an_exception_at_any_failpoint(
     case: tuple[Scenario, str], partner: PartnerAccount, increment_counter: IncrementCounter
 ) -> None:
     increment_counter("failpoints: exception")

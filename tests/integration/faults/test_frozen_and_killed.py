@@ -1,4 +1,4 @@
-"""Tests for recovery of exports whose worker process is frozen or killed during an attempt."""
+"""Tests for recovering an export after its worker process is frozen or killed during an attempt."""
 
 from __future__ import annotations
 
@@ -59,9 +59,7 @@ def test_suspended_worker_cannot_authorize_delivery_of_a_requeued_export(
 
 
 @pytest.mark.parametrize("point", ["build.after", "delivery.after_close"])
-def test_suspended_worker_still_delivers_if_recovery_has_not_taken_over_its_expired_lease(
-    point: str, recipient: Recipient
-) -> None:
+def test_worker_can_still_deliver_between_lease_expiry_and_takeover(point: str, recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     with run_in_child("deliver", job.id, f"{point}=stop") as worker:
         worker.wait_until_frozen()
@@ -76,7 +74,7 @@ def test_suspended_worker_still_delivers_if_recovery_has_not_taken_over_its_expi
 
 
 @pytest.mark.parametrize("point", ["authorize.after", "delivery.before_write", "delivery.after_close"])
-def test_suspended_worker_does_not_publish_its_upload_after_recovery(
+def test_suspended_worker_does_not_publish_once_its_export_is_marked_failed(
     point: str, spool: Path, recipient: Recipient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -92,7 +90,7 @@ def test_suspended_worker_does_not_publish_its_upload_after_recovery(
     assert (recipient.list_files(), list(spool.iterdir())) == ([], [])
 
 
-def test_unknown_outcome_can_be_reconciled_with_evidence_from_a_late_rename(
+def test_reconciliation_needs_no_justification_if_the_worker_published_the_file_late(
     recipient: Recipient,
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -108,9 +106,7 @@ def test_unknown_outcome_can_be_reconciled_with_evidence_from_a_late_rename(
 
 
 @pytest.mark.parametrize("point", ["delivery.after_publish", "finished.before"])
-def test_recovery_completes_the_export_if_its_worker_is_suspended_after_renaming_the_file(
-    point: str, recipient: Recipient
-) -> None:
+def test_recovery_completes_the_export_if_its_file_was_already_published(point: str, recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     with run_in_child("deliver", job.id, f"{point}=stop") as worker:
         worker.wait_until_frozen()
@@ -123,12 +119,13 @@ def test_recovery_completes_the_export_if_its_worker_is_suspended_after_renaming
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
-def test_suspended_worker_does_not_publish_after_a_replacement_export_is_delivered(
+def test_suspended_worker_does_not_publish_after_a_replacement_is_delivered(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    """The partner picks up the replacement export's file before the original export's worker resumes.
+    """A suspended worker must not deliver a duplicate, even if the file name is free again.
 
-    The file name is then free again, so the test shows that a duplicate is prevented even without a name conflict.
+    While the worker is suspended, a replacement export is delivered. The partner downloads and removes the
+    replacement's file. The worker then resumes and finds the name free, but still must not publish its own file.
     """
     original = ExportFactory.create(destination=recipient.destination)
     with run_in_child("deliver", original.id, "delivery.before_publish=stop") as worker:
@@ -146,9 +143,7 @@ def test_suspended_worker_does_not_publish_after_a_replacement_export_is_deliver
 
 
 @pytest.mark.parametrize(("publishing", "content"), [("rename", "checksum"), ("direct", "empty")])
-def test_marker_file_that_the_partner_reports_missing_is_uploaded_only_once_by_later_polls(
-    partner: PartnerAccount, publishing: str, content: str
-) -> None:
+def test_missing_marker_file_is_uploaded_only_once(partner: PartnerAccount, publishing: str, content: str) -> None:
     recipient = RecipientFactory.create(
         account=partner, terms={"control_files": [{"suffix": ".done", "content": content}], "publishing": publishing}
     )

@@ -1,6 +1,7 @@
-"""Tests for lease renewal during long attempts, worker pauses and connection failures.
+"""Tests for lease renewal when an export takes a long time, a worker is paused, or a connection fails.
 
-A long attempt is simulated by pausing at a failpoint. A paused worker is simulated by delaying renewals.
+To make an export take a long time, a test stops it at a failpoint. To simulate a paused worker, a test delays the
+renewals of its lease.
 """
 
 from __future__ import annotations
@@ -84,7 +85,7 @@ def test_worker_renews_an_expired_lease_and_retries_delivery_authorization(
 
 
 @pytest.mark.usefixtures("paused")
-def test_worker_abandons_an_export_that_recovery_requeues_before_the_lease_is_renewed(
+def test_worker_abandons_an_export_after_recovery_requeues_it(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -126,7 +127,7 @@ def test_superseded_attempt_does_not_affect_the_next_attempt(recipient: Recipien
 
 
 @pytest.mark.parametrize("fault", [Fault.CUT_REPLY, Fault.DROP_REQUEST])
-def test_lease_renewal_error_does_not_stop_the_build(
+def test_build_continues_if_lease_renewal_raises_an_error(
     fault: Fault, proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -143,7 +144,7 @@ def test_lease_renewal_error_does_not_stop_the_build(
 
 
 @pytest.mark.usefixtures("short_timeouts")
-def test_lease_renewal_without_a_response_is_retried_before_the_lease_expires(
+def test_unanswered_lease_renewal_is_retried_before_the_lease_expires(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -159,7 +160,7 @@ def test_lease_renewal_without_a_response_is_retried_before_the_lease_expires(
     assert get_transitions(job) == DELIVERED
 
 
-def test_on_demand_lease_renewal_waits_for_a_scheduled_renewal_in_progress(
+def test_immediate_renewal_waits_if_another_renewal_is_running(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
@@ -178,7 +179,7 @@ def test_on_demand_lease_renewal_waits_for_a_scheduled_renewal_in_progress(
     lease.finish()
 
 
-def test_lease_is_not_reported_as_lost_after_the_attempt_records_its_outcome(
+def test_lease_does_not_count_as_lost_after_the_attempt_finishes(
     proxy: WireProxy,
     proxied_worker: str,
     recipient: Recipient,
@@ -199,7 +200,7 @@ def test_lease_is_not_reported_as_lost_after_the_attempt_records_its_outcome(
 
 
 @pytest.mark.parametrize("end", ["finished", "stopped"])
-def test_worker_stops_lease_renewals_after_recording_the_outcome_and_before_deleting_the_spool_file(
+def test_worker_renews_its_lease_until_the_outcome_is_recorded(
     end: str, recipient: Recipient, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -225,7 +226,7 @@ def record_calls(order: list[str], label: str, method: Callable[..., Any]) -> Ca
     return wrapper
 
 
-def test_lease_of_a_finished_attempt_is_neither_renewed_nor_reported_as_lost(recipient: Recipient) -> None:
+def test_finished_lease_is_neither_renewed_nor_reported_as_lost(recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
     lost = threading.Event()
     lease = bind_role("worker", LeaseRenewer()).start_renewing(job.id, uuid.uuid4(), lost.set, time.monotonic())

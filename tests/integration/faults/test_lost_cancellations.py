@@ -1,7 +1,7 @@
-"""The database connection fails at each statement of a cancellation's transaction.
+"""Tests that break the database connection at each statement of a cancellation's transaction.
 
-The caller receives either the recorded outcome or an unknown result, never an unrecorded outcome (invariants
-I6, I9).
+The caller must get either the saved outcome or an "outcome unknown" result. The caller must never get an
+outcome that was not saved (invariants I6, I9).
 """
 
 from __future__ import annotations
@@ -42,7 +42,7 @@ STEPS: dict[str, Callable[[str], bool]] = {
     "update": registered("cancel_queued"),
     "insert": registered("record_cancellation"),
 }
-"""The SQL statements that a cancellation's transaction runs before it commits."""
+"""The SQL statements that a cancellation runs before it commits its transaction."""
 LOSSES = (Fault.CUT_REPLY, Fault.DROP_REQUEST)
 each_loss = pytest.mark.parametrize("loss", LOSSES, ids=[loss.name for loss in LOSSES])
 
@@ -59,7 +59,7 @@ def assert_nothing_happened(job: ExportJob) -> None:
 
 @each_loss
 @pytest.mark.parametrize("step", STEPS)
-def test_cancellation_interrupted_before_commit_changes_nothing(
+def test_cancellation_changes_nothing_if_it_is_interrupted_before_commit(
     step: str, loss: Fault, proxy: WireProxy, proxied_api: str, recipient: Recipient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -75,7 +75,7 @@ def test_cancellation_interrupted_before_commit_changes_nothing(
     assert (reload(job).status, reload(job).cancellation_request_id) == (Status.CANCELED, request.request_id)
 
 
-def test_cancellation_succeeds_on_retry_if_its_commit_never_reaches_the_database(
+def test_cancellation_can_be_retried_if_its_commit_is_lost(
     proxy: WireProxy, proxied_api: str, recipient: Recipient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -104,7 +104,7 @@ def test_cancellation_succeeds_on_retry_if_its_commit_never_reaches_the_database
     ],
     ids=["queued", "running"],
 )
-def test_cancellation_with_a_lost_commit_response_returns_the_recorded_outcome(
+def test_cancellation_returns_its_outcome_despite_a_lost_commit_response(
     arrange: Callable[[Recipient], ExportJob],
     outcome: CancellationOutcome,
     proxy: WireProxy,
@@ -123,7 +123,7 @@ def test_cancellation_with_a_lost_commit_response_returns_the_recorded_outcome(
     assert CancellationRequest.objects.count() == 1
 
 
-def test_cancellation_result_is_unknown_until_the_database_is_reachable_again(
+def test_cancellation_has_an_unknown_result_until_the_database_is_back(
     proxy: WireProxy, proxied_api: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("exports.database.lost_response.REREAD_TIMEOUT_SECONDS", 0.3)

@@ -1,4 +1,7 @@
-"""Tests that run whole export attempts against a real SFTP server while database requests or responses are lost."""
+"""Tests for exports whose database requests or responses are lost.
+
+Each test runs a complete export attempt against a real SFTP server.
+"""
 
 from __future__ import annotations
 
@@ -35,11 +38,11 @@ DELIVERED = ["Claimed", "DeliveryAuthorized", "Finished"]
 
 @pytest.fixture(autouse=True)
 def _short_rereads(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Shorten the time for which the worker tries to reread an export's row after a lost database response."""
+    """Shorten the time that the worker spends trying to reread a row after a database response is lost."""
     monkeypatch.setattr(lost_response, "REREAD_TIMEOUT_SECONDS", 0.3)
 
 
-def test_worker_continues_after_a_lost_claim_response(
+def test_worker_continues_if_the_response_to_its_claim_is_lost(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -55,7 +58,7 @@ def test_worker_continues_after_a_lost_claim_response(
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
-def test_worker_continues_after_a_lost_delivery_authorization_response(
+def test_worker_delivers_despite_a_lost_authorization_response(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -71,7 +74,7 @@ def test_worker_continues_after_a_lost_delivery_authorization_response(
     assert recipient.has_authorized_file(job)
 
 
-def test_export_runs_once_if_its_first_claim_never_reaches_the_database(
+def test_export_runs_once_after_its_first_claim_request_is_dropped(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -91,7 +94,7 @@ def test_export_runs_once_if_its_first_claim_never_reaches_the_database(
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
-def test_recovery_requeues_an_export_after_a_lost_claim_response(
+def test_recovery_requeues_an_export_if_the_claim_response_was_lost(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -115,7 +118,7 @@ def test_recovery_requeues_an_export_after_a_lost_claim_response(
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
-def test_worker_uploads_nothing_if_recovery_has_already_marked_the_outcome_as_unknown(
+def test_worker_uploads_nothing_after_recovery_marks_the_outcome_as_unknown(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

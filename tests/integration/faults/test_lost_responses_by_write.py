@@ -1,4 +1,8 @@
-"""Tests that the worker reports each database write correctly after each kind of connection failure."""
+"""Tests for connection failures during the worker's database writes.
+
+Each database write is tested with each kind of failure. The worker must always report the correct
+result.
+"""
 
 from __future__ import annotations
 
@@ -28,12 +32,12 @@ if TYPE_CHECKING:
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=[*ALIASES, "proxied_worker"])
 RETRYING_WRITES = [write for write in ATTEMPT_WRITES if write.retries()]
-"""The worker's database writes that are retried automatically until a deadline."""
+"""The write operations that the worker retries until a deadline if they do not reach the database."""
 each_write = pytest.mark.parametrize("write", ATTEMPT_WRITES, ids=[write.name for write in ATTEMPT_WRITES])
 
 
 @each_write
-def test_write_with_a_lost_response_is_reported_as_applied(
+def test_database_write_counts_as_applied_even_if_its_response_is_lost(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
     context = write.prepare(recipient, proxied_worker)
@@ -46,7 +50,7 @@ def test_write_with_a_lost_response_is_reported_as_applied(
 
 
 @each_write
-def test_write_that_never_reaches_the_database_is_retried_or_reported_as_not_applied(
+def test_write_is_retried_or_not_applied_if_its_request_is_lost(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
     context = write.prepare(recipient, proxied_worker)
@@ -62,7 +66,7 @@ def test_write_that_never_reaches_the_database_is_retried_or_reported_as_not_app
 
 
 @each_write
-def test_write_result_is_unknown_if_the_row_cannot_be_reread(
+def test_write_has_an_unknown_result_if_rereading_the_export_fails(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(lost_response, "REREAD_TIMEOUT_SECONDS", 0.3)
@@ -77,7 +81,7 @@ def test_write_result_is_unknown_if_the_row_cannot_be_reread(
 
 
 @pytest.mark.parametrize("write", RETRYING_WRITES, ids=[write.name for write in RETRYING_WRITES])
-def test_committed_write_that_ends_an_attempt_is_not_repeated_after_a_long_database_outage(
+def test_final_write_is_applied_once_despite_a_long_database_outage(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(lost_response, "REREAD_TIMEOUT_SECONDS", 0.1)
@@ -98,7 +102,7 @@ def test_committed_write_that_ends_an_attempt_is_not_repeated_after_a_long_datab
 
 
 def end_outage(proxy: WireProxy, accepted_before: int, refused: threading.Event) -> None:
-    """Accept connections again after four connection attempts have been reset."""
+    """End the simulated database outage after the proxy has reset four connection attempts."""
     wait_until(lambda: proxy.accepted >= accepted_before + 4)
     refused.set()
     proxy.set_accept_mode(AcceptMode.OPEN)
@@ -106,7 +110,7 @@ def end_outage(proxy: WireProxy, accepted_before: int, refused: threading.Event)
 
 @each_write
 @pytest.mark.usefixtures("short_timeouts")
-def test_worker_finds_that_its_write_committed_after_a_response_timeout(
+def test_worker_detects_that_a_write_committed_despite_a_timeout(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     context = write.prepare(recipient, proxied_worker)
@@ -123,7 +127,7 @@ def test_worker_finds_that_its_write_committed_after_a_response_timeout(
 
 
 @each_write
-def test_write_in_a_terminated_session_is_retried_or_reported_as_not_applied(
+def test_interrupted_write_is_either_retried_or_reported_as_not_applied(
     write: AttemptWrite,
     proxied_worker: str,
     recipient: Recipient,

@@ -1,7 +1,7 @@
-"""A worker's write is lost while another process changes the same export.
+"""Tests in which a worker's database write is lost while another process changes the same export.
 
-The worker must reread both the status and the owner, so that it never mistakes another attempt's progress for
-its own (invariants I3, I6).
+The worker must then reread two things: the export's status, and which attempt owns the export. Otherwise, the
+worker could mistake another attempt's progress for its own (invariants I3, I6).
 """
 
 from __future__ import annotations
@@ -70,9 +70,9 @@ def running_replacement(recipient: Recipient) -> ExportJob:
 
 @dataclass(frozen=True)
 class Case:
-    """A test scenario in which a worker's database write is lost while another process changes the export.
+    """A race between a worker and another process, and the result that the worker must report.
 
-    The scenario includes the result that the worker must report.
+    In each race, one of the worker's database writes is lost. Meanwhile, the other process changes the export.
     """
 
     write: str
@@ -108,7 +108,7 @@ CASES = (
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_worker_detects_a_concurrent_change_after_its_write_is_lost(
+def test_worker_detects_a_concurrent_change_when_resending_a_dropped_statement(
     case: Case, proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
     write = WRITES[case.write]

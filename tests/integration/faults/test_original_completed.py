@@ -1,7 +1,7 @@
-"""An original export is reconciled as Completed while its replacement is in progress.
+"""Tests for an export that turns out to have been delivered while its replacement is in progress.
 
-Before delivery authorization, the replacement fails with OriginalDelivered and sends nothing. After
-authorization, the replacement continues.
+If the replacement's delivery is not yet authorized, the replacement fails with `OriginalDelivered` and sends
+nothing. If its delivery is already authorized, the replacement continues.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ def assert_refused_with_nothing_sent(job: ExportJob, recipient: Recipient, spool
     assert (recipient.list_files(), list(spool.iterdir())) == ([], [])
 
 
-def test_queued_replacement_fails_if_the_original_export_is_reconciled_as_completed(
+def test_queued_replacement_fails_if_the_original_is_completed(
     recipient: Recipient, local_worker: LocalWorker, spool: Path
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination, replacement=True)
@@ -49,7 +49,7 @@ def test_queued_replacement_fails_if_the_original_export_is_reconciled_as_comple
 
 
 @pytest.mark.parametrize("point", ["build.before", "build.after", "connect.after", "authorize.before"])
-def test_running_replacement_fails_if_the_original_export_is_reconciled_as_completed(
+def test_replacement_fails_if_the_original_completes_before_authorization(
     point: str, recipient: Recipient, local_worker: LocalWorker, spool: Path
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination, replacement=True)
@@ -63,7 +63,7 @@ def test_running_replacement_fails_if_the_original_export_is_reconciled_as_compl
     assert_refused_with_nothing_sent(job, recipient, spool)
 
 
-def test_replacement_authorized_for_delivery_continues_even_if_the_original_export_is_completed(
+def test_replacement_export_continues_if_original_export_completes_after_authorization(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination, replacement=True)

@@ -1,4 +1,7 @@
-"""An export that always kills its worker exhausts its attempts, while other exports are delivered."""
+"""Tests for a "poison" export, which kills every worker that runs it.
+
+That export must fail after its last allowed attempt, and other exports must still be delivered.
+"""
 
 from __future__ import annotations
 
@@ -78,7 +81,7 @@ def run_until_idle(environment: dict[str, str], directory: Path) -> int:
     return supervisor.crashes
 
 
-def test_export_that_kills_its_worker_fails_without_affecting_others(
+def test_export_fails_without_affecting_others_if_it_keeps_crashing_workers(
     stack: Stack, spool: Path, recipient: Recipient, settings: Any
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, max_attempts=ATTEMPTS)

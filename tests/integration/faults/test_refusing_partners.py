@@ -45,7 +45,7 @@ def assert_existing_file_unchanged(recipient: Recipient, job: ExportJob) -> None
     assert recipient.file_path(job).read_bytes() == EXISTING_CONTENT
 
 
-def test_file_name_conflict_before_delivery_authorization_fails_the_export(
+def test_export_fails_without_sending_if_its_file_name_already_exists(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -59,7 +59,7 @@ def test_file_name_conflict_before_delivery_authorization_fails_the_export(
     assert_existing_file_unchanged(recipient, job)
 
 
-def test_file_name_conflict_that_arises_just_before_delivery_authorization_prevents_publishing(
+def test_export_fails_if_its_file_name_is_taken_before_publishing(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -75,7 +75,7 @@ def test_file_name_conflict_that_arises_just_before_delivery_authorization_preve
     assert_existing_file_unchanged(recipient, job)
 
 
-def test_stop_request_takes_precedence_over_a_file_name_conflict_that_arises_after_the_build(
+def test_stop_request_takes_precedence_over_a_file_name_conflict(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -140,7 +140,7 @@ def test_exports_wait_for_a_missing_folder_and_resume_when_it_returns(
         assert {path.name for path in server.root.iterdir()} == {recipient.file_path(job).name for job in jobs}
 
 
-def test_outage_hold_ends_even_if_the_probe_file_cannot_be_deleted(tmp_path: Path, partner: PartnerAccount) -> None:
+def test_hold_ends_even_if_the_probe_file_cannot_be_deleted(tmp_path: Path, partner: PartnerAccount) -> None:
     with run_openssh(tmp_path, "ForceCommand internal-sftp -P remove") as server:
         job = ExportFactory.create(destination=create_recipient(server, partner).destination)
         run_as("worker", holds.hold_destination, job.destination_id, HoldCause.UNREACHABLE, "No such file", "worker")
@@ -155,7 +155,10 @@ def create_recipient(server: TestPartner, account: PartnerAccount) -> Recipient:
 
 
 def poll(job: ExportJob, after_seconds: int = 60) -> bool:
-    """Backdate all holds by `after_seconds`, poll the partner's server, and return whether every hold has ended."""
+    """Simulate a delay of `after_seconds`, then poll the partner's server.
+
+    Return whether all holds have ended.
+    """
     passed = timedelta(seconds=after_seconds)
     Hold.objects.update(created_at=F("created_at") - passed, until=F("until") - passed)
     BY_NAME["acknowledge"].act(job.id, "acknowledger")

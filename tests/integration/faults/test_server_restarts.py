@@ -43,7 +43,7 @@ def restart(stack: Stack) -> Iterator[Callable[[], None]]:
 
 
 @each_write
-def test_write_waiting_for_a_lock_has_a_known_result_after_a_database_restart(
+def test_blocked_write_returns_a_known_result_if_the_database_restarts(
     write: AttemptWrite, restart: Callable[[], None], recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     context = write.prepare(recipient, "worker")
@@ -58,7 +58,7 @@ def test_write_waiting_for_a_lock_has_a_known_result_after_a_database_restart(
 
 
 @each_write
-def test_write_committed_before_a_restart_is_reported_as_applied(
+def test_write_is_reported_as_applied_if_committed_before_a_database_restart(
     write: AttemptWrite, restart: Callable[[], None], proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
     context = write.prepare(recipient, proxied_worker)
@@ -73,7 +73,7 @@ def test_write_committed_before_a_restart_is_reported_as_applied(
 
 
 @pytest.mark.parametrize("point", ["build.after", "connect.after", "delivery.after_close", "finished.before"])
-def test_export_is_delivered_once_if_the_database_restarts_between_two_writes(
+def test_export_is_delivered_once_despite_a_database_restart(
     point: str, restart: Callable[[], None], recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -89,7 +89,7 @@ def test_export_is_delivered_once_if_the_database_restarts_between_two_writes(
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
-def test_database_restart_during_the_build_releases_the_lease(
+def test_worker_releases_the_lease_if_a_database_restart_interrupts_the_build(
     restart: Callable[[], None], recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

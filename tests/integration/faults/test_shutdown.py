@@ -64,7 +64,7 @@ def test_build_finishes_despite_repeated_sigterm(stack: Stack, spool: Path, reci
     assert reload(late).status == Status.QUEUED
 
 
-def test_drain_timeout_releases_the_lease_and_leaves_other_messages_in_the_broker(
+def test_shutdown_releases_the_running_export_and_starts_no_other(
     stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(3)]
@@ -111,11 +111,14 @@ SINGLE_ATTEMPT = {
     "EXPORT_DRAIN_SECONDS": "1",
     "EXPORT_MAX_ATTEMPTS": "1",
 }
-"""Settings that allow only one attempt, so that the export fails if a worker restart uses up an attempt."""
+"""Settings that give an export only one attempt.
+
+If a worker restart wrongly counted toward the attempt limit, the export would fail.
+"""
 
 
 @pytest.mark.soak
-def test_worker_restarts_during_a_build_do_not_count_toward_the_attempt_limit(
+def test_attempt_limit_excludes_builds_interrupted_by_a_graceful_restart(
     stack: Stack, spool: Path, recipient: Recipient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

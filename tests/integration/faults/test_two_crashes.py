@@ -1,4 +1,8 @@
-"""Crash an attempt at one failpoint and its recovery at another, for every pair of failpoints."""
+"""Tests for two crashes in a row.
+
+The first crash interrupts an export attempt. The second interrupts a recovery run or the export's
+next attempt. Every pair of crash locations (failpoints) is tested.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +29,11 @@ RECOVERY = tuple(
 )
 PAIRS = tuple(product(BY_NAME["deliver"].points, (*BY_NAME["deliver"].points, *RECOVERY)))
 RECOVERY_STEPS = 3
-"""The number of steps in which the second crash can occur: recovery, the second attempt, and its recovery."""
+"""The number of steps that the test runs after the first crash.
+
+First the recovery job runs, then the export is attempted again, and then the recovery job runs again.
+The second crash can happen in any of these steps.
+"""
 
 
 @pytest.mark.parametrize("pair", PAIRS, ids=[f"{first}-then-{second}" for first, second in PAIRS])

@@ -50,7 +50,7 @@ def assert_waiting(direct: psycopg.Connection, pid: int) -> None:
 INSERT = "INSERT INTO effects VALUES (%s)"
 
 
-def test_proxy_forwards_simple_queries_and_extended_queries_and_copy_statements(
+def test_database_proxy_forwards_every_kind_of_query(
     proxy: WireProxy, stack: Stack, direct: psycopg.Connection
 ) -> None:
     with connect_through(proxy, stack) as connection:
@@ -95,7 +95,7 @@ def test_proxy_injects_the_fault_at_the_nth_matching_statement(
     assert effects(direct) == [1]
 
 
-def test_proxy_can_disconnect_a_client_while_its_statement_continues(
+def test_proxy_can_disconnect_a_client_and_leave_the_statement_running(
     proxy: WireProxy, stack: Stack, direct: psycopg.Connection
 ) -> None:
     with closing(psycopg.connect(stack.postgres.url())) as holder:

@@ -1,8 +1,8 @@
 """Tests for a worker that loses its database connection while its write is waiting for a lock.
 
-The orphaned (zombie) session stays alive on the server, and could still commit the write. The worker must therefore
-terminate that session before it rereads the export's row. A negative control shows that the write otherwise commits
-late.
+The session stays alive on the server as a "zombie", and could still commit the write. The worker must
+therefore terminate that session before it reads the export's row again. One test is a negative control: it
+shows that the write does commit late if the session is left alive.
 """
 
 from __future__ import annotations
@@ -29,14 +29,20 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.django_db(transaction=True, databases=[*ALIASES, "proxied_worker"])
 
 BLOCKING_WRITES = [write for write in ATTEMPT_WRITES if isinstance(write.statement, str) and write.name != "evidence"]
-"""The worker's database writes that wait for a lock on the export's row. Inserting evidence does not wait."""
+"""The worker's SQL statements that block while another session has locked the export's row.
+
+The statement that inserts delivery evidence does not block, so it is not listed.
+"""
 NON_RETRYING_WRITES = [write for write in BLOCKING_WRITES if not write.retries()]
-"""The writes in `BLOCKING_WRITES` that are not retried automatically."""
+"""The worker's database writes that can wait for a row lock and are not retried automatically."""
 
 
 @dataclass
 class Zombie:
-    """The PID of an orphaned database session, and a future for the worker's write that was sent in that session."""
+    """An orphaned database session in which a worker's write is still pending.
+
+    `pid` is the session's PID. `future` provides the result of the write.
+    """
 
     pid: int
     future: Future[Any]
@@ -45,7 +51,10 @@ class Zombie:
 def make_zombie(
     write: AttemptWrite, context: WriteContext, holder: int, proxy: WireProxy, local_worker: LocalWorker
 ) -> Zombie:
-    """Create an orphaned database session by disconnecting a worker while its write waits for a row lock."""
+    """Create a "zombie": an SQL statement that keeps running after its client has disconnected.
+
+    A worker sends the statement. While the statement waits for a row lock, the worker is disconnected.
+    """
     found: list[int] = []
 
     injected = proxy.inject(
@@ -57,7 +66,7 @@ def make_zombie(
 
 
 @pytest.mark.parametrize("write", BLOCKING_WRITES, ids=[write.name for write in BLOCKING_WRITES])
-def test_worker_terminates_its_blocked_database_session_before_rereading_the_export(
+def test_worker_terminates_its_old_database_session_before_rereading_the_export(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     context = write.prepare(recipient, proxied_worker)
@@ -71,13 +80,13 @@ def test_worker_terminates_its_blocked_database_session_before_rereading_the_exp
 
 @pytest.fixture
 def _without_termination(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Disable the termination of orphaned sessions."""
+    """Prevent the application from terminating a database session after that session's response is lost."""
     monkeypatch.setattr("exports.database.lost_response.end_session", lambda _old, _using: True)
 
 
 @pytest.mark.usefixtures("_without_termination")
 @pytest.mark.parametrize("write", NON_RETRYING_WRITES, ids=[write.name for write in NON_RETRYING_WRITES])
-def test_blocked_write_commits_late_if_its_orphaned_session_is_not_terminated(
+def test_abandoned_database_session_can_still_commit_unless_it_is_terminated(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     context = write.prepare(recipient, proxied_worker)

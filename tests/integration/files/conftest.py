@@ -1,4 +1,4 @@
-"""Fixtures for builds: a spool directory, a table lock and a small disk."""
+"""Fixtures for tests that build export files: a spool directory, a table lock and a small disk."""
 
 import shutil
 import subprocess
@@ -19,7 +19,7 @@ from tests.support.factories import TenantFactory
 
 @pytest.fixture
 def spool(tmp_path: Path, settings: Any) -> Path:
-    """Configure a spool directory for this test, and return its path. The directory is not created."""
+    """Configure a spool directory for this test, and return its path. This fixture does not create the directory."""
     settings.EXPORTS = replace(get_settings(), spool_dir=tmp_path / "spool")
     return tmp_path / "spool"
 
@@ -32,7 +32,10 @@ def tenant(spool: Path) -> Tenant:  # noqa: ARG001 - every build needs a spool
 
 @pytest.fixture
 def holder(tenant: Tenant, admin_url: str) -> Iterator[psycopg.Connection[Any]]:  # noqa: ARG001 - needs the database
-    """Yield a connection whose open transaction locks the contacts table, as a migration would."""
+    """Yield a database connection that holds a lock on the contacts table, as a migration would.
+
+    The lock lasts as long as the connection's open transaction.
+    """
     database = connections["default"].settings_dict["NAME"]
     with psycopg.connect(admin_url, dbname=database) as connection:
         connection.execute("LOCK TABLE contacts IN ACCESS EXCLUSIVE MODE")

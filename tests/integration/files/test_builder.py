@@ -1,4 +1,4 @@
-"""The builder writes exactly the selected contacts, in the contract's CSV dialect and encoding."""
+"""Tests that the file builder writes exactly the selected contacts, in the contract's CSV dialect and encoding."""
 
 import csv
 import hashlib
@@ -39,7 +39,7 @@ def test_crlf_line_ending_does_not_change_line_breaks_inside_cells(tenant: Tenan
     assert file.bytes == len(read(file))
 
 
-def test_empty_cells_are_quoted_only_if_the_quote_all_option_is_set(tenant: Tenant) -> None:
+def test_empty_cells_are_quoted_only_in_quote_all_mode(tenant: Tenant) -> None:
     ContactFactory.create(tenant=tenant, external_id="1", email="a@example.org")
 
     assert build_text(tenant, columns=("external_id", "email", "notes"), header=False) == "1,a@example.org,\n"
@@ -84,7 +84,7 @@ def test_unencodable_character_is_reported_with_its_row_number(tenant: Tenant, *
     )
 
 
-def test_file_without_contacts_is_empty_except_for_the_header_row_if_enabled(tenant: Tenant) -> None:
+def test_empty_export_contains_only_the_optional_header_row(tenant: Tenant) -> None:
     with_header = build_file(tenant)
     without = build_file(tenant, header=False)
 
@@ -92,7 +92,7 @@ def test_file_without_contacts_is_empty_except_for_the_header_row_if_enabled(ten
     assert (without.rows, read(without), without.bytes) == (0, b"", 0)
 
 
-def test_file_contains_only_the_contacts_of_its_tenant_ordered_by_external_id(tenant: Tenant) -> None:
+def test_file_lists_the_contacts_of_one_tenant_in_id_order(tenant: Tenant) -> None:
     for key in ("b", "c", "a"):
         ContactFactory.create(tenant=tenant, external_id=key, country="DE")
     ContactFactory.create(tenant=TenantFactory.create(slug="other"), external_id="theirs")

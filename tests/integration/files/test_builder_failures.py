@@ -1,4 +1,7 @@
-"""A failed or stopped build ends promptly, leaves no file, and reports no contact data."""
+"""Tests for failures and interruptions while an export file is being built.
+
+The build must end promptly and leave no file behind. Its error message must not contain contact data.
+"""
 
 import threading
 import uuid
@@ -25,7 +28,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "work
 
 @pytest.fixture
 def failing_query() -> Iterator[None]:
-    """Make the worker's queries of contacts fail with an error that quotes an email address."""
+    """Make the worker's queries on the contacts table fail. The error message contains an email address."""
     with connections["default"].cursor() as owner:
         owner.execute("ALTER TABLE contacts ENABLE ROW LEVEL SECURITY")
         owner.execute("CREATE POLICY failing ON contacts USING (originals[1]::int > 0)")
@@ -44,7 +47,7 @@ def test_query_error_is_reported_without_contact_data(tenant: Tenant, spool: Pat
     assert not spool.exists() or not list(spool.iterdir())
 
 
-def test_unsanitized_database_error_contains_contact_data(tenant: Tenant) -> None:
+def test_database_error_would_expose_contact_data_without_sanitizing(tenant: Tenant) -> None:
     ContactFactory.create(tenant=tenant, external_id="1", email="private@example.org")
 
     with pytest.raises(psycopg.Error, match="private"), connections["worker"].cursor() as cursor:
@@ -59,7 +62,7 @@ def test_unknown_field_error_lists_the_available_fields(tenant: Tenant, fields: 
         build_file(tenant, **fields)
 
 
-def test_missing_privilege_error_recommends_running_the_provision_roles_command(tenant: Tenant) -> None:
+def test_build_error_suggests_provisioning_if_a_privilege_is_missing(tenant: Tenant) -> None:
     with connections["default"].cursor() as owner:
         owner.execute("REVOKE SELECT ON contacts FROM exports_worker")
     try:
@@ -83,7 +86,9 @@ def test_unreachable_database_interrupts_the_build(tenant: Tenant, spool: Path) 
     assert list(spool.glob("*")) == []
 
 
-def test_terminated_database_session_interrupts_the_build(tenant: Tenant, spool: Path, admin_url: str) -> None:
+def test_build_is_interrupted_if_its_database_session_is_terminated(
+    tenant: Tenant, spool: Path, admin_url: str
+) -> None:
     load_large_contacts(tenant)
     running = RunningBuild(tenant)
     running.wait_until_streaming()
@@ -107,7 +112,7 @@ def test_build_error_omits_the_message_of_an_unexpected_exception(tenant: Tenant
     assert list(spool.iterdir()) == []
 
 
-def test_building_twice_for_one_attempt_does_not_overwrite_the_first_file(tenant: Tenant) -> None:
+def test_second_build_does_not_overwrite_the_first_file(tenant: Tenant) -> None:
     ids: dict[str, Any] = {"job_id": uuid.uuid4(), "attempt_id": uuid.uuid4()}
     first = build_file(tenant, **ids)
 
@@ -133,7 +138,7 @@ def has_ended(superuser_connection: psycopg.Connection[Any], pid: int) -> bool:
     return not superuser_connection.execute("SELECT 1 FROM pg_stat_activity WHERE pid = %s", [pid]).fetchall()
 
 
-def test_stopping_a_streaming_build_also_ends_its_database_session(tenant: Tenant, spool: Path, admin_url: str) -> None:
+def test_stopping_a_build_also_ends_its_database_session(tenant: Tenant, spool: Path, admin_url: str) -> None:
     load_large_contacts(tenant)
     running = RunningBuild(tenant)
     running.wait_until_streaming()
@@ -159,7 +164,7 @@ def test_build_can_be_stopped_while_it_waits_for_a_lock(
     assert list(spool.iterdir()) == []
 
 
-def test_no_file_is_created_if_a_stop_is_requested_before_the_build(tenant: Tenant, spool: Path) -> None:
+def test_build_creates_no_file_if_the_stop_signal_is_already_set(tenant: Tenant, spool: Path) -> None:
     stop = StopSignal()
     stop.set(StopReason.DRAINING)
 
@@ -169,7 +174,7 @@ def test_no_file_is_created_if_a_stop_is_requested_before_the_build(tenant: Tena
     assert not spool.exists()
 
 
-def test_stopping_a_build_after_the_last_row_discards_the_file(tenant: Tenant, spool: Path) -> None:
+def test_build_discards_its_file_if_stopped_after_the_last_row(tenant: Tenant, spool: Path) -> None:
     stop = StopSignal()
 
     with pytest.raises(BuildStoppedError):
@@ -193,14 +198,17 @@ def test_progress_increases_to_the_final_row_count_and_size(tenant: Tenant) -> N
 
 
 def refill(holder: psycopg.Connection[Any], tenant: Tenant) -> None:
-    """Replace all contacts with two new rows on the database connection `holder`, without committing."""
+    """Replace all contacts with two new rows, without committing.
+
+    `holder` is the database connection to use.
+    """
     holder.execute("TRUNCATE contacts CASCADE")
     for key in ("new-1", "new-2"):
         values = [tenant.id, key, key.encode()]
         holder.execute("INSERT INTO contacts (tenant_id, external_id, id_hash) VALUES (%s, %s, %s)", values)
 
 
-def test_build_waits_for_a_concurrent_table_reload_and_includes_the_new_rows(
+def test_build_includes_new_rows_after_waiting_for_a_table_reload(
     tenant: Tenant, holder: psycopg.Connection[Any], admin_url: str
 ) -> None:
     refill(holder, tenant)
@@ -214,7 +222,7 @@ def test_build_waits_for_a_concurrent_table_reload_and_includes_the_new_rows(
     assert file.rows == 2
 
 
-def test_copy_statement_without_a_table_lock_misses_the_rows_of_a_concurrent_table_reload(
+def test_sql_copy_misses_rows_after_a_table_reload_without_a_lock(
     tenant: Tenant, holder: psycopg.Connection[Any], admin_url: str
 ) -> None:
     refill(holder, tenant)

@@ -1,4 +1,7 @@
-"""Tests for column headers, constants and formats, and the round trip of arbitrary text through a CSV reader."""
+"""Tests for column headers, constants and formats.
+
+They also check that arbitrary text is unchanged after it is exported and then parsed as CSV.
+"""
 
 import csv
 import hashlib
@@ -70,7 +73,7 @@ def test_arbitrary_text_round_trips_in_every_csv_dialect(
     assert file.rows == len(rows)
 
 
-def test_file_has_custom_headers_constants_and_formats(tenant: Tenant) -> None:
+def test_file_contains_custom_headers_and_constant_columns_and_formatted_values(tenant: Tenant) -> None:
     ContactFactory.create(
         tenant=tenant,
         external_id="1",
@@ -110,7 +113,7 @@ def test_e164_numbers_are_escaped_in_spreadsheet_safe_files(tenant: Tenant) -> N
     assert text == '"phone"\n"\'+49301234567"\n'
 
 
-def test_build_fails_if_a_column_format_does_not_fit_the_field_type(tenant: Tenant) -> None:
+def test_build_fails_if_a_column_format_has_the_wrong_type(tenant: Tenant) -> None:
     with pytest.raises(ExportBuildError, match="Notes has the type text and cannot be written as yyyy-mm-dd"):
         build_file(tenant, columns=({"field": "notes", "format": "yyyy-mm-dd"},))
 

@@ -1,4 +1,7 @@
-"""Filters exclude contacts with invalid values, and builds count those contacts (invariants I11 and I13)."""
+"""Tests for contacts with invalid values (invariants I11 and I13).
+
+Filters must exclude these contacts, and the contacts must be counted when the export file is built.
+"""
 
 from datetime import UTC, datetime, timedelta
 from typing import Any
@@ -89,7 +92,7 @@ def test_opt_out_filter_recognizes_common_spellings_of_true(tenant: Tenant) -> N
     assert select(tenant, where("opt_out", "is_not", "TRUE")) == "a"
 
 
-def test_within_days_filter_includes_both_bounds_and_excludes_future_dates(tenant: Tenant) -> None:
+def test_relative_date_filter_includes_both_bounds_and_excludes_the_future(tenant: Tenant) -> None:
     today = datetime.now(UTC).date()
     for key, days_ago in {"p": 31, "q": 30, "r": 0, "s": -1}.items():
         ContactFactory.create(tenant=tenant, external_id=key, birthday=str(today - timedelta(days_ago)))
@@ -119,7 +122,7 @@ def test_narrowed_and_complete_builds_of_one_contract_do_not_share_cached_sql(te
     assert select(tenant, contract_id=contract_id, numbers=[]) == ""
 
 
-def test_filter_condition_that_does_not_fit_the_field_type_fails_the_build(tenant: Tenant) -> None:
+def test_build_fails_if_a_filter_does_not_fit_the_field_type(tenant: Tenant) -> None:
     for condition, message in (
         (where("country", "is_not", "Atlantis"), "enter a valid country"),
         (where("birthday", "after", "05.06.07"), "such as 2027-01-31"),
@@ -131,7 +134,7 @@ def test_filter_condition_that_does_not_fit_the_field_type_fails_the_build(tenan
             select(tenant, condition)
 
 
-def test_contact_selection_cannot_add_contacts_that_the_contract_excludes(tenant: Tenant) -> None:
+def test_selection_cannot_include_contacts_excluded_by_the_contract(tenant: Tenant) -> None:
     german = where("country", "is", "DE")
     everyone = list(tenant.contacts.values_list("id", flat=True))
 
@@ -142,7 +145,7 @@ def test_contact_selection_cannot_add_contacts_that_the_contract_excludes(tenant
     assert (counts.selected, counts.contract_size) == (0, 4)
 
 
-def test_invalid_values_are_left_blank_only_in_columns_that_have_a_format(tenant: Tenant) -> None:
+def test_invalid_values_are_blanked_only_in_formatted_columns(tenant: Tenant) -> None:
     columns = ["country", {"field": "phone", "format": "e164"}, {"field": "email", "format": "sha256"}]
 
     file = build_file(tenant, columns=columns)
@@ -152,7 +155,7 @@ def test_invalid_values_are_left_blank_only_in_columns_that_have_a_format(tenant
     assert file.counts.blanked == {"phone": 1, "email": 1}
 
 
-def test_build_counts_contacts_excluded_solely_because_of_an_invalid_value(tenant: Tenant) -> None:
+def test_builder_reports_how_many_contacts_were_excluded_only_for_invalid_values(tenant: Tenant) -> None:
     ContactFactory.create(tenant=tenant, country="FR", opt_out="perhaps")
 
     counts = build_file(tenant, filters=[where("country", "is", "DE"), where("opt_out", "is", "no")]).counts

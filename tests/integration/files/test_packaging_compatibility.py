@@ -62,14 +62,14 @@ def test_zip_opens_in_streaming_readers(tmp_path: Path) -> None:
     assert (tmp_path / "people.csv").read_bytes() == CONTENT
 
 
-def test_zip_over_the_size_limit_fails_with_advice(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_oversized_zip_fails_and_recommends_gzip(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(zipfile, "ZIP64_LIMIT", len(CONTENT) - 1)
     monkeypatch.setattr("exports.files.packing.MAX_ZIP_BYTES", len(CONTENT) - 1)
     with pytest.raises(ExportBuildError, match="Choose gzip"):
         make_file(compression="zip")
 
 
-def test_pgp_key_that_uses_sha1_works_for_signed_and_encrypted_files(gnupg: GnuPG, settings: Any) -> None:
+def test_sha1_pgp_key_works_for_signing_and_encryption(gnupg: GnuPG, settings: Any) -> None:
     signing_key = Tsk.generate("exports@acme.example")
     settings.EXPORTS = replace(settings.EXPORTS, signing_key=str(signing_key))
     gnupg.run("--import", stdin=bytes(signing_key.extract_certificate()))
@@ -80,7 +80,7 @@ def test_pgp_key_that_uses_sha1_works_for_signed_and_encrypted_files(gnupg: GnuP
     assert b"GOODSIG" in gnupg.run("--status-fd", "1", "--decrypt", stdin=encrypted)
 
 
-def test_pgp_key_without_usage_flags_can_be_used_for_encryption(gnupg: GnuPG) -> None:
+def test_can_encrypt_to_a_pgp_key_without_usage_flags(gnupg: GnuPG) -> None:
     if not all(path.exists() for path in BOUNCY_CASTLE):
         skip_or_fail("BouncyCastle is not installed")
     source = str(Path(__file__).with_name("LegacyKey.java"))
@@ -90,13 +90,11 @@ def test_pgp_key_without_usage_flags_can_be_used_for_encryption(gnupg: GnuPG) ->
     assert gnupg.decrypt(make_file(pgp_keys=export_key(gnupg))) == CONTENT
 
 
-def test_expired_pgp_key_that_uses_sha1_is_not_used(gnupg: GnuPG) -> None:
+def test_expired_sha1_pgp_key_is_not_used(gnupg: GnuPG) -> None:
     assert find_usable_keys(make_sha1_key(gnupg, "--faked-system-time", "20200101T000000")) == []
 
 
-def test_legacy_pgp_key_fails_with_installation_advice_if_gnupg_is_missing(
-    gnupg: GnuPG, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_legacy_pgp_key_fails_with_advice_if_gnupg_is_missing(gnupg: GnuPG, monkeypatch: pytest.MonkeyPatch) -> None:
     key = make_sha1_key(gnupg)
     with monkeypatch.context() as patch:
         patch.setenv("PATH", "")

@@ -1,4 +1,7 @@
-"""Compressed and encrypted files open with standard tools, and no plaintext reaches the disk."""
+"""Tests for compressed and encrypted export files.
+
+Standard tools must be able to open the files, and no plaintext may be written to disk.
+"""
 
 import gzip
 import hashlib
@@ -69,7 +72,7 @@ DECOMPRESSORS: dict[Compression, Callable[[bytes], bytes]] = {
 
 @pytest.mark.parametrize("is_encrypted", [True, False])
 @pytest.mark.parametrize("compression", Compression)
-def test_content_round_trips_through_every_combination_of_compression_and_encryption(
+def test_content_survives_every_combination_of_compression_and_encryption(
     compression: Compression,
     is_encrypted: bool,  # noqa: FBT001 - passed by pytest
     tenant: Tenant,
@@ -100,9 +103,7 @@ def test_encrypted_build_writes_no_plaintext_to_disk(tenant: Tenant, spool: Path
     assert not any(b"@example.org" in content for content in [*seen, read(file)])
 
 
-def test_file_can_be_decrypted_with_a_newly_added_pgp_key_during_key_rotation(
-    tenant: Tenant, key: str, old_key: str
-) -> None:
+def test_new_pgp_key_decrypts_files_during_key_rotation(tenant: Tenant, key: str, old_key: str) -> None:
     with run_gnupg() as colleague:
         new_key = colleague.make_key("new@partner.example")
         file = build_file(tenant, pgp_keys=key + old_key + new_key)
@@ -123,7 +124,7 @@ def test_encrypted_build_uses_constant_memory(tenant: Tenant, key: str) -> None:
     assert max(sizes) - before < 15_000_000
 
 
-def test_full_disk_ends_the_build_and_the_encryption_process(tenant: Tenant, small_disk: Path, key: str) -> None:
+def test_build_fails_and_encryption_stops_if_the_disk_is_full(tenant: Tenant, small_disk: Path, key: str) -> None:
     samples.load(tenant, samples.edge_case_rows(20_000))
 
     with pytest.raises(ExportBuildError, match=r"^The disk of the spool directory is full\."):
@@ -171,7 +172,7 @@ def test_exports_are_held_while_all_pgp_keys_are_expired(tenant: Tenant, key: st
     assert isinstance(run_as("worker", evaluate_contract, get_active_version_id(destination)), Allow)
 
 
-def test_pgp_key_description_includes_the_owner_and_fingerprint_and_expiry_date(key: str, old_key: str) -> None:
+def test_pgp_key_description_includes_owner_fingerprint_and_expiry(key: str, old_key: str) -> None:
     (shown,) = describe_keys(key)
 
     assert "Partner <files@partner.example>, expires on 20" in shown
@@ -196,7 +197,7 @@ def test_pgp_key_expires_with_its_last_encryption_subkey(partner: GnuPG) -> None
     assert find_expiry(partner.run("--armor", "--export", fingerprint).decode()) is None
 
 
-def test_build_signs_the_file_once_a_signing_key_is_configured(
+def test_file_is_signed_once_a_signing_key_is_configured(
     tenant: Tenant, partner: GnuPG, key: str, settings: Any
 ) -> None:
     with run_gnupg() as sender:

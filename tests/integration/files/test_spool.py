@@ -1,4 +1,8 @@
-"""The spool is private, follows no symlinks, and is cleaned up after attempts end."""
+"""Tests for the spool, the directory in which workers build export files.
+
+The directory must be private, and symlinks must not be followed. Files must be removed after their export
+attempt ends.
+"""
 
 import logging
 import os
@@ -53,7 +57,7 @@ def mode(path: Path) -> int:
     return stat.S_IMODE(path.lstat().st_mode)
 
 
-def test_spool_directory_and_spool_file_are_private_regardless_of_umask(spool: Path) -> None:
+def test_spool_is_private_regardless_of_umask(spool: Path) -> None:
     umask = os.umask(0)
     try:
         file = write(spool)
@@ -65,7 +69,7 @@ def test_spool_directory_and_spool_file_are_private_regardless_of_umask(spool: P
 
 
 @pytest.mark.parametrize("shared", [0o701, 0o710, 0o750, 0o755, 0o777, 0o2750, 0o500])
-def test_spool_directory_without_mode_0700_is_rejected(spool: Path, shared: int) -> None:
+def test_spool_directory_must_have_mode_0700(spool: Path, shared: int) -> None:
     spool.mkdir()
     spool.chmod(shared)
 
@@ -82,7 +86,7 @@ def test_spool_directory_may_have_an_inherited_setgid_bit(spool: Path) -> None:
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can change a directory's owner")
-def test_spool_directory_owned_by_another_user_is_rejected(spool: Path) -> None:
+def test_cannot_use_a_spool_directory_owned_by_another_user(spool: Path) -> None:
     spool.mkdir(mode=0o700)
     os.chown(spool, 65534, 65534)
 
@@ -98,7 +102,7 @@ def test_unusable_spool_directory_is_rejected_with_the_reason(spool: Path, setti
 
 
 @pytest.mark.parametrize("target", ["directory", "nothing", "file"])
-def test_symlink_or_file_is_rejected_as_the_spool_directory(spool: Path, tmp_path: Path, target: str) -> None:
+def test_spool_directory_cannot_be_a_symlink_or_file(spool: Path, tmp_path: Path, target: str) -> None:
     elsewhere = tmp_path / "elsewhere"
     if target == "directory":
         elsewhere.mkdir(mode=0o700)
@@ -138,9 +142,7 @@ def test_unfinished_file_is_removed_on_any_exception(spool: Path, error_type: ty
     assert list(spool.iterdir()) == []
 
 
-def test_failure_to_remove_a_spool_file_is_logged_with_the_attempt_id(
-    spool: Path, caplog: pytest.LogCaptureFixture
-) -> None:
+def test_spool_cleanup_logs_failures_with_the_attempt_id(spool: Path, caplog: pytest.LogCaptureFixture) -> None:
     file = write(spool)
     file.delete()
     file.delete()
@@ -210,9 +212,7 @@ def test_spool_cleanup_removes_only_files_of_finished_attempts(spool: Path, capl
 
 @in_database
 @pytest.mark.parametrize(("leases", "removed"), [(1.9, 0), (2.1, 1)])
-def test_spool_cleanup_keeps_files_younger_than_twice_the_lease_duration(
-    spool: Path, leases: float, removed: int
-) -> None:
+def test_spool_cleanup_keeps_files_for_twice_the_lease_duration(spool: Path, leases: float, removed: int) -> None:
     create_leftover(spool, age_seconds=leases * get_settings().lease_seconds)
 
     assert clean_up() == CleanUpResult(removed=removed)
@@ -253,7 +253,7 @@ def test_spool_cleanup_removes_nothing_while_the_database_is_down(spool: Path, m
 
 
 @in_database
-def test_cleanup_command_prints_file_counts_and_rejects_a_symlink_as_the_spool_directory(
+def test_cleanup_command_prints_counts_and_rejects_a_symlinked_spool(
     spool: Path, tmp_path: Path, settings: Any
 ) -> None:
     create_leftover(spool)
@@ -301,7 +301,7 @@ def build_in_subprocess(job: ExportJob, spool: Path) -> Iterator[subprocess.Pope
 
 
 @in_database
-def test_spool_file_of_a_killed_worker_is_removed_after_recovery(spool: Path, admin_url: str) -> None:
+def test_cleanup_keeps_an_abandoned_spool_file_until_the_export_is_requeued(spool: Path, admin_url: str) -> None:
     job = ExportFactory.create(running=True)
     database = connections["default"].settings_dict["NAME"]
     with psycopg.connect(admin_url, autocommit=True) as admin, psycopg.connect(admin_url, dbname=database) as holder:

@@ -1,4 +1,7 @@
-"""Claims are serialized per destination, so that the contract's concurrency limit holds (invariant I5)."""
+"""Tests that a destination never runs more exports at once than its contract allows (invariant I5).
+
+To enforce this limit, workers claim a destination's exports one at a time.
+"""
 
 import psycopg
 import pytest
@@ -21,7 +24,8 @@ CLAIM = STATEMENTS["claim"].text
 def claim_concurrently(text: str) -> list[str]:
     """Claim two exports in overlapping transactions, and return the results of both claims.
 
-    `text` is the SQL of the claim statement. The exports share a destination that allows one running export at a time.
+    `text` is the SQL of the claim statement. Both exports have the same destination, whose concurrency
+    limit is 1.
     """
     destination = DestinationFactory.create(approved=True)
     first = ExportFactory.create(destination=destination)
@@ -57,10 +61,8 @@ def test_only_one_concurrent_claim_gets_the_last_concurrency_slot() -> None:
     ],
     ids=["advisory lock", "count with a fresh snapshot"],
 )
-def test_concurrency_limit_is_exceeded_if_a_guard_is_removed_from_the_claim_statement(
-    guard: str, replacement: str
-) -> None:
-    """Negative control: shows that each guard in the claim statement is necessary."""
+def test_concurrency_limit_is_exceeded_if_the_claim_statement_lacks_any_guard(guard: str, replacement: str) -> None:
+    """Negative control: if any guard is removed from the claim statement, too many exports run at once."""
     assert guard in CLAIM
     assert claim_concurrently(CLAIM.replace(guard, replacement)) == [Claim.CLAIMED, Claim.CLAIMED]
 
@@ -93,7 +95,7 @@ def test_concurrency_limit_applies_to_each_destination_separately() -> None:
     assert (claim, reload(job).status) == (Claim.CLAIMED, Status.RUNNING)
 
 
-def test_export_cannot_be_claimed_until_its_destination_is_below_the_concurrency_limit() -> None:
+def test_claim_fails_if_the_destination_is_at_its_concurrency_limit() -> None:
     destination = DestinationFactory.create(approved=True)
     busy = ExportFactory.create(destination=destination, delivering=True)
     job = ExportFactory.create(destination=destination)

@@ -1,4 +1,7 @@
-"""Once a freeze of all exports is committed, no delivery can be authorized (invariants I4 and I5)."""
+"""Tests that no delivery can be authorized while all exports are frozen (invariants I4 and I5).
+
+A freeze takes effect as soon as its transaction commits.
+"""
 
 from datetime import UTC, datetime
 
@@ -29,21 +32,21 @@ def test_delivery_authorization_is_refused_while_exports_are_frozen() -> None:
     assert transitions.authorize(job, destination) is Authorization.AUTHORIZED
 
 
-def test_expired_export_freeze_does_not_block_delivery_authorization() -> None:
+def test_delivery_can_be_authorized_after_a_freeze_expires() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination, running=True)
     HoldFactory.create(frozen=True, reason="over", created_by="user:ada", until=datetime(2020, 1, 1, tzinfo=UTC))
     assert transitions.authorize(job, destination) is Authorization.AUTHORIZED
 
 
-def test_pausing_a_destination_does_not_block_delivery_authorization_of_a_running_export() -> None:
+def test_pausing_a_destination_does_not_stop_a_running_export() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination, running=True)
     HoldFactory.create(destination=destination, tenant=destination.tenant, reason="pause", created_by="user:ada")
     assert transitions.authorize(job, destination) is Authorization.AUTHORIZED
 
 
-def test_export_freeze_blocks_a_delivery_authorization_that_was_waiting_for_a_lock() -> None:
+def test_freeze_also_applies_to_an_authorization_waiting_for_a_lock() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination, running=True)
     with session("api") as holder:

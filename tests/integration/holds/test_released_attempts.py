@@ -1,6 +1,7 @@
-"""Tests for attempts that are released without counting toward the attempt limit.
+"""Tests for export attempts that do not count toward the attempt limit.
 
-An attempt is released if exports are frozen, a safety check fails or the partner is unreachable.
+Such an attempt puts the export back in the queue. This happens if exports are frozen, if a safety check fails,
+or if the partner is unreachable.
 """
 
 from pathlib import Path
@@ -32,7 +33,7 @@ pytestmark = [
 
 
 def count_used_attempts(job: ExportJob) -> int:
-    """Return the number of attempts, excluding those that were released."""
+    """Return the export's attempt count, minus the number of times that recovery requeued the export."""
     returned = get_transitions(job).count("RequeuedByRecovery")
     return reload(job).attempt_count - returned
 
@@ -70,7 +71,7 @@ def test_attempt_is_released_if_exports_are_frozen_during_its_build(
         (3, {"max_contacts": 2}, "The file has 3 contacts; the contract allows 2."),
     ],
 )
-def test_export_that_fails_a_safety_check_is_held_until_the_hold_is_released(
+def test_export_waits_for_review_after_a_failed_safety_check(
     local_worker: LocalWorker, partner: PartnerAccount, contacts: int, terms: dict[str, int], reason: str
 ) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=contacts, terms=terms)
@@ -94,7 +95,7 @@ def test_empty_export_is_sent_if_contract_allows_it(local_worker: LocalWorker, p
     assert reload(job).status == Status.COMPLETED
 
 
-def test_export_released_from_a_safety_hold_is_held_again_if_its_findings_change_substantially(
+def test_export_is_held_again_if_its_safety_findings_change_substantially(
     local_worker: LocalWorker, partner: PartnerAccount
 ) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=30, terms={"max_contacts": 20})
@@ -122,7 +123,7 @@ def test_export_released_from_a_safety_hold_is_held_again_if_its_findings_change
     assert reload(job).status == Status.COMPLETED
 
 
-def test_safety_checks_run_again_after_the_export_is_moved_to_another_destination(
+def test_safety_checks_run_again_if_an_export_changes_destination(
     local_worker: LocalWorker, partner: PartnerAccount
 ) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=0)
@@ -163,7 +164,7 @@ def test_outage_hold_records_the_connection_error(
     assert reload(job).attempt_count == 1, "no new attempt starts during the hold"
 
 
-def test_waiting_export_is_re_enqueued_when_a_concurrency_slot_becomes_free(
+def test_export_is_re_enqueued_when_a_concurrency_slot_becomes_free(
     local_worker: LocalWorker, partner: PartnerAccount, spool: Path
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"max_running": 1})

@@ -1,7 +1,7 @@
-"""Tests for safety checks, which put an export on hold before its delivery is authorized.
+"""Tests for the safety checks that can put an export on hold before its file is sent.
 
-Releasing the hold accepts only the findings that the user saw. If the rebuilt file has a new or worse finding, the
-export is put on hold again.
+A user who releases the hold accepts only the problems that were shown. The file is then built again. If it
+has a new or worse problem, the export goes back on hold.
 """
 
 from datetime import UTC, datetime, timedelta
@@ -36,7 +36,9 @@ def release(job: ExportJob) -> None:
 
 
 @uses_database
-def test_safety_check_compares_size_with_last_delivery(local_worker: LocalWorker, partner: PartnerAccount) -> None:
+def test_safety_check_compares_the_contact_count_with_the_last_delivery(
+    local_worker: LocalWorker, partner: PartnerAccount
+) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=2)
     assert run(local_worker, ExportFactory.create(destination=recipient.destination)) == []
     ContactFactory.create_batch(3, tenant=recipient.tenant)
@@ -53,7 +55,7 @@ def test_safety_check_compares_size_with_last_delivery(local_worker: LocalWorker
 
 
 @uses_database
-def test_invalid_values_cause_another_hold_only_if_their_rate_increases(
+def test_safety_check_passes_after_release_unless_invalid_values_become_more_frequent(
     local_worker: LocalWorker, partner: PartnerAccount
 ) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=3)

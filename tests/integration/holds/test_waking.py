@@ -1,4 +1,7 @@
-"""When a hold ends, the waiting exports get wake-up messages, up to the concurrency limit (invariant I5)."""
+"""Tests that waiting exports get new wake-up messages when their hold ends (invariant I5).
+
+The partner's concurrency limit caps the number of messages.
+"""
 
 from datetime import timedelta
 from typing import Any
@@ -53,7 +56,10 @@ def wake() -> WakeResult:
 
 
 def were_woken(*jobs: ExportJob) -> list[bool]:
-    """Return, for each export, whether it has received another wake-up message since it was created."""
+    """Return, for each export, whether it has more than one wake-up message.
+
+    The first message is added when the export is created.
+    """
     return [len(get_wake_up_ids(job)) > 1 for job in jobs]
 
 
@@ -76,7 +82,7 @@ def test_policy_ignores_holds_that_do_not_apply_to_the_export() -> None:
     assert isinstance(evaluate_policy(job), Allow)
 
 
-def test_held_exports_are_not_re_enqueued_even_by_the_sweeper() -> None:
+def test_sweeper_does_not_enqueue_exports_that_are_on_hold() -> None:
     held = DestinationFactory.create(approved=True)
     free = DestinationFactory.create(approved=True)
     ExportBatchFactory.create(destination=held, count=5_000)
@@ -89,7 +95,7 @@ def test_held_exports_are_not_re_enqueued_even_by_the_sweeper() -> None:
     assert [reload(job).sweep_count for job in (waiting, due)] == [0, 1]
 
 
-def test_ending_a_hold_re_enqueues_each_held_export_once() -> None:
+def test_held_exports_are_re_enqueued_once_when_the_hold_ends() -> None:
     destination = DestinationFactory.create(approved=True)
     jobs = [create_overdue_export(destination) for _ in range(3)]
     end(pause(destination))
@@ -100,7 +106,7 @@ def test_ending_a_hold_re_enqueues_each_held_export_once() -> None:
     assert wake() == WakeResult()
 
 
-def test_ending_a_hold_re_enqueues_only_as_many_exports_as_the_concurrency_limit_allows() -> None:
+def test_ending_a_hold_respects_the_concurrency_limit() -> None:
     destination = DestinationFactory.create(approved=True, terms={"max_running": 2})
     jobs = [create_overdue_export(destination) for _ in range(5)]
     for hold in (
@@ -121,14 +127,14 @@ def test_ending_a_hold_re_enqueues_only_as_many_exports_as_the_concurrency_limit
         assert sum(were_woken(*jobs)) == number
 
 
-def test_free_concurrency_slot_re_enqueues_no_export_if_the_destination_has_no_concurrency_limit_hold() -> None:
+def test_freeing_a_slot_enqueues_nothing_if_no_export_is_waiting() -> None:
     destination = DestinationFactory.create(approved=True)
     job = create_overdue_export(destination)
     run_as("worker", wake_next, destination.id)
     assert were_woken(job) == [False]
 
 
-def test_held_export_is_re_enqueued_after_30_seconds_if_a_concurrency_slot_is_free() -> None:
+def test_export_is_enqueued_after_waiting_30_seconds_with_a_free_slot() -> None:
     destination = DestinationFactory.create(approved=True, terms={"max_running": 1})
     job = ExportFactory.create(destination=destination)
     for _ in range(3):
@@ -142,7 +148,7 @@ def test_held_export_is_re_enqueued_after_30_seconds_if_a_concurrency_slot_is_fr
     assert Hold.objects.get().ended_by == MAINTENANCE
 
 
-def test_all_held_exports_of_a_disabled_destination_are_re_enqueued_and_rejected() -> None:
+def test_disabling_a_destination_rejects_all_of_its_waiting_exports() -> None:
     destination = DestinationFactory.create(approved=True, terms={"max_running": 1})
     ExportFactory.create(destination=destination, delivering=True)
     jobs = [create_overdue_export(destination) for _ in range(3)]
@@ -152,7 +158,7 @@ def test_all_held_exports_of_a_disabled_destination_are_re_enqueued_and_rejected
     assert all(isinstance(evaluate_policy(job), Reject) for job in jobs)
 
 
-def test_large_backlog_of_one_destination_does_not_delay_other_destinations_when_a_hold_ends() -> None:
+def test_ending_a_global_hold_wakes_exports_despite_a_backlog_elsewhere() -> None:
     busy = DestinationFactory.create(approved=True)
     ExportBatchFactory.create(destination=busy, count=1_000)
     alone = create_overdue_export(DestinationFactory.create(approved=True))
@@ -161,7 +167,7 @@ def test_large_backlog_of_one_destination_does_not_delay_other_destinations_when
     assert were_woken(alone) == [True]
 
 
-def test_ending_a_global_hold_does_not_re_enqueue_exports_that_have_another_hold() -> None:
+def test_ending_a_global_hold_enqueues_only_exports_without_other_holds() -> None:
     held = DestinationFactory.create(approved=True)
     guarded = DestinationFactory.create(approved=True)
     free = DestinationFactory.create(approved=True)
@@ -184,7 +190,7 @@ def test_releasing_a_safety_hold_re_enqueues_only_the_affected_export() -> None:
     assert were_woken(guarded, other) == [True, False]
 
 
-def test_locked_export_is_re_enqueued_only_after_the_row_lock_is_released() -> None:
+def test_locked_export_is_re_enqueued_only_once_it_is_unlocked() -> None:
     destination = DestinationFactory.create(approved=True)
     job = create_overdue_export(destination)
     end(pause(destination))
@@ -195,7 +201,7 @@ def test_locked_export_is_re_enqueued_only_after_the_row_lock_is_released() -> N
     assert wake().woken == 1
 
 
-def test_exports_are_re_enqueued_when_an_outage_hold_expires() -> None:
+def test_exports_are_enqueued_again_when_an_outage_hold_expires() -> None:
     destination = DestinationFactory.create(approved=True)
     job = create_overdue_export(destination)
     run_as("worker", hold_destination, destination.id, HoldCause.UNREACHABLE, "Timed out", "worker:test")
@@ -204,7 +210,7 @@ def test_exports_are_re_enqueued_when_an_outage_hold_expires() -> None:
     assert wake() == WakeResult(woken=1, released=1)
 
 
-def test_invalid_contract_does_not_put_the_exports_of_other_destinations_on_hold() -> None:
+def test_invalid_contract_does_not_block_other_destinations() -> None:
     broken = DestinationFactory.create(approved=True)
     valid = DestinationFactory.create(approved=True)
     DestinationContract.objects.filter(id=get_contract_version(broken).id).update(terms={"format": 99})

@@ -1,6 +1,7 @@
-"""Tests for the lock order and the timing of the lease check in the SQL statement that authorizes delivery.
+"""Tests for the SQL statement that authorizes a delivery.
 
-Negative controls show that simpler versions of the statement fail under the same interleavings.
+The statement must first take its locks in the right order, and only then check the lease. As a control, some
+tests show that simpler versions of the statement fail in the same races.
 """
 
 from dataclasses import replace
@@ -38,9 +39,9 @@ EARLY_CLOCK = STATEMENTS["authorize_delivery"].text.replace(
     "stop_request_id, lease_expires_at, replaces_job_id, clock_timestamp() AS read_at\n",
 )
 EARLY_CLOCK = EARLY_CLOCK.replace("clock_timestamp() AS evaluated_at", "read_at AS evaluated_at")
-"""A faulty version of the authorization statement that reads the clock too early.
+"""A deliberately faulty version of the SQL that authorizes a delivery.
 
-It reads the clock before waiting for the lock on the original export.
+It reads the clock before it waits for the lock on the original export, so the time can be out of date.
 """
 
 HOLDERS = [
@@ -81,7 +82,7 @@ def test_delivery_authorization_fails_if_the_lease_expires_during_a_lock_wait(
         ("replacement", "reconcile as Failed (original)", EARLY_CLOCK),
     ],
 )
-def test_expired_lease_would_be_authorized_if_the_clock_were_read_before_locking(
+def test_reading_the_clock_before_locking_would_miss_an_expired_lease(
     harness: Harness, state: str, holder: str, text: str
 ) -> None:
     differences = [
@@ -96,7 +97,7 @@ def test_expired_lease_would_be_authorized_if_the_clock_were_read_before_locking
 FROZEN_LATER = "INSERT INTO holds (id, cause, reason, created_by) VALUES (gen_random_uuid(), 'Frozen', 'stop', 'anna')"
 
 
-def test_delivery_authorization_detects_an_export_freeze_that_commits_while_it_waits_for_a_lock(
+def test_authorization_detects_a_freeze_added_while_waiting_for_the_row_lock(
     harness: Harness,
 ) -> None:
     holder = harness.session(0, Role.API)
@@ -127,9 +128,10 @@ DEADLOCK = "40P01"
 
 
 class CorrectionRace:
-    """A race between the delivery authorization of a replacement export and a correction of the original export.
+    """A race between two transactions, one for a replacement export and one for the original export.
 
-    The transaction that makes the correction also locks the replacement's row.
+    The first transaction authorizes delivery of the replacement. The second corrects the outcome of the
+    original export, and also locks the replacement's row.
     """
 
     def __init__(self, harness: Harness) -> None:
@@ -143,10 +145,12 @@ class CorrectionRace:
         self.authorize = _composed(self.worker, self.setup, "authorize_delivery (replacement)")
 
     def run(self, first: str, authorization: str, second: str) -> list[str | None]:
-        """Run three SQL statements in order, and return the results of `second` and `authorization`.
+        """Run the SQL statements `first`, `authorization` and `second` in two competing database sessions.
 
-        One database session runs `first` and `second` in a single transaction. Between those statements, a worker's
-        session sends `authorization`, which blocks until that transaction ends.
+        The reconciler's session begins a transaction and runs `first`. The worker's session then sends `authorization`,
+        which blocks. The reconciler runs `second` and commits, which unblocks the worker.
+
+        Return the results of `second` and `authorization`.
         """
         self.reconciler.execute(f"BEGIN; {first}")
         self.worker.send(authorization)
@@ -158,26 +162,26 @@ class CorrectionRace:
         return [end.sqlstate or (end.rows[0][0] if end.rows else None) for end in ends]
 
 
-def test_no_deadlock_occurs_if_the_replacement_is_locked_first(harness: Harness) -> None:
+def test_consistent_lock_order_prevents_a_deadlock_between_correction_and_delivery(harness: Harness) -> None:
     race = CorrectionRace(harness)
     corrected, result = race.run(race.lock, race.authorize, race.correct)
     assert corrected == str(uid("original.1"))
     assert result == "OriginalCompleted"
 
 
-def test_correction_deadlocks_if_it_locks_the_original_export_before_the_replacement(harness: Harness) -> None:
+def test_correction_would_deadlock_with_a_reversed_lock_order(harness: Harness) -> None:
     race = CorrectionRace(harness)
     assert DEADLOCK in race.run(race.correct, race.authorize, race.lock)
 
 
-def test_delivery_authorization_deadlocks_if_it_locks_the_original_export_before_the_replacement(
+def test_reversed_lock_order_would_cause_a_deadlock_when_authorizing_a_replacement(
     harness: Harness,
 ) -> None:
     race = CorrectionRace(harness)
     assert DEADLOCK in race.run(race.lock, REVERSED, race.correct)
 
 
-def test_negative_control_for_delivery_authorization_reads_the_clock_before_locking() -> None:
+def test_deliberately_faulty_authorization_sql_reads_the_clock_before_locking() -> None:
     assert "read_at AS evaluated_at" in EARLY_CLOCK
     assert EARLY_CLOCK.count("clock_timestamp()") == 1
     assert replace(STATEMENTS["authorize_delivery"], text=EARLY_CLOCK) != STATEMENTS["authorize_delivery"]

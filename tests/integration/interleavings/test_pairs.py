@@ -1,7 +1,7 @@
-"""Tests that run every pair of conflicting actions in every order of their statements, commits and rollbacks.
+"""Concurrency tests for every pair of conflicting transactions.
 
-After each interleaving, the results, lock waits and rows are compared with the model, and the audit rules are
-checked.
+Each pair runs in every possible order of statements, commits and rollbacks. After each run, the results, lock
+waits and rows must match the in-memory model, and the audit must pass.
 """
 
 import pytest
@@ -13,6 +13,6 @@ from tests.support.interleavings.pairs import all_pairs
 pytestmark = pytest.mark.django_db
 
 
-def test_every_pair_of_concurrent_actions_behaves_as_the_model_predicts(harness: Harness) -> None:
+def test_database_matches_the_in_memory_model_for_all_conflicting_transaction_pairs(harness: Harness) -> None:
     for pair in all_pairs():
         expect_all(harness, pair, "pairs")

@@ -32,14 +32,14 @@ def _scenario(setup_name: str, *names: str, with_rollbacks: bool = True) -> Inte
 
 
 @pytest.mark.parametrize(("setup", "recovery"), CLAIM_CANCEL_RECOVERY)
-def test_concurrent_claim_and_cancellation_and_recovery_behave_as_the_model_predicts(
+def test_interleaving_model_predicts_races_between_claiming_canceling_and_recovery(
     harness: Harness, setup: str, recovery: str
 ) -> None:
     expect_all(harness, _scenario(setup, "claim", "cancel", recovery), "triples")
 
 
 @pytest.mark.parametrize(("setup", "recovery"), AUTHORIZE_STOP_RECOVERY_RENEW)
-def test_concurrent_authorization_and_cancellation_and_recovery_and_lease_renewal_behave_as_the_model_predicts(
+def test_interleaving_model_matches_the_database_in_a_four_way_race(
     harness: Harness, setup: str, recovery: str
 ) -> None:
     scenario = _scenario(setup, "authorize_delivery", "cancel", recovery, "renew_lease", with_rollbacks=False)

@@ -1,4 +1,7 @@
-"""Without concurrency, every database action behaves as the interleaving model predicts, from every initial state."""
+"""Checks the in-memory model against the real database, one action at a time.
+
+Each action runs without concurrency, from every initial state, and must behave as the model predicts.
+"""
 
 import pytest
 
@@ -11,7 +14,7 @@ pytestmark = pytest.mark.django_db
 
 
 @pytest.mark.parametrize("name", SETUPS)
-def test_each_action_run_alone_behaves_as_the_model_predicts(harness: Harness, name: str) -> None:
+def test_interleaving_model_predicts_the_result_of_each_single_action(harness: Harness, name: str) -> None:
     setup = SETUPS[name]
     for action in generate_actions(setup):
         expect_all(harness, Interleaving(setup, (action,)), "alone")

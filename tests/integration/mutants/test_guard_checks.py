@@ -14,14 +14,14 @@ from tests.support.mutants.sql_mutants import make_mutants
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
-def test_mutation_checks_pass_on_the_unmodified_sql() -> None:
+def test_every_guard_check_passes_on_the_original_sql() -> None:
     checks = {*STATEMENT_GUARDS.values(), *(check for *_, check in FUNCTION_GUARDS)}
     assert [check.__name__ for check in checks if not check()] == []
 
 
 @pytest.mark.mutants
 @pytest.mark.parametrize("name", STATEMENT_GUARDS)
-def test_mutated_sql_statement_is_detected(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_mutating_a_sql_statement_guard_fails_its_check(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     statement = STATEMENTS[name.partition(" ")[0]]
     (mutant,) = (each for each in make_mutants(statement.name, statement.text) if str(each) == name)
     monkeypatch.setitem(STATEMENTS, statement.name, replace(statement, text=mutant.text))
@@ -30,7 +30,9 @@ def test_mutated_sql_statement_is_detected(name: str, monkeypatch: pytest.Monkey
 
 @pytest.mark.mutants
 @pytest.mark.parametrize(("function", "guard", "mutation", "check"), FUNCTION_GUARDS)
-def test_mutated_sql_function_is_detected(function: str, guard: str, mutation: str, check: Callable[[], bool]) -> None:
+def test_checks_detect_each_mutated_guard_in_the_sql_functions(
+    function: str, guard: str, mutation: str, check: Callable[[], bool]
+) -> None:
     with connection.cursor() as cursor:
         cursor.execute("SELECT pg_get_functiondef(%s::regproc)", [function])
         (definition,) = cursor.fetchone()

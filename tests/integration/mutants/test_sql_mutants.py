@@ -1,6 +1,6 @@
 """Mutation tests: if any guard is removed from an SQL statement, an interleaving test must fail.
 
-The mutated statements run as the table owner, so that grants and triggers cannot compensate for the missing guard.
+Grants and triggers could hide a missing guard. To bypass them, the mutated statements run as the table owner.
 """
 
 from collections.abc import Iterator
@@ -23,11 +23,17 @@ pytestmark = pytest.mark.django_db
 MUTANTS = [mutant for name, each in STATEMENTS.items() for mutant in make_mutants(name, each.text)]
 GUARDS = [mutant for mutant in MUTANTS if str(mutant) not in {*EQUIVALENT, *STATEMENT_GUARDS}]
 SAMPLE = {mutant.statement: mutant for mutant in GUARDS if "%(job_id)s" not in mutant.without}.values()
-"""One mutant per statement. These run in the regular suite, as negative controls for the interleaving tests."""
+"""One deliberately broken version (mutant) of each SQL statement, for the regular test suite.
+
+These mutants show that the interleaving tests can detect a bug.
+"""
 
 
 def is_detected(harness: Harness, mutant: Mutant) -> bool:
-    """Return whether the mutated SQL makes any interleaving deviate from the model or violate an audit rule."""
+    """Return whether the interleaving tests detect a mutated SQL statement.
+
+    A mutant is detected if any scenario behaves differently from the Python model or violates an audit rule.
+    """
     texts = {mutant.statement: mutant.text}
     for scenario in find_scenarios(mutant.statement):
         changed = Interleaving(scenario.setup, scenario.actions, texts, Role.OWNER, with_rollbacks=False)
@@ -39,7 +45,10 @@ def is_detected(harness: Harness, mutant: Mutant) -> bool:
 
 
 def find_scenarios(statement: str) -> Iterator[Interleaving]:
-    """Yield the test scenarios that run a given SQL statement: first single actions, then pairs of actions."""
+    """Yield the test scenarios that execute the SQL statement `statement`.
+
+    Scenarios with a single action come first, followed by those with two concurrent actions.
+    """
     for setup in SETUPS.values():
         for action in generate_actions(setup):
             if statement in action.statements:
@@ -48,15 +57,15 @@ def find_scenarios(statement: str) -> Iterator[Interleaving]:
 
 
 @pytest.mark.parametrize("mutant", SAMPLE, ids=str)
-def test_each_sql_mutant_in_a_sample_is_detected(harness: Harness, mutant: Mutant) -> None:
+def test_sampled_sql_mutants_are_all_detected(harness: Harness, mutant: Mutant) -> None:
     assert is_detected(harness, mutant)
 
 
 @pytest.mark.mutants
 @pytest.mark.parametrize("mutant", GUARDS, ids=str)
-def test_every_mutant_is_detected(harness: Harness, mutant: Mutant) -> None:
+def test_every_sql_mutant_is_detected_by_an_interleaving_test(harness: Harness, mutant: Mutant) -> None:
     assert is_detected(harness, mutant), f"no schedule detects {mutant}"
 
 
-def test_every_mutant_listed_as_equivalent_is_still_generated() -> None:
+def test_list_of_equivalent_mutants_has_no_stale_entries() -> None:
     assert {*EQUIVALENT, *STATEMENT_GUARDS} <= {str(mutant) for mutant in MUTANTS}

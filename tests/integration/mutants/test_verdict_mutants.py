@@ -18,7 +18,10 @@ SOURCE = Path(proof_rules.__file__).read_text(encoding="utf-8")
 
 
 def make_mutants() -> Iterator[tuple[str, str]]:
-    """For each operand of an `and` or `or`, yield a label and the module source without that operand."""
+    """Yield (label, source code) for each mutant of the module under test.
+
+    Each mutant disables one operand of an `and` or `or` expression. For example, `a and b` becomes `a and True`.
+    """
     count = sum(len(node.values) for node in ast.walk(ast.parse(SOURCE)) if isinstance(node, ast.BoolOp))
     for number in range(count):
         tree = ast.parse(SOURCE)
@@ -33,7 +36,7 @@ MUTANTS = dict(make_mutants())
 
 @pytest.mark.mutants
 @pytest.mark.parametrize("name", MUTANTS)
-def test_removing_any_condition_from_the_proof_rules_is_detected(name: str, tmp_path: Path) -> None:
+def test_unit_tests_detect_the_removal_of_any_proof_condition(name: str, tmp_path: Path) -> None:
     mutant = tmp_path / "proof_rules.py"
     mutant.write_text(MUTANTS[name], encoding="utf-8")
     options = ["-c", os.devnull, "--noconftest", "-p", "tests.support.mutants.mutated_table", "-qx"]

@@ -1,4 +1,7 @@
-"""The event feed contains each event once, in an order that is safe for cursor-based readers."""
+"""Tests for the event feed.
+
+Each event must appear exactly once. A client that pages through the feed with a cursor must not miss any.
+"""
 
 from __future__ import annotations
 
@@ -60,7 +63,7 @@ def test_each_terminal_transition_emits_one_event(history: Any) -> None:
     assert not has_ended or kinds[-1] == f"export.{job.status}"
 
 
-def test_only_holds_that_need_attention_emit_events(destination: Destination) -> None:
+def test_hold_emits_an_event_only_if_the_hold_needs_attention(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     for reason in ("no route to host", "no route to host, still"):
         run_as("worker", hold_destination, destination.id, HoldCause.UNREACHABLE, reason, "worker:1")
@@ -91,7 +94,7 @@ def test_rolled_back_transition_emits_no_event(destination: Destination) -> None
     assert kinds_of(job) == []
 
 
-def test_event_feed_reader_receives_events_that_commit_out_of_order(destination: Destination) -> None:
+def test_event_feed_does_not_skip_events_that_commit_out_of_order(destination: Destination) -> None:
     api_client = ApiTestClientFactory.create(tenants=[destination.tenant])
     early = ExportFactory.create(destination=destination)
     late = ExportFactory.create(destination=destination)
@@ -115,7 +118,7 @@ def test_event_feed_reader_receives_events_that_commit_out_of_order(destination:
     assert read(api_client, after=second["id"]) == []
 
 
-def test_only_one_process_at_a_time_assigns_event_numbers(destination: Destination) -> None:
+def test_event_numbers_are_assigned_by_one_process_at_a_time(destination: Destination) -> None:
     cancel(ExportFactory.create(destination=destination))
     with transaction.atomic("worker"):
         assert run_as("worker", number_events) == 1

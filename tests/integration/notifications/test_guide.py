@@ -1,4 +1,4 @@
-"""The webhook and event feed examples in the integration guide work unchanged."""
+"""Tests that the integration guide's examples for webhooks and the event feed work without changes."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ def test_curl_example_sends_valid_webhook() -> None:
         assert [event["type"] for event in receiver.events] == ["export.Completed"]
 
 
-def test_curl_example_reads_feed(live_server_url: str, tenant: Tenant, destination: Destination) -> None:
+def test_curl_example_reads_the_event_feed(live_server_url: str, tenant: Tenant, destination: Destination) -> None:
     job = cancel(ExportFactory.create(destination=destination)).job_id
     run_as("worker", number_events)
     assert str(job) in run(

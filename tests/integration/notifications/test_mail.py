@@ -74,7 +74,7 @@ def test_email_explains_the_event_and_links_to_the_export(
     assert CONSOLE + reverse("admin:exports_exportjob_change", args=[job.id]) in text
 
 
-def test_events_that_occur_close_together_are_grouped_into_one_email(
+def test_events_are_grouped_into_one_email_if_they_occur_together(
     server: MailServer, tenant: Tenant, destination: Destination
 ) -> None:
     subscription = SubscriptionFactory.create(tenant=tenant, by_email=True)
@@ -98,7 +98,10 @@ def test_events_that_occur_close_together_are_grouped_into_one_email(
 
 
 class EndlessGreetingHandler(socketserver.StreamRequestHandler):
-    """A fake SMTP server that sends an endless greeting, fast enough to avoid the client's read timeout."""
+    """A fake SMTP server whose greeting never ends.
+
+    It keeps sending lines, so the client's read timeout never expires.
+    """
 
     def handle(self) -> None:
         with suppress(OSError):
@@ -135,7 +138,9 @@ def test_email_is_retried_after_server_failure(
         assert len(good.mails) == 1, "email is retried indefinitely"
 
 
-def test_user_without_access_receives_no_email(server: MailServer, tenant: Tenant, destination: Destination) -> None:
+def test_users_receive_no_email_after_losing_access(
+    server: MailServer, tenant: Tenant, destination: Destination
+) -> None:
     left, moved, gone, stays = (
         UserFactory.create(tenants=[tenant], role="Export viewers", email=f"{name}@example.org")
         for name in ("left", "moved", "gone", "stays")
@@ -173,7 +178,7 @@ def test_unsubscribe_link_requires_post(
     assert web_client.post(f"{path[:-3]}00/").status_code == 404
 
 
-def test_reactivated_subscription_skips_events_that_occurred_while_it_was_inactive(
+def test_subscription_skips_missed_events_when_it_is_reactivated(
     server: MailServer, tenant: Tenant, destination: Destination
 ) -> None:
     subscription = SubscriptionFactory.create(tenant=tenant, by_email=True, is_active=False)
@@ -186,9 +191,7 @@ def test_reactivated_subscription_skips_events_that_occurred_while_it_was_inacti
     assert "1 export to" in server.mails[0].get_content()
 
 
-def test_default_email_subscription_covers_failed_imports_and_imports_that_need_confirmation(
-    server: MailServer, tenant: Tenant
-) -> None:
+def test_default_subscription_covers_failed_and_unconfirmed_imports(server: MailServer, tenant: Tenant) -> None:
     viewer = sign_in_as("Export viewers", tenant, email="vera@example.org")
     kinds = viewer.get("/admin/exports/subscription/add/").context["form"]["kinds"].value()
     assert submit_form(viewer, "/admin/exports/subscription/add/", kinds=kinds).status_code == 302

@@ -88,7 +88,7 @@ def test_administrator_creates_webhook_and_redelivers_event(
     assert [event["id"] for event in receiver.events] == [receiver.events[0]["id"]] * 2
 
 
-def test_event_that_has_not_been_sent_yet_cannot_be_redelivered(administrator: RoleClient, tenant: Tenant) -> None:
+def test_cannot_redeliver_an_unsent_event(administrator: RoleClient, tenant: Tenant) -> None:
     webhook = SubscriptionFactory.create(tenant=tenant, url="https://example.org/")
     for number in (1, 2):
         FeedEventFactory.create(tenant=tenant, kind=FeedKind.FAILED, number=number)
@@ -139,7 +139,7 @@ def test_inaccessible_subscriptions_return_404(viewer: RoleClient, administrator
     assert administrator.get(f"{PAGES}{webhook.pk}/again/2/").status_code == 404, "another tenant's event"
 
 
-def test_webhook_url_with_a_password_and_an_umlaut_works_without_exposing_the_password(
+def test_webhook_accepts_a_non_ascii_url_without_exposing_its_password(
     administrator: RoleClient, destination: Destination
 ) -> None:
     class Handler(BaseHTTPRequestHandler):

@@ -74,7 +74,7 @@ def test_webhook_events_are_delivered_in_order_with_valid_signatures(
     assert [each["problem"] for each in refresh(webhook).recent_attempts] == [None] * 3
 
 
-def test_subscription_filters_by_kind_and_destination(
+def test_subscription_receives_only_events_of_its_kinds_and_destinations(
     receiver: WebhookReceiver, tenant: Tenant, destination: Destination
 ) -> None:
     subscription = SubscriptionFactory.create(
@@ -131,7 +131,10 @@ class SilentHandler(RedirectHandler):
 
 
 class EndlessHeaderHandler(RedirectHandler):
-    """A webhook request handler that sends an endless header, fast enough to avoid the client's read timeout."""
+    """A webhook receiver whose response header never ends.
+
+    It keeps sending bytes, so the client's read timeout never expires.
+    """
 
     def do_POST(self) -> None:
         with_status = b"HTTP/1.1 200 OK\r\nX-Endless: "
@@ -151,7 +154,7 @@ class EndlessHeaderHandler(RedirectHandler):
         (EndlessHeaderHandler, "timed out"),
     ],
 )
-def test_webhook_is_retried_after_a_redirect_an_error_or_a_timeout(  # noqa: PLR0917 - parameters and fixtures
+def test_webhook_is_retried_after_any_unsuccessful_request(  # noqa: PLR0917 - parameters and fixtures
     handler: Any,
     message: str,
     tenant: Tenant,
@@ -221,9 +224,7 @@ class SelectiveHandler(BaseHTTPRequestHandler):
         self.end_headers()
 
 
-def test_event_refused_by_a_webhook_receiver_does_not_block_later_events(
-    tenant: Tenant, destination: Destination
-) -> None:
+def test_refused_event_does_not_block_later_events(tenant: Tenant, destination: Destination) -> None:
     first, poison, last = (ExportFactory.create(destination=destination) for _ in range(3))
     SelectiveHandler.refused = {str(poison.id)}
     with WebhookReceiver(SelectiveHandler) as receiver:
@@ -260,7 +261,7 @@ def test_event_refused_by_a_webhook_receiver_does_not_block_later_events(
         assert receiver.events[-1] == (str(poison.id), False)
 
 
-def test_full_retry_queue_delays_later_events_but_loses_none(
+def test_webhook_events_are_not_lost_when_the_retry_queue_is_full(
     webhook: Subscription, receiver: WebhookReceiver, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("exports.notifications.retries.MAX_REFUSED_EVENTS", 2)
@@ -348,7 +349,7 @@ def test_failing_webhook_backs_off_and_is_disabled_after_two_days(tenant: Tenant
     assert send_all() == 0
 
 
-def test_webhook_to_a_private_address_is_blocked(
+def test_webhook_is_blocked_if_its_address_is_private(
     webhook: Subscription, receiver: WebhookReceiver, destination: Destination, settings: Any
 ) -> None:
     settings.EXPORTS = type(settings.EXPORTS)(credential_keys=settings.EXPORTS.credential_keys)
@@ -378,7 +379,7 @@ def test_webhook_redelivery_resends_only_the_requested_event(
 SENDER = "from exports.notifications.sending import run; run()"
 
 
-def test_webhook_event_is_resent_if_the_sender_dies_before_recording_the_delivery(
+def test_webhook_is_resent_if_the_sender_crashes_before_recording_success(
     webhook: Subscription, receiver: WebhookReceiver, destination: Destination, stack: Stack, tmp_path: Path
 ) -> None:
     cancel(ExportFactory.create(destination=destination))
@@ -403,7 +404,7 @@ def test_webhook_event_is_resent_if_the_sender_dies_before_recording_the_deliver
     assert [event["id"] for event in receiver.events] == [receiver.events[0]["id"]] * 2
 
 
-def test_only_the_lease_holder_records_a_webhook_attempt(
+def test_webhook_sender_records_nothing_after_losing_its_lease(
     webhook: Subscription, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     cancel(ExportFactory.create(destination=destination))

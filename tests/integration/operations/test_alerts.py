@@ -1,4 +1,7 @@
-"""Tests that evaluate deploy/alerts.yml against real metrics. Each fault must fire only the alerts meant for it."""
+"""Tests for the alert rules in deploy/alerts.yml, using real metrics.
+
+Each fault must trigger only the expected alerts.
+"""
 
 import json
 import shutil
@@ -48,7 +51,10 @@ def scrape(web_client: RoleClient) -> Scrape:
 
 
 def find_promtool() -> str:
-    """Return the path of promtool. If it is missing, skip the test, or fail with REQUIRE_SERVERS=1."""
+    """Return the path of promtool, or skip the test if promtool is missing.
+
+    If `REQUIRE_SERVERS=1` is set, the test fails instead of being skipped.
+    """
     program = shutil.which("promtool")
     if program is None:
         skip_or_fail("promtool is not installed here")
@@ -56,9 +62,10 @@ def find_promtool() -> str:
 
 
 def check_firing(directory: Path, scrapes: Iterable[tuple[str, int]], expected: set[str]) -> None:
-    """Replay Prometheus scrapes, and assert that exactly the `expected` alerts are firing at the end.
+    """Assert that exactly the `expected` Prometheus alerts fire after a series of scrapes.
 
-    Each item of `scrapes` is a pair: the output of the metrics endpoint, and how many minutes that output lasts.
+    Each item of `scrapes` is a pair `(text, minutes)`. It means that the metrics endpoint returns `text` for
+    that many minutes.
     """
     phases = [(_samples(text), minutes * SCRAPES_PER_MINUTE) for text, minutes in scrapes]
     interval = f"{60 // SCRAPES_PER_MINUTE}s"
@@ -91,7 +98,7 @@ def _samples(text: str) -> dict[str, float]:
 
 
 def _constant(value: float | None, times: int) -> str:
-    """Return promtool's notation for a repeated sample, or for missing samples if `value` is None."""
+    """Return a series of `times` identical samples in promtool's notation. None stands for missing samples."""
     return f"_x{times}" if value is None else f"{value}+0x{times - 1}"
 
 
@@ -118,7 +125,7 @@ def test_failed_scrapes_fire_an_alert(scrape: Scrape, tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("row", ALL_COMPONENTS)
-def test_stale_heartbeat_fires_component_down_alert(row: str, scrape: Scrape, tmp_path: Path) -> None:
+def test_alert_fires_if_a_heartbeat_is_stale(row: str, scrape: Scrape, tmp_path: Path) -> None:
     set_heartbeats(row, seconds_ago=200)
     check_firing(tmp_path, [(scrape(), 5)], {"ExportsComponentDown"})
 
@@ -138,7 +145,7 @@ def test_alert_fires_when_partner_polling_stops(scrape: Scrape, tmp_path: Path) 
     check_firing(tmp_path, [(scrape(), 10)], set())
 
 
-def test_flapping_partner_fires_unreachable_alert_after_30_minutes(scrape: Scrape, tmp_path: Path) -> None:
+def test_alert_fires_if_a_partner_is_intermittently_unreachable(scrape: Scrape, tmp_path: Path) -> None:
     without = scrape()
     held = scrape() + '# TYPE exports_holds gauge\nexports_holds{cause="Unreachable"} 1\n'
     check_firing(
@@ -164,7 +171,7 @@ def test_flapping_partner_fires_unreachable_alert_after_30_minutes(scrape: Scrap
         (metrics.renewals_failed.labels(RenewalFailure.LOST), 1, {"ExportsLeaseRenewalsFailing"}),
     ],
 )
-def test_counter_increase_fires_the_expected_alerts(
+def test_alerts_fire_when_their_counters_increase(
     counter: Counter, increase: int, alerts: set[str], scrape: Scrape, tmp_path: Path
 ) -> None:
     before = scrape()

@@ -1,4 +1,7 @@
-"""Contact data never leaks from the contacts table into other tables, logs, metrics or the export page."""
+"""Tests for leaks of contact data.
+
+Values from the contacts table must never appear in other tables, logs, metrics or the export page.
+"""
 
 from typing import Any
 
@@ -47,7 +50,7 @@ def dump_other_tables() -> str:
 
 
 def collect_traces(job: ExportJob, caplog: pytest.LogCaptureFixture) -> dict[str, str]:
-    """Return the text of each output into which contact data could leak."""
+    """Return the text of every place where contact data might leak: tables, logs, metrics and the export's page."""
     viewer = sign_in_as("Export operators", job.tenant)
     return {
         "rows": dump_other_tables(),
@@ -87,7 +90,7 @@ def test_encoding_error_leaks_no_contact_data(
     assert find_leaks(collect_traces(job, caplog)) == []
 
 
-def test_safety_hold_and_cancellation_leak_no_contact_data(
+def test_canceling_a_held_export_leaks_no_contact_data(
     partner: PartnerAccount, local_worker: LocalWorker, caplog: pytest.LogCaptureFixture
 ) -> None:
     recipient = create_marked_recipient(partner, max_contacts=1)

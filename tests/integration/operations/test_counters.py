@@ -1,4 +1,4 @@
-"""Prometheus counters count each occurrence, such as a rejected export or a lost lease, exactly once."""
+"""Tests that Prometheus counters increase exactly once per event, such as a rejected export or a lost lease."""
 
 import pytest
 
@@ -62,7 +62,7 @@ def test_metrics_count_rejected_exports_by_reason(
     assert counters.increase("claims_total", result="Claimed") == 0
 
 
-def test_metrics_count_connection_errors_by_kind(
+def test_connection_errors_are_counted_by_kind(
     recipient: Recipient, local_worker: LocalWorker, counters: CounterSnapshot
 ) -> None:
     terms = recipient.contract.terms | {"port": 1}
@@ -87,7 +87,7 @@ def test_metrics_count_takeovers_and_lost_leases(recipient: Recipient, counters:
 
 
 @pytest.mark.usefixtures("empty_broker")
-def test_metrics_count_sweeps_and_dispatches(recipient: Recipient, counters: CounterSnapshot) -> None:
+def test_sweeps_and_dispatches_are_counted_in_metrics(recipient: Recipient, counters: CounterSnapshot) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     run_as("dispatcher", dispatcher.run_once, 10)
     ExportJob.objects.filter(id=job.id).update(woken_at="2020-01-01T00:00:00Z", sweep_count=2)

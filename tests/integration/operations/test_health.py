@@ -1,4 +1,4 @@
-"""The readiness check depends on every component. The liveness check has no dependencies."""
+"""Tests that the readiness check depends on every component, and that the liveness check depends on none."""
 
 import socket
 from typing import Any

@@ -1,4 +1,4 @@
-"""Logs contain neither credentials nor contact values, in either format."""
+"""Neither JSON logs nor plain-text logs contain credentials or contact values."""
 
 import json
 import logging

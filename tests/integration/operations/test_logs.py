@@ -1,4 +1,7 @@
-"""The logs of a real worker and dispatcher are structured, correlated by ID, and free of sensitive data."""
+"""Tests for the logs of a real worker and a real dispatcher.
+
+The log lines must be structured, carry IDs that link related lines, and contain no sensitive data.
+"""
 
 import json
 import os

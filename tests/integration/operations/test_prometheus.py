@@ -31,7 +31,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"
 
 
 def read_gauges(web_client: RoleClient) -> dict[tuple[str, str], float]:
-    """Return the value of every gauge by its name and first label value."""
+    """Return the value of every gauge, keyed by the gauge's name and the value of its first label."""
     response: Any = web_client.get("/metrics", headers={"Authorization": "Bearer scraper"})
     assert response.status_code == 200
     families = text_string_to_metric_families(response.content.decode())
@@ -46,7 +46,7 @@ def test_metrics_require_token(web_client: RoleClient, settings: Any, token: str
         assert web_client.get("/metrics", headers={"Authorization": authorization}).status_code == status
 
 
-def test_gauges_reflect_exports_holds_outbox_and_heartbeats(web_client: RoleClient) -> None:
+def test_prometheus_gauges_report_the_current_system_state(web_client: RoleClient) -> None:
     started_at = timezone.now()
     for status in (Status.QUEUED, Status.QUEUED, Status.RUNNING, Status.OUTCOME_UNKNOWN, Status.COMPLETED):
         job = ExportFactory.create(status=status)
@@ -67,7 +67,7 @@ def test_gauges_reflect_exports_holds_outbox_and_heartbeats(web_client: RoleClie
     assert gauges["database_up", ""] == gauges["broker_up", ""] == 1
 
 
-def test_only_availability_gauges_are_reported_during_database_outage(web_client: RoleClient) -> None:
+def test_only_availability_metrics_are_reported_during_a_database_outage(web_client: RoleClient) -> None:
     with database_unavailable():
         assert read_gauges(web_client) == {("database_up", ""): 0, ("broker_up", ""): 1}
 
@@ -93,7 +93,7 @@ def scrape(port: int) -> str:
 
 @pytest.mark.processes
 @pytest.mark.usefixtures("empty_broker")
-def test_worker_serves_metrics_even_if_the_metrics_port_of_the_dispatcher_is_in_use(
+def test_worker_serves_metrics_even_if_the_dispatcher_port_is_in_use(
     stack: Stack, spool: Path, recipient: Recipient
 ) -> None:
     port = find_free_port()

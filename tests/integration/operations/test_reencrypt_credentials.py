@@ -46,7 +46,7 @@ def test_all_credentials_are_reencrypted_with_the_newest_key(settings: Any) -> N
 
 
 @pytest.mark.django_db
-def test_reencryption_does_not_overwrite_a_concurrent_change_to_a_database_sync_password(
+def test_reencryption_does_not_overwrite_a_concurrently_changed_password(
     settings: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(NEW, OLD))

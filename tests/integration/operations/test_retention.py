@@ -19,7 +19,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=[*ALIASES, "reten
 
 
 def backdate(job: ExportJob, days: int) -> None:
-    """Backdate the export's claim events by `days`, and add a placeholder list of exported contacts."""
+    """Backdate the export's attempts by `days` days, and store a dummy list of exported contacts."""
     if job.attempt_id:
         ExportedContactsFactory.create(job=job)
     with connections["default"].cursor() as cursor:
@@ -31,19 +31,19 @@ def backdate(job: ExportJob, days: int) -> None:
 
 
 def get_retained(job: ExportJob) -> tuple[bool, set[bool]]:
-    """Return which of an export's records the retention job has kept.
+    """Return what is left of an export's records after the retention job has run.
 
     Returns:
-        A pair `(has_list, has_detail)`. `has_list` is whether the list of exported contacts still exists.
-        `has_detail` is a set of booleans: `{True}` if every evidence record still has its detail text, `{False}` if
-        no record does, and both values if only some do. The set is empty if there are no evidence records.
+        A pair `(has_list, has_detail)`. `has_list` is True if the list of exported contacts still exists.
+        `has_detail` is a set of booleans. Each evidence record contributes True if it still has its detail
+        text, and False otherwise.
     """
     events = ExportAttemptEvent.objects.filter(job_id=job.id, kind=EventKind.DELIVERY_EVIDENCE)
     has_list = ExportedContacts.objects.filter(attempt_id=get_attempt_id(job)).exists()
     return has_list, {detail is not None for detail in events.values_list("detail", flat=True)}
 
 
-def test_records_are_kept_for_the_contracts_retention_period() -> None:
+def test_records_are_kept_for_the_retention_period_in_the_contract() -> None:
     short = DestinationFactory.create(approved=True, terms={"keep_days": 30})
     long = DestinationFactory.create(approved=True)
     expired, successor, recent, long_lived = (
@@ -64,7 +64,7 @@ def test_records_are_kept_for_the_contracts_retention_period() -> None:
     assert set(map(describe_evidence, records)) == {"Deleted after the retention period."}
 
 
-def test_audit_passes_after_evidence_is_deleted() -> None:
+def test_audit_passes_after_expired_delivery_evidence_is_deleted() -> None:
     destination = DestinationFactory.create(approved=True, terms={"keep_days": 30})
     jobs = [history(destination) for history in valid_histories.HISTORIES]
     for job in jobs:

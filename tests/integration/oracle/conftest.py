@@ -13,7 +13,10 @@ from tests.support.worker import LocalWorker
 
 @pytest.fixture
 def servers(stack: Stack, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch) -> Iterator[Servers]:
-    """Provide a worker and two SFTP accounts. Only errors are logged, so that a failure is easy to find."""
+    """Provide a worker and two SFTP accounts.
+
+    Log messages below the ERROR level are suppressed, so that failures are easy to find in the output.
+    """
     monkeypatch.setattr("exports.privacy.processing.COMMIT_MARGIN", timedelta(0))  # steps never overlap
     logging.disable(logging.WARNING)
     yield Servers(local_worker, tuple(stack.partner.add_account(f"oracle-{number}") for number in range(2)))

@@ -1,7 +1,9 @@
 """Random sequences of operations never violate invariants I8 and I11-I14.
 
-Two environment variables configure the long-running test. EXPORT_TEST_ORACLE_STEPS sets the number of operations.
-EXPORT_TEST_SEED sets the first seed and lets Hypothesis shrink a failing sequence.
+Two environment variables configure the long-running test:
+
+- EXPORT_TEST_ORACLE_STEPS sets the number of operations.
+- EXPORT_TEST_SEED sets the first random seed. If it is set, Hypothesis also shrinks a failing sequence.
 """
 
 import os
@@ -15,13 +17,13 @@ from tests.support.oracle.state_machine import run_oracle
 pytestmark = pytest.mark.django_db(transaction=True, databases="__all__")
 
 
-def test_short_random_sequence_of_operations_violates_no_invariant(servers: Servers) -> None:
+def test_invariants_hold_in_a_short_random_run(servers: Servers) -> None:
     counts = run_oracle(servers, steps=200, first_seed=1)
     assert counts["rows"]
 
 
 @pytest.mark.soak
-def test_long_random_sequence_of_operations_violates_no_invariant(servers: Servers) -> None:
+def test_invariants_hold_in_a_long_random_run(servers: Servers) -> None:
     given_seed = os.environ.get("EXPORT_TEST_SEED")
     seed = int(given_seed or secrets.randbits(32))
     steps = int(os.environ.get("EXPORT_TEST_ORACLE_STEPS", "20000"))

@@ -62,7 +62,7 @@ FAULTS: dict[str, tuple[AbstractContextManager[Any], str]] = {
 
 
 @pytest.mark.parametrize(("fault", "violation"), FAULTS.values(), ids=FAULTS)
-def test_model_based_test_detects_a_reintroduced_bug(
+def test_model_based_tests_detect_a_reintroduced_bug(
     servers: Servers, fault: AbstractContextManager[Any], violation: str
 ) -> None:
     with fault, pytest.raises(AssertionError, match=f"^{violation}") as raised:

@@ -35,9 +35,13 @@ pytestmark = pytest.mark.django_db(
 
 PEOPLE = 100
 FAULT_RATE = 0.08
-"""The probability of each simulated fault.
+"""The probability that an export has a given simulated fault.
 
-The faults are a file name conflict, a lost file with a replacement, and a lost file without a replacement.
+There are three faults, all equally likely:
+
+1. The file's name is already taken.
+2. The file is lost, and the export is replaced.
+3. The file is lost, and the export is not replaced.
 """
 COUNTRIES = ("DE", "FR", "IE", "SE")
 
@@ -97,7 +101,7 @@ def read_ids(content: str) -> set[str]:
 
 
 @pytest.mark.parametrize("count", [30, pytest.param(200, marks=pytest.mark.soak)])
-def test_disclosures_agree_with_the_partners_files(
+def test_disclosure_records_match_the_contacts_in_the_delivered_files(
     recipient: Recipient, local_worker: LocalWorker, partner: PartnerAccount, count: int
 ) -> None:
     rng = random.Random(15)  # noqa: S311 - reproducible test data
@@ -115,7 +119,7 @@ def test_disclosures_agree_with_the_partners_files(
         assert received == {job_id for job_id, ids in files.items() if contact.external_id in ids}
 
 
-def test_disclosure_record_is_retained_while_partner_still_has_the_contact(
+def test_disclosure_record_is_kept_while_the_partner_still_has_contact_data(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(
@@ -134,7 +138,7 @@ def test_disclosure_record_is_retained_while_partner_still_has_the_contact(
     assert not FormerIdentifiers.objects.exists()
 
 
-def test_disclosure_record_of_an_older_export_is_retained_if_its_file_arrives_after_a_newer_file(
+def test_disclosure_record_is_kept_if_files_arrive_out_of_order(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"keep_days": 30, "max_running": 2})
@@ -152,7 +156,7 @@ def test_disclosure_record_of_an_older_export_is_retained_if_its_file_arrives_af
     assert [each.export.id for each in find_disclosures(recipient.tenant.id, [number])] == [slow.id]
 
 
-def test_disclosure_record_is_retained_if_later_files_were_sent_to_a_different_sftp_port(
+def test_disclosure_record_is_kept_after_the_sftp_port_changes(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"keep_days": 30})

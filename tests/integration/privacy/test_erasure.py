@@ -149,7 +149,7 @@ def test_database_dump_contains_no_personal_data_after_erasure(
     assert PrivacyRequest.objects.get().status == "Completed"
 
 
-def test_erasure_completes_after_a_privacy_officer_dismisses_the_pending_removal_at_the_partner(
+def test_erasure_completes_after_a_privacy_officer_dismisses_the_pending_partner_removal(
     stack: Stack, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms=DELTAS)
@@ -203,14 +203,14 @@ def test_erasure_waits_for_a_running_build(stack: Stack, partner: PartnerAccount
 
 
 @pytest.mark.parametrize("alias", ["api", "worker"])
-def test_sql_erase_function_raises_an_error_unless_given_an_erasure_request(recipient: Recipient, alias: str) -> None:
+def test_database_function_refuses_to_erase_without_an_erasure_request(recipient: Recipient, alias: str) -> None:
     objection = suppress(recipient.tenant, external_id=ID)
     process_requests()
     with pytest.raises(DatabaseError, match=r"may not erase|no rows"), connections[alias].cursor() as cursor:
         cursor.execute("SELECT exports_erase(%s)", [objection.id])
 
 
-def test_erasure_leaves_no_personal_data_even_if_a_delta_is_being_built_concurrently(
+def test_erasure_leaves_no_personal_data_despite_a_concurrent_delta_build(
     stack: Stack, partner: PartnerAccount, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms=DELTAS)

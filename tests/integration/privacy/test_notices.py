@@ -1,6 +1,7 @@
-"""Privacy notices contain only identifiers that the partner received (invariant I11).
+"""Tests for the notices that inform a partner of a person's objection or erasure.
 
-A notice that cannot be sent becomes a task for an operator.
+A notice contains only identifiers that the partner has already received (invariant I11). If a notice cannot
+be sent, an operator gets a task instead.
 """
 
 import base64
@@ -89,7 +90,7 @@ def test_postal_privacy_notice_requires_a_name_and_street(partner: PartnerAccoun
     assert "Contact the partner" in vague.notices.get().problem
 
 
-def test_partner_gets_a_privacy_notice_for_an_export_that_is_still_being_delivered(
+def test_partner_gets_a_privacy_notice_if_delivery_is_in_progress(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"notices_to": "/privacy"})
@@ -100,7 +101,7 @@ def test_partner_gets_a_privacy_notice_for_an_export_that_is_still_being_deliver
         assert len(collect_notices(recipient)) == 1
 
 
-def test_privacy_requests_are_processed_again_after_an_export_is_corrected_to_completed(
+def test_correcting_an_export_to_delivered_reprocesses_privacy_requests(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"columns": ["email"], "notices_to": "/privacy"})
@@ -116,7 +117,7 @@ def test_privacy_requests_are_processed_again_after_an_export_is_corrected_to_co
 
 
 @pytest.mark.parametrize("pgp_keys", ["", PUBLIC_KEY], ids=["plain", "encrypted"])
-def test_email_notice_is_encrypted_if_contract_encrypts_files(
+def test_emailed_notice_is_encrypted_if_the_contract_has_a_pgp_key(
     partner: PartnerAccount, local_worker: LocalWorker, settings: Any, pgp_keys: str
 ) -> None:
     recipient = RecipientFactory.create(
@@ -137,7 +138,9 @@ def test_email_notice_is_encrypted_if_contract_encrypts_files(
         assert read_encrypted(attachment.get_content())["identifiers"] == [{"email": ADDRESS}]
 
 
-def test_webhook_notice_is_signed_and_encrypted(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+def test_webhook_receives_a_signed_and_encrypted_privacy_notice(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
     with WebhookReceiver() as receiver:
         recipient = RecipientFactory.create(
             account=partner, terms={"columns": ["email"], "notices_to": receiver.url, "pgp_keys": PUBLIC_KEY}
@@ -153,7 +156,7 @@ def test_webhook_notice_is_signed_and_encrypted(partner: PartnerAccount, local_w
     assert read_encrypted(base64.b64decode(event["data"]["pgp_message"]))["identifiers"] == [{"email": ADDRESS}]
 
 
-def test_privacy_notice_becomes_an_operator_task_if_the_pgp_key_has_expired(
+def test_notice_requires_manual_delivery_if_the_pgp_key_has_expired(
     partner: PartnerAccount, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"notices_to": "/privacy", "pgp_keys": PUBLIC_KEY})
@@ -172,9 +175,7 @@ class Unavailable(BaseHTTPRequestHandler):
         self.send_error(503)
 
 
-def test_worker_attempts_only_one_privacy_notice_per_run_if_the_partner_webhook_is_failing(
-    partner: PartnerAccount, local_worker: LocalWorker
-) -> None:
+def test_sender_tries_a_failing_webhook_only_once_per_run(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     with WebhookReceiver(Unavailable) as receiver:
         recipient = RecipientFactory.create(account=partner, terms={"notices_to": receiver.url})
         deliver(recipient, local_worker)
@@ -190,7 +191,7 @@ def test_worker_attempts_only_one_privacy_notice_per_run_if_the_partner_webhook_
 SIGNED_TERMS = {"columns": ["email"], "notices_to": "/privacy", "pgp_keys": PUBLIC_KEY, "signed": True}
 
 
-def test_privacy_notice_is_not_sent_unsigned_if_the_signing_key_is_missing(
+def test_privacy_notice_is_withheld_if_the_signing_key_is_missing(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner)
@@ -207,7 +208,7 @@ def test_privacy_notice_is_not_sent_unsigned_if_the_signing_key_is_missing(
 
 @pytest.mark.processes
 @pytest.mark.usefixtures("empty_broker")
-def test_maintenance_process_signs_the_privacy_notices_that_it_sends(
+def test_privacy_notices_are_signed_by_the_maintenance_process(
     partner: PartnerAccount, local_worker: LocalWorker, stack: Stack, spool: Path
 ) -> None:
     sender = Tsk.generate("exports@acme.example")
@@ -229,7 +230,7 @@ def test_maintenance_process_signs_the_privacy_notices_that_it_sends(
 
 
 @pytest.mark.parametrize("is_dismissed", [False, True])
-def test_correcting_a_failed_export_to_completed_sends_a_new_privacy_notice_after_the_first_is_closed(
+def test_privacy_notice_is_sent_again_after_an_outcome_is_corrected(
     partner: PartnerAccount, local_worker: LocalWorker, *, is_dismissed: bool
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"columns": ["email"], "notices_to": "/privacy"})
@@ -250,7 +251,7 @@ def test_correcting_a_failed_export_to_completed_sends_a_new_privacy_notice_afte
 
 
 @pytest.mark.parametrize("cause", ["lifted", "address passed on"])
-def test_next_delta_resends_a_still_selected_contact_that_the_partner_deleted_after_a_privacy_notice(
+def test_contact_is_resent_if_still_exportable_after_a_privacy_notice(
     partner: PartnerAccount, local_worker: LocalWorker, cause: str
 ) -> None:
     terms = {"only_changes": True, "key_column": "email", "columns": ["email"], "notices_to": "/privacy"}

@@ -37,9 +37,9 @@ ADDRESS = "person3@example.org"
 
 
 def get_left_out(recipient: Recipient, local_worker: LocalWorker) -> set[str]:
-    """Deliver a file, and return the IDs of the contacts that it omits.
+    """Deliver a file, and return the IDs of the tenant's contacts that are missing from that file.
 
-    Also assert that exactly these contacts are reported as suppressed.
+    Also assert that the missing contacts are exactly those suppressed by a privacy request.
     """
     sent = {
         row["external_id"]
@@ -51,9 +51,7 @@ def get_left_out(recipient: Recipient, local_worker: LocalWorker) -> set[str]:
     return left_out
 
 
-def test_suppression_covers_both_the_original_and_the_current_email_address_of_a_contact(
-    recipient: Recipient, local_worker: LocalWorker
-) -> None:
+def test_suppression_covers_both_old_and_new_email_addresses(recipient: Recipient, local_worker: LocalWorker) -> None:
     request = suppress(recipient.tenant, external_id=ID)
     moved = {"email": "moved@example.org"}
     save_contacts(recipient.tenant.id, {ID: moved, "old": {"email": ADDRESS.upper()}, "new": moved, "none": {}})
@@ -64,7 +62,7 @@ def test_suppression_covers_both_the_original_and_the_current_email_address_of_a
     assert get_left_out(recipient, local_worker) == set()
 
 
-def test_suppression_still_applies_to_newly_added_contacts_after_secrets_are_rotated(
+def test_suppressions_still_match_new_contacts_after_secret_rotation(
     recipient: Recipient, local_worker: LocalWorker, settings: Any
 ) -> None:
     suppress(recipient.tenant, email="info@müller.de")
@@ -90,7 +88,7 @@ def test_placeholder_email_address_matches_no_contact(
     assert get_left_out(recipient, local_worker) == {"P0"}
 
 
-def test_erasing_a_contact_with_a_placeholder_address_affects_no_other_contact(
+def test_erasure_spares_other_contacts_that_share_a_placeholder_email_address(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     erased, other = (ContactFactory.create(tenant=recipient.tenant, email="n/a") for _ in range(2))
@@ -120,7 +118,7 @@ def lose_address_before_it_is_suppressed(tenant: Tenant) -> None:
         lose_address_before_it_is_suppressed,
     ],
 )
-def test_delivery_authorization_is_refused_if_a_contact_is_suppressed_during_the_build(
+def test_suppressing_a_contact_during_the_build_blocks_delivery_authorization(
     recipient: Recipient, local_worker: LocalWorker, change: Callable[[Tenant], object]
 ) -> None:
     suppress(recipient.tenant, email="suppressed@example.org")
@@ -138,7 +136,7 @@ def test_delivery_authorization_is_refused_if_a_contact_is_suppressed_during_the
     assert ADDRESS not in recipient.file_path(job).read_text()
 
 
-def test_suppression_covers_an_invalid_email_value_that_contains_the_suppressed_address(
+def test_suppression_matches_an_email_address_inside_a_malformed_value(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"max_invalid_percent": 100})

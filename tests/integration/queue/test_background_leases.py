@@ -1,4 +1,7 @@
-"""Tests for the helper that leases rows to background jobs, using notification subscriptions as the rows."""
+"""Tests for the helpers that background jobs use to lease a database row.
+
+The tests use notification subscriptions as sample rows.
+"""
 
 from datetime import timedelta
 
@@ -23,7 +26,7 @@ def lease() -> Subscription | None:
     return lease_next(Subscription.objects.all(), timedelta(hours=1))
 
 
-def test_row_leased_by_a_background_job_is_unavailable_until_its_lease_expires(subscription: Subscription) -> None:
+def test_leased_row_cannot_be_leased_again_until_the_lease_expires(subscription: Subscription) -> None:
     leased = lease()
     assert leased is not None
     assert leased.lease_expires_at == Subscription.objects.get().lease_expires_at
@@ -33,7 +36,7 @@ def test_row_leased_by_a_background_job_is_unavailable_until_its_lease_expires(s
     assert lease() == subscription
 
 
-def test_background_job_skips_a_locked_row_when_it_acquires_a_lease(subscription: Subscription) -> None:
+def test_background_job_does_not_lease_a_locked_row(subscription: Subscription) -> None:
     with transaction.atomic():
         assert lock_next(Subscription.objects.all()) == subscription
         assert BackgroundCall(lease).result() is None

@@ -43,7 +43,7 @@ def wait_until_stopped(process: Process) -> None:
     wait_until(lambda: is_stopped(process.pid))
 
 
-def test_message_is_unacknowledged_until_claim_is_confirmed(
+def test_message_stays_unacknowledged_until_the_export_is_claimed(
     stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     environment = worker_environment(stack.broker.url(), spool, EXPORT_FAILPOINTS="acknowledge.before=stop")

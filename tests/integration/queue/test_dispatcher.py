@@ -108,7 +108,7 @@ def test_outbox_message_is_published_again_after_a_broker_timeout(
     assert [message.job_id for message in get_queued_messages(empty_broker)].count(job.id) == 1
 
 
-def test_export_runs_once_if_its_outbox_message_is_published_twice(
+def test_export_runs_once_despite_a_duplicate_outbox_message(
     recipient: Recipient, empty_broker: redis.Redis, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -125,7 +125,7 @@ def test_export_runs_once_if_its_outbox_message_is_published_twice(
     assert reload(job).status == Status.COMPLETED
 
 
-def test_sweeper_re_enqueues_an_export_whose_message_the_broker_lost(
+def test_sweeper_re_enqueues_an_export_if_its_message_is_lost(
     recipient: Recipient, empty_broker: redis.Redis, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -158,7 +158,7 @@ def test_concurrent_dispatchers_publish_each_outbox_message_once(
     assert get_unpublished_ids() == set()
 
 
-def test_dispatcher_publishes_outbox_messages_that_were_committed_out_of_order(
+def test_dispatcher_publishes_messages_that_commit_out_of_order(
     recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     late_id = uuid.uuid4()
@@ -189,7 +189,7 @@ def create_export_parameters(recipient: Recipient, job_id: uuid.UUID) -> dict[st
 
 
 @pytest.mark.parametrize("point", ["dispatch.publish.before", "dispatch.publish.after", "dispatch.commit.before"])
-def test_outbox_batch_is_published_again_after_a_lost_database_session(
+def test_dispatcher_republishes_a_batch_after_losing_its_database_session(
     point: str,
     recipient: Recipient,
     empty_broker: redis.Redis,

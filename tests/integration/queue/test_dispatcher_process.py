@@ -87,7 +87,7 @@ def test_dispatcher_exits_cleanly_after_repeated_sigterm(dispatcher: Process, re
     assert dispatcher.wait() == 0
 
 
-def test_dispatcher_crash_after_publishing_causes_only_a_duplicate_message(
+def test_dispatcher_publishes_a_message_again_after_a_crash(
     stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     ExportFactory.create(destination=recipient.destination)

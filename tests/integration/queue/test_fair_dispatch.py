@@ -62,7 +62,7 @@ def consume(broker: redis.Redis, count: int) -> None:
         assert broker.rpop("exports") is not None
 
 
-def test_export_does_not_wait_for_another_tenants_backlog(recipient: Recipient, empty_broker: redis.Redis) -> None:
+def test_export_is_not_delayed_by_a_backlog_in_another_tenant(recipient: Recipient, empty_broker: redis.Redis) -> None:
     add_wake_ups(uuid.uuid4())
     job = ExportFactory.create(destination=recipient.destination)
 
@@ -89,7 +89,7 @@ def test_dispatcher_alternates_between_tenants_within_a_batch(
     assert order[5:] == [jobs[0][2].id, jobs[0][3].id]
 
 
-def test_dispatcher_continues_its_round_robin_of_tenants_across_batches(
+def test_dispatcher_keeps_rotating_through_tenants_across_batches(
     empty_broker: redis.Redis,
 ) -> None:
     for number in range(1, 8):
@@ -107,7 +107,7 @@ def test_dispatcher_continues_its_round_robin_of_tenants_across_batches(
     assert len(get_queued_job_ids(empty_broker)) == 21
 
 
-def test_dispatcher_refills_a_full_broker_queue_once_it_is_half_empty(
+def test_throttled_dispatcher_resumes_when_the_broker_queue_is_half_empty(
     depth: int, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     for _ in range(depth + 3):
@@ -123,7 +123,7 @@ def test_dispatcher_refills_a_full_broker_queue_once_it_is_half_empty(
     assert (len(get_queued_job_ids(empty_broker)), count_unpublished()) == (6, 0)
 
 
-def test_first_export_of_a_tenant_waits_only_for_messages_already_in_the_broker(
+def test_outbox_backlog_of_one_tenant_does_not_delay_a_new_tenant(
     depth: int, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     add_wake_ups(uuid.uuid4(), 500)
@@ -161,7 +161,7 @@ def test_concurrent_dispatchers_serve_tenants_fairly_without_duplicates(
     assert job.id in published[:80]  # Within the first few batches.
 
 
-def test_outbox_message_without_a_tenant_is_dispatched(recipient: Recipient, empty_broker: redis.Redis) -> None:
+def test_message_is_dispatched_even_if_it_has_no_tenant(recipient: Recipient, empty_broker: redis.Redis) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     with connection.cursor() as cursor:
         cursor.execute("UPDATE outbox SET tenant_id = DEFAULT")
@@ -178,7 +178,7 @@ def test_every_outbox_insert_sets_the_tenant(recipient: Recipient) -> None:
         assert "INTO outbox (message_id, kind, job_id, tenant_id, created_at)" in text, name
 
 
-def test_dispatcher_batch_query_reads_few_rows_of_a_large_outbox(recipient: Recipient) -> None:
+def test_dispatcher_reads_few_rows_even_if_the_outbox_is_large(recipient: Recipient) -> None:
     add_wake_ups(uuid.uuid4())
     add_wake_ups(uuid.uuid4(), published="2020-01-01")
     ExportFactory.create(destination=recipient.destination)

@@ -1,4 +1,4 @@
-"""Heartbeats distinguish a stalled component from a busy component."""
+"""Tests that heartbeats show whether a system component is stalled or merely busy."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -53,7 +53,7 @@ def wait_until_down(*names: str) -> None:
 
 @contextmanager
 def revoke_outbox_access() -> Iterator[None]:
-    """Prevent the dispatcher from publishing, although it can still reach the database."""
+    """Revoke the dispatcher's privilege to mark outbox messages as published. It can still connect to the database."""
     with connections["default"].cursor() as cursor:
         cursor.execute("REVOKE UPDATE (published_at) ON outbox FROM exports_dispatcher")
         try:
@@ -78,7 +78,7 @@ def test_stalled_consumer_and_dispatcher_are_reported_as_down(recipient: Recipie
 
 @pytest.mark.processes
 @pytest.mark.usefixtures("empty_broker", "_running_processes")
-def test_queue_stays_healthy_while_its_tasks_occupy_every_thread(recipient: Recipient) -> None:
+def test_queue_heartbeat_continues_while_every_worker_thread_is_busy(recipient: Recipient) -> None:
     with lock_contacts():
         job = ExportFactory.create(destination=recipient.destination)
         wait_until(lambda: reload(job).status == Status.RUNNING, 40)
@@ -107,6 +107,6 @@ def test_heartbeats_are_deleted_after_an_hour() -> None:
     assert [process.host for process in read_heartbeats()[1]] == ["silent"]
 
 
-def test_heartbeat_age_limits_tolerate_delays_but_detect_outages_within_a_minute() -> None:
+def test_heartbeat_timeouts_tolerate_delays_but_stay_under_a_minute() -> None:
     assert 5 * get_settings().heartbeat_seconds < heartbeats.MAX_QUEUE_AGE_SECONDS < 50
     assert dispatcher.BACKOFF_SECONDS[1] + get_settings().heartbeat_seconds < heartbeats.MAX_PROCESS_AGE_SECONDS

@@ -30,7 +30,7 @@ def relay(stack: Stack) -> Iterator[Relay]:
         yield started_relay
 
 
-def test_worker_started_during_outage_works_once_broker_returns(
+def test_worker_recovers_if_it_starts_during_a_broker_outage(
     stack: Stack, spool: Path, recipient: Recipient, relay: Relay
 ) -> None:
     relay.set_accept_mode(AcceptMode.RESET)

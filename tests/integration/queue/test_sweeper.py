@@ -1,6 +1,7 @@
-"""Tests for the sweeper, which creates a new wake-up message for an export that stays queued too long (invariant I5).
+"""Tests for the sweeper (invariant I5).
 
-The sweeper logs a warning if an export's messages are lost repeatedly.
+If an export stays queued for too long, the sweeper creates a new wake-up message for that export. If these
+messages are lost repeatedly, the sweeper logs a warning.
 """
 
 import json
@@ -66,7 +67,7 @@ def test_sweeper_gives_each_new_outbox_message_a_new_id(destination: Destination
     assert job.id not in {first, second}
 
 
-def test_sweeper_does_not_re_enqueue_an_export_that_a_worker_is_claiming(destination: Destination) -> None:
+def test_sweeper_skips_an_export_that_a_worker_is_claiming(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     backdate_wake_up(job, seconds=31 * MINUTE)
     with session("worker") as worker:
@@ -114,7 +115,7 @@ def test_each_sweep_increments_sweep_count(destination: Destination) -> None:
         assert reload(job).sweep_count == republished
 
 
-def test_sweeper_logs_a_warning_if_it_re_enqueues_the_same_export_repeatedly(
+def test_sweeper_warns_if_it_enqueues_the_same_export_repeatedly(
     destination: Destination, caplog: pytest.LogCaptureFixture
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -129,7 +130,7 @@ def test_sweeper_logs_a_warning_if_it_re_enqueues_the_same_export_repeatedly(
     assert [record.__dict__["job_id"] for record in caplog.records] == [str(job.id)]
 
 
-def test_sweeper_does_not_report_unpublished_outbox_messages_as_lost(
+def test_sweeper_does_not_mistake_unpublished_messages_for_lost_ones(
     destination: Destination, caplog: pytest.LogCaptureFixture
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -158,7 +159,10 @@ class FailingPolicy(policy.BuiltInPolicy):
 
 
 def count_loss_reports(job: ExportJob) -> int:
-    """Simulate enough lost wake-up messages to make the sweeper warn, and return the number of warnings."""
+    """Simulate lost wake-up messages for an export, and return the number of warnings from the sweeper.
+
+    The sweeper is run enough times to trigger its warning about lost messages.
+    """
     reports = 0
     for _ in range(sweeper.MIN_SWEEPS_TO_WARN + 1):
         publish(job)
@@ -167,7 +171,7 @@ def count_loss_reports(job: ExportJob) -> int:
     return reports
 
 
-def test_sweeper_reports_no_lost_message_for_an_export_held_by_a_custom_policy(
+def test_sweeper_reports_no_lost_message_for_an_export_on_policy_hold(
     destination: Destination, settings: Any, caplog: pytest.LogCaptureFixture
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -181,21 +185,19 @@ def test_sweeper_reports_no_lost_message_for_an_export_held_by_a_custom_policy(
     assert count_loss_reports(job) == sweeper.MIN_SWEEPS_TO_WARN + 1
 
 
-def test_sweeper_reports_no_lost_message_for_an_export_without_a_contract(destination: Destination) -> None:
+def test_sweeper_does_not_mistake_a_missing_contract_for_lost_messages(destination: Destination) -> None:
     Destination.objects.filter(id=destination.id).update(active_contract=None)
 
     assert count_loss_reports(ExportFactory.create(destination=destination)) == 0
 
 
-def test_sweeper_still_reports_lost_messages_if_the_policy_raises_an_error(
-    destination: Destination, settings: Any
-) -> None:
+def test_sweeper_reports_lost_messages_despite_an_export_policy_error(destination: Destination, settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, policy=f"{__name__}.{FailingPolicy.__name__}")
 
     assert count_loss_reports(ExportFactory.create(destination=destination)) == 2
 
 
-def test_sweeper_evaluates_the_policy_only_for_the_newest_exports_with_lost_messages(
+def test_sweeper_limits_its_policy_checks_to_the_newest_exports(
     destination: Destination, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
     monkeypatch.setattr(sweeper, "MAX_POLICY_CHECKS", 1)
@@ -238,7 +240,9 @@ def test_concurrent_sweeps_re_enqueue_each_export_once(destination: Destination)
     assert {len(get_wake_up_ids(job)) for job in jobs} == {2}
 
 
-def test_next_sweep_completes_the_work_after_a_lost_connection(destination: Destination, admin_url: str) -> None:
+def test_next_sweep_wakes_the_remaining_exports_after_a_lost_connection(
+    destination: Destination, admin_url: str
+) -> None:
     jobs = [ExportFactory.create(destination=destination) for _ in range(4)]
     backdate_wake_up(*jobs, seconds=31 * MINUTE)
 
@@ -257,7 +261,7 @@ def test_next_sweep_completes_the_work_after_a_lost_connection(destination: Dest
     assert {len(get_wake_up_ids(job)) for job in jobs} == {2}
 
 
-def test_export_re_enqueued_by_the_sweeper_is_claimed_only_once(destination: Destination) -> None:
+def test_export_is_claimed_only_once_after_a_sweep(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     backdate_wake_up(job, seconds=31 * MINUTE)
     sweep()

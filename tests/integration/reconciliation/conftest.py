@@ -15,5 +15,5 @@ def destination() -> Destination:
 
 @pytest.fixture
 def reachable(partner: PartnerAccount) -> Destination:
-    """Return a destination on the test's SFTP account."""
+    """Return a destination that delivers to the test's SFTP account."""
     return DestinationFactory.create(write_only=True, contract__account=partner)

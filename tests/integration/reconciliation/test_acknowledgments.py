@@ -44,9 +44,10 @@ class AcknowledgingServer:
         self._account = account
 
     def create_destination(self, **contract: Any) -> Destination:
-        """Create a destination that expects response files from the partner.
+        """Create a destination whose partner writes a response file for each delivery.
 
-        By default, NAME.ack completes an export and NAME.nak rejects it.
+        By default, a response named `<name>.ack` marks the export as completed. A response named `<name>.nak`
+        means that the partner rejected the delivered file.
         """
         defaults = {
             "acknowledgment_name": "{name}.ack",
@@ -65,7 +66,7 @@ def server(partner: PartnerAccount) -> AcknowledgingServer:
 
 
 def poll(*jobs: ExportJob) -> list[str]:
-    """Poll the exports' destination, and return their statuses afterwards."""
+    """Poll the destination of the given exports, then return the status of each export."""
     Destination.objects.update(polled_at=None)
     run_as("acknowledger", poll_destination, jobs[0].destination_id)
     return [reload(job).status for job in jobs]
@@ -93,7 +94,7 @@ def test_acknowledgment_file_completes_an_export_with_an_unknown_outcome(
     assert f"acknowledgment {job.expected_file_name}.ack" in str(event.detail)
 
 
-def test_data_file_moved_to_done_folder_counts_as_acknowledgment(server: AcknowledgingServer) -> None:
+def test_partner_can_acknowledge_a_file_by_moving_it(server: AcknowledgingServer) -> None:
     job = ExportFactory.create(
         destination=server.create_destination(acknowledgment_name="done/{name}"), publish_timed_out=True
     )
@@ -105,7 +106,7 @@ def test_data_file_moved_to_done_folder_counts_as_acknowledgment(server: Acknowl
     assert "example.org" not in str(list(detail))  # No contact data is stored.
 
 
-def test_disappearance_of_a_marker_file_counts_as_an_acknowledgment_only_if_the_marker_was_published(
+def test_missing_marker_counts_as_acknowledgment_only_if_marker_was_published(
     server: AcknowledgingServer,
 ) -> None:
     destination = server.create_destination(acknowledgment_name="{name}.ready", **MARKER_REMOVAL_TERMS)
@@ -123,7 +124,7 @@ def test_disappearance_of_a_marker_file_counts_as_an_acknowledgment_only_if_the_
     assert poll(with_marker, without_marker) == [Status.COMPLETED, Status.OUTCOME_UNKNOWN]
 
 
-def test_file_that_disappears_after_the_acknowledgment_deadline_does_not_count_as_acknowledged(
+def test_export_is_not_acknowledged_if_its_file_disappears_after_the_deadline(
     server: AcknowledgingServer,
 ) -> None:
     job = ExportFactory.create(
@@ -147,7 +148,7 @@ def backdate_authorization(job: ExportJob, hours: int) -> None:
         )
 
 
-def test_file_does_not_count_as_acknowledged_if_the_whole_remote_folder_disappears(server: AcknowledgingServer) -> None:
+def test_missing_remote_folder_does_not_count_as_an_acknowledgment(server: AcknowledgingServer) -> None:
     job = ExportFactory.create(
         destination=server.create_destination(acknowledgment_name="{name}", acknowledged_by=AcknowledgedBy.DISAPPEARS),
         delivering=True,
@@ -160,7 +161,7 @@ def test_file_does_not_count_as_acknowledged_if_the_whole_remote_folder_disappea
     assert get_responses(job) == []
 
 
-def test_outcome_stays_unknown_if_the_partner_both_rejects_and_acknowledges_the_file(
+def test_outcome_stays_unknown_after_both_a_rejection_and_an_acknowledgment(
     server: AcknowledgingServer,
 ) -> None:
     destination = server.create_destination()
@@ -185,7 +186,7 @@ def test_acknowledgment_does_not_complete_export_if_automatic_completion_is_off(
     assert get_responses(job) == [(Binding.ATTEMPT, True)]
 
 
-def test_partner_responses_to_a_completed_export_are_recorded_until_the_acknowledgment_deadline(
+def test_polling_ignores_acknowledgment_files_after_the_deadline(
     server: AcknowledgingServer,
 ) -> None:
     destination = server.create_destination()
@@ -202,7 +203,7 @@ def test_partner_responses_to_a_completed_export_are_recorded_until_the_acknowle
     assert [len(get_responses(job)) for job in (fresh, late, rejected)] == [1, 0, 1]
 
 
-def test_directory_with_acknowledgment_name_is_ignored(server: AcknowledgingServer) -> None:
+def test_directory_does_not_count_as_an_acknowledgment_file(server: AcknowledgingServer) -> None:
     job = ExportFactory.create(destination=server.create_destination(), publish_timed_out=True)
     (server.folder / f"{job.expected_file_name}.ack").mkdir()
 
@@ -213,7 +214,7 @@ def test_directory_with_acknowledgment_name_is_ignored(server: AcknowledgingServ
 # An original and its replacement, which share a file name
 
 
-def test_acknowledgment_without_a_file_hash_completes_neither_the_original_export_nor_its_replacement(
+def test_acknowledgment_completes_neither_original_nor_replacement_without_a_hash(
     server: AcknowledgingServer,
 ) -> None:
     destination = server.create_destination()
@@ -226,7 +227,7 @@ def test_acknowledgment_without_a_file_hash_completes_neither_the_original_expor
 
 
 @pytest.mark.parametrize("matches_original", [True, False])
-def test_acknowledgment_with_hash_completes_only_the_matching_export(
+def test_acknowledgment_completes_only_the_export_with_the_matching_hash(
     server: AcknowledgingServer, *, matches_original: bool
 ) -> None:
     destination = server.create_destination()
@@ -245,7 +246,7 @@ def test_acknowledgment_with_hash_completes_only_the_matching_export(
     assert get_responses(other) == [(Binding.ORIGINAL if matches_original else Binding.KEY, True)]
 
 
-def test_acknowledgment_with_wrong_hash_does_not_complete_export(server: AcknowledgingServer) -> None:
+def test_export_is_not_completed_if_the_acknowledgment_hash_is_wrong(server: AcknowledgingServer) -> None:
     job = ExportFactory.create(destination=server.create_destination(), publish_timed_out=True)
     server.write(f"{job.expected_file_name}.ack", b"sha256=" + b"0" * 64)
 
@@ -253,7 +254,7 @@ def test_acknowledgment_with_wrong_hash_does_not_complete_export(server: Acknowl
     assert get_responses(job) == [(Binding.KEY, True)]
 
 
-def test_export_is_not_completed_until_the_next_poll_if_evidence_is_added_concurrently(
+def test_export_is_not_completed_if_evidence_arrives_during_the_acknowledgment_poll(
     server: AcknowledgingServer,
 ) -> None:
     job = ExportFactory.create(destination=server.create_destination(), publish_timed_out=True)
@@ -269,7 +270,7 @@ def test_export_is_not_completed_until_the_next_poll_if_evidence_is_added_concur
 # Contract changes
 
 
-def test_partner_responses_are_still_read_from_the_previous_sftp_account(
+def test_acknowledgments_are_still_read_from_the_previous_sftp_account(
     server: AcknowledgingServer, stack: Stack, partner: PartnerAccount
 ) -> None:
     destination = server.create_destination(acknowledgment_hours=48)
@@ -287,7 +288,7 @@ def test_partner_responses_are_still_read_from_the_previous_sftp_account(
     assert get_responses(rejected) == [(Binding.ATTEMPT, False)]
 
 
-def test_current_sftp_account_is_still_polled_if_the_partner_has_closed_the_previous_account(
+def test_polling_continues_after_the_old_sftp_account_is_closed(
     server: AcknowledgingServer, partner: PartnerAccount
 ) -> None:
     destination = server.create_destination(user="closed")

@@ -31,7 +31,7 @@ def get_event(job: ExportJob, kind: EventKind) -> ExportAttemptEvent:
 
 
 @pytest.mark.parametrize("status", [Status.COMPLETED, Status.FAILED])
-def test_reconciliation_keeps_the_event_that_recovery_recorded(status: Status) -> None:
+def test_recovery_event_stays_in_the_export_history_after_reconciliation(status: Status) -> None:
     job = ExportFactory.create(delivering=True)
     transitions.append_evidence(job, transitions.about_to_publish(job))
     transitions.expire_lease(job, seconds=10_000)
@@ -42,7 +42,7 @@ def test_reconciliation_keeps_the_event_that_recovery_recorded(status: Status) -
     assert {EventKind.RESOLVED_BY_RECOVERY, EventKind.RECONCILED} <= set(get_event_kinds(job))
 
 
-def test_reconciliation_reports_success_if_all_database_connections_are_lost_after_commit(admin_url: str) -> None:
+def test_reconciliation_reports_success_even_if_connections_drop_after_commit(admin_url: str) -> None:
     job = ExportFactory.create(unknown=True)
 
     def lose_connections() -> None:
@@ -67,7 +67,7 @@ def test_attempt_can_be_reconciled_only_once() -> None:
 
 
 @pytest.mark.parametrize(("status", "reason"), [("Failed", None), ("Completed", "NotDelivered")])
-def test_database_requires_a_failure_reason_if_and_only_if_status_is_failed(status: str, reason: str | None) -> None:
+def test_failure_reason_is_required_for_failed_exports_and_forbidden_otherwise(status: str, reason: str | None) -> None:
     job = ExportFactory.create(unknown=True)
     with pytest.raises(IntegrityError, match="ck_export_jobs_failure"), connections["default"].cursor() as cursor:
         cursor.execute(
@@ -85,7 +85,9 @@ def test_correction_is_recorded_only_once() -> None:
 
 
 @pytest.mark.parametrize("alias", ["worker", "api"])
-def test_worker_and_api_roles_cannot_reconcile_or_correct(alias: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_worker_and_api_roles_cannot_reconcile_or_correct_an_outcome(
+    alias: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr("reconciliation.actions.ALIAS", alias)
     delivered = ExportFactory.create(completed_without_proof=True)
     unknown = ExportFactory.create(unknown=True)
@@ -112,7 +114,7 @@ def test_reconciling_with_proof_needs_no_justification() -> None:
     assert decisions.reconcile(job, justification="") is DecisionResult.RECORDED
 
 
-def test_second_of_two_concurrent_reconciliations_reports_that_the_outcome_is_already_decided() -> None:
+def test_concurrent_reconciliations_record_only_the_first_decision() -> None:
     job = ExportFactory.create(unknown=True)
     decided = decisions.build_decision(job, Status.FAILED)
     with session("reconciliation") as first:
@@ -139,9 +141,11 @@ def test_second_of_two_concurrent_reconciliations_reports_that_the_outcome_is_al
 
 
 def prepare_decision(action: str) -> tuple[ExportJob, Callable[[], Any]]:
-    """Create an export, and return the export and a function that reconciles or corrects it to `Failed`.
+    """Return a new export and a function that changes its outcome to `Failed`.
 
-    The decision is prepared now, so it does not take into account evidence that is added before the function is called.
+    `action` is "reconcile" or "correct". The decision is built immediately, and is submitted when the test
+    calls the returned function. It therefore does not include any delivery evidence that is added before
+    that call.
     """
     if action == "reconcile":
         job = ExportFactory.create(unknown=True)
@@ -153,7 +157,7 @@ def prepare_decision(action: str) -> tuple[ExportJob, Callable[[], Any]]:
 
 
 @pytest.mark.parametrize("action", ["reconcile", "correct"])
-def test_manual_outcome_decision_is_refused_if_new_evidence_has_arrived(action: str) -> None:
+def test_cannot_decide_an_outcome_if_new_evidence_has_arrived(action: str) -> None:
     job, decide = prepare_decision(action)
     transitions.append_evidence(job, decisions.build_partner_statement(job))
     assert decide() is DecisionResult.NEW_EVIDENCE
@@ -161,7 +165,7 @@ def test_manual_outcome_decision_is_refused_if_new_evidence_has_arrived(action: 
 
 
 @pytest.mark.parametrize("action", ["reconcile", "correct"])
-def test_outcome_decision_is_refused_if_evidence_arrives_while_waiting_for_the_lock(action: str) -> None:
+def test_reconciliation_or_correction_is_rejected_if_evidence_is_added_concurrently(action: str) -> None:
     job, decide = prepare_decision(action)
     with session("api") as cancellation:
         cancellation.execute("BEGIN")
@@ -174,7 +178,7 @@ def test_outcome_decision_is_refused_if_evidence_arrives_while_waiting_for_the_l
     assert reload(job).status == job.status
 
 
-def test_export_of_another_tenant_is_not_found() -> None:
+def test_cannot_reconcile_or_correct_an_export_of_another_tenant() -> None:
     job = ExportFactory.create(unknown=True)
     other_tenant_id = DestinationFactory.create(approved=True).tenant.id
     assert decisions.reconcile(job, tenant_id=other_tenant_id) is DecisionResult.NOT_FOUND
@@ -182,7 +186,7 @@ def test_export_of_another_tenant_is_not_found() -> None:
     assert not add_evidence(other_tenant_id, job.id, get_attempt_id(job), decisions.build_partner_statement(job))
 
 
-def test_user_can_correct_their_own_reconciliation_only_if_the_tenant_allows_self_approval() -> None:
+def test_user_cannot_correct_own_reconciliation_unless_tenant_allows_self_approval() -> None:
     job = ExportFactory.create(unknown=True)
     decisions.reconcile(job)
     completed = reload(job)
@@ -194,7 +198,7 @@ def test_user_can_correct_their_own_reconciliation_only_if_the_tenant_allows_sel
     assert detail.endswith("[self-approved by the person who reconciled it]")
 
 
-def test_correcting_an_export_to_completed_requires_proof_of_delivery() -> None:
+def test_cannot_correct_an_export_to_completed_without_proof() -> None:
     job = ExportFactory.create(unknown=True)
     decisions.reconcile(job, Status.FAILED)
     failed = reload(job)
@@ -204,7 +208,7 @@ def test_correcting_an_export_to_completed_requires_proof_of_delivery() -> None:
     assert decisions.correct(failed, Status.COMPLETED) is DecisionResult.RECORDED
 
 
-def test_export_without_delivery_authorization_cannot_be_corrected() -> None:
+def test_export_cannot_be_corrected_if_its_delivery_was_never_authorized() -> None:
     job = ExportFactory.create(running=True)
     with connections["default"].cursor() as cursor:
         cursor.execute(
@@ -217,7 +221,7 @@ def test_export_without_delivery_authorization_cannot_be_corrected() -> None:
     ("first_status", "expected"),
     [(Status.COMPLETED, DecisionResult.RECORDED), (Status.FAILED, DecisionResult.ALREADY_DECIDED)],
 )
-def test_resubmitted_reconciliation_succeeds_only_with_the_same_status(
+def test_repeated_reconciliation_succeeds_only_if_it_records_the_same_outcome(
     first_status: Status, expected: DecisionResult
 ) -> None:
     job = ExportFactory.create(unknown=True)
@@ -231,7 +235,7 @@ def test_resubmitted_reconciliation_succeeds_only_with_the_same_status(
     assert decisions.reconcile(job, Status.COMPLETED) is expected
 
 
-def test_correction_that_is_submitted_twice_reports_success_both_times() -> None:
+def test_submitting_a_correction_twice_succeeds_both_times() -> None:
     job = ExportFactory.create(completed_without_proof=True)
 
     def submit_first() -> None:

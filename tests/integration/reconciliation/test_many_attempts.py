@@ -1,4 +1,4 @@
-"""One recovery run handles a large backlog of expired attempts in every state."""
+"""Tests that one run of the recovery job handles a large backlog of expired attempts in every state."""
 
 import time
 from collections import Counter
@@ -18,7 +18,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 @pytest.mark.parametrize("size", [200, pytest.param(5_000, marks=pytest.mark.soak)])
-def test_recovery_takes_over_all_kinds_of_expired_attempts_in_one_run(
+def test_one_recovery_run_handles_every_kind_of_expired_attempt(
     reachable: Destination,
     partner: PartnerAccount,
     record_property: Callable[[str, object], None],

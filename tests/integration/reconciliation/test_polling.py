@@ -4,7 +4,6 @@ They cover the polling schedule, holds during outages, orphaned files and connec
 """
 
 import uuid
-from collections.abc import Callable
 from datetime import timedelta
 from typing import Any
 
@@ -65,7 +64,7 @@ def pass_time(*destinations: Destination, **passed: float) -> None:
 
 
 @pytest.mark.parametrize(("contract", "minutes"), [({}, 60), ({"acknowledgment_name": "{name}.ack"}, 1)])
-def test_poll_interval_is_shorter_for_partners_that_send_acknowledgments(
+def test_partners_are_polled_more_often_if_they_send_acknowledgments(
     partner: PartnerAccount, contract: dict[str, Any], minutes: int
 ) -> None:
     destination = DestinationFactory.create(write_only=True, contract__account=partner, terms=contract)
@@ -118,7 +117,7 @@ def start_outage(destination: Destination) -> Hold:
     return Hold.objects.get(destination=destination)
 
 
-def test_outage_hold_ends_when_server_accepts_files_again(partner: PartnerAccount) -> None:
+def test_hold_ends_when_the_server_accepts_files_again(partner: PartnerAccount) -> None:
     destination = DestinationFactory.create(write_only=True, contract__account=partner, terms={"folder": "/in"})
     hold = start_outage(destination)
     assert find_due() == []
@@ -138,7 +137,7 @@ def test_outage_hold_ends_when_server_accepts_files_again(partner: PartnerAccoun
 
 
 @pytest.mark.parametrize(("user", "expected"), [(None, [20, 50, 50]), ("nobody", [20, 60, 900])])
-def test_delay_between_polls_during_a_partner_outage_stays_under_a_minute_unless_authentication_fails(
+def test_unreachable_partner_is_retried_within_a_minute_unless_authentication_fails(
     partner: PartnerAccount, user: str | None, expected: list[int]
 ) -> None:
     destination = (
@@ -156,7 +155,7 @@ def test_delay_between_polls_during_a_partner_outage_stays_under_a_minute_unless
     assert delays == expected
 
 
-def test_outage_hold_ends_without_a_probe_file_if_the_contract_uses_direct_publishing(partner: PartnerAccount) -> None:
+def test_poll_ends_outage_hold_without_writing_files_in_direct_upload_mode(partner: PartnerAccount) -> None:
     destination = DestinationFactory.create(
         write_only=True, contract__account=partner, terms={"publishing": Publishing.DIRECT}
     )
@@ -182,7 +181,7 @@ def test_concurrent_polls_open_one_connection() -> None:
 # Orphaned files
 
 
-def test_only_temporary_files_of_ended_attempts_are_removed(partner: PartnerAccount) -> None:
+def test_partner_poll_removes_only_abandoned_temporary_files(partner: PartnerAccount) -> None:
     destination = DestinationFactory.create(write_only=True, contract__account=partner, terms={"deadline_seconds": 10})
     ended = ExportFactory.create(destination=destination, running=True)
     live = ExportFactory.create(destination=destination, delivering=True)
@@ -203,9 +202,9 @@ def test_only_temporary_files_of_ended_attempts_are_removed(partner: PartnerAcco
 
 
 def test_orphaned_files_are_removed_if_the_last_poll_was_at_the_same_hour_on_an_earlier_day(
-    make_destination: Callable[..., Destination], partner: PartnerAccount
+    partner: PartnerAccount,
 ) -> None:
-    destination = make_destination(deadline_seconds=10)
+    destination = DestinationFactory.create(write_only=True, contract__account=partner, terms={"deadline_seconds": 10})
     poll(destination)
     ended = ExportFactory.create(destination=destination, running=True)
     expire_lease(ended)
@@ -259,7 +258,7 @@ def read_problem(test: ConnectionTest) -> str:
     return ConnectionReport.model_validate(test.report).problem
 
 
-def test_connection_test_runs_without_an_active_contract(reachable: Destination) -> None:
+def test_connection_can_be_tested_without_an_active_contract(reachable: Destination) -> None:
     Destination.objects.update(active_contract=None)
     test = request_test(reachable)
     assert find_due() == [reachable.id]
@@ -272,8 +271,11 @@ def test_connection_test_runs_without_an_active_contract(reachable: Destination)
     assert find_due() == []
 
 
-def test_connection_test_does_not_send_credential_to_unapproved_server(reachable: Destination) -> None:
-    """A user must not be able to steal a stored password by testing a contract that names the user's own server."""
+def test_testing_a_connection_sends_no_credential_to_an_unapproved_server(reachable: Destination) -> None:
+    """A connection test must not let a user steal a stored password.
+
+    An attacker could propose a contract that points to their own server, and then test the connection.
+    """
     ContractDecisionFactory.create(contract=get_contract_version(reachable))
     with SilentServer() as silent:
         test = request_test(reachable, port=silent.port)
@@ -282,7 +284,7 @@ def test_connection_test_does_not_send_credential_to_unapproved_server(reachable
     assert "belongs to another server" in read_problem(test)
 
 
-def test_connection_test_uses_the_stored_credential_once_a_contract_with_a_new_host_is_approved(
+def test_stored_credential_is_tested_against_a_new_host_after_approval(
     reachable: Destination,
 ) -> None:
     moved = get_terms(reachable).model_copy(update={"host": "localhost"})

@@ -1,4 +1,7 @@
-"""Tests that poll partners from a real worker process, with the `acknowledger` role and a dedicated queue."""
+"""Tests for partner polling in a real worker process.
+
+The process uses the `acknowledger` role and a dedicated queue.
+"""
 
 import subprocess
 import sys

@@ -45,7 +45,10 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 def crash_before_publish(destination: Destination, **file: Any) -> ExportJob:
-    """Return an export whose worker died right after recording its intent to publish."""
+    """Return an export whose worker died just before publishing the file.
+
+    The worker had already recorded the `AboutToPublish` evidence.
+    """
     job = ExportFactory.create(destination=destination, delivering=True, **file)
     append_evidence(job, about_to_publish(job))
     return job
@@ -63,7 +66,7 @@ def get_check_results(job: ExportJob) -> list[Found]:
 # Verdicts
 
 
-def test_recovery_completes_export_if_its_file_is_found_on_server(
+def test_recovery_completes_an_export_if_the_file_is_on_the_server(
     reachable: Destination, partner: PartnerAccount
 ) -> None:
     job = crash_before_publish(reachable)
@@ -78,7 +81,7 @@ def test_recovery_completes_export_if_its_file_is_found_on_server(
     assert str(observers[1]).startswith("recovery:")
 
 
-def test_sufficient_evidence_completes_export_without_server_check(destination: Destination) -> None:
+def test_recovery_does_not_contact_the_server_if_evidence_is_sufficient(destination: Destination) -> None:
     job = crash_before_publish(destination)
     append_evidence(job, published(job))
     expire_lease(job)
@@ -101,7 +104,7 @@ def test_outcome_stays_unknown_if_the_remote_file_is_missing_or_different(
     assert get_check_results(job) == [Found.PRESENT if content else Found.ABSENT]
 
 
-def test_recovery_marks_the_outcome_as_unknown_if_the_server_refused_to_rename_the_file(
+def test_recovery_treats_a_refused_rename_as_an_unknown_outcome(
     destination: Destination,
 ) -> None:
     job = crash_before_publish(destination)
@@ -111,7 +114,7 @@ def test_recovery_marks_the_outcome_as_unknown_if_the_server_refused_to_rename_t
     assert recover().outcome_unknown == 1
 
 
-def test_file_of_the_original_export_does_not_prove_delivery_of_the_replacement(
+def test_recovery_does_not_mistake_the_original_file_for_its_replacement(
     reachable: Destination, partner: PartnerAccount
 ) -> None:
     original = finish(crash_before_publish(reachable), Status.OUTCOME_UNKNOWN)
@@ -125,7 +128,7 @@ def test_file_of_the_original_export_does_not_prove_delivery_of_the_replacement(
     assert recover().outcome_unknown == 1
 
 
-def test_recovery_does_not_check_the_partner_server_if_the_contract_forbids_existence_checks(
+def test_recovery_skips_existence_checks_if_the_contract_forbids_them(
     reachable: Destination,
 ) -> None:
     destination = DestinationFactory.create(
@@ -139,7 +142,7 @@ def test_recovery_does_not_check_the_partner_server_if_the_contract_forbids_exis
     assert (recover().outcome_unknown, get_check_results(job)) == (1, [])
 
 
-def test_recovery_uses_the_contract_version_that_was_active_when_the_export_was_claimed(
+def test_recovery_uses_the_contract_that_was_active_at_claim_time(
     reachable: Destination, partner: PartnerAccount
 ) -> None:
     job = crash_before_publish(reachable)
@@ -163,7 +166,7 @@ def test_recovery_reports_an_unknown_outcome_if_the_contract_is_invalid(destinat
 # Unresponsive servers
 
 
-def test_recovery_waits_for_an_unreachable_server_until_a_timeout(destination: Destination, settings: Any) -> None:
+def test_recovery_waits_a_limited_time_for_an_unreachable_server(destination: Destination, settings: Any) -> None:
     waiting = crash_before_publish(destination)
     overdue = crash_before_publish(destination)
     expire_lease(waiting, seconds=settings.EXPORTS.resolve_after_seconds - 30)
@@ -185,7 +188,7 @@ def test_recovery_checks_the_server_even_if_the_lease_expired_long_ago(
     assert recover().completed == 1
 
 
-def test_recovery_uses_evidence_that_arrives_while_it_checks_the_partner_server(reachable: Destination) -> None:
+def test_recovery_uses_evidence_that_arrives_while_the_server_is_being_checked(reachable: Destination) -> None:
     job = crash_before_publish(reachable)
     expire_lease(job)
     failpoints.arm("recover.stat.after", lambda: append_evidence(job, published(job)))
@@ -204,7 +207,10 @@ def silent() -> Iterator[SilentServer]:
 
 @pytest.fixture
 def hanging(silent: SilentServer, monkeypatch: pytest.MonkeyPatch) -> Destination:
-    """Return a destination whose server never responds, and shorten the time that recovery waits for it."""
+    """Return a destination whose server never responds.
+
+    Also shorten the time that the recovery job waits for partners' servers.
+    """
     monkeypatch.setattr(remote_file_checks, "MAX_WAIT_SECONDS", 1.0)
     return DestinationFactory.create(
         approved=True, contract__password="unused", terms={"port": silent.port, "timeout_seconds": 300}
@@ -244,7 +250,7 @@ def test_no_transaction_is_open_while_recovery_checks_the_partner_server(
     assert recovering.result().waiting == 1
 
 
-def test_files_of_one_destination_are_checked_over_one_connection(
+def test_recovery_opens_one_connection_per_destination(
     reachable: Destination, partner: PartnerAccount, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     opened = Mock(side_effect=open_session)
@@ -260,7 +266,7 @@ def test_files_of_one_destination_are_checked_over_one_connection(
 # Concurrency and database errors
 
 
-def test_concurrent_recovery_runs_take_over_each_attempt_once(destination: Destination) -> None:
+def test_expired_attempt_is_requeued_only_once_by_concurrent_recovery_jobs(destination: Destination) -> None:
     jobs = ExportFactory.create_batch(20, destination=destination, running=True)
     expire_lease(*jobs)
 
@@ -286,7 +292,7 @@ def test_recovery_skips_locked_rows_until_its_next_run(destination: Destination)
 
 
 @pytest.mark.parametrize("error", ["statement cancelled", "serialization failure"])
-def test_recovery_skips_only_the_attempt_that_causes_a_transient_error(
+def test_recovery_skips_one_attempt_after_a_transient_error_and_continues(
     destination: Destination, error: str, admin_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     stuck = ExportFactory.create(destination=destination, running=True)
@@ -317,7 +323,7 @@ def _use_repeatable_read() -> None:
         cursor.execute("SET default_transaction_isolation = 'repeatable read'")
 
 
-def test_permanent_error_in_one_takeover_does_not_affect_other_takeovers(
+def test_recovery_continues_with_other_exports_after_a_permanent_error(
     destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     broken = ExportFactory.create(destination=destination, running=True)
@@ -337,7 +343,7 @@ def test_permanent_error_in_one_takeover_does_not_affect_other_takeovers(
 
 
 @pytest.mark.parametrize("point", ["recover.requeued.before", "recover.requeued.after"])
-def test_next_recovery_run_finishes_the_work_after_a_lost_database_connection(
+def test_recovery_resumes_after_a_lost_database_connection(
     destination: Destination, admin_url: str, point: str
 ) -> None:
     jobs = ExportFactory.create_batch(3, destination=destination, running=True)
@@ -359,7 +365,7 @@ def end_own_session(admin_url: str) -> Callable[[], None]:
     return end
 
 
-def test_recovery_run_that_times_out_is_reported_as_unfinished(
+def test_recovery_reports_unfinished_work_after_a_timeout(
     destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     expire_lease(ExportFactory.create(destination=destination, running=True))

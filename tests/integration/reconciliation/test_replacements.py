@@ -63,7 +63,7 @@ def test_ineligible_export_cannot_be_replaced(traits: dict[str, Any]) -> None:
     assert ExportJob.objects.count() == 1
 
 
-def test_export_of_another_tenant_cannot_be_replaced() -> None:
+def test_cannot_replace_another_tenants_export() -> None:
     job = ExportFactory.create(unknown=True)
     assert (
         decisions.request_replacement(job, tenant_id=DestinationFactory.create(approved=True).tenant.id)
@@ -71,7 +71,7 @@ def test_export_of_another_tenant_cannot_be_replaced() -> None:
     )
 
 
-def test_database_rejects_a_replacement_that_is_inconsistent_with_its_original_export() -> None:
+def test_database_rejects_a_replacement_with_the_wrong_key_tenant_or_original() -> None:
     destination = DestinationFactory.create(approved=True)
     other = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
@@ -116,7 +116,7 @@ def _parameters(original: ExportJob) -> dict[str, Any]:
     }
 
 
-def test_export_cannot_be_replaced_again_after_its_replacement_is_completed() -> None:
+def test_cannot_replace_an_export_again_after_its_replacement_completes() -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
     job = start_replacement(original, destination)
@@ -125,7 +125,7 @@ def test_export_cannot_be_replaced_again_after_its_replacement_is_completed() ->
     assert decisions.request_replacement(original) == ReplacementExists(job.id)
 
 
-def test_second_replacement_is_refused_if_the_original_proved_to_be_delivered() -> None:
+def test_second_replacement_is_refused_if_the_original_was_delivered() -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
     job = transitions.fail(start_replacement(original, destination), FailureReason.ORIGINAL_DELIVERED)
@@ -141,7 +141,7 @@ def test_export_can_be_replaced_again_if_its_replacement_was_not_delivered() -> 
     assert isinstance(decisions.request_replacement(original), Created)
 
 
-def test_replacement_is_refused_after_concurrent_correction_to_completed() -> None:
+def test_replacement_is_refused_if_the_original_completes_concurrently() -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, reconciled_to_failed=True)
     with session("reconciliation") as correcting:
@@ -192,7 +192,7 @@ def test_replacement_inherits_the_delivery_key_and_destination() -> None:
     ]
 
 
-def test_replacement_export_requires_a_justification_if_it_could_duplicate_a_delivery() -> None:
+def test_replacement_requires_a_justification_if_it_risks_a_duplicate() -> None:
     original = ExportFactory.create(reconciled_to_failed=True)
     assert isinstance(decisions.request_replacement(original, answers=decisions.SAFE_ANSWERS), Created)
     unknown = ExportFactory.create(unknown=True)
@@ -208,7 +208,7 @@ def test_replacement_export_requires_a_justification_if_it_could_duplicate_a_del
     )
 
 
-def test_replacement_that_overwrites_a_file_requires_an_overwrite_agreement_with_the_partner() -> None:
+def test_replacement_may_overwrite_a_file_only_if_the_partner_agreed() -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
     assert decisions.request_replacement(original, overwrite_agreement_ref="A-1") == AgreementNotFound()
@@ -229,7 +229,7 @@ def test_replacement_request_is_idempotent_only_for_the_same_user() -> None:
 
 
 @pytest.mark.parametrize("building", [False, True])
-def test_replacement_is_not_authorized_after_original_is_corrected_to_completed(*, building: bool) -> None:
+def test_replacement_is_not_sent_once_the_original_counts_as_delivered(*, building: bool) -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, reconciled_to_failed=True)
     job = replace_export(original)
@@ -246,13 +246,13 @@ def test_replacement_is_not_authorized_after_original_is_corrected_to_completed(
 
 
 def _complete_directly(original: ExportJob) -> None:
-    """Correct an export to Completed with the SQL statement, bypassing the action's checks."""
+    """Change an export's outcome to `Completed` directly in SQL, without the application's checks."""
     with session("reconciliation") as correcting:
         assert run_statement(correcting, "correct", **_correction(original))
 
 
 @pytest.mark.parametrize("by", ["reconcile", "acknowledgment rule"])
-def test_replacement_is_not_authorized_after_original_is_reconciled_as_completed(by: str) -> None:
+def test_reconciling_the_original_as_delivered_blocks_its_replacement(by: str) -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
     job = start_replacement(original, destination)
@@ -267,7 +267,7 @@ def test_replacement_is_not_authorized_after_original_is_reconciled_as_completed
     assert transitions.authorize(job, destination) is Authorization.ORIGINAL_COMPLETED
 
 
-def test_delivery_authorization_is_refused_after_waiting_for_a_concurrent_correction() -> None:
+def test_replacement_is_not_authorized_if_the_original_is_corrected_concurrently() -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, reconciled_to_failed=True)
     job = start_replacement(original, destination)
@@ -280,7 +280,7 @@ def test_delivery_authorization_is_refused_after_waiting_for_a_concurrent_correc
     assert authorizing.result() is Authorization.ORIGINAL_COMPLETED
 
 
-def test_correction_succeeds_after_waiting_for_a_concurrent_delivery_authorization() -> None:
+def test_correction_waits_for_a_concurrent_delivery_authorization() -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, reconciled_to_failed=True)
     job = start_replacement(original, destination)
@@ -309,7 +309,7 @@ def test_correction_succeeds_after_waiting_for_a_concurrent_delivery_authorizati
     assert reload(job).status == Status.DELIVERING
 
 
-def test_replacement_cannot_be_corrected_to_completed_while_another_replacement_is_active() -> None:
+def test_cannot_mark_a_replacement_as_delivered_while_another_is_active() -> None:
     destination = DestinationFactory.create(approved=True, terms={"acknowledgment_name": "{name}.ack"})
     original = ExportFactory.create(destination=destination, reconciled_to_failed=True)
     job = start_replacement(original, destination)

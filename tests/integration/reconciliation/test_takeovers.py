@@ -1,6 +1,7 @@
-"""Tests for races between recovery, which takes over an expired attempt, and that attempt's worker.
+"""Tests for races between the recovery job and a worker whose lease has expired.
 
-Recovery and the worker use separate database sessions.
+The recovery job takes over an export attempt while the worker is still running that attempt. The job and the
+worker use separate database sessions.
 """
 
 from collections.abc import Callable
@@ -56,7 +57,7 @@ def authorize_params(job: ExportJob, destination: Destination) -> dict[str, Any]
     }
 
 
-def test_cancellation_of_a_requeued_export_records_the_status_and_attempt_count_of_the_export(
+def test_attempt_count_is_recorded_when_a_requeued_export_is_canceled(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
@@ -84,7 +85,7 @@ def test_delivery_authorization_is_refused_after_a_concurrent_requeue(destinatio
     assert (reload(job).status, get_event_kinds(job)) == (Status.QUEUED, ["Claimed", "RequeuedByRecovery"])
 
 
-def test_delivery_authorization_reports_an_expired_lease_after_a_concurrent_requeue_rolls_back(
+def test_expired_lease_prevents_delivery_even_if_the_takeover_rolls_back(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
@@ -102,7 +103,7 @@ def test_delivery_authorization_reports_an_expired_lease_after_a_concurrent_requ
 
 
 @pytest.mark.parametrize("commits", [True, False])
-def test_export_is_requeued_only_if_a_concurrent_delivery_authorization_rolls_back(
+def test_recovery_does_not_requeue_if_delivery_is_authorized_concurrently(
     destination: Destination, *, commits: bool
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
@@ -129,7 +130,10 @@ def shorten_lease(job: ExportJob) -> None:
 
 
 def wait_for_expiry(job: ExportJob) -> None:
-    """Sleep until the export's committed lease has expired, without locking the row."""
+    """Sleep until the export's lease has expired.
+
+    The last committed expiry time is used. The export's row is not locked.
+    """
     with session("default") as owner:
         owner.execute(
             "SELECT pg_sleep_until(lease_expires_at + interval '1 ms') FROM export_jobs WHERE id = %s", [job.id]
@@ -137,7 +141,7 @@ def wait_for_expiry(job: ExportJob) -> None:
 
 
 def run_once_at(point: str, action: Callable[[], object]) -> None:
-    """Run `action` the first time that the failpoint is reached."""
+    """Run `action` once, when the failpoint is first reached."""
 
     def once() -> None:
         failpoints.disarm(point)
@@ -147,9 +151,7 @@ def run_once_at(point: str, action: Callable[[], object]) -> None:
 
 
 @pytest.mark.parametrize("status", [Status.RUNNING, Status.DELIVERING])
-def test_recovery_skips_an_attempt_whose_lease_is_renewed_just_before_the_takeover(
-    destination: Destination, status: Status
-) -> None:
+def test_recovery_skips_an_attempt_if_its_lease_was_just_renewed(destination: Destination, status: Status) -> None:
     job = ExportFactory.create(destination=destination, status=status)
     expire_lease(job, seconds=10_000)
     point = "recover.requeued.before" if job.status == Status.RUNNING else "recover.resolved.before"
@@ -176,7 +178,7 @@ def test_export_is_not_requeued_if_its_lease_is_renewed_concurrently(destination
     assert get_event_kinds(job) == ["Claimed"]
 
 
-def test_recovery_marks_an_authorized_export_as_failed_if_it_has_no_publish_intent(
+def test_recovery_marks_an_export_as_failed_if_publishing_never_started(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination, delivering=True)
@@ -188,7 +190,7 @@ def test_recovery_marks_an_authorized_export_as_failed_if_it_has_no_publish_inte
     assert len(get_wake_up_ids(job)) == 1
 
 
-def test_recovery_does_not_mark_an_export_as_failed_if_its_worker_concurrently_records_a_publish_intent(
+def test_recovery_does_not_fail_an_export_if_publishing_starts_concurrently(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination, delivering=True)
@@ -254,7 +256,7 @@ def test_delivery_authorization_is_refused_until_the_expired_lease_is_renewed(de
     )
 
 
-def test_recovery_stops_an_export_that_has_an_expired_lease_and_a_stop_request(destination: Destination) -> None:
+def test_recovery_honors_a_stop_request_after_the_lease_expires(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     submit(build_cancellation(job))
     expire_lease(job)
@@ -264,7 +266,7 @@ def test_recovery_stops_an_export_that_has_an_expired_lease_and_a_stop_request(d
     assert get_event_kinds(job) == ["Claimed", "StoppedByRecovery"]
 
 
-def test_export_fails_when_the_lease_of_its_last_attempt_expires(destination: Destination) -> None:
+def test_export_fails_when_its_last_attempt_expires(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     for _ in range(4):
         claim(reload(job), destination)
@@ -278,7 +280,7 @@ def test_export_fails_when_the_lease_of_its_last_attempt_expires(destination: De
     assert get_event_kinds(job)[-2:] == ["Claimed", "AttemptsExhausted"]
 
 
-def test_export_that_always_crashes_fails_at_the_attempt_limit(destination: Destination) -> None:
+def test_export_fails_at_the_attempt_limit_if_every_attempt_crashes(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     attempts = 0
     while reload(job).status == Status.QUEUED:
@@ -304,7 +306,7 @@ def test_released_attempt_does_not_count_toward_the_attempt_limit(destination: D
     assert (reload(job).status, reload(job).attempt_count) == (Status.QUEUED, 7)
 
 
-def test_export_fails_after_fifty_attempts_even_if_each_attempt_released_its_lease(destination: Destination) -> None:
+def test_export_fails_after_fifty_attempts_even_if_each_released_its_lease(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     for _ in range(50):
         attempt_id = claim(reload(job), destination)
@@ -314,7 +316,7 @@ def test_export_fails_after_fifty_attempts_even_if_each_attempt_released_its_lea
     assert (reload(job).failure_reason, reload(job).attempt_count) == (FailureReason.ATTEMPTS_EXHAUSTED, 50)
 
 
-def test_evidence_from_a_superseded_attempt_does_not_change_the_status(destination: Destination) -> None:
+def test_superseded_attempt_can_add_evidence_without_changing_the_status(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     expire_lease(job)
     recover()
@@ -329,7 +331,7 @@ def test_evidence_from_a_superseded_attempt_does_not_change_the_status(destinati
     assert (reload(job).status, reload(job).attempt_id) == (before.status, before.attempt_id)
 
 
-def test_writes_of_superseded_attempt_are_refused(destination: Destination) -> None:
+def test_superseded_attempt_cannot_change_the_export(destination: Destination) -> None:
     jobs = ExportJob.objects.db_manager("worker")
     job = ExportFactory.create(destination=destination, running=True)
     sent = ExportFactory.create(destination=destination, delivering=True)

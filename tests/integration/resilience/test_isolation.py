@@ -1,4 +1,7 @@
-"""A failing partner or broker does not stop other exports. The processes are real, with their default timings."""
+"""A failure of one partner's server, or of the broker, does not stop other exports.
+
+These tests run real processes with their default timing settings.
+"""
 
 import asyncio
 import signal
@@ -113,9 +116,7 @@ def test_exports_resume_within_a_minute_after_a_worker_restart(full_disk: FullDi
 
 
 @pytest.mark.parametrize(("renewed_seconds_ago", "is_open"), [(5, True), (35, False)])
-def test_hold_caused_by_a_refused_upload_lasts_only_while_a_worker_is_still_retrying(
-    renewed_seconds_ago: int, *, is_open: bool
-) -> None:
+def test_hold_ends_when_the_worker_stops_retrying_a_refused_upload(renewed_seconds_ago: int, *, is_open: bool) -> None:
     job = ExportFactory.create(delivering=True)
     transitions.expire_lease(job, seconds=renewed_seconds_ago - 60)
     run_as("worker", holds.hold_destination, job.destination_id, HoldCause.REFUSED, NO_SPACE, "worker")
@@ -127,7 +128,7 @@ def test_hold_caused_by_a_refused_upload_lasts_only_while_a_worker_is_still_retr
 
 
 @pytest.mark.parametrize("loss", [("FLUSHALL",), ("SET", broker_loss.RUN_ID_KEY, "the previous server")])
-def test_queued_exports_are_re_enqueued_once_after_the_broker_loses_its_data(
+def test_queued_exports_are_re_enqueued_if_the_broker_loses_data(
     loss: tuple[str, ...], recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     def count_wake_ups() -> int:
@@ -145,7 +146,7 @@ def test_queued_exports_are_re_enqueued_once_after_the_broker_loses_its_data(
 
 @pytest.mark.soak
 @pytest.mark.processes
-def test_exports_are_delivered_within_30_seconds_after_redis_loses_its_data(
+def test_delivery_resumes_within_30_seconds_after_redis_loses_its_data(
     recipient: Recipient, services: Services, empty_broker: redis.Redis
 ) -> None:
     worker = services.start("worker", "beat", "dispatcher")

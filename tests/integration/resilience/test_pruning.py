@@ -1,4 +1,8 @@
-"""The retention command deletes rows that are no longer needed, and keeps export history and rows in use."""
+"""Tests for the retention command.
+
+The command deletes rows that are no longer needed. It never deletes export history or rows that are
+still in use.
+"""
 
 from datetime import datetime, timedelta
 

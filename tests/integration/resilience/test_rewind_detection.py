@@ -1,6 +1,6 @@
 """Tests for detecting a database rewind, which is a restore or failover that loses committed data.
 
-The tests also cover the freeze of all exports that follows a rewind.
+The tests also check that all exports are frozen after a rewind.
 """
 
 from collections.abc import Iterator
@@ -53,9 +53,7 @@ def detect() -> list[str]:
 
 @pytest.mark.parametrize("is_synchronous", [False, True])
 @pytest.mark.parametrize("signal", ["system_identifier", "timeline", "table_oid", "high_water_mark"])
-def test_postgres_timeline_change_is_not_treated_as_a_database_rewind_under_synchronous_replication(
-    signal: str, settings: Any, *, is_synchronous: bool
-) -> None:
+def test_synchronous_failover_is_not_a_database_rewind(signal: str, settings: Any, *, is_synchronous: bool) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, synchronous_replication=is_synchronous)
     if signal == "high_water_mark":
         simulate_lost_commits()
@@ -72,7 +70,7 @@ def test_postgres_timeline_change_is_not_treated_as_a_database_rewind_under_sync
     [None, b"\x80garbage", f'{{"installation_id": "{uuid4()}", "checked_at": "2999-01-01T00:00:00Z"}}'],
     ids=["missing", "invalid", "another installation"],
 )
-def test_invalid_high_water_mark_in_redis_is_not_treated_as_a_database_rewind(
+def test_rewind_detection_ignores_an_invalid_value_in_redis(
     mark: bytes | str | None, empty_broker: redis.Redis
 ) -> None:
     simulate_lost_commits()
@@ -82,7 +80,7 @@ def test_invalid_high_water_mark_in_redis_is_not_treated_as_a_database_rewind(
     assert detect() == []
 
 
-def test_database_rewind_during_a_redis_outage_is_detected_afterwards(empty_broker: redis.Redis) -> None:
+def test_database_rewind_is_detected_even_if_redis_was_down(empty_broker: redis.Redis) -> None:
     simulate_lost_commits()
     empty_broker.acl_setuser("default", enabled=True, commands=["-get"])
     try:
@@ -137,7 +135,7 @@ def test_process_detects_a_database_rewind_at_startup(
 
 @pytest.mark.soak
 @pytest.mark.processes
-def test_startup_check_passes_while_exports_are_frozen_although_readiness_fails(services: Services) -> None:
+def test_web_process_finishes_starting_while_exports_are_frozen(services: Services) -> None:
     port = find_free_port()
     simulate_lost_commits()
     services.start("web", GUNICORN_CMD_ARGS=f"--bind {LOOPBACK}:{port}")
@@ -149,9 +147,7 @@ def test_startup_check_passes_while_exports_are_frozen_although_readiness_fails(
     assert RoleClient().get("/healthz/ready").status_code == 503
 
 
-def test_running_attempt_is_not_authorized_after_a_database_rewind(
-    recipient: Recipient, local_worker: LocalWorker
-) -> None:
+def test_running_export_is_not_sent_after_a_database_rewind(recipient: Recipient, local_worker: LocalWorker) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     with paused_at("authorize.before") as stand:
         running = local_worker.start(job)
@@ -163,7 +159,7 @@ def test_running_attempt_is_not_authorized_after_a_database_rewind(
     assert recipient.list_files() == []
 
 
-def test_delivery_authorization_is_refused_after_the_database_is_restored_in_place() -> None:
+def test_delivery_cannot_be_authorized_after_a_database_restore() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination, running=True)
     DatabaseIdentity.objects.update(table_oid=F("table_oid") + 1)
@@ -171,7 +167,7 @@ def test_delivery_authorization_is_refused_after_the_database_is_restored_in_pla
 
 
 @pytest.mark.parametrize(("is_rewound", "status"), [(False, Status.FAILED), (True, Status.OUTCOME_UNKNOWN)])
-def test_outcome_is_unknown_after_a_database_rewind_even_if_no_publish_intent_is_recorded(
+def test_interrupted_delivery_has_an_unknown_outcome_after_a_database_rewind(
     recipient: Recipient, local_worker: LocalWorker, status: Status, *, is_rewound: bool
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -192,11 +188,11 @@ def test_schedules_do_not_run_while_exports_are_frozen(recipient: Recipient) -> 
     assert not ExportJob.objects.exists()
 
 
-def test_freeze_caused_by_a_database_rewind_cannot_be_ended_like_other_holds() -> None:
+def test_cannot_unfreeze_exports_without_reviewing_the_database_rewind() -> None:
     ending = EndHoldRequest(hold_id=rewind_database().hold_id, ended_by="user:ann", reason="in a hurry")
     assert run_as("api", end_hold, ending) == NotEndable()
 
 
-def test_auditor_database_role_cannot_run_the_database_rewind_check() -> None:
+def test_auditor_role_cannot_check_for_a_database_rewind() -> None:
     with pytest.raises(DatabaseError, match="may not check for rewinds"):
         run_as("auditor", check_for_rewind)

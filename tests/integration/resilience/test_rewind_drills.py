@@ -1,4 +1,4 @@
-"""Real database failovers and restores while the application is running.
+"""Tests that fail over or restore a real database while the application is running.
 
 Each test checks which files the partner receives.
 """
@@ -98,7 +98,7 @@ def count_completed() -> int:
         pytest.param(data_directory_copy, ["high_water_mark"], marks=pytest.mark.soak),
     ],
 )
-def test_database_rewind_freezes_exports_before_any_file_is_sent(
+def test_exports_are_held_before_sending_files_after_a_database_rewind(
     back_up: Backup, signals: list[str], *, recipient: Recipient, cluster: Cluster, services: Services, tmp_path: Path
 ) -> None:
     delivered = ExportFactory.create(destination=recipient.destination)
@@ -177,7 +177,7 @@ def test_database_restart_or_crash_does_not_freeze_exports(
 
 
 @pytest.mark.soak
-def test_synchronous_failover_under_load_delivers_each_export_once(
+def test_each_export_is_delivered_once_despite_a_synchronous_failover(
     stack: Stack, recipient: Recipient, cluster: Cluster, services: Services
 ) -> None:
     standby = cluster.add_standby()

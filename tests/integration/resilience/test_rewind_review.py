@@ -59,7 +59,7 @@ def run_queued(local_worker: LocalWorker) -> None:
         local_worker.run(job)
 
 
-def test_export_created_before_a_database_rewind_is_sent_only_if_a_reviewer_chooses_to_send_it(
+def test_export_needs_review_if_it_predates_a_database_rewind(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     recorded, sent, cancelled, wanted = (ExportFactory.create(destination=recipient.destination) for _ in range(4))
@@ -110,7 +110,7 @@ def test_cancellation_warns_if_the_export_predates_a_database_rewind(
     assert ("nothing was sent" in page) is not predates_rewind
 
 
-def test_reviewer_decides_which_scheduled_runs_start_after_a_database_rewind(
+def test_reviewer_chooses_which_missed_runs_to_start_after_a_database_rewind(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     schedule = ScheduleFactory.create(destination=recipient.destination)
@@ -134,7 +134,7 @@ def test_reviewer_decides_which_scheduled_runs_start_after_a_database_rewind(
     assert schedule.runs.filter(outcome=RunOutcome.MISSED).count() == 2
 
 
-def test_retried_request_sends_no_duplicate_file_after_a_database_rewind(
+def test_export_is_not_sent_twice_if_resubmitted_after_a_rewind(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     during_freeze = uuid4()
@@ -155,7 +155,7 @@ def test_retried_request_sends_no_duplicate_file_after_a_database_rewind(
     assert [file.read_bytes() for file in recipient.inbox.iterdir()] == [b"", b""]
 
 
-def test_database_rewind_review_cannot_send_an_export_whose_file_a_server_scan_has_found(
+def test_export_cannot_be_sent_if_scan_after_rewind_finds_its_file(
     recipient: Recipient, administrator: RoleClient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -169,7 +169,7 @@ def test_database_rewind_review_cannot_send_an_export_whose_file_a_server_scan_h
         assert "File found" in text_of(finish_review(administrator))
 
 
-def test_delta_after_a_database_rewind_has_a_new_sequence_number_and_contains_all_contacts(
+def test_delta_export_includes_all_contacts_after_a_database_rewind(
     partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     delta = {"only_changes": True, "key_column": "external_id", "columns": ["external_id", "email"]}
@@ -195,7 +195,7 @@ def test_delta_after_a_database_rewind_has_a_new_sequence_number_and_contains_al
     assert (recipient.inbox / "delta-005.csv").read_text().count("@example.org") == CONTACT_COUNT
 
 
-def test_reviewer_of_a_database_rewind_can_set_the_next_sequence_number_for_a_day_with_no_known_files(
+def test_reviewer_can_set_where_file_numbering_resumes_for_past_dates(
     partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"file_name": "{yyyy}-{mm}-{dd}_{nnn}.csv"})
@@ -213,7 +213,7 @@ def test_reviewer_of_a_database_rewind_can_set_the_next_sequence_number_for_a_da
     assert recipient.list_files() == [f"{lost_time.date()}_008.csv"]
 
 
-def test_server_scan_after_a_database_rewind_infers_deliveries_from_response_files_and_control_files(
+def test_scan_after_rewind_detects_deliveries_from_acknowledgment_rejection_and_control_files(
     partner: PartnerAccount,
 ) -> None:
     terms = {
@@ -234,7 +234,7 @@ def test_server_scan_after_a_database_rewind_infers_deliveries_from_response_fil
     assert scan.error == ""
 
 
-def test_server_scan_after_a_database_rewind_ignores_the_file_name_patterns_of_unused_contracts(
+def test_rewind_scan_ignores_files_of_superseded_contracts_with_no_exports(
     recipient: Recipient, partner: PartnerAccount
 ) -> None:
     running = ExportFactory.create(destination=recipient.destination, running=True)
@@ -249,7 +249,7 @@ def test_server_scan_after_a_database_rewind_ignores_the_file_name_patterns_of_u
     assert RewindScan.objects.get().files == ["active-1.csv", recipient.file_path(running).name, "proposed-1.csv"]
 
 
-def test_server_scan_after_a_database_rewind_connects_to_a_new_partner_server_only_once_it_is_approved(
+def test_rewind_scan_does_not_connect_to_an_unapproved_server(
     recipient: Recipient,
 ) -> None:
     moved = get_terms(recipient.destination).model_copy(update={"host": "localhost", "file_name": "moved-{n}.csv"})
@@ -265,9 +265,7 @@ def test_server_scan_after_a_database_rewind_connects_to_a_new_partner_server_on
     assert RewindScan.objects.get().files == ["moved-1.csv"]
 
 
-def test_files_found_on_the_server_after_a_database_rewind_are_reported_as_possible_disclosures(
-    recipient: Recipient, administrator: RoleClient
-) -> None:
+def test_file_is_a_possible_disclosure_if_found_by_rewind_scan(recipient: Recipient, administrator: RoleClient) -> None:
     name = f"contacts-{uuid4()}.csv"
     (recipient.inbox / name).touch()
     rewind_and_scan()
@@ -289,9 +287,7 @@ def test_files_found_on_the_server_after_a_database_rewind_are_reported_as_possi
         assert [each["file_names"] for each in gap["possible_disclosures"]] == expected
 
 
-def test_server_scan_after_a_database_rewind_reports_a_file_with_a_fixed_name_even_if_its_export_completed(
-    partner: PartnerAccount, local_worker: LocalWorker
-) -> None:
+def test_rewind_scan_always_reports_files_with_fixed_names(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     job = ExportFactory.create(
         destination=RecipientFactory.create(account=partner, terms={"file_name": "people.csv"}).destination
     )
@@ -300,7 +296,7 @@ def test_server_scan_after_a_database_rewind_reports_a_file_with_a_fixed_name_ev
     assert (reload(job).status, RewindScan.objects.get().files) == (Status.COMPLETED, ["people.csv"])
 
 
-def test_review_of_a_database_rewind_waits_for_server_scans_unless_the_partner_is_unreachable(
+def test_rewind_review_cannot_finish_until_reachable_servers_are_scanned(
     partner: PartnerAccount, administrator: RoleClient
 ) -> None:
     RecipientFactory.create(account=partner, terms={"port": 1})
@@ -313,7 +309,7 @@ def test_review_of_a_database_rewind_waits_for_server_scans_unless_the_partner_i
     assert finish_review(administrator).status_code == 302
 
 
-def test_review_of_a_database_rewind_waits_for_running_attempts(administrator: RoleClient) -> None:
+def test_running_exports_prevent_finishing_the_review_of_a_database_rewind(administrator: RoleClient) -> None:
     job = ExportFactory.create(running=True)
     ExportFactory.create(delivering=True)
     rewind_and_scan()
@@ -324,7 +320,7 @@ def test_review_of_a_database_rewind_waits_for_running_attempts(administrator: R
     assert "Already authorized" in page
 
 
-def test_second_database_rewind_invalidates_earlier_review_decisions_and_forms(administrator: RoleClient) -> None:
+def test_second_database_rewind_invalidates_review_decisions_for_the_first(administrator: RoleClient) -> None:
     job = ExportFactory.create()
     first = rewind_database()
     stale_form = fields_of(administrator.get(REVIEW_URL), "decide-form")
@@ -337,7 +333,7 @@ def test_second_database_rewind_invalidates_earlier_review_decisions_and_forms(a
     assert "1 undecided" in text_of(finish_review(administrator))
 
 
-def test_review_of_a_database_rewind_requires_an_administrator_of_all_tenants() -> None:
+def test_only_administrators_of_all_tenants_can_review_a_database_rewind() -> None:
     tenants = TenantFactory.create_batch(2)
     form = {"rewind": rewind_database().pk, "step": "finish"}
     for user in (sign_in_as("Export operators", *tenants), sign_in_as("Export administrators", tenants[0])):
@@ -349,7 +345,7 @@ def test_review_of_a_database_rewind_requires_an_administrator_of_all_tenants() 
     assert find_open_rewind() is None
 
 
-def test_review_of_a_database_rewind_requires_access_even_to_inactive_tenants() -> None:
+def test_reviewer_needs_access_even_to_inactive_tenants() -> None:
     administrator = sign_in_as("Export administrators", TenantFactory.create())
     TenantFactory.create(is_active=False)
     rewind_database()
@@ -357,7 +353,7 @@ def test_review_of_a_database_rewind_requires_access_even_to_inactive_tenants() 
     assert administrator.get(REVIEW_URL).status_code == 403
 
 
-def test_privacy_notices_for_requests_made_before_a_database_rewind_wait_for_the_rewind_review(
+def test_earlier_privacy_notices_wait_for_review_after_a_database_rewind(
     partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     def collect_ids() -> list[str]:
@@ -393,7 +389,7 @@ def test_console_shows_what_may_have_been_lost_after_a_database_restore(
     assert f"Possibly disclosed {recipient.destination.name}: {name}" in text_of(page)
 
 
-def test_worker_exports_the_correct_field_after_fields_are_recreated_in_a_different_order(
+def test_worker_exports_the_correct_field_after_fields_are_reordered(
     recipient: Recipient, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     terms = {"columns": ["segment"], "credential_id": get_terms(recipient.destination).credential_id}
@@ -406,7 +402,7 @@ def test_worker_exports_the_correct_field_after_fields_are_recreated_in_a_differ
         assert recipient.file_path(deliver(recipient, local_worker)).read_text() == "segment\ngold\n"
 
 
-def test_replacing_an_export_that_failed_before_a_database_rewind_requires_a_justification(
+def test_replacement_needs_justification_if_the_original_predates_a_database_rewind(
     recipient: Recipient,
 ) -> None:
     create_failed = partial(
@@ -420,7 +416,7 @@ def test_replacing_an_export_that_failed_before_a_database_rewind_requires_a_jus
     assert isinstance(decisions.request_replacement(create_failed(), answers=None), Created)
 
 
-def test_erasure_of_a_contact_lost_in_a_database_rewind_creates_a_task_to_notify_the_partner(
+def test_erasure_creates_a_manual_notice_for_contacts_lost_in_a_rewind(
     recipient: Recipient,
 ) -> None:
     (recipient.inbox / f"contacts-{uuid4()}.csv").write_text("imported-in-the-lost-period")

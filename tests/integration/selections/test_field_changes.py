@@ -1,6 +1,6 @@
-"""Changes to fields and contacts must not undo a privacy request or change the meaning of a selection.
+"""Tests for editing contact fields and contacts (invariant I11).
 
-These tests cover invariant I11.
+An edit must not undo a privacy request or change the meaning of a selection.
 """
 
 import pytest
@@ -33,7 +33,10 @@ def get_field_url(german_partner: GermanPartner, key: str, page: str = "") -> st
 
 
 def confirm_change(manager: RoleClient, preview_url: str) -> ContactImport:
-    """Preview a change to a contact field, confirm the change if possible, and return the import that applies it."""
+    """Preview a change to a contact field, and try to confirm it.
+
+    Field changes are applied by a `ContactImport`, which this function returns.
+    """
     run_imports()
     submit_form(manager, preview_url, action="confirm")
     run_imports()
@@ -41,7 +44,7 @@ def confirm_change(manager: RoleClient, preview_url: str) -> ContactImport:
 
 
 @pytest.mark.parametrize("page", ["", "delete/"], ids=["conversion", "deletion"])
-def test_changing_the_email_field_is_refused_if_it_would_end_a_suppression(
+def test_email_field_cannot_change_while_a_suppression_depends_on_it(
     german_partner: GermanPartner, manager: RoleClient, page: str
 ) -> None:
     suppress(german_partner.tenant, email="eve@example.org")
@@ -56,7 +59,7 @@ def test_changing_the_email_field_is_refused_if_it_would_end_a_suppression(
     assert confirm_change(manager, submit_form(manager, url, type="text").url).status == ImportStatus.COMPLETED
 
 
-def test_suppression_applies_if_the_email_address_is_used_as_a_contact_id(german_partner: GermanPartner) -> None:
+def test_suppression_matches_contact_ids_that_are_email_addresses(german_partner: GermanPartner) -> None:
     suppress(german_partner.tenant, email="eve@example.org")
     erase(german_partner.tenant, email="fay@example.org")
 
@@ -66,7 +69,7 @@ def test_suppression_applies_if_the_email_address_is_used_as_a_contact_id(german
     assert "fay@example.org" not in read_values(german_partner.tenant, "country")
 
 
-def test_erasure_removes_personal_values_from_filters_on_a_renamed_field(
+def test_erasure_clears_filter_values_even_if_the_field_was_renamed(
     german_partner: GermanPartner, manager: RoleClient
 ) -> None:
     cancel(german_partner.create(selection={"conditions": [BY_PHONE]}))
@@ -79,7 +82,7 @@ def test_erasure_removes_personal_values_from_filters_on_a_renamed_field(
     assert [(each["field"], each["values"]) for each in conditions] == [("mobile", [])] * 2
 
 
-def test_deleting_a_field_clears_the_values_of_filter_conditions_on_that_field(
+def test_deleting_a_field_erases_its_values_from_saved_filters(
     german_partner: GermanPartner, manager: RoleClient, operator: RoleClient
 ) -> None:
     job = german_partner.create(selection={"conditions": [BY_PHONE]})
@@ -93,7 +96,7 @@ def test_deleting_a_field_clears_the_values_of_filter_conditions_on_that_field(
     )
 
 
-def test_erasure_removes_personal_values_from_filters_even_if_the_contact_was_deleted(
+def test_erasure_removes_filter_values_even_if_the_contact_was_deleted(
     german_partner: GermanPartner,
 ) -> None:
     DestinationFactory.create(tenant=german_partner.tenant, approved=True, terms={"columns": ["phone"]})
@@ -105,7 +108,7 @@ def test_erasure_removes_personal_values_from_filters_even_if_the_contact_was_de
     assert Selection.objects.get().conditions[0]["values"] == []
 
 
-def test_pending_field_deletion_fails_if_another_field_has_taken_over_the_field_key(
+def test_field_deletion_fails_if_the_key_now_identifies_another_field(
     german_partner: GermanPartner, manager: RoleClient
 ) -> None:
     preview_url = submit_form(manager, get_field_url(german_partner, "city", "delete/")).url
@@ -117,7 +120,7 @@ def test_pending_field_deletion_fails_if_another_field_has_taken_over_the_field_
     assert read_values(german_partner.tenant, "city")["ann"] == "ann@example.org"
 
 
-def test_erasure_keeps_a_filter_condition_on_an_email_address_that_many_contacts_share(
+def test_erasure_does_not_remove_a_widely_shared_email_address_from_filters(
     german_partner: GermanPartner,
 ) -> None:
     placeholder = {"email": "none@example.org", "country": "DE"}

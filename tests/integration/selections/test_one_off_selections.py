@@ -44,7 +44,7 @@ def run_schedule() -> Any:
     return ExportJob.objects.latest("created_at")
 
 
-def test_contact_selection_narrows_the_contacts_that_the_contract_allows(german_partner: GermanPartner) -> None:
+def test_one_off_selection_cannot_add_contacts_that_the_contract_excludes(german_partner: GermanPartner) -> None:
     both = {"conditions": [BERLIN], "external_ids": ["bob", "cy", "dee"]}
 
     assert german_partner.receive(german_partner.create()) == ["ann", "bob", "cy"]
@@ -54,7 +54,7 @@ def test_contact_selection_narrows_the_contacts_that_the_contract_allows(german_
     assert german_partner.receive(german_partner.create()) == ["ann", "bob", "cy"]
 
 
-def test_unknown_contact_ids_in_a_selection_are_reported_and_match_no_contacts(german_partner: GermanPartner) -> None:
+def test_unknown_contact_ids_are_reported_and_omitted_from_the_selection(german_partner: GermanPartner) -> None:
     ContactFactory.create(external_id="of-another-tenant", country="DE")
     german_partner.change_contract(send_empty=True)
 
@@ -98,7 +98,7 @@ def test_replacement_export_inherits_the_contact_selection(german_partner: Germa
 
 
 @pytest.mark.parametrize("terms", [{"file_name": "people.csv"}, {"only_changes": True, "key_column": "external_id"}])
-def test_one_off_contact_selection_is_rejected_if_the_destination_is_sequential(
+def test_sequential_destination_rejects_one_off_selections(
     german_partner: GermanPartner, operator: RoleClient, terms: dict[str, Any]
 ) -> None:
     selection = {"external_ids": ["ann"]}
@@ -118,7 +118,7 @@ def test_one_off_contact_selection_is_rejected_if_the_destination_is_sequential(
     assert german_partner.recipient.list_files() == []
 
 
-def test_operator_can_review_and_export_a_contact_selection_in_the_console(
+def test_operator_can_review_and_export_a_contact_selection(
     german_partner: GermanPartner, operator: RoleClient
 ) -> None:
     german_partner.change_contract(console_cancellation_seconds=0)
@@ -136,7 +136,7 @@ def test_operator_can_review_and_export_a_contact_selection_in_the_console(
     assert german_partner.receive(ExportJob.objects.get()) == ["ann"]
 
 
-def test_new_export_form_is_rejected_if_the_management_data_of_its_filter_formset_is_missing(
+def test_export_form_requires_its_management_form(
     operator: RoleClient,
 ) -> None:
     fields = fields_of(operator.get(START)) | BERLIN_ROW | {"confirmed": "yes"}
@@ -158,7 +158,7 @@ def test_rerunning_an_export_keeps_its_selection(german_partner: GermanPartner, 
     assert operator.get(START, {"selection": str(uuid.uuid4())}).status_code == 404
 
 
-def test_schedule_edit_applies_to_later_runs_only(german_partner: GermanPartner) -> None:
+def test_editing_a_schedule_affects_only_later_runs(german_partner: GermanPartner) -> None:
     web_client = sign_in_as("Export administrators", german_partner.tenant)
     assert "Unknown IDs (1): typo" in text_of(
         submit_form(web_client, ADD_SCHEDULE, at="06:00", external_ids="ann\ntypo")
@@ -174,7 +174,7 @@ def test_schedule_edit_applies_to_later_runs_only(german_partner: GermanPartner)
     assert german_partner.receive(run_schedule()) == ["ann", "bob", "cy"]
 
 
-def test_schedule_exports_no_contacts_once_all_of_its_selected_contacts_are_deleted(
+def test_schedule_exports_nothing_if_its_selected_contacts_were_deleted(
     german_partner: GermanPartner,
 ) -> None:
     german_partner.change_contract(send_empty=True)
@@ -187,7 +187,7 @@ def test_schedule_exports_no_contacts_once_all_of_its_selected_contacts_are_dele
     assert german_partner.receive(run_schedule()) == []
 
 
-def test_selection_example_in_the_integration_guide_works(german_partner: GermanPartner) -> None:
+def test_integration_guide_has_a_working_selection_example(german_partner: GermanPartner) -> None:
     (example,) = (
         block for block in find_code_blocks(PROJECT / "docs/integrating.md", "json") if '"selection"' in block
     )
@@ -212,7 +212,7 @@ def test_erasure_removes_only_the_erased_person_from_a_selection(german_partner:
     assert german_partner.receive(job) == ["ann"]
 
 
-def test_export_is_rejected_if_an_erasure_removes_the_last_value_of_a_filter_condition(
+def test_export_is_rejected_if_erasure_removes_its_only_filter_value(
     german_partner: GermanPartner, operator: RoleClient
 ) -> None:
     job = german_partner.create(
@@ -229,7 +229,7 @@ def test_export_is_rejected_if_an_erasure_removes_the_last_value_of_a_filter_con
     )
 
 
-def test_field_cannot_be_deleted_while_the_selection_of_an_unfinished_export_or_a_schedule_uses_it(
+def test_cannot_delete_a_field_that_a_selection_needs(
     german_partner: GermanPartner,
 ) -> None:
     manager = sign_in_as("Contact managers", german_partner.tenant)
@@ -244,7 +244,7 @@ def test_field_cannot_be_deleted_while_the_selection_of_an_unfinished_export_or_
     assert "is used by a schedule" in text_of(submit_form(manager, url))
 
 
-def test_schedule_can_have_filter_conditions_unless_the_destination_is_sequential(
+def test_schedule_can_have_filters_unless_the_destination_is_sequential(
     german_partner: GermanPartner,
 ) -> None:
     web_client = sign_in_as("Export administrators", german_partner.tenant)

@@ -55,7 +55,7 @@ def reach_start_time(job: ExportJob) -> None:
     Hold.objects.filter(job_id=job.id).update(until=ClockTimestamp())
 
 
-def test_export_is_re_enqueued_once_when_its_start_time_arrives(german_partner: GermanPartner) -> None:
+def test_export_is_enqueued_once_when_its_start_time_arrives(german_partner: GermanPartner) -> None:
     job = german_partner.run(german_partner.create(not_before=TOMORROW.isoformat()))
 
     assert (job.status, job.attempt_count, german_partner.recipient.list_files()) == (Status.QUEUED, 0, [])
@@ -69,7 +69,7 @@ def test_export_is_re_enqueued_once_when_its_start_time_arrives(german_partner: 
     assert german_partner.receive(job) == ["ann", "bob", "cy"]
 
 
-def test_cancellation_window_depends_on_the_contract_and_on_how_the_export_was_started(
+def test_cancellation_window_depends_on_the_contract_and_the_request_source(
     german_partner: GermanPartner, operator: RoleClient
 ) -> None:
     def windows() -> list[float]:
@@ -84,7 +84,7 @@ def test_cancellation_window_depends_on_the_contract_and_on_how_the_export_was_s
     assert windows() == [0, 300, 300]
 
 
-def test_no_file_is_sent_if_the_export_is_canceled_within_the_cancellation_window(
+def test_canceling_within_the_cancellation_window_sends_no_file(
     german_partner: GermanPartner, operator: RoleClient
 ) -> None:
     job = german_partner.run(start(operator))
@@ -98,9 +98,7 @@ def test_no_file_is_sent_if_the_export_is_canceled_within_the_cancellation_windo
     assert not Hold.objects.filter(released_at=None).exists()
 
 
-def test_sending_an_export_early_re_enqueues_it_and_records_the_user(
-    german_partner: GermanPartner, operator: RoleClient
-) -> None:
+def test_user_can_send_an_export_before_its_start_time(german_partner: GermanPartner, operator: RoleClient) -> None:
     job = german_partner.run(start(operator))
 
     operator.post(f"{EXPORTS}{job.id}/send_now/")
@@ -120,9 +118,7 @@ def test_send_now_action_does_not_override_a_pause(german_partner: GermanPartner
     assert german_partner.run(job).status == Status.QUEUED
 
 
-def test_export_keeps_its_start_time_when_it_is_moved_to_another_destination(
-    german_partner: GermanPartner, settings: Any
-) -> None:
+def test_export_keeps_its_start_time_if_its_destination_changes(german_partner: GermanPartner, settings: Any) -> None:
     job = german_partner.create(not_before=TOMORROW.isoformat())
     other = DestinationFactory.create(tenant=german_partner.tenant)
     ContractFactory.create(destination=other, account=german_partner.account, active=True)
@@ -139,7 +135,7 @@ def test_export_keeps_its_start_time_when_it_is_moved_to_another_destination(
     german_partner.deliver(job)
 
 
-def test_exports_waiting_for_their_start_time_do_not_count_toward_the_concurrency_limit(
+def test_export_uses_no_concurrency_slot_before_its_start_time(
     german_partner: GermanPartner, operator: RoleClient
 ) -> None:
     german_partner.change_contract(max_running=1)
@@ -149,7 +145,7 @@ def test_exports_waiting_for_their_start_time_do_not_count_toward_the_concurrenc
     assert run_as("worker", run_once).woken == 1
 
 
-def test_file_is_dated_with_the_start_time_of_the_export(german_partner: GermanPartner) -> None:
+def test_file_name_takes_its_date_from_the_requested_start_time(german_partner: GermanPartner) -> None:
     german_partner.change_contract(file_name="c_{yyyy}{mm}{dd}_{key}.csv")
     job = german_partner.create(not_before=TOMORROW.isoformat())
     Hold.objects.update(until=datetime(2020, 3, 4, 12, tzinfo=UTC))
@@ -174,7 +170,7 @@ def test_ambiguous_or_implausible_start_time_is_rejected(german_partner: GermanP
     assert "This time is in the past." in text_of(submit_form(operator, START, not_before="2020-01-01T09:00"))
 
 
-def test_console_interprets_the_start_time_in_the_time_zone_of_the_user(operator: RoleClient) -> None:
+def test_console_reads_the_start_time_in_the_users_time_zone(operator: RoleClient) -> None:
     operator.cookies["timezone"] = "Asia/Tokyo"
     review = submit_form(operator, START, not_before=f"{TOMORROW:%Y-%m-%dT%H:%M}")
 
@@ -183,7 +179,7 @@ def test_console_interprets_the_start_time_in_the_time_zone_of_the_user(operator
     assert Hold.objects.get().until == TOMORROW - timedelta(hours=9)
 
 
-def test_export_that_waits_for_its_start_time_is_not_reported_as_late(german_partner: GermanPartner) -> None:
+def test_export_is_not_late_before_its_start_time(german_partner: GermanPartner) -> None:
     job = german_partner.create(not_before=TOMORROW.isoformat())
     backdate_creation(job, 86_400)
 

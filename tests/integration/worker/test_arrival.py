@@ -25,7 +25,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"
 
 @pytest.mark.parametrize("row_count", [10_000, pytest.param(100_000, marks=pytest.mark.soak)])
 @pytest.mark.usefixtures("spool")
-def test_contacts_with_special_characters_arrive_unchanged(
+def test_special_characters_arrive_unchanged(
     local_worker: LocalWorker, partner: PartnerAccount, row_count: int
 ) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=0)

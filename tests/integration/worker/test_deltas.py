@@ -1,6 +1,6 @@
-"""A partner that applies all deltas in order has exactly the currently selected contacts.
+"""Tests that delta files keep a partner's contact list correct (invariants I11, I12 and I13).
 
-These tests cover invariants I11, I12 and I13.
+After applying all deltas in order, the partner must have exactly the contacts that are currently selected.
 """
 
 import csv
@@ -84,7 +84,7 @@ def erase_keys(number: int, *dismissed: UUID) -> list[UUID]:
         return [destination_id for (destination_id,) in cursor.fetchall()]
 
 
-def test_delta_lists_removed_changed_and_added_contacts(series: ExportSeries) -> None:
+def test_delta_includes_contacts_that_were_removed_changed_or_added(series: ExportSeries) -> None:
     assert export(series) == []
     save(series, ZERO, email="new@example.org")
     delete(series.recipient.tenant, ONE)
@@ -95,14 +95,14 @@ def test_delta_lists_removed_changed_and_added_contacts(series: ExportSeries) ->
     assert find_violations() == []
 
 
-def test_suppressed_contact_gets_one_removal_row_without_data(series: ExportSeries) -> None:
+def test_suppressed_contact_gets_one_removal_row_containing_only_the_key(series: ExportSeries) -> None:
     suppress(series.recipient.tenant, external_id=ONE)
 
     assert export(series) == ["000001,,gone"]
     assert export(series) == []
 
 
-def test_delta_removal_row_contains_no_contact_data_outside_the_key_column(series: ExportSeries) -> None:
+def test_delta_identifies_a_removed_contact_only_by_its_key(series: ExportSeries) -> None:
     columns = (
         {"value": "acme", "header": "Source", "format": "constant"},
         {"field": "email", "format": "sha256"},
@@ -117,14 +117,14 @@ def test_delta_removal_row_contains_no_contact_data_outside_the_key_column(serie
     assert series.path(series.deliver()).read_bytes() == b'1\r\n"acme","","+49301234567","-%"\r\n'
 
 
-def test_delta_omits_removed_contacts_if_it_has_no_change_marker_column(series: ExportSeries) -> None:
+def test_delta_file_omits_removed_contacts_if_there_is_no_change_column(series: ExportSeries) -> None:
     series.change_contract(columns=("external_id", "email"))
     delete(series.recipient.tenant, ONE)
 
     assert export(series) == ["000000,person0@example.org"]
 
 
-def test_delta_uses_the_lowest_numbered_contact_if_contacts_have_the_same_key_column_value(
+def test_delta_uses_the_lowest_numbered_contact_if_contacts_share_a_key(
     series: ExportSeries,
 ) -> None:
     series.change_contract(key_column="email")
@@ -139,7 +139,7 @@ def test_delta_uses_the_lowest_numbered_contact_if_contacts_have_the_same_key_co
     assert export(series) == ["000001,person0@example.org,changed"]
 
 
-def test_delta_that_would_remove_all_contacts_is_held(series: ExportSeries) -> None:
+def test_delta_is_held_if_it_would_remove_all_contacts(series: ExportSeries) -> None:
     series.change_contract(send_empty=False, max_removed_percent=20)
     assert export(series) == []
     delete(series.recipient.tenant)
@@ -155,7 +155,7 @@ def test_delta_that_would_remove_all_contacts_is_held(series: ExportSeries) -> N
     assert export(series) == []
 
 
-def test_rows_of_delta_with_unknown_outcome_are_sent_again(series: ExportSeries) -> None:
+def test_next_delta_resends_rows_after_an_unknown_outcome(series: ExportSeries) -> None:
     save(series, ONE, email="new@example.org")
     save(series, TWO, email="two@example.org")
     series.run_and_lose_file()
@@ -171,9 +171,7 @@ def test_rows_of_delta_with_unknown_outcome_are_sent_again(series: ExportSeries)
 
 
 @pytest.mark.parametrize("cause", ["rejection", "correction"])
-def test_rows_are_sent_again_if_the_partner_rejects_their_delta_or_its_outcome_is_corrected_to_failed(
-    series: ExportSeries, cause: str
-) -> None:
+def test_delta_resends_the_rows_of_an_earlier_rejected_or_failed_delta(series: ExportSeries, cause: str) -> None:
     series.change_contract(rejection_name="{name}.nak")
     save(series, ZERO, email="new@example.org")
     delete(series.recipient.tenant, ONE)
@@ -190,7 +188,7 @@ def test_rows_are_sent_again_if_the_partner_rejects_their_delta_or_its_outcome_i
     assert export(series) == []
 
 
-def test_failed_delta_counts_as_received_only_after_it_is_corrected_to_completed(series: ExportSeries) -> None:
+def test_failed_delta_counts_as_delivered_only_after_being_corrected_to_completed(series: ExportSeries) -> None:
     save(series, TWO)
     failed = series.run_and_lose_file()
     assert decisions.reconcile(failed, Status.FAILED) is DecisionResult.RECORDED
@@ -203,7 +201,7 @@ def test_failed_delta_counts_as_received_only_after_it_is_corrected_to_completed
     assert export(series) == ["000002,,gone"]
 
 
-def test_delta_is_rebuilt_if_the_format_of_its_key_column_changes_during_the_build(series: ExportSeries) -> None:
+def test_delta_is_rebuilt_if_its_key_format_changes_during_the_build(series: ExportSeries) -> None:
     series.change_contract(columns=("email", MARKER), key_column="email")
     export(series)
     delete(series.recipient.tenant, ONE)
@@ -227,7 +225,7 @@ def test_delta_is_rebuilt_if_the_format_of_its_key_column_changes_during_the_bui
         (BaselineChoice.NEW_LIST, "000000,person0@example.org,new\n"),
     ],
 )
-def test_first_delta_to_a_new_folder_contains_all_contacts(
+def test_delta_contains_all_contacts_after_the_folder_changes(
     series: ExportSeries, choice: BaselineChoice, expected: str
 ) -> None:
     (live := series.recipient.inbox / "live").mkdir()
@@ -239,7 +237,7 @@ def test_first_delta_to_a_new_folder_contains_all_contacts(
     assert [file.read_text() for file in live.iterdir()] == [expected]
 
 
-def test_request_to_resend_all_contacts_stays_pending_until_a_delta_is_delivered(series: ExportSeries) -> None:
+def test_next_export_resends_all_contacts_if_the_first_resend_failed(series: ExportSeries) -> None:
     run_as("api", resend_all, series.recipient.destination.id)
     assert decisions.reconcile(series.run_and_lose_file(), Status.FAILED) is DecisionResult.RECORDED
 
@@ -253,7 +251,7 @@ def test_delta_contains_all_contacts_after_a_column_header_is_changed(series: Ex
     assert export(series) == ["000000,person0@example.org,changed", "000001,person1@example.org,changed"]
 
 
-def test_late_committed_change_appears_in_next_delta(series: ExportSeries) -> None:
+def test_next_delta_includes_changes_that_commit_late(series: ExportSeries) -> None:
     with psycopg.connect(**connection.get_connection_params()) as late:
         late.execute("UPDATE contacts SET originals[1] = 'late@example.org' WHERE external_id = '000000'")
         save(series, ONE, email="soon@example.org")
@@ -275,7 +273,7 @@ def test_retention_deletes_unneeded_delta_baseline_rows(series: ExportSeries) ->
     assert (DeltaRow.objects.count(), DeltaFile.objects.count()) == (0, 0)
 
 
-def test_delta_key_of_an_erased_contact_is_kept_until_the_partner_acknowledges_the_removal(
+def test_delta_baseline_keeps_erased_contacts_until_their_removal_is_acknowledged(
     series: ExportSeries,
 ) -> None:
     series.change_contract(acknowledgment_name="{name}.ack", rejection_name="{name}.nak")
@@ -294,7 +292,7 @@ def test_delta_key_of_an_erased_contact_is_kept_until_the_partner_acknowledges_t
     assert export(series) == []
 
 
-def test_delta_key_of_a_contact_is_erased_immediately_if_the_pending_removal_at_the_partner_is_dismissed(
+def test_erasure_deletes_delta_baseline_rows_if_waiting_for_acknowledgment_is_waived(
     series: ExportSeries,
 ) -> None:
     assert erase_keys(Contact.objects.get(external_id=ONE).id, series.recipient.destination.id) == []
@@ -302,8 +300,11 @@ def test_delta_key_of_a_contact_is_erased_immediately_if_the_pending_removal_at_
 
 
 @pytest.mark.parametrize("steps", [15, pytest.param(40, marks=pytest.mark.soak)])
-def test_partner_has_the_selected_contacts_after_a_random_series_of_deltas(series: ExportSeries, steps: int) -> None:
-    """Each delivery randomly succeeds, fails, or has an unknown outcome that is reconciled later."""
+def test_deltas_keep_the_partner_in_sync_despite_random_failures(series: ExportSeries, steps: int) -> None:
+    """The partner's contact list must stay correct even if some delta files do not arrive.
+
+    Each delivery randomly succeeds, fails, or has an unknown outcome that is reconciled later.
+    """
     rng = random.Random(15)  # noqa: S311 - reproducible test data
     at_partner = {ZERO: "person0@example.org", ONE: "person1@example.org"}
     unknown: list[tuple[ExportJob, bool]] = []
@@ -331,7 +332,7 @@ def test_partner_has_the_selected_contacts_after_a_random_series_of_deltas(serie
             assert decisions.reconcile(reload(job), status) is DecisionResult.RECORDED
 
 
-def test_delta_rows_are_resent_if_a_delayed_poll_finds_that_the_partner_rejected_the_delta(
+def test_delta_is_sent_again_if_polling_finds_a_rejection_late(
     series: ExportSeries,
 ) -> None:
     series.change_contract(rejection_name="{name}.nak", acknowledgment_hours=24)

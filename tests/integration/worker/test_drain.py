@@ -52,7 +52,7 @@ def test_draining_worker_claims_nothing(recipient: Recipient, local_worker: Loca
     assert local_worker.message.acknowledged == 0
 
 
-def test_worker_with_a_full_spool_claims_nothing(
+def test_worker_claims_nothing_if_its_spool_is_full(
     recipient: Recipient, local_worker: LocalWorker, settings: Any
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -67,7 +67,7 @@ def test_worker_with_a_full_spool_claims_nothing(
     assert reload(job).status == Status.COMPLETED
 
 
-def test_export_whose_build_finishes_before_the_drain_timeout_is_delivered(
+def test_worker_finishes_its_export_during_shutdown_if_time_allows(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -115,7 +115,7 @@ def test_released_attempt_does_not_count_toward_the_attempt_limit(
     assert reload(job).status == Status.QUEUED
 
 
-def test_drain_timeout_honors_a_pending_stop_request(
+def test_shutdown_honors_a_pending_stop_request(
     short_drain: Path, recipient: Recipient, local_worker: LocalWorker, settings: Any
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, stop_poll_seconds=30.0)  # the watcher does not see it in time
@@ -152,7 +152,7 @@ def test_delivery_is_not_authorized_after_the_drain_timeout(
     assert recover_and_get_detail(job) == "returned"
 
 
-def test_drain_timeout_ends_an_upload_without_publishing(
+def test_worker_aborts_its_upload_when_the_drain_timeout_expires(
     short_drain: Path, recipient: Recipient, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     del short_drain
@@ -175,7 +175,7 @@ def test_drain_timeout_ends_an_upload_without_publishing(
 
 
 @pytest.mark.parametrize("point", ["delivery.after_intent", "delivery.before_publish", "delivery.after_publish"])
-def test_drain_timeout_does_not_interrupt_an_attempt_that_is_publishing_its_file(
+def test_shutdown_lets_a_worker_finish_publishing_its_file(
     point: str, short_drain: Path, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     del short_drain

@@ -1,6 +1,7 @@
-"""Tests for fencing an earlier attempt after the contract has changed.
+"""Tests for fencing when the contract has changed between two export attempts.
 
-The worker must use the folder and the deadline from the earlier attempt's contract, not from the current contract.
+Fencing stops the earlier attempt from publishing its file late. The worker must therefore take the folder and
+the deadline from the earlier attempt's contract, not from the current one.
 """
 
 import time
@@ -30,7 +31,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 @pytest.mark.parametrize(("changes", "folder"), [({}, "/"), ({"folder": "/new"}, "/"), ({"user": "other"}, None)])
-def test_fencing_an_earlier_attempt_uses_the_folder_and_deadline_from_the_contract_of_that_attempt(
+def test_fencing_uses_the_contract_version_of_the_fenced_attempt(
     partner: PartnerAccount, changes: dict[str, Any], folder: str | None
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"deadline_seconds": 1_000, "may_remove": False})
@@ -55,7 +56,7 @@ def test_fencing_an_earlier_attempt_uses_the_folder_and_deadline_from_the_contra
     )
 
 
-def test_identical_file_of_a_replacement_does_not_prove_that_the_fenced_original_export_was_delivered(
+def test_delivering_a_replacement_does_not_prove_that_the_fenced_export_arrived(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     series = ExportSeries(partner, local_worker)

@@ -1,6 +1,6 @@
 """Tests for file name patterns and sequence numbers.
 
-All exports with the same delivery key use the same file name (invariant I8).
+An export and its replacements share one delivery key, and must also share one file name (invariant I8).
 """
 
 import secrets
@@ -62,7 +62,7 @@ def replace_export(job: ExportJob) -> ExportJob:
     return result.job
 
 
-def test_file_name_follows_the_pattern_in_the_time_zone_of_the_contract(series: ExportSeries) -> None:
+def test_file_name_uses_the_configured_pattern_and_time_zone(series: ExportSeries) -> None:
     names = {
         "people.csv": "people.csv",
         "c_{yyyy}-{mm}-{dd}.csv": "c_2026-02-01.csv",
@@ -76,7 +76,7 @@ def test_file_name_follows_the_pattern_in_the_time_zone_of_the_contract(series: 
     assert find_violations() == []
 
 
-def test_file_numbering_restarts_daily_only_if_the_name_pattern_has_a_full_date(series: ExportSeries) -> None:
+def test_file_numbers_restart_daily_only_if_filenames_include_the_full_date(series: ExportSeries) -> None:
     tomorrow = CREATED_AT + timedelta(days=1)
     assert [deliver_created_at(series, at) for at in (CREATED_AT, tomorrow)] == ["c_01.csv", "c_02.csv"]
 
@@ -95,7 +95,7 @@ def test_contract_change_does_not_restart_file_numbering(series: ExportSeries, o
     assert deliver_created_at(series) == "new_c_20260131_003.csv"
 
 
-def test_old_acknowledgment_does_not_complete_an_export_after_the_sftp_account_changes(
+def test_new_export_ignores_an_old_acknowledgment_after_switching_sftp_accounts(
     series: ExportSeries, other_account: PartnerAccount
 ) -> None:
     series.change_contract(file_name=DAILY, acknowledgment_name="{name}.ack", acknowledgment_completes=True)
@@ -134,9 +134,7 @@ def test_concurrent_exports_get_consecutive_sequence_numbers(series: ExportSerie
 
 
 @pytest.mark.parametrize("pattern", ["c_{nn}.csv", "c_0{n}.csv"])
-def test_destinations_that_share_a_remote_folder_never_use_the_same_file_name(
-    series: ExportSeries, pattern: str
-) -> None:
+def test_destinations_use_distinct_file_names_in_a_shared_folder(series: ExportSeries, pattern: str) -> None:
     other = DestinationFactory.create(tenant=series.recipient.tenant)
     ContractFactory.create(destination=other, account=series.account, active=True, terms={"file_name": pattern})
     series.path(series.deliver()).unlink()
@@ -146,7 +144,7 @@ def test_destinations_that_share_a_remote_folder_never_use_the_same_file_name(
     assert series.recipient.list_files() == ["c_02.csv"]
 
 
-def test_database_refuses_to_free_or_reuse_the_name_of_a_delivered_file(series: ExportSeries) -> None:
+def test_cannot_free_or_reuse_a_delivered_file_name(series: ExportSeries) -> None:
     series.deliver()
     names = FileName.objects.using("worker")
     assert (names.update(is_consumed=False), names.all().delete()[0]) == (0, 0)
@@ -167,7 +165,7 @@ def test_export_keeps_its_reserved_sequence_number_after_a_takeover(series: Expo
     assert series.deliver(job).expected_file_name == "c_01.csv"
 
 
-def test_queued_export_takes_its_file_name_from_its_new_contract_or_destination(series: ExportSeries) -> None:
+def test_queued_export_gets_its_file_name_from_the_current_contract(series: ExportSeries) -> None:
     stays = ExportFactory.create(destination=series.recipient.destination)
     moves = ExportFactory.create(destination=series.recipient.destination)
     series.change_contract(file_name="new_{n}.csv")
@@ -192,7 +190,7 @@ def test_sequence_number_never_decreases(series: ExportSeries) -> None:
     assert series.deliver().expected_file_name == "c_08.csv"
 
 
-def test_replacement_keeps_the_file_name_on_a_new_sftp_account(
+def test_replacement_export_keeps_the_file_name_if_the_sftp_account_changes(
     series: ExportSeries, other_account: PartnerAccount
 ) -> None:
     with series.freeze() as original:

@@ -1,4 +1,7 @@
-"""Before delivery is authorized, an unresponsive partner blocks neither a cancellation nor a worker shutdown."""
+"""Cancellations and worker shutdowns still work when a partner's server stops responding.
+
+These tests cover the period before the delivery is authorized.
+"""
 
 from __future__ import annotations
 
@@ -34,7 +37,7 @@ TIMEOUT_SECONDS = 20
 
 @pytest.fixture
 def relay(partner: PartnerAccount, settings: Any, monkeypatch: pytest.MonkeyPatch) -> Iterator[Relay]:
-    """Run a TCP relay in front of the partner, and shorten the shutdown timeouts."""
+    """Run a TCP relay that forwards to the partner's SFTP server, and shorten the shutdown timeouts."""
     settings.EXPORTS = replace(settings.EXPORTS, drain_seconds=0.2, stop_poll_seconds=0.1)
     monkeypatch.setattr(publishing, "SHUTDOWN_TIMEOUT_SECONDS", 0.2)
     monkeypatch.setattr(delivery_connection, "SHUTDOWN_TIMEOUT_SECONDS", 0.2)
@@ -50,7 +53,10 @@ def stuck(
     transactional_db: None,  # noqa: ARG001 - the database exists first
     local_worker: LocalWorker,
 ) -> tuple[ExportJob, Future[bool]]:
-    """Start an attempt whose SFTP server stops responding, either during or just after the SSH handshake."""
+    """Start an export attempt against an SFTP server that stops responding.
+
+    Depending on the fixture's parameter, the server stops during the SSH handshake or just after it.
+    """
     job = ExportFactory.create(
         destination=RecipientFactory.create(account=replace(partner, port=relay.port)).destination
     )
@@ -66,7 +72,7 @@ def stuck(
     return job, running
 
 
-def test_drain_timeout_releases_an_attempt_blocked_by_the_partner(
+def test_shutdown_releases_an_export_if_the_sftp_server_hangs(
     stuck: tuple[ExportJob, Future[bool]], local_worker: LocalWorker
 ) -> None:
     job, running = stuck
@@ -81,7 +87,7 @@ def test_drain_timeout_releases_an_attempt_blocked_by_the_partner(
     assert ExportAttemptEvent.objects.get(job_id=job.id, kind="RequeuedByRecovery").detail == "returned"
 
 
-def test_cancellation_stops_an_attempt_blocked_by_the_partner(stuck: tuple[ExportJob, Future[bool]]) -> None:
+def test_cancellation_stops_an_export_if_the_sftp_server_hangs(stuck: tuple[ExportJob, Future[bool]]) -> None:
     job, running = stuck
     transitions.cancel(job)
     running.result(TIMEOUT_SECONDS)

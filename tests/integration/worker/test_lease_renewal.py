@@ -1,4 +1,7 @@
-"""One thread renews all leases of a process, and a failure of one lease does not affect the others."""
+"""Tests for the thread that renews all leases in a worker process.
+
+If one lease cannot be renewed, the thread must still renew the others.
+"""
 
 from __future__ import annotations
 
@@ -34,7 +37,12 @@ pytestmark = [
 
 
 class LeaseHolder:
-    """Wraps a `LeaseRenewer` for tests. `leases` lists its leases, and `lost` lists exports that lost a lease."""
+    """A test wrapper around `LeaseRenewer`.
+
+    Attributes:
+        leases: The leases that were passed to the renewer.
+        lost: The exports whose leases were lost.
+    """
 
     def __init__(self, using: str = "worker") -> None:
         self.renewer = bind_role(using, LeaseRenewer())
@@ -86,9 +94,7 @@ def test_expired_lease_is_renewed_if_not_taken_over(recipient: Recipient, holder
     assert holder.lost == []
 
 
-def test_locked_export_row_does_not_block_the_lease_renewals_of_other_exports(
-    recipient: Recipient, holder: LeaseHolder
-) -> None:
+def test_locking_one_export_does_not_block_other_lease_renewals(recipient: Recipient, holder: LeaseHolder) -> None:
     held = ExportFactory.create(
         destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
     )
@@ -104,7 +110,7 @@ def test_locked_export_row_does_not_block_the_lease_renewals_of_other_exports(
     assert holder.lost == []
 
 
-def test_lost_lease_does_not_affect_other_leases(recipient: Recipient, holder: LeaseHolder) -> None:
+def test_losing_one_lease_does_not_stop_the_renewal_of_others(recipient: Recipient, holder: LeaseHolder) -> None:
     lost = ExportFactory.create(
         destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
     )
@@ -136,7 +142,7 @@ def test_lease_renewer_survives_a_database_outage(proxy: WireProxy, proxied_work
     holder.leases[0].finish()
 
 
-def test_worker_measures_lease_expiry_from_the_time_it_sent_the_renewal(
+def test_lease_duration_is_measured_from_when_the_renewal_was_sent(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
     holder = LeaseHolder(proxied_worker)
@@ -156,7 +162,7 @@ def test_worker_measures_lease_expiry_from_the_time_it_sent_the_renewal(
     lease.finish()
 
 
-def test_on_demand_lease_renewal_returns_whether_the_attempt_still_holds_the_lease(recipient: Recipient) -> None:
+def test_renew_now_returns_whether_the_lease_is_still_held(recipient: Recipient) -> None:
     own = ExportFactory.create(destination=recipient.destination, running=True)
     lost = ExportFactory.create(destination=recipient.destination, running=True)
     ExportJob.objects.filter(id=lost.id).update(attempt_id=None, status="Queued")
@@ -167,7 +173,7 @@ def test_on_demand_lease_renewal_returns_whether_the_attempt_still_holds_the_lea
         lease.finish()
 
 
-def test_on_demand_lease_renewal_gives_up_after_the_retry_limit(
+def test_immediate_lease_renewal_gives_up_at_the_retry_limit(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)
@@ -181,7 +187,7 @@ def test_on_demand_lease_renewal_gives_up_after_the_retry_limit(
     assert run_as(proxied_worker, lease.renew) is WriteResult.APPLIED
 
 
-def test_stopping_lease_renewals_waits_for_a_renewal_in_progress(
+def test_lease_is_not_finished_while_a_renewal_is_in_progress(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
     holder = LeaseHolder(proxied_worker)

@@ -1,4 +1,8 @@
-"""Tests for how database errors are classified, and when a write is retried or its row is re-read."""
+"""Tests for handling a database error during a write.
+
+Depending on the class of the error, the worker does one of two things. It either retries the write, or reads the
+row to find out whether the write succeeded.
+"""
 
 from __future__ import annotations
 
@@ -64,14 +68,14 @@ def resolve_write(write: Any, *, seconds: float = 5.0, using: str = "worker") ->
 
 
 @pytest.mark.parametrize("code", sorted(lost_response.TRANSIENT_SQLSTATES))
-def test_write_is_retried_after_a_transient_error_without_rereading_the_row(code: str) -> None:
+def test_write_is_simply_retried_after_a_transient_error(code: str) -> None:
     write = Write(code, times=2)
     assert resolve_write(write) == APPLIED
     assert write.tries == 3
 
 
 @pytest.mark.parametrize("code", sorted(lost_response.TRANSIENT_SQLSTATES))
-def test_transient_write_error_causes_a_reread_of_the_row_once_the_retry_deadline_has_passed(code: str) -> None:
+def test_write_is_not_retried_once_the_deadline_has_passed(code: str) -> None:
     write = Write(code, times=1_000)
     assert resolve_write(write, seconds=0.0) == REREAD
     assert write.tries == 1
@@ -84,7 +88,7 @@ def test_permanent_database_error_is_raised_without_a_retry() -> None:
     assert write.tries == 1
 
 
-def test_non_database_error_during_a_write_is_propagated() -> None:
+def test_write_propagates_non_database_errors() -> None:
     def write() -> str:
         raise ZeroDivisionError
 
@@ -92,9 +96,7 @@ def test_non_database_error_during_a_write_is_propagated() -> None:
         resolve_write(write)
 
 
-def test_write_that_hits_a_lock_timeout_is_classified_as_not_applied(
-    recipient: Recipient, local_worker: LocalWorker
-) -> None:
+def test_lock_timeout_is_classified_as_not_applied(recipient: Recipient, local_worker: LocalWorker) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     failures: list[Failure] = []
 
@@ -110,7 +112,7 @@ def test_write_that_hits_a_lock_timeout_is_classified_as_not_applied(
     assert failures == [Failure.NOT_APPLIED]
 
 
-def test_error_on_a_closed_connection_is_classified_as_no_response() -> None:
+def test_database_error_is_classified_as_no_response_on_a_closed_connection() -> None:
     with pytest.raises(IntegrityError) as refusal:
         run(raising("23505"))
     assert classify_failure(refusal.value, "worker") is Failure.ERROR
@@ -138,7 +140,7 @@ def test_row_is_reread_after_the_database_session_is_terminated(
     assert resolve_write(lambda: run("SELECT 1")) == REREAD
 
 
-def test_write_result_is_unknown_if_the_response_is_lost_and_the_database_stays_unreachable(
+def test_write_result_is_unknown_if_the_database_stays_unreachable(
     proxy: WireProxy, proxied_worker: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(lost_response, "REREAD_TIMEOUT_SECONDS", 0.3)
@@ -194,7 +196,7 @@ def test_abandoned_session_can_be_terminated() -> None:
     abandoned.close()
 
 
-def test_session_on_another_database_server_cannot_be_terminated() -> None:
+def test_cannot_terminate_a_session_on_another_database_server() -> None:
     run("SELECT 1", "worker")
     here = get_session("worker")
     assert here is not None
@@ -202,7 +204,7 @@ def test_session_on_another_database_server_cannot_be_terminated() -> None:
     assert not end_session(replace(here, address="192.0.2.1"), "worker")
 
 
-def test_database_session_from_before_a_server_restart_is_treated_as_ended() -> None:
+def test_session_is_considered_ended_if_the_database_server_has_restarted() -> None:
     run("SELECT 1", "worker")
     here = get_session("worker")
     assert here is not None
@@ -210,7 +212,7 @@ def test_database_session_from_before_a_server_restart_is_treated_as_ended() -> 
     assert is_alive(here.pid)
 
 
-def test_terminating_a_database_session_spares_another_session_with_the_same_pid() -> None:
+def test_end_session_does_not_terminate_another_session_with_the_same_pid() -> None:
     run("SELECT 1", "worker")
     run("SELECT 1", "api")
     other = get_session("api")
@@ -219,7 +221,7 @@ def test_terminating_a_database_session_spares_another_session_with_the_same_pid
     assert is_alive(other.pid)
 
 
-def test_most_recent_database_session_is_remembered_after_its_connection_closes() -> None:
+def test_last_session_is_remembered_after_the_database_connection_closes() -> None:
     run("SELECT 1", "worker")
     first = get_session("worker")
     connections["worker"].close()

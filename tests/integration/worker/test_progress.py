@@ -48,7 +48,7 @@ def add_contacts(recipient: Recipient, count: int) -> None:
     save_contacts(recipient.tenant.id, {f"more-{at}": {"notes": "n" * 500} for at in range(count)})
 
 
-def test_build_progress_matches_the_file_content(recipient: Recipient, spool: Path) -> None:
+def test_reported_progress_matches_the_rows_and_bytes_written(recipient: Recipient, spool: Path) -> None:
     spool.mkdir(exist_ok=True, mode=0o700)
     add_contacts(recipient, 2_000)
     progress_tracker = ProgressTracker()
@@ -117,7 +117,7 @@ def make_snapshot(done: int) -> ProgressSnapshot:
     return ProgressSnapshot(Phase.BUILDING, done, done * 10, None, 1.5)
 
 
-def test_progress_is_saved_only_for_the_current_attempt_of_a_running_export(recipient: Recipient) -> None:
+def test_only_the_running_attempt_can_save_progress(recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
     ended = ExportFactory.create(destination=recipient.destination, running=True)
     overtaken = uuid.uuid4()

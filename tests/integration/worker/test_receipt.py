@@ -1,4 +1,4 @@
-"""An export's receipt, console page and contact list all match the file that the partner received."""
+"""Tests that an export's receipt, console page and contact list all match the delivered file."""
 
 import csv
 import hashlib
@@ -34,7 +34,7 @@ pytestmark = pytest.mark.django_db(
 ICELAND = {"field": "country", "operator": "is", "values": ["IS"]}
 
 
-def test_receipt_still_describes_the_delivered_file_after_a_contract_change(
+def test_receipt_is_unaffected_by_later_contract_changes(
     recipient: Recipient, local_worker: LocalWorker, partner: PartnerAccount, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     save_contacts(recipient.tenant.id, {f"R-{n}": {"country": "IS" if n % 2 else "SE"} for n in range(6)})
@@ -108,7 +108,7 @@ def test_export_page_shows_that_the_host_key_changed(
     assert "On hold: Host key changed" in text_of(page)
 
 
-def test_export_page_names_the_temporary_file_that_the_partner_picked_up(
+def test_export_page_shows_which_temporary_file_the_partner_picked_up(
     recipient: Recipient, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     collected: list[str] = []

@@ -40,7 +40,7 @@ def test_queued_export_is_claimed_and_delivered(recipient: Recipient, local_work
     assert recipient.has_authorized_file(job)
 
 
-def test_message_is_acknowledged_between_the_claim_and_the_build(
+def test_worker_acknowledges_the_message_between_claiming_and_building(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -60,7 +60,7 @@ def test_message_is_acknowledged_between_the_claim_and_the_build(
         running.result()
 
 
-def test_worker_measures_lease_expiry_from_the_time_it_sent_the_claim(
+def test_lease_is_timed_from_the_claim_request_not_its_response(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -92,7 +92,9 @@ def test_worker_discards_the_message_if_the_export_is_not_queued(
     assert reload(job).status == status
 
 
-def test_message_for_a_missing_export_is_acknowledged(recipient: Recipient, local_worker: LocalWorker) -> None:
+def test_worker_acknowledges_the_message_if_the_export_is_missing(
+    recipient: Recipient, local_worker: LocalWorker
+) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     job.id = uuid.uuid4()
     assert local_worker.run(job)
@@ -110,7 +112,7 @@ def test_policy_rejection_is_recorded_with_its_reasons(recipient: Recipient, loc
     assert local_worker.message.acknowledged == 1
 
 
-def test_policy_rejection_is_not_reported_if_the_export_is_canceled_first(
+def test_policy_rejection_is_not_logged_or_counted_after_a_cancellation(
     recipient: Recipient, local_worker: LocalWorker, caplog: pytest.LogCaptureFixture
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -127,7 +129,9 @@ def test_policy_rejection_is_not_reported_if_the_export_is_canceled_first(
     assert "export_rejected" not in caplog.messages
 
 
-def test_worker_acknowledges_the_message_of_a_held_export(recipient: Recipient, local_worker: LocalWorker) -> None:
+def test_worker_acknowledges_the_message_if_the_export_is_on_hold(
+    recipient: Recipient, local_worker: LocalWorker
+) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     HoldFactory.create(destination=recipient.destination, created_by=ACTOR)
 
@@ -153,9 +157,7 @@ def test_cancellation_succeeds_just_before_a_worker_claims_the_export(
     assert recipient.list_files() == []
 
 
-def test_export_stays_queued_if_it_is_edited_just_before_a_worker_claims_it(
-    recipient: Recipient, local_worker: LocalWorker
-) -> None:
+def test_claim_fails_if_the_export_is_edited_concurrently(recipient: Recipient, local_worker: LocalWorker) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     with paused_at("claim.before") as reading:
         running = local_worker.start(job)
@@ -171,7 +173,7 @@ def test_export_stays_queued_if_it_is_edited_just_before_a_worker_claims_it(
     assert reload(job).status == Status.COMPLETED
 
 
-def test_export_runs_once_if_two_workers_receive_its_message_concurrently(
+def test_export_runs_once_if_two_workers_receive_it_concurrently(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -186,7 +188,7 @@ def test_export_runs_once_if_two_workers_receive_its_message_concurrently(
     assert get_transitions(job) == ["Claimed", "DeliveryAuthorized", "Finished"]
 
 
-def test_database_outage_before_the_claim_leaves_the_message_unacknowledged(
+def test_message_stays_unacknowledged_if_a_database_outage_prevents_the_claim(
     proxy: WireProxy,
     proxied_worker: str,
     recipient: Recipient,
@@ -202,7 +204,7 @@ def test_database_outage_before_the_claim_leaves_the_message_unacknowledged(
     assert reload(job).status == Status.QUEUED
 
 
-def test_export_without_contacts_is_held(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+def test_export_is_held_if_it_has_no_contacts(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=0)
     job = ExportFactory.create(destination=recipient.destination)
 
@@ -213,7 +215,7 @@ def test_export_without_contacts_is_held(partner: PartnerAccount, local_worker: 
     assert recipient.list_files() == []
 
 
-def test_safety_hold_is_not_duplicated_after_a_lost_commit_response(
+def test_worker_creates_one_safety_hold_despite_a_lost_commit_response(
     proxy: WireProxy, proxied_worker: str, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=RecipientFactory.create(account=partner, contacts=0).destination)

@@ -1,6 +1,6 @@
-"""Tests for deliveries to sequential destinations (invariants I8, I12).
+"""Tests for partners whose files must arrive in order (invariants I8, I12).
 
-The tests cover reused file names, fencing, and matching evidence to the correct delivery.
+The tests cover reused file names, fencing, and how evidence is matched to the correct delivery.
 """
 
 from datetime import timedelta
@@ -57,7 +57,7 @@ def list_waiting() -> list[Any]:
     return list(holds.order_by("created_at").values_list("job_id", flat=True))
 
 
-def test_exports_wait_until_the_partner_picks_up_an_earlier_file_with_the_same_name(series: ExportSeries) -> None:
+def test_export_waits_until_its_file_name_is_free(series: ExportSeries) -> None:
     file = series.path(series.deliver())
     waiting = []
     for _ in range(3):
@@ -79,7 +79,7 @@ def test_exports_wait_until_the_partner_picks_up_an_earlier_file_with_the_same_n
     assert find_violations() == []
 
 
-def test_export_is_held_if_a_file_name_conflict_arises_during_the_build(series: ExportSeries) -> None:
+def test_export_is_held_if_same_named_file_appears_before_delivery(series: ExportSeries) -> None:
     with paused_at("build.after") as pause:
         worker = series.local_worker.start(job := ExportFactory.create(destination=series.recipient.destination))
         pause.wait()
@@ -119,7 +119,7 @@ def test_overwriting_removes_the_old_marker_file_first(series: ExportSeries) -> 
     assert series.recipient.list_files() == ["people.csv", "people.csv.ready"]
 
 
-def test_worker_that_resumes_a_suspended_upload_does_not_remove_the_marker_file_of_a_newer_export(
+def test_resumed_worker_does_not_remove_a_newer_marker_file(
     series: ExportSeries,
 ) -> None:
     series.change_contract(**OVERWRITE, **MARKER)
@@ -130,7 +130,7 @@ def test_worker_that_resumes_a_suspended_upload_does_not_remove_the_marker_file_
 
 
 @pytest.mark.parametrize("is_fenced", [True, False], ids=["fenced", "negative control"])
-def test_fencing_stops_a_suspended_worker_from_removing_a_newer_marker_file(
+def test_fenced_worker_cannot_remove_a_newer_marker_file(
     series: ExportSeries, monkeypatch: pytest.MonkeyPatch, *, is_fenced: bool
 ) -> None:
     move_to_trash = SftpSession.move_to_trash
@@ -152,7 +152,7 @@ def test_fencing_stops_a_suspended_worker_from_removing_a_newer_marker_file(
     assert names == (["people.csv", "people.csv.ready"] if is_fenced else ["people.csv"])
 
 
-def test_earlier_attempt_is_fenced_even_if_the_destination_is_no_longer_sequential(series: ExportSeries) -> None:
+def test_interrupted_attempt_is_fenced_even_after_a_contract_change(series: ExportSeries) -> None:
     with series.freeze():
         series.change_contract(file_name="contacts-{key}.csv")
         later = series.deliver()
@@ -161,7 +161,7 @@ def test_earlier_attempt_is_fenced_even_if_the_destination_is_no_longer_sequenti
     assert find_violations() == []
 
 
-def test_non_sequential_exports_do_not_fence_each_other(series: ExportSeries) -> None:
+def test_non_sequential_destination_allows_two_concurrent_exports(series: ExportSeries) -> None:
     series.change_contract(file_name="contacts-{key}.csv")
     with series.freeze() as frozen:
         series.deliver()
@@ -184,7 +184,7 @@ def test_sequence_numbers_follow_delivery_order_without_gaps(series: ExportSerie
     assert names == [f"d_{number}.csv" for number in range(1, 9)]
 
 
-def test_deltas_that_start_together_are_published_in_the_order_of_their_numbers(series: ExportSeries) -> None:
+def test_concurrent_deltas_are_published_in_numerical_order(series: ExportSeries) -> None:
     series.change_contract(**DELTAS)
     jobs = [ExportFactory.create(destination=series.recipient.destination) for _ in range(8)]
     published: list[list[str]] = []
@@ -201,7 +201,7 @@ def test_deltas_that_start_together_are_published_in_the_order_of_their_numbers(
     assert find_violations() == []
 
 
-def test_delta_file_dates_follow_delivery_order(series: ExportSeries) -> None:
+def test_dates_in_delta_file_names_follow_the_delivery_order(series: ExportSeries) -> None:
     series.change_contract(**DELTAS | {"file_name": "d_{yyyy}{mm}{dd}_{n}.csv"})
     overtaken = ExportFactory.create(destination=series.recipient.destination)
     ExportJob.objects.update(created_at=F("created_at") - timedelta(days=1))
@@ -231,7 +231,11 @@ def test_fencing_stops_a_suspended_worker_from_renaming_its_file(
 def test_suspended_worker_would_publish_late_if_fencing_were_disabled(
     series: ExportSeries, next_name: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Negative control: without fencing, a resumed worker publishes its file late, and the audit reports it."""
+    """Negative control: this test disables fencing to show why fencing is needed.
+
+    A suspended worker then resumes, and publishes its file after a newer export's file. The audit must report
+    the wrong order.
+    """
     monkeypatch.setattr("exports.worker.preparing.begin_fencing", lambda _: [])
     with series.freeze() as frozen:
         series.change_contract(file_name=next_name)
@@ -251,9 +255,7 @@ def test_earlier_attempt_is_fenced_after_folder_change(series: ExportSeries) -> 
 
 
 @pytest.mark.parametrize("terms", [{"may_remove": False}, {"publishing": "direct"}], ids=["no removal", "direct"])
-def test_export_waits_until_the_delivery_deadline_of_an_earlier_attempt_that_cannot_be_fenced(
-    series: ExportSeries, terms: dict[str, Any]
-) -> None:
+def test_export_waits_if_an_earlier_attempt_cannot_be_fenced(series: ExportSeries, terms: dict[str, Any]) -> None:
     series.change_contract(**DELTAS, **terms)
     with series.freeze() as frozen:
         worker = series.local_worker.start(waiting := ExportFactory.create(destination=series.recipient.destination))
@@ -267,7 +269,7 @@ def test_export_waits_until_the_delivery_deadline_of_an_earlier_attempt_that_can
         series.deliver()
 
 
-def test_identical_file_from_a_later_export_does_not_prove_that_an_earlier_export_was_delivered(
+def test_outcome_stays_unknown_if_another_export_delivers_an_identical_file(
     series: ExportSeries,
 ) -> None:
     with series.freeze() as frozen:
@@ -279,9 +281,7 @@ def test_identical_file_from_a_later_export_does_not_prove_that_an_earlier_expor
     assert conclude(frozen) is Conclusion.OUTCOME_UNKNOWN
 
 
-def test_marker_file_is_never_published_after_its_attempt_has_been_fenced(
-    series: ExportSeries, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_fenced_attempt_never_publishes_its_marker_file(series: ExportSeries, monkeypatch: pytest.MonkeyPatch) -> None:
     series.change_contract(**DELTAS, **MARKER)
     with series.freeze("delivery.after_publish") as frozen:
         series.deliver()
@@ -296,7 +296,7 @@ def test_marker_file_is_never_published_after_its_attempt_has_been_fenced(
     assert sorted(file.name for file in series.recipient.inbox.glob("d_*")) == ["d_1.csv", "d_2.csv", "d_2.csv.ready"]
 
 
-def test_export_to_a_sequential_destination_cannot_be_replaced_even_after_a_contract_change(
+def test_cannot_replace_a_delta_after_switching_to_full_files(
     series: ExportSeries,
 ) -> None:
     series.change_contract(**DELTAS)
@@ -306,7 +306,7 @@ def test_export_to_a_sequential_destination_cannot_be_replaced_even_after_a_cont
     assert decisions.request_replacement(lost) == ReplacementRefused(SEQUENTIAL)
 
 
-def test_preexisting_acknowledgment_is_ignored_until_it_contains_file_hash(series: ExportSeries) -> None:
+def test_preexisting_acknowledgment_counts_only_if_it_contains_the_file_hash(series: ExportSeries) -> None:
     series.change_contract(file_name="c_{n}.csv", **ACKNOWLEDGED)
     acknowledgment = series.recipient.inbox / "c_1.csv.ack"
     acknowledgment.write_text("received")
@@ -321,7 +321,7 @@ def test_preexisting_acknowledgment_is_ignored_until_it_contains_file_hash(serie
 
 
 @pytest.mark.parametrize(("has_hash", "status"), [(False, Status.OUTCOME_UNKNOWN), (True, Status.COMPLETED)])
-def test_acknowledgment_of_a_reused_file_name_counts_only_if_it_contains_the_file_hash(
+def test_acknowledgment_needs_the_hash_if_the_file_name_is_reused(
     series: ExportSeries, status: Status, *, has_hash: bool
 ) -> None:
     series.change_contract(**ACKNOWLEDGED)
@@ -335,7 +335,7 @@ def test_acknowledgment_of_a_reused_file_name_counts_only_if_it_contains_the_fil
     assert (reload(first).status, reload(second).status) == (Status.OUTCOME_UNKNOWN, status)
 
 
-def test_acknowledgment_resolves_the_unknown_outcome_of_an_overwrite(series: ExportSeries) -> None:
+def test_acknowledgment_completes_an_export_that_overwrote_an_existing_file(series: ExportSeries) -> None:
     series.change_contract(may_read=False, **OVERWRITE, **ACKNOWLEDGED)
     for status in (Status.COMPLETED, Status.OUTCOME_UNKNOWN, Status.OUTCOME_UNKNOWN):
         job = series.run()
@@ -345,7 +345,7 @@ def test_acknowledgment_resolves_the_unknown_outcome_of_an_overwrite(series: Exp
         assert (job.status, reload(job).status) == (status, Status.COMPLETED)
 
 
-def test_acknowledgment_in_a_new_folder_does_not_prove_delivery_to_the_old_folder(series: ExportSeries) -> None:
+def test_acknowledgment_is_ignored_if_it_is_in_another_folder(series: ExportSeries) -> None:
     series.change_contract(**ACKNOWLEDGED)
     job = series.run_and_lose_file()
     (series.recipient.inbox / "new").mkdir()
@@ -357,7 +357,7 @@ def test_acknowledgment_in_a_new_folder_does_not_prove_delivery_to_the_old_folde
     assert reload(job).status == Status.OUTCOME_UNKNOWN
 
 
-def test_partner_rejection_of_an_already_acknowledged_file_is_reported_once(series: ExportSeries) -> None:
+def test_rejection_after_acknowledgment_is_reported_only_once(series: ExportSeries) -> None:
     series.change_contract(rejection_name="{name}.nak", **ACKNOWLEDGED)
     series.path(series.deliver()).unlink()
     job = series.deliver()

@@ -1,4 +1,4 @@
-"""Tests for the stop watcher, the thread that notifies a worker's running attempts of stop requests."""
+"""Tests for the stop watcher, a worker thread that signals a running export when a user stops it."""
 
 from __future__ import annotations
 
@@ -31,14 +31,17 @@ TIMEOUT_SECONDS = 10.0
 
 
 def watch(watcher: StopWatcher, job: ExportJob) -> threading.Event:
-    """Register a claimed export with `watcher`, and return a `threading.Event` that a stop request sets."""
+    """Register a claimed export with `watcher`, and return a `threading.Event`.
+
+    The event is set when the watcher detects a stop request for the export.
+    """
     seen = threading.Event()
     assert job.attempt_id is not None
     watcher.watch(job.id, job.attempt_id, seen.set)
     return seen
 
 
-def test_stop_request_reaches_only_its_own_attempt(recipient: Recipient) -> None:
+def test_stop_request_does_not_affect_other_exports(recipient: Recipient) -> None:
     watcher = bind_role("worker", StopWatcher())
     stopped = ExportFactory.create(destination=recipient.destination, running=True)
     other = ExportFactory.create(destination=recipient.destination, running=True)
@@ -51,7 +54,7 @@ def test_stop_request_reaches_only_its_own_attempt(recipient: Recipient) -> None
         watcher.forget(get_attempt_id(job))
 
 
-def test_stop_request_does_not_reach_an_earlier_attempt(recipient: Recipient) -> None:
+def test_stop_request_does_not_interrupt_an_earlier_attempt(recipient: Recipient) -> None:
     watcher = bind_role("worker", StopWatcher())
     job = ExportFactory.create(destination=recipient.destination, running=True)
     earlier = threading.Event()
@@ -64,7 +67,7 @@ def test_stop_request_does_not_reach_an_earlier_attempt(recipient: Recipient) ->
     watcher.forget(earlier_id)
 
 
-def test_stop_watcher_does_not_notify_an_attempt_that_it_no_longer_watches(recipient: Recipient) -> None:
+def test_watcher_does_not_signal_an_attempt_that_is_no_longer_watched(recipient: Recipient) -> None:
     watcher = bind_role("worker", StopWatcher())
     forgotten = ExportFactory.create(destination=recipient.destination, running=True)
     other = ExportFactory.create(destination=recipient.destination, running=True)
@@ -88,7 +91,7 @@ def test_stop_watcher_survives_a_database_outage(proxy: WireProxy, proxied_worke
     assert seen.wait(TIMEOUT_SECONDS)
 
 
-def test_idle_stop_watcher_closes_its_database_connection(recipient: Recipient) -> None:
+def test_watcher_closes_its_database_connection_when_idle(recipient: Recipient) -> None:
     watcher = bind_role("worker", StopWatcher())
     job = ExportFactory.create(destination=recipient.destination, running=True)
     seen = watch(watcher, job)

@@ -21,9 +21,12 @@ def set_up_partner(
 ) -> None:
     """Add a partner and submit its contract in the browser.
 
-    The browser may start on any console page, and ends on the page of the new contract version. `columns` lists field
-    labels, and `conditions` lists (field label, comparison, value) tuples. After each step of the form is filled in,
-    `on_step` is called with the step's name.
+    The browser may start on any console page. It ends on the page of the new contract version.
+
+    Args:
+        columns: The labels of the fields to export.
+        conditions: The filter, as (field label, comparison, value) tuples.
+        on_step: Called with the name of each form step, after that step is filled in.
     """
 
     def finish(step: str, button: str = "Continue") -> None:

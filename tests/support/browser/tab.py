@@ -24,7 +24,10 @@ RULES = {
     },
     "dark": {"type": "rule", "values": ["color-contrast", "link-in-text-block"]},
 }
-"""The axe accessibility rules for each color scheme. Dark mode repeats only the rules about color."""
+"""The accessibility rules that axe checks, for each color scheme.
+
+Light mode checks all rules. Dark mode checks only the rules about color.
+"""
 Scheme = Literal["dark", "light"]
 SCHEMES: tuple[Scheme, ...] = ("dark", "light")
 RUN_AXE = """
@@ -69,7 +72,10 @@ class BrowserTab:
             self.errors.append(message.text)
 
     def sign_in(self, user: User) -> None:
-        """Give the browser a recently authenticated session, without using the sign-in form."""
+        """Sign `user` in by setting a session cookie, without using the sign-in form.
+
+        The user counts as recently authenticated.
+        """
         session_key = signed_in(user).cookies["sessionid"].value
         self.context.add_cookies([{"name": "sessionid", "value": session_key, "domain": "localhost", "path": "/"}])
 

@@ -1,7 +1,8 @@
-"""Check that the clients' HTTP responses agree with each other, with the database and with the delivered files.
+"""Checks a test run's HTTP responses against each other, the database and the delivered files.
 
-Each response shows which states an export could have had during the request. There must be a valid sequence of state
-changes that explains all responses in order and ends in the state stored in the database.
+Each response narrows down which state an export was in at the time of the request. The checker searches for
+a valid sequence of states that explains all responses in order. The sequence must end with the export's
+state in the database.
 """
 
 from __future__ import annotations
@@ -19,10 +20,17 @@ REFUSED = "Refused"
 CREATED = "Created"
 CHANGED = "Changed"
 READ = "Read"
-"""Result codes for a test client's HTTP requests. Cancellations also use the `CancellationOutcome` values."""
+"""The possible results of an HTTP request made by a test client.
+
+For a cancellation request, the `CancellationOutcome` values are also possible results.
+"""
 MISSING = "Missing"
 STOPPING = "Stopping"
-"""Two export states that have no `Status` value: nonexistent, and running with a pending stop request."""
+"""`MISSING` and `STOPPING` are extra statuses that are not defined in `Status`.
+
+`MISSING` means that the export does not exist. `STOPPING` means that the export is running and has a
+stop request.
+"""
 EXISTS = frozenset({*Status, STOPPING})
 
 
@@ -43,7 +51,7 @@ def _find_reachable(*, may_claim: bool) -> dict[str, set[str]]:
 
 REACHABLE = _find_reachable(may_claim=True)
 REACHABLE_IN_ATTEMPT = _find_reachable(may_claim=False)
-"""Maps each export state to the states that can follow it without a new attempt."""
+"""For each state of an export, the states that it can reach without starting a new attempt."""
 
 AFTER_CANCEL: Mapping[str, frozenset[str]] = {
     CancellationOutcome.CANCELED_WHILE_QUEUED: frozenset({Status.CANCELED}),
@@ -53,7 +61,7 @@ AFTER_CANCEL: Mapping[str, frozenset[str]] = {
     CancellationOutcome.ALREADY_ENDED: frozenset({Status.REJECTED, Status.STOPPED, Status.FAILED}),
     CancellationOutcome.TOO_LATE: frozenset({Status.DELIVERING, Status.COMPLETED, Status.OUTCOME_UNKNOWN}),
 }
-"""Maps each cancellation outcome to the states that the export can be in when that outcome is reported."""
+"""Maps each cancellation outcome to the states that the export can be in when the outcome is reported."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,7 +80,7 @@ class Observation:
         return cls(frozenset({state}), row["attempt_count"], row["version"], str(row["destination_id"]))
 
     def may_become(self, later: Observation) -> bool:
-        """Return whether an export in this observed state could afterwards be in the state given by `later`."""
+        """Return whether an export could move from this observed state to the state `later`."""
         for old, new in ((self.attempts, later.attempts), (self.version, later.version)):
             if old is not None and new is not None and new < old:
                 return False
@@ -93,10 +101,12 @@ class Observation:
 
 @dataclass(frozen=True, slots=True)
 class Response:
-    """The result of sending an HTTP request once. Each retry has its own `Response`.
+    """The response to one HTTP request. If the request is retried, each retry has its own `Response`.
 
-    `request` is the idempotency key, which is empty for reads. `sent_at` and `received_at` are Unix timestamps from
-    the clock that the database also uses.
+    Attributes:
+        request: The request's idempotency key. Empty for reads.
+        sent_at: When the request was sent, as a Unix timestamp. The database uses the same clock.
+        received_at: When the response arrived, on the same clock.
     """
 
     action: str
@@ -122,10 +132,12 @@ class Row:
 
 @dataclass(frozen=True, slots=True)
 class Snapshot:
-    """The state of the database and the delivered files at the end of a test.
+    """The state of the database and of the delivered files at the end of a test.
 
-    `exports` is keyed by export ID. `requests` maps request IDs to their result and time. `files` maps (destination,
-    delivery key) pairs to file hashes.
+    Attributes:
+        exports: Each export's row, keyed by export ID.
+        requests: Each request's result and time, keyed by request ID.
+        files: Each file's hash, keyed by `(destination, delivery key)`.
     """
 
     exports: Mapping[str, Row]
@@ -147,7 +159,10 @@ def find_contradictions(responses: Iterable[Response], snapshot: Snapshot) -> li
 
 
 def _compare_responses(job: str, tries: list[Response], snapshot: Snapshot) -> Iterator[str]:
-    """Yield a message for each contradiction among the HTTP responses and database records for one export."""
+    """Check that the HTTP responses about one export agree with each other and with the database.
+
+    Yield a message for each contradiction.
+    """
     # A retry's response can describe any moment since the first attempt was sent.
     first_sent_at = {
         each.request: each.sent_at for each in sorted(tries, key=lambda each: -each.sent_at) if each.request

@@ -1,4 +1,7 @@
-"""A deployment with random faults: killed and frozen processes, connection resets, broker loss and clock jumps."""
+"""A test deployment that injects random faults.
+
+It kills and suspends processes, resets connections, simulates the loss of the broker, and makes clocks jump.
+"""
 
 from __future__ import annotations
 
@@ -37,9 +40,15 @@ CRASH_POINTS = {
     "beat": (),
     "dispatcher": ("dispatch.",),
 }
-"""Maps each process to the failpoints at which a test may crash it. Failpoints are given as name prefixes."""
+"""Maps each process to a tuple of prefixes.
+
+A test may crash the process at any failpoint whose name starts with one of these prefixes.
+"""
 MAX_FREEZE_SECONDS = 6.0
-"""The longest time for which a test suspends a process. It exceeds both the lease and the client timeout."""
+"""The longest time for which a test suspends a process.
+
+This is longer than an export attempt's lease, and longer than the API client's timeout.
+"""
 
 
 class Deployment:
@@ -58,9 +67,9 @@ class Deployment:
         self.restart_processes()
 
     def restart_processes(self) -> bool:
-        """Start each process that is not running, and set it to crash at a random failpoint.
+        """Start each process that is not running, and configure it to crash at a random failpoint.
 
-        Always return True, so that the call can be part of a wait condition.
+        Always return True, so that a test can include this call in a condition that it polls.
         """
         for name, prefixes in CRASH_POINTS.items():
             if name not in self.processes or not self.processes[name].is_running:

@@ -1,4 +1,4 @@
-"""HTTP clients for the REST API and the console that record every response."""
+"""HTTP clients for the REST API and the console. The clients record every response."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from tests.support.clients.checker import (
 TIMEOUT_SECONDS = 5.0
 
 RETRY_DELAYS = (0.0, 0.2, 0.4, 0.8, 1.6, 3.2)
-"""The delay before each attempt at an HTTP request. Together, the delays allow a crashed web process to restart."""
+"""The delay before each attempt at an HTTP request. The total is long enough for a crashed web process to restart."""
 ParsedResponse = tuple[str, Observation]
 NOT_FOUND: ParsedResponse = REFUSED, Observation(frozenset({MISSING}))
 
@@ -71,7 +71,10 @@ class Endpoint:
 
 
 Client = Callable[[Operation], ParsedResponse]
-"""The type of a function that sends one HTTP request and returns the parsed response or raises `NoResponseError`."""
+"""The type of a function that sends one HTTP request.
+
+The function returns the parsed response. If no response arrives, it raises `NoResponseError`.
+"""
 
 
 def send_with_retries(client: Client, operation: Operation, history: list[Response]) -> None:

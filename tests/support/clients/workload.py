@@ -25,9 +25,9 @@ Additional clients would only queue, and would time out on a busy machine.
 EXPORTS_PER_FAULT = 8
 """The average number of exports that the test creates for each injected fault."""
 PROBABILITIES = {"read": 0.7, "cancel": 0.4, "edit": 0.3, "replace": 0.2}
-"""The probability that a test client performs each operation on an export.
+"""The probability of each operation that a test client may perform on an export.
 
-The client may also perform the operation a second time, with half that probability.
+Each operation also gets a second, independent chance to run, at half this probability.
 """
 Step = tuple[int, Operation | None]
 """One step of a test workload, as (client index, operation). If the operation is None, the step injects a fault."""
@@ -93,7 +93,10 @@ def run_plan(plan: Sequence[Step], clients: Sequence[Client], deployment: Deploy
 
 
 def take_snapshot(inboxes: dict[str, Path]) -> Snapshot:
-    """Read the final state from the database and from `inboxes`, which maps destination IDs to directories."""
+    """Return a `Snapshot` of the database and of the delivered files.
+
+    `inboxes` maps each destination ID to the directory that holds the files delivered to it.
+    """
     exports = {
         str(job.id): Row(
             Observation.from_row(vars(job)), job.delivery_key, bytes(job.expected_file_sha256 or b"").hex()

@@ -1,4 +1,4 @@
-"""Enumerates the console's pages, filters and searches for tests and benchmarks."""
+"""Lists the console's pages, filters and search queries so that tests and benchmarks can request them."""
 
 from collections.abc import Iterator
 from contextlib import suppress
@@ -49,7 +49,7 @@ EXPORT_PAGES = {
     "receipt": Status.COMPLETED,
     "contacts": Status.COMPLETED,
 }
-"""Maps each of an export's console pages to an export status in which that page is available."""
+"""Maps the name of each export page in the console to an export status in which the page is available."""
 RECORD_PAGES = {
     "destination": (
         "contract",
@@ -99,7 +99,7 @@ class Page:
     path: str
     form: dict[str, Any] | None = None
     suffix: str = ""
-    """A suffix to append to the form's redirect URL."""
+    """Text to append to the redirect URL after the form is posted."""
 
 
 def list_pages(tenant: Tenant) -> list[Page]:
@@ -123,7 +123,7 @@ def list_pages(tenant: Tenant) -> list[Page]:
 
 
 def _queries(tenant: Tenant) -> Iterator[str]:
-    """Yield a query string for each filter and search of the export list."""
+    """Yield query strings that cover the filters and the search box on the export list page."""
     destination = Destination.objects.filter(tenant=tenant).order_by("name")[0]
     job = ExportJob.objects.filter(tenant=tenant).order_by("created_at").first()
     request = CancellationRequest.objects.order_by("recorded_at").first()
@@ -161,7 +161,7 @@ def _exports(tenant: Tenant) -> Iterator[tuple[str, str]]:
 
 
 def _records(tenant: Tenant) -> Iterator[tuple[str, str]]:
-    """Yield the name and URL of each model's admin pages, using one sample record for the detail pages."""
+    """Yield (label, URL) for the admin pages of every model. Detail pages use one sample record per model."""
     keys = _keys(tenant)
     for model in filter(admin.site.is_registered, apps.get_models()):
         app = model._meta.app_label

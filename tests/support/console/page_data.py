@@ -33,7 +33,7 @@ from tests.support.transitions import backdate_creation, cancel
 
 
 class PageData:
-    """A tenant with records for every console page."""
+    """Test data for the console: a tenant with enough records to fill every page."""
 
     TENANT_NAME = "Nordwind"
 
@@ -43,9 +43,10 @@ class PageData:
         self.api_client = ApiTestClientFactory.create(tenants=[self.tenant])
 
     def grow(self, count: int) -> None:
-        """Add `count` partners and `count` sets of exports, so that the console's pages have more rows to show.
+        """Add test data so that the console's pages have more rows to show.
 
-        Also add events to the newest completed, failed and unknown-outcome exports.
+        Add `count` partners and `count` sets of exports. Also add history events to the newest export in each of
+        the statuses `Completed`, `Failed` and `OutcomeUnknown`.
         """
         for number in range(count):
             self._add_partner()

@@ -24,7 +24,7 @@ REPLACEMENT_ANSWERS = {
     "deduplicates": "yes",
     "deduplicates_source": "contract, section 4",
 }
-"""Data for the form that replaces an export. The answers indicate no risk of a duplicate delivery."""
+"""Form data for replacing an export. These answers indicate that a duplicate delivery is not a risk."""
 
 
 def signed_in(user: Any) -> RoleClient:
@@ -149,5 +149,8 @@ def run_bulk_actions() -> None:
 
 
 def list_roles(*in_ci: str) -> list[Any]:
-    """Return every console role as a pytest parameter. Roles not listed in `in_ci` are marked as soak tests."""
+    """Return every console role as a pytest parameter.
+
+    The roles in `in_ci` run in the regular test suite. The others get the `soak` marker.
+    """
     return [name if name in in_ci else pytest.param(name, marks=pytest.mark.soak) for name in GROUPS]

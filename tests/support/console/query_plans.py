@@ -40,7 +40,10 @@ GROWS_WITH_EXPORTS = frozenset(
 
 EXPLAINABLE = ("SELECT", "WITH", "INSERT", "UPDATE", "DELETE", "(")
 BLOCKING_NODES = frozenset({"Sort", "Aggregate", "Hash", "Materialize", "SetOp", "Unique", "WindowAgg"})
-"""The query plan nodes that read all of their input. A LIMIT above such a node does not shorten the scan below."""
+"""The types of query plan node that read all of their input.
+
+A LIMIT does not shorten a scan if one of these nodes lies between the LIMIT and the scan.
+"""
 FULL_SCAN_SETTINGS = ("enable_seqscan", "enable_hashjoin", "enable_mergejoin")
 FULL_INDEXES = "SELECT indexrelid::regclass::text FROM pg_index WHERE indpred IS NULL"
 

@@ -12,7 +12,10 @@ from django.db import connections
 
 @contextmanager
 def capture_statements(alias: str) -> Iterator[list[str]]:
-    """Collect a connection's statements with their values inlined. Django's query log omits server-bound values."""
+    """Collect the SQL statements that a connection runs, with their parameter values filled in.
+
+    Django's own query log omits parameter values that are bound on the server.
+    """
     statements: list[str] = []
 
     def record(execute: Callable[..., object], text: str, params: Any, *args: object) -> object:

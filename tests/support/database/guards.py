@@ -26,7 +26,10 @@ CHECK_VIOLATED = "23514"
 UNRELATED_ROLE = "unrelated_role"
 SUPERUSER = "postgres"
 NON_OWNER_ROLES = (*(role.value for role in Role if role is not Role.OWNER), UNRELATED_ROLE, SUPERUSER)
-"""The database roles to test: the application's non-owner roles, an unrelated role and the superuser."""
+"""All database roles used in the tests, except the schema owner.
+
+These are the application's own roles, an unrelated role and the superuser.
+"""
 _GUARDED_TABLES = sql.SQL("export_jobs, deliveries, export_attempt_events, cancellation_requests, outbox")
 
 
@@ -40,7 +43,10 @@ class Sandbox:
         self.connection.execute(sql.SQL("SET LOCAL ROLE {}").format(sql.Identifier(role)))
 
     def seed(self, *rows: Row) -> None:
-        """Insert export rows as the table owner, and check deferred constraints before the test switches roles."""
+        """Insert export rows as the table owner.
+
+        Deferred constraints are checked immediately, before the test switches to another database role.
+        """
         self.set_role(Role.OWNER)
         for row in rows:
             insert(self.connection, row)
@@ -56,9 +62,10 @@ class Sandbox:
         self.connection.execute(sql.SQL(grant).format(_GUARDED_TABLES, roles, roles))
 
     def attempt(self, role: str, *steps: Step, check_deferred: bool = False) -> str:
-        """Run statements as `role` and roll them back. Return OK, or the SQLSTATE of the error.
+        """Run SQL statements as the database role `role`, then roll them back.
 
-        With `check_deferred`, deferred constraints are checked too, as they would be at commit.
+        Return `OK` on success, and the error's SQLSTATE otherwise. If `check_deferred` is true, also check deferred
+        constraints, as a commit would.
         """
         try:
             with self.connection.transaction(force_rollback=True):
@@ -80,7 +87,10 @@ class Sandbox:
         *,
         check_deferred: bool = False,
     ) -> str:
-        """Update an export as `role`, run the `extra` statements, and roll back. Return OK or the error's SQLSTATE."""
+        """Update an export as `role`, run the statements in `extra`, and then roll back.
+
+        Return the constant `OK` if every statement succeeds. Otherwise, return the SQLSTATE of the error.
+        """
         return self.attempt(role, update_job(row, changes), *extra, check_deferred=check_deferred)
 
     def value(self, query: str, *parameters: Any) -> Any:

@@ -1,4 +1,7 @@
-"""Raw export_jobs rows for trigger tests, which need states that the factories cannot create."""
+"""Builds raw rows of the `export_jobs` table for tests of the database triggers.
+
+Those tests need export states that the factories cannot create.
+"""
 
 from __future__ import annotations
 
@@ -84,7 +87,10 @@ def replacement(original: Row, status: Status, **values: Any) -> Row:
 
 
 def insert(connection: psycopg.Connection[Any], row: Row) -> None:
-    """Insert an export with its delivery key and the events that its status implies."""
+    """Insert an export and the past events that its status implies.
+
+    Unless the export is a replacement, also insert its delivery key into `deliveries`.
+    """
     if row.get("replaces_job_id") is None:
         connection.execute(
             "INSERT INTO deliveries (tenant_id, delivery_key, original_job_id) VALUES (%s, %s, %s)",
@@ -104,7 +110,7 @@ def insert(connection: psycopg.Connection[Any], row: Row) -> None:
 
 
 def past_events(row: Row) -> list[str]:
-    """Return the kinds of event that must already exist for an export in the given state."""
+    """Return the kinds of event that must be in an export's history. `row` holds the export's column values."""
     claimed = ["Claimed"] if row["attempt_id"] else []
     return claimed + (["DeliveryAuthorized"] if row.get("delivery_authorized_at") else [])
 

@@ -32,7 +32,7 @@ ALIAS_BY_ROLE: dict[str, str] = {
 
 @contextmanager
 def session(alias: str) -> Iterator[psycopg.Connection[Any]]:
-    """Open a separate autocommit connection with the role of a database alias."""
+    """Open a separate autocommit connection, using the credentials of the database alias `alias`."""
     settings = connections[alias].get_connection_params()
     names = ("dbname", "user", "password", "host", "port")
     with psycopg.connect(**{name: settings[name] for name in names}, autocommit=True) as connection:

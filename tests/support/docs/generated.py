@@ -61,7 +61,10 @@ def _read_field_docstrings(cls: type) -> dict[str, str]:
 
 
 def render_settings() -> str:
-    """Return the documentation table of environment variables. Raise KeyError for a setting without a docstring."""
+    """Return the table of environment variables for the documentation.
+
+    Raise KeyError if a setting has no docstring.
+    """
     docstrings = _read_field_docstrings(Environment) | _read_field_docstrings(ExportSettings)
     rows = []
     for variable, name in VARIABLES.items():

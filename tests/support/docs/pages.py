@@ -22,7 +22,7 @@ def get_example(page_name: str, text: str, language: str = "python") -> str:
 
 
 def find_inline_code(page: Path) -> list[str]:
-    """Return the contents of a page's inline code spans."""
+    """Return the text of each inline code span on a documentation page."""
     return re.findall(r"`([^`\n]+)`", _CODE_BLOCK.sub("", page.read_text()))
 
 

@@ -99,10 +99,10 @@ FROM batch
 
 
 class ExportBatchFactory(Factory[list[tuple[UUID, str]]]):
-    """Creates `count` exports in `state`, and returns the ID and file name of each.
+    """Creates `count` exports in the given `state`, and returns the ID and file name of each export.
 
-    Queued exports get a wake-up message that is two hours old. Exports in any other state get a lease that expired
-    `expired_seconds` ago.
+    For a queued export, the wake-up message is dated two hours ago. For an export in any other state, the lease
+    expired `expired_seconds` ago.
     """
 
     class Meta:

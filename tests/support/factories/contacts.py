@@ -63,7 +63,10 @@ class ImportFactory(DjangoModelFactory[ContactImport]):
 
 
 class SyncFactory(DjangoModelFactory[DatabaseSync]):
-    """Creates the configuration for syncing contacts from an external database. The database server does not exist."""
+    """Creates the configuration for syncing contacts from an external database.
+
+    The configuration points to a server that does not exist.
+    """
 
     class Meta:
         model = DatabaseSync

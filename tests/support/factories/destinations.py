@@ -182,7 +182,7 @@ class ConnectionTestFactory(DjangoModelFactory[ConnectionTest]):
 
 
 class OverwriteAgreementFactory(DjangoModelFactory[OverwriteAgreement]):
-    """Creates an overwrite agreement, by default in the tenant of its destination."""
+    """Creates an overwrite agreement. By default, it belongs to the same tenant as its destination."""
 
     class Meta:
         model = OverwriteAgreement
@@ -197,7 +197,7 @@ class OverwriteAgreementFactory(DjangoModelFactory[OverwriteAgreement]):
 
 
 class ScheduleFactory(DjangoModelFactory[Schedule]):
-    """Creates a yearly export schedule. This year's run is due, and its deadline for starting has not passed."""
+    """Creates a yearly export schedule whose run for this year is due and can still be started."""
 
     class Meta:
         model = Schedule
@@ -235,12 +235,12 @@ class Recipient:
 
 
 class RecipientFactory(Factory[Recipient]):
-    """Creates a tenant with contacts and a destination that a real worker can deliver to.
+    """Creates a tenant, its contacts and a destination. A real worker can deliver to this destination.
 
     Args:
         account: The SFTP account, usually the `partner` fixture. Required.
         contacts: The number of contacts.
-        terms: Fields of `Contract` that override the defaults.
+        terms: Values that override the default fields of `Contract`.
     """
 
     class Meta:

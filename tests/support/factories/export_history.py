@@ -32,7 +32,7 @@ CLAIMS: LiteralString = """
 
 
 def fill_jobs(owner: psycopg.Connection, *, finished: int, stale: int, expired: int) -> None:
-    """Insert completed exports, exports that have been queued for a long time, and exports with expired leases.
+    """Insert three kinds of export: completed, queued for a long time, and running with an expired lease.
 
     The connection must have triggers disabled.
     """

@@ -21,7 +21,7 @@ from tests.support.queries import get_export, reload
 
 @dataclass(frozen=True)
 class _Target:
-    """The state that the factory advances a new export to."""
+    """The state that a new export should end up in."""
 
     status: Status = Status.QUEUED
     failure_reason: FailureReason = FailureReason.BUILD_FAILED
@@ -36,17 +36,17 @@ class _Target:
 class ExportFactory(Factory[ExportJob]):
     """Creates an export, which is queued unless a trait or `status` selects another state.
 
-    Each step runs under its production database role on a separate connection, so the test needs
-    `django_db(transaction=True, databases=ALIASES)`.
+    Each state change uses the same database role as in production. Each role has a separate connection,
+    so the test needs `django_db(transaction=True, databases=ALIASES)`.
 
     Args:
         original: The export to replace. The replacement inherits its destination and delivery key.
         failure_reason: The reason for a `failed` export.
         rejection_reason: The reason for a `rejected` export.
-        replacement: Also create an original with an unknown outcome, and return its replacement.
-        lease_seconds: The duration of the lease taken by the claim.
-        size: The file size recorded at delivery authorization.
-        sha256: The file hash recorded at delivery authorization.
+        replacement: If True, first create an export with an unknown outcome, then return its replacement.
+        lease_seconds: The duration of the lease that starts when the export is claimed.
+        size: The file size to record when the delivery is authorized.
+        sha256: The file hash to record when the delivery is authorized.
     """
 
     class Meta:

@@ -11,8 +11,9 @@ from exports.states import HoldCause
 class HoldFactory(DjangoModelFactory[Hold]):
     """Creates a hold (a recorded reason why exports wait). By default, the hold pauses all exports.
 
-    Pass `destination` or `tenant` to limit the hold's scope. The `frozen` trait sets the cause to `Frozen` instead of
-    `Paused`. The `ended` trait marks the hold as ended, without sending wake-up messages for the affected exports.
+    Pass `destination` or `tenant` to pause only the exports of that partner or tenant. Pass `frozen=True`
+    to set `cause` to `Frozen` instead of `Paused`. Pass `ended=True` to create a hold that has already
+    ended. In that case, the factory creates no wake-up messages for the affected exports.
     """
 
     class Meta:

@@ -1,4 +1,8 @@
-"""Test cases for the worker's database writes, with the results to expect when a request or response is lost."""
+"""Test cases for the worker's database writes.
+
+Each case lists the expected results when the request to the database is lost, and when the response
+is lost.
+"""
 
 from __future__ import annotations
 
@@ -29,7 +33,10 @@ FILE = ExportFile(Path("/nowhere"), rows=1, bytes=10, sha256=b"\1" * 32)
 
 @dataclass(frozen=True)
 class WriteContext:
-    """The test data for one of the worker's database writes: a prepared export and the attempt that writes to it."""
+    """The test data for exercising one of the worker's database writes.
+
+    It consists of a partner, an export, and the `AttemptWrites` object that updates the export.
+    """
 
     recipient: Recipient
     job: ExportJob
@@ -49,9 +56,9 @@ class AttemptWrite:
     """A test case that describes one of the worker's database writes and the results to expect.
 
     Attributes:
-        applied: The result if the statement committed.
-        after_lost_request: The result if the statement is lost on its way to the database the first time it is sent.
-        unknown: The result if the database stays unreachable.
+        applied: The expected result if the statement commits.
+        after_lost_request: The expected result if the first try never reaches the database.
+        unknown: The expected result if the database stays unreachable.
         before: The export's status before the write.
         after: The export's status after the write.
         event: The kind of event that the write records.
@@ -69,9 +76,9 @@ class AttemptWrite:
     event: str | None
 
     def prepare(self, recipient: Recipient, using: str) -> WriteContext:
-        """Create an export in the state that this database write requires, and return a `WriteContext`.
+        """Create an export in the state that this write operation requires, and return a `WriteContext`.
 
-        The `using` argument names the Django database connection that will perform the write.
+        `using` is the alias of the Django database connection that will perform the write.
         """
         job = self.arrange(recipient)
         attempt_id = reload(job).attempt_id or uuid.uuid4()
@@ -81,7 +88,7 @@ class AttemptWrite:
         return WriteContext(recipient, job, writes)
 
     def retries(self) -> bool:
-        """Return whether the worker automatically retries this write if its SQL statement never reaches PostgreSQL."""
+        """Return whether the worker retries this write if the first try never reaches the database."""
         return bool(self.after_lost_request == self.applied)
 
 

@@ -76,7 +76,7 @@ def start(points: str, work: Callable[..., object], *arguments: Any) -> ForkServ
 
 @contextmanager
 def run_in_child(scenario: str, job_id: uuid.UUID, points: str) -> Iterator[ChildProcess]:
-    """Run the named scenario's action in a child process, which is killed when the block exits."""
+    """Run the action of `scenario` in a child process, and kill the process when the `with` block exits."""
     process = start(points, _run_scenario, scenario, job_id)
     try:
         yield ChildProcess(process)

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from tests.support.faults.scenarios import Scenario
 
 MAX_STEPS = 6
-"""The maximum number of recovery steps. Every export should reach its final status sooner."""
+"""The maximum number of recovery steps that a test runs while waiting for exports to finish."""
 IN_PROGRESS = {Status.RUNNING, Status.DELIVERING}
 NOTHING_SENT = {Status.QUEUED, Status.CANCELED, Status.REJECTED, Status.STOPPED, Status.FAILED}
 
@@ -42,7 +42,11 @@ def converge(scenario: Scenario, job_id: uuid.UUID) -> ExportJob:
 
 
 def advance(scenario: Scenario, job_id: uuid.UUID) -> None:
-    """Advance the export by one step: a client retry, a worker run or a recovery run."""
+    """Advance the export by one step.
+
+    Depending on the scenario and the export's status, this repeats the client's request, runs a worker,
+    or runs recovery.
+    """
     for connection in connections.all(initialized_only=True):
         connection.close()  # In production, a different process would continue.
     job = ExportJob.objects.filter(id=job_id).first()

@@ -164,9 +164,9 @@ class Relay:
 
 
 def _pump(source: socket.socket, handle: Callable[[bytes], None], other: socket.socket, link: Link) -> None:
-    """Forward data from one socket to the other until the source closes.
+    """Read from the `source` socket until it is closed, and call `handle()` with each block of data.
 
-    The close is forwarded too, unless the relay is discarding this connection's traffic.
+    Afterward, shut down the `other` socket for writing, unless the relay is discarding traffic on `link`.
     """
     with suppress(OSError):
         while data := source.recv(BUFFER_SIZE):

@@ -1,4 +1,7 @@
-"""Crash scenarios: one for each code path that contains failpoints."""
+"""Crash scenarios for the tests. There is one scenario for each code path that contains failpoints.
+
+A failpoint is a named location in the code at which a test can pause or kill a process.
+"""
 
 from __future__ import annotations
 
@@ -61,7 +64,7 @@ class Scenario:
     max_attempts: int = 5
 
     def create_recipient(self, account: PartnerAccount) -> Recipient:
-        """Create a test destination on an SFTP server, using this crash scenario's contract terms."""
+        """Create a test partner on an SFTP server, with the contract terms that this scenario specifies."""
         return RecipientFactory.create(account=account, terms=self.contract or {})
 
     def get_settings(self) -> ExportSettings:
@@ -91,7 +94,7 @@ def _cancel(job_id: uuid.UUID, using: str) -> None:
 
 
 def _wake_and_stop(job_id: uuid.UUID, using: str) -> None:
-    """Run an export, and record a stop request just before the worker starts to build the export's file."""
+    """Run an export, and request that it be stopped just before the worker starts to build the file."""
     failpoints.arm("build.before", lambda: _request_stop(job_id, using))
     try:
         wake(job_id, using)
@@ -102,7 +105,8 @@ def _wake_and_stop(job_id: uuid.UUID, using: str) -> None:
 def _request_stop(job_id: uuid.UUID, using: str) -> None:
     """Record a request to stop a running export.
 
-    This function opens its own database connection under the API role, which the worker's settings do not include.
+    This requires the API's database role. A worker's settings have no connection for that role, so this
+    function opens its own.
     """
     job = ExportJob.objects.using(using).get(id=job_id)
     request = {"tenant_id": job.tenant_id, "job_id": job_id, "request_id": uuid.uuid4()}
@@ -224,9 +228,10 @@ AFTER_AUTHORIZATION = (*(f"delivery.{name}" for name in DELIVERY_STEPS), *_befor
 STOPPED = frozenset({Status.STOPPED})
 FAILED = frozenset({Status.FAILED})
 DELIVERY_OUTCOMES = frozenset({Status.COMPLETED, Status.OUTCOME_UNKNOWN, Status.FAILED})
-"""The final statuses that an export may have after a crash.
+"""The statuses in which an export may end if its worker crashes during the delivery.
 
-`Failed` is included because a worker can die between delivery authorization and publishing.
+`Failed` is included because the worker can die after the delivery is authorized, but before the file is
+published.
 """
 
 SCENARIOS = (

@@ -1,7 +1,7 @@
-"""A proxy that parses PostgreSQL's wire protocol to inject a fault at a specific statement.
+"""A proxy that parses PostgreSQL's wire protocol, so that it can inject a fault at a specific SQL statement.
 
-The proxy supports the simple and extended query protocols, without TLS. A response is dropped only after the
-server has sent ReadyForQuery, which guarantees that an autocommitted statement has committed.
+The proxy supports the simple and extended query protocols, but not TLS. Before dropping a response, it waits
+for the server's ReadyForQuery message. In autocommit mode, the statement is then known to have committed.
 """
 
 from __future__ import annotations
@@ -38,9 +38,9 @@ class Fault(Enum):
     CUT_REPLY = auto()
     """The statement completes, but the response is dropped and the connection is reset."""
     HOLD_REPLY = auto()
-    """The statement completes, but the response is delayed until `release()`."""
+    """The SQL statement completes, but the proxy delays the response until `release()` is called."""
     LOSE_CLIENT = auto()
-    """The request reaches the server, and the client is disconnected. The server's session stays open."""
+    """The proxy forwards the request, then disconnects the client. The session on the server stays open."""
     BLACK_HOLE = auto()
     """The request reaches the server. The connection stays open, but all further traffic is discarded."""
 
@@ -51,18 +51,22 @@ def _no_op() -> None:
 
 @dataclass
 class InjectedFault:
-    """A network fault that the proxy injects once, on the nth matching SQL statement."""
+    """A network fault that the proxy injects once.
+
+    The fault triggers at a matching SQL statement. `countdown` selects which one: 1 for the first match, 2 for
+    the second, and so on.
+    """
 
     matches: Callable[[str], bool]
     fault: Fault
     countdown: int = 1
     then: Callable[[], None] = _no_op
-    """A callback that runs when the proxy injects the fault, before the database client notices."""
+    """A callback that runs when the proxy injects the fault, before the fault reaches the database client."""
     triggered: threading.Event = field(default_factory=threading.Event)
     released: threading.Event = field(default_factory=threading.Event)
 
     def wait(self) -> None:
-        """Wait until the fault has triggered."""
+        """Wait until an SQL statement triggers this fault."""
         assert self.triggered.wait(TRIGGER_TIMEOUT_SECONDS), f"{self.fault} did not trigger: no statement matched"
 
     def release(self) -> None:
@@ -126,10 +130,10 @@ class WireProxy(Relay):
         return sum(map(statement(name), list(self.statements)))
 
     def find(self, text: str) -> InjectedFault | None:
-        """Return the fault to inject for this SQL statement, if any.
+        """Return the fault to inject for this SQL statement, or None.
 
-        A fault triggers on its nth matching statement. Every call advances that count, so call this method only once
-        per statement.
+        Each fault has a countdown. A matching statement decrements the countdown, and the fault triggers at zero.
+        Call this method only once per statement, because every call counts.
         """
         with self._faults_lock:
             for injected in [each for each in self._faults if each.matches(text)]:

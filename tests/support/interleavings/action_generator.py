@@ -1,4 +1,7 @@
-"""Generate the valid and invalid transactions that the interleaving tests run against an initial database state."""
+"""Generate the transactions that the interleaving tests run.
+
+For a given initial state of the database, both valid and invalid transactions are generated.
+"""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -24,7 +27,10 @@ _OTHER_TENANT_PREFIX = "another tenant's "
 
 
 def generate_actions(setup: Setup) -> list[Action]:
-    """Return all transactions to test against an initial database state, in a fixed order and with unique names."""
+    """Return all transactions that should be tested against the initial database state `setup`.
+
+    The transactions have unique names and a fixed order.
+    """
     found = [action for history in setup.histories for action in _job_actions(setup, history)]
     names = [action.name for action in found]
     assert len(set(names)) == len(names), "two actions have one name"
@@ -114,7 +120,7 @@ def _attempt_actions(prefix: str, call: Call, evidence: int, *, is_edge: bool) -
 
 
 def _invalid_actions(call: Call) -> Iterator[Action]:
-    """Yield test transactions whose arguments are invalid, so that the SQL statements must refuse them."""
+    """Yield test transactions with invalid arguments. The SQL statements are expected to refuse them."""
     stopped = replace(call, to=Status.STOPPED)
     for program in ("finish_delivery", "resolve", "reconcile"):
         yield Action(f"{program} as Stopped", program, stopped, is_edge=True)
@@ -155,7 +161,10 @@ def _wrong_corrections(job: Job, call: Call) -> Iterator[Action]:
 
 
 def _sweeper_actions(setup: Setup, job: Job, call: Call) -> Iterator[Action]:
-    """Yield a transaction that runs sweep.sql, or nothing if that statement would not select the export `job`."""
+    """Yield a transaction that runs the sweeper's SQL statement for the export `job`.
+
+    Yield nothing if the sweeper would select a different export.
+    """
     due = [each for each in setup.jobs.values() if each.woken is WakeUpAge.LONG_AGO] or [setup.subject.job]
     if job == due[0]:
         yield Action("sweep", "sweep", call)
@@ -179,7 +188,10 @@ def _original_actions(setup: Setup, job: Job, call: Call) -> Iterator[Action]:
 
 
 def by_second_caller(action: Action) -> Action:
-    """Return a copy of a test transaction as a second caller would run it, with new IDs for the records it creates."""
+    """Return a copy of `action` that represents a second caller doing the same thing.
+
+    The copy uses different IDs for the records that it creates.
+    """
     call = action.call
     if action.program == "claim":
         call = replace(call, attempt=f"{call.attempt} too")

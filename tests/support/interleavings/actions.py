@@ -19,16 +19,17 @@ from tests.support.interleavings.sessions import Result, Session
 from tests.support.interleavings.statement_models import MODELS
 
 SWEEP_AFTER_SECONDS = 1800
-"""The time after which the sweeper wakes a queued export again.
+"""How long a queued export waits before the sweeper sends another wake-up message for it.
 
-Exports in the test data were last woken either a minute or three hours ago.
+In the test data, each export's last wake-up message is either one minute or three hours old.
 """
 
 
 LAST_TENANT = UUID(int=2**128 - 1)
 """The highest possible tenant ID.
 
-A dispatcher that resumes after this ID wraps around to the first tenant, and so finds the test's outbox messages.
+Tests pass this ID to the dispatcher as `after_tenant`. No tenant has a higher ID, so the dispatcher
+starts again from the first tenant and skips no outbox message.
 """
 WOKEN_BEFORE = "woken before the moment given"
 """A placeholder for an SQL parameter. `compose()` replaces it with a timestamp 30 seconds in the past."""
@@ -135,13 +136,16 @@ def _found(call: Call) -> dict[str, Any]:
 
 
 LOOK_UP = "SELECT job_id FROM cancellation_requests WHERE tenant_id = %(tenant_id)s AND id = %(request_id)s"
-"""The query that detects a repeated cancellation request."""
+"""The SQL query that checks whether a cancellation request with the same ID has already been recorded."""
 UNIQUE_VIOLATION = "23505"
 
 
 @dataclass(frozen=True, slots=True)
 class StatementCall:
-    """An SQL statement's name and arguments. `text` holds the SQL of a read query that has no registered name."""
+    """One call of an SQL statement: the statement's name and its arguments.
+
+    Some read queries are not registered statements. For those, `text` contains the SQL.
+    """
 
     statement: str
     call: Call
@@ -169,7 +173,10 @@ def single(statement: str) -> ProgramFactory:
 
 
 def cancel(call: Call) -> Program:
-    """Yield the statements of a cancellation request, using the application's own decision function."""
+    """Yield the SQL statements that handle a request to cancel an export.
+
+    The outcome of the request is chosen by the application's real `decide()` function.
+    """
     locked = yield StatementCall("lock_for_cancellation", call)
     if len(locked.rows) != 1:
         return
@@ -200,11 +207,14 @@ PROGRAMS: dict[str, tuple[Role, ProgramFactory, tuple[str, ...]]] = {
     "cancel": (Role.API, cancel, ("lock_for_cancellation", "cancel_queued", "request_stop", "record_cancellation")),
     "dispatch": (Role.DISPATCHER, dispatch, ("take_outbox", "mark_published")),
 }
-"""Maps each multi-statement transaction to its database role, its generator function and its SQL statement names."""
+"""The transactions that consist of several SQL statements, by name.
+
+Each value is a tuple: (database role, generator function, names of the SQL statements).
+"""
 
 
 def statements_of(program: str) -> tuple[str, ...]:
-    """Return the names of the SQL statements that the named transaction can run."""
+    """Return the names of the SQL statements that the transaction named `program` can run."""
     return PROGRAMS[program][2] if program in PROGRAMS else (program,)
 
 
@@ -327,9 +337,9 @@ class Actor:
         self.began = self.is_blocked = True
 
     def receive(self, result: Result) -> str:
-        """Process the database's response to the current statement, and return that statement's result code.
+        """Process the database's response to the current SQL statement, and return the result code.
 
-        If the statement succeeded, its response determines the transaction's next statement.
+        If the statement succeeded, also choose the transaction's next statement based on the response.
         """
         assert self.step is not None
         self.is_blocked = False

@@ -1,7 +1,10 @@
-"""Explore all schedules of concurrent transactions on a real database, and compare each with the model.
+"""Runs concurrent transactions on a real database in every possible order.
 
-A schedule is a sequence of choices: which session runs its next statement, commits or rolls back. `explore` searches
-these choices depth-first, and does not branch again from states that it has already visited.
+The results are compared with a model.
+
+Each order is called a schedule. In each step of a schedule, one session runs its next statement,
+commits, or rolls back. `explore` searches the schedules depth-first and skips states that it has
+already visited.
 """
 
 import time
@@ -20,7 +23,10 @@ STEP_TIMEOUT_SECONDS = 10.0
 """How long the test waits for an SQL statement to return or to become blocked by a lock."""
 
 MAX_TRIES = 30
-"""The maximum number of tries for one interleaving. On a busy machine, a short lease can expire too early."""
+"""How many times one interleaving test may be tried.
+
+Retries are needed because a short lease can expire too early on a busy machine.
+"""
 
 MAX_REPLAYS = 3
 
@@ -37,7 +43,7 @@ class Interleaving:
     setup: Setup
     actions: tuple[Action, ...]
     texts: Mapping[str, str] = field(default_factory=dict)
-    """SQL to run in place of the named statements. Tests use this to verify that broken SQL is detected."""
+    """Replacement SQL, by statement name. Tests substitute broken SQL here to verify that the fault is detected."""
     role: Role | None = None
     """The database role for all sessions. If None, each transaction uses the role that it has in production."""
     with_rollbacks: bool = True
@@ -55,13 +61,20 @@ class ScheduleOutcome:
     scenario: Interleaving
     trace: list[str] = field(default_factory=list)
     choices: Choices = field(default_factory=list)
-    """For each step of the run, the option that was chosen and the number of options that were available."""
+    """One pair for each step of the test run: (the chosen option, the number of available options)."""
     differences: list[str] = field(default_factory=list)
-    """The statement results, lock waits and rows for which the database differed from the model's prediction."""
+    """The ways in which the real database behaved differently from the Python model.
+
+    The comparison covers statement results, lock waits and rows.
+    """
     violations: list[str] = field(default_factory=list)
     """The invariant violations that the audit found in the database after the run."""
     was_too_slow: bool = False
-    """Whether the test run is inconclusive because the lease expired before any session had to wait for a lock."""
+    """Whether the test ran too slowly to be conclusive.
+
+    The scenario needs a lease to expire while a session is waiting for a lock. In a slow run, the lease expires
+    before the wait begins.
+    """
 
     @property
     def is_as_expected(self) -> bool:
@@ -73,11 +86,18 @@ class ScheduleOutcome:
 
 
 class WakeOrderError(Exception):
-    """An interleaving cannot be replayed, because PostgreSQL woke the blocked sessions in a different order."""
+    """Raised when a test cannot repeat the order in which SQL statements ran in an earlier run.
+
+    This happens when several sessions are waiting for a lock and PostgreSQL unblocks them in a different
+    order this time.
+    """
 
 
 class ScheduleRun:
-    """Runs concurrent transactions in one particular order, against both the database and the in-memory model."""
+    """One run of concurrent transactions in a particular order.
+
+    The transactions are applied to both the database and the in-memory model.
+    """
 
     def __init__(self, harness: Harness, scenario: Interleaving, choices: Choices, known: set[str]) -> None:
         self._bench = harness
@@ -86,7 +106,7 @@ class ScheduleRun:
         self.outcome = ScheduleOutcome(scenario)
         self._actors = [self._actor(index, action) for index, action in enumerate(scenario.actions)]
         self._endings: list[str] = []
-        """The action name and result codes of each committed transaction."""
+        """One entry for each committed transaction. An entry contains the action's name and the result codes."""
         self._expected = Transactions(scenario.setup.rows, [actor.name for actor in self._actors])
 
     def _actor(self, index: int, action: Action) -> Actor:
@@ -159,7 +179,10 @@ class ScheduleRun:
         actor.ended = True
 
     def _wait_for_statements(self, *, until_response: bool = False) -> None:
-        """Wait until each running SQL statement has returned or is blocked, and compare the results with the model."""
+        """Wait until each running SQL statement has returned or is blocked.
+
+        Check each result against the prediction of the in-memory database model.
+        """
         deadline = time.monotonic() + STEP_TIMEOUT_SECONDS
         while pending := [actor for actor in self._actors if actor.is_blocked]:
             assert time.monotonic() < deadline, f"{self.outcome}: no progress"
@@ -209,10 +232,13 @@ class ScheduleRun:
         self._advance(actor)
 
     def _advance(self, actor: Actor) -> None:
-        """Run a transaction's next step if its timing cannot affect the result.
+        """Run a transaction's next step right away, if the timing of that step cannot affect the result.
 
-        Such steps are a plain read, the rollback of a failed transaction, and the commit of a transaction that does not
-        affect other sessions.
+        This applies in three cases:
+
+        - The step is a plain read.
+        - The step is a rollback, and the transaction has failed.
+        - The step is a commit, and the transaction does not affect other sessions.
         """
         if actor.session.has_failed:
             self._end(actor, ROLLBACK)
@@ -238,9 +264,9 @@ class ScheduleRun:
 
 
 def expect_all(harness: Harness, scenario: Interleaving, kind: str) -> None:
-    """Assert that a scenario's transactions behave as the model predicts, in whatever order they run.
+    """Run a scenario's transactions in every possible order, and assert that the results match the model.
 
-    The test summary reports the number of orders tested under the label `kind`.
+    The runs are counted in the test summary under the label `kind`.
     """
     for outcome in explore(harness, scenario):
         harness.counters[f"{kind}: schedules"] += 1
@@ -268,7 +294,8 @@ def explore(harness: Harness, scenario: Interleaving) -> Iterator[ScheduleOutcom
 def _play(harness: Harness, scenario: Interleaving, choices: Choices, known: set[str]) -> ScheduleOutcome | None:
     """Run the concurrent transactions in the order given by `choices`, and return the outcome.
 
-    Return None if, despite several retries, PostgreSQL unblocks the waiting sessions in a different order.
+    PostgreSQL may unblock waiting sessions in a different order than requested. The run is then repeated.
+    Return None if that happens `MAX_REPLAYS` times.
     """
     other_orders = 0
     for _ in range(MAX_TRIES):

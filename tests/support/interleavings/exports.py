@@ -25,7 +25,7 @@ MAX_ATTEMPTS = 2
 
 ANNA = "user:anna"
 BERT = "user:bert"
-"""Two test users. Reconciliations in the initial test data are attributed to `ANNA`."""
+"""`ANNA` and `BERT` are test users. In the initial test data, `ANNA` made every reconciliation."""
 
 ABOUT_TO_PUBLISH = '{"v":1,"kind":"about_to_publish"}'
 """The JSON evidence that a worker records just before it publishes a file."""
@@ -46,7 +46,7 @@ NAMES = {str(uid(name)): name for name in (ORIGINAL, REPLACEMENT, SIBLING, *_CRE
 
 
 def message_of(job_name: str, number: int) -> str:
-    """Return the name that identifies an outbox message in the model, given its export's name and its number."""
+    """Return the name that these tests use for an outbox message: "<export> wake-up <number>"."""
     return f"{job_name} wake-up {number}"
 
 
@@ -61,19 +61,19 @@ class Lease(Enum):
 
     @property
     def is_over(self) -> bool:
-        """Whether the lease has expired or was released, which allows the recovery job to process the export."""
+        """Whether the lease has expired or was released. In either case, the recovery job may take over the export."""
         return self in {Lease.EXPIRED, Lease.RELEASED}
 
 
 HOLD = "hold"
-"""The dictionary key under which the in-memory model stores its `Hold` value."""
+"""The dictionary key for the `Hold` row in the simulated database."""
 
 
 class Hold(Enum):
-    """The holds that can exist at the start of an interleaving test. A hold is a recorded reason why exports wait.
+    """The holds that can exist when an interleaving test starts. A hold records why exports are waiting.
 
-    Each value is a tuple of the hold's cause, destination, tenant and export version. Three optional items may follow:
-    whether the hold has ended, how long it lasts, and the name of the export that it applies to.
+    Each value is a tuple: (cause, destination, tenant, export version). The tuple can have up to three
+    more items: whether the hold has ended, the hold's duration, and the name of the affected export.
     """
 
     NONE = None
@@ -92,7 +92,10 @@ class Hold(Enum):
 
 
 class WakeUpAge(Enum):
-    """How long ago a queued export's last wake-up message was created. Each value is SQL for that timestamp."""
+    """The age of a queued export's last wake-up message.
+
+    Each value is an SQL expression for the export's `woken_at` timestamp.
+    """
 
     JUST_NOW = "clock_timestamp()"
     LATELY = "date_trunc('second', clock_timestamp()) - interval '1 minute'"
@@ -136,7 +139,10 @@ class Job:
 
     @property
     def blocks_replacement(self) -> bool:
-        """Whether this export is an active replacement. An export can have only one active replacement."""
+        """Whether this export prevents a second replacement of its original export.
+
+        Always false if this export is not a replacement.
+        """
         free = self.status in INACTIVE_STATUSES and self.reason is not FailureReason.ORIGINAL_DELIVERED
         return self.original is not None and not free
 
@@ -175,16 +181,16 @@ class History:
         return self._with(Event(self.job.attempt, kind, ANNA, outcome=to), status=to, **changes)
 
     def changed(self, **changes: object) -> Self:
-        """Return a copy of this export history with the given columns changed. No event is added."""
+        """Return a copy of this export history with new values in the export's row. No event is added."""
         return replace(self, job=replace(self.job, **changes))  # type: ignore[arg-type]
 
     def edited(self) -> Self:
-        """Return a copy of this export history in which the export was moved to another destination."""
+        """Return a copy of this export history in which the export has been moved to another destination."""
         changed = self.changed(version=self.job.version + 1, destination="second")
         return replace(changed, edits=self.edits + 1)
 
     def claimed(self) -> Self:
-        """Return a copy of this export history in which a new attempt has claimed the export."""
+        """Return a copy of this history in which a worker has claimed the export for a new attempt."""
         attempt = f"{self.job.name}.{self.job.claims + 1}"
         event = Event(attempt, EventKind.CLAIMED, version=self.job.version)
         return self._with(
@@ -196,59 +202,59 @@ class History:
         return self.changed(lease=Lease.EXPIRED)
 
     def requeued(self, *, released: bool = False) -> Self:
-        """Return a copy of this export history in which recovery has requeued the export."""
+        """Return a copy of this export history with one more event: the recovery job requeues the export."""
         detail = "returned" if released else None
         done = self._ends(EventKind.REQUEUED_BY_RECOVERY, detail, released=self.job.released + released)
         return done.changed(status=Status.QUEUED, attempt=None, lease=Lease.NONE)
 
     def stop_requested(self) -> Self:
-        """Return a copy of this export history in which the running export has a stop request."""
+        """Return a copy of this export history with one more step: a request to stop the running export."""
         return replace(self.changed(stop=True), requests=(*self.requests, ("StopRequested", "Running")))
 
     def canceled(self) -> Self:
-        """Return a copy of this export history in which the queued export was canceled."""
+        """Return a copy of this history with one more step: the export is canceled while it is queued."""
         canceled = self.changed(status=Status.CANCELED)
         return replace(canceled, requests=(*self.requests, ("CanceledWhileQueued", "Queued")))
 
     def rejected(self) -> Self:
-        """Return a copy of this export history in which the policy rejected the export."""
+        """Return a copy of this export history with one more step: the policy rejects the export."""
         return self.changed(status=Status.REJECTED)
 
     def authorized(self) -> Self:
-        """Return a copy of this export history in which delivery was authorized and one evidence record exists."""
+        """Return a copy of this export history with a delivery authorization and one evidence record added."""
         return self._ends(EventKind.DELIVERY_AUTHORIZED, status=Status.DELIVERING, authorized=True).observed("worker-0")
 
     def failed(self, reason: FailureReason) -> Self:
-        """Return a copy of this export history in which the export failed before its delivery was authorized."""
+        """Return a copy of this export history with one more step: the export fails before delivery authorization."""
         return self._ends(EventKind.FAILED, status=Status.FAILED, reason=reason, lease=Lease.NONE)
 
     def stopped(self) -> Self:
-        """Return a copy of this export history in which the worker stopped the export on request."""
+        """Return a copy of this export history with one more event: the worker stops the export on request."""
         return self._ends(EventKind.STOPPED, status=Status.STOPPED, lease=Lease.NONE)
 
     def exhausted(self) -> Self:
-        """Return a copy of this export history in which the export failed because it had no attempts left."""
+        """Return a copy of this history with one more step: the export fails because it has no attempts left."""
         reason = FailureReason.ATTEMPTS_EXHAUSTED
         return self._ends(EventKind.ATTEMPTS_EXHAUSTED, status=Status.FAILED, reason=reason, lease=Lease.NONE)
 
     def finished(self, to: Status, reason: FailureReason | None = None) -> Self:
-        """Return a copy of this export history in which the worker recorded the delivery's outcome."""
+        """Return a copy of this export history with one more step: the worker records the outcome."""
         return self._concludes(EventKind.FINISHED, to, reason=reason, lease=Lease.NONE)
 
     def resolved(self, to: Status) -> Self:
-        """Return a copy of this export history in which recovery recorded the delivery's outcome."""
+        """Return a copy of this export history with one more step: the recovery job records the outcome."""
         return self._concludes(EventKind.RESOLVED_BY_RECOVERY, to, lease=Lease.NONE)
 
     def reconciled(self, to: Status, reason: FailureReason | None = None) -> Self:
-        """Return a copy of this export history in which the user `ANNA` reconciled the unknown outcome."""
+        """Return a copy of this export history with one more step: the user `ANNA` reconciles the outcome."""
         return self._concludes(EventKind.RECONCILED, to, reason=reason, reconciled_by=ANNA)
 
     def corrected(self, to: Status, reason: FailureReason | None = None) -> Self:
-        """Return a copy of this export history in which the user `ANNA` corrected the outcome."""
+        """Return a copy of this export history with one more step: the user `ANNA` corrects the outcome."""
         return self._concludes(EventKind.CORRECTED, to, reason=reason, corrected=True)
 
     def about_to_publish(self) -> Self:
-        """Return a copy of this export history in which the worker recorded that it is about to publish the file."""
+        """Return a copy of this export history with one more step: the worker records `AboutToPublish` evidence."""
         return self.observed("worker-0", ABOUT_TO_PUBLISH)
 
     def observed(self, by: str, detail: str = "seen") -> Self:

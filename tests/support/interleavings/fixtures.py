@@ -12,7 +12,10 @@ from tests.support.plugins.summary import SUMMARY_COUNTS
 
 @pytest.fixture(scope="module")
 def harness(request: pytest.FixtureRequest, django_db_blocker: DjangoDbBlocker) -> Iterator[Harness]:
-    """Provide the database sessions for interleaving tests. Afterwards, add the run counts to the test summary."""
+    """Provide the database sessions for interleaving tests.
+
+    On teardown, add the number of scenarios and runs to the test summary.
+    """
     request.getfixturevalue("django_db_setup")
     with django_db_blocker.unblock(), closing(Harness()) as harness:
         harness.prepare()

@@ -82,7 +82,10 @@ class Harness:
         return Session({name: parameters[name] for name in ("host", "port", "dbname", "user", "password")})
 
     def session(self, index: int, role: Role) -> Session:
-        """Return the cached database session for one of the concurrent transactions, under the given database role."""
+        """Return the database session for one of the concurrent transactions.
+
+        Sessions are cached by the transaction's `index` and the database `role`.
+        """
         if (index, role) not in self._sessions:
             self._sessions[index, role] = self._connect(role)
         return self._sessions[index, role]
@@ -104,7 +107,10 @@ class Harness:
             assert not violated, f"{setup.name} is not a valid initial state: {violated}"
 
     def expire(self) -> bool:
-        """Wait until the short-lived leases in the test data expire. Return False if they had already expired."""
+        """Wait until the short leases in the test data expire.
+
+        Return False if the leases had already expired at the time of the call.
+        """
         query = f"SELECT clock_timestamp() >= '{self._expires_at}'"
         was_current = self.owner.execute(query) == [("f",)]
         while self.owner.execute(query) == [("f",)]:
@@ -119,7 +125,7 @@ class Harness:
         return blockers
 
     def wait_for_response(self, session: Session) -> Result:
-        """Wait for a session's running statement and return its response."""
+        """Wait for the session's current SQL statement to finish, and return the database's response."""
         deadline = time.monotonic() + RESPONSE_TIMEOUT_SECONDS
         while (result := session.receive()) is None:
             assert time.monotonic() < deadline, "the statement still waits"
@@ -127,10 +133,14 @@ class Harness:
         return result
 
     def inspect(self, ending: Hashable) -> tuple[dict[str, Facts], list[str]]:
-        """Return each export's database state, keyed by export name, and a list of invariant violations.
+        """Read the exports from the database and check the invariants.
 
-        `ending` is a cache key for the final database state. The invariant checks are skipped if they have already
-        passed for the same `ending`.
+        Args:
+            ending: A cache key for the current database state. Once a state has satisfied the invariants, it is not
+                checked again.
+
+        Returns:
+            A pair: a dictionary that maps each export's name to its state, and a list of violations.
         """
         self._schedule_count += 1
         if self._schedule_count % _VACUUM_EVERY == 0:
@@ -155,9 +165,9 @@ class Harness:
 
     @staticmethod
     def facts(rows: Mapping[str, Any]) -> dict[str, Facts]:
-        """Convert the modeled exports to dictionaries that can be compared with the database rows.
+        """Convert each export of the in-memory model to a dictionary, for comparison with its database row.
 
-        A lease that is about to expire is left out of the comparison.
+        If an export's lease is about to expire, the `lease` key is omitted.
         """
         jobs = [row for row in rows.values() if isinstance(row, Job)]
         return {
@@ -181,7 +191,7 @@ class Harness:
         }
 
     def reset(self) -> None:
-        """Close the sessions of the concurrent transactions, and make the next run reload all test data."""
+        """Close the database sessions of the concurrent transactions. The next run will reload all test data."""
         self._loaded = None
         for session in self._sessions.values():
             session.close()

@@ -1,8 +1,8 @@
 """Generate the SQL that loads the initial database state of an interleaving test.
 
-The SQL also inserts two unrelated (bystander) exports, which no transaction should change. One bystander is in the same
-state as the export under test, and the other has an unknown outcome. A statement that does not filter by ID would
-change a bystander and fail the test.
+The SQL also inserts two unrelated exports, called bystanders, which no transaction should change. They catch
+statements that forget to filter by ID. One bystander is in the same state as the export under test, and the
+other has an unknown outcome.
 """
 
 from collections.abc import Iterable
@@ -27,7 +27,10 @@ _OWNER_OF = {
     "export_jobs": "id",
     "deliveries": "original_job_id",
 }
-"""Maps each table that the interleaving tests write to the name of its export ID column."""
+"""Maps a table name to the name of the column that holds the export ID.
+
+It covers every table that the interleaving tests modify.
+"""
 
 SCHEMA = f"""
 CREATE SCHEMA interleavings;
@@ -60,15 +63,18 @@ def key_of(name: str) -> str:
 
 
 def request_of(job: Job, outcome: str) -> str:
-    """Return the name that identifies a cancellation request in the model, given the request's export and outcome."""
+    """Return the label that identifies a cancellation request in the simulated database.
+
+    The label consists of the export's name and the request's outcome.
+    """
     return f"{job.name} {outcome}"
 
 
 def generate_load_script(setup: Setup, function: str) -> str:
-    """Return SQL that creates a database function for loading the initial state `setup`.
+    """Return SQL that creates a database function. When called, that function loads the test data of `setup`.
 
-    Using a function lets PostgreSQL cache the query plans. The function reloads the unrelated (bystander) exports only
-    if its `full_reload` argument is true.
+    A function is used so that PostgreSQL can cache the query plans. If its `full_reload` argument is true, the
+    function also reloads the exports that are unrelated to the scenario.
     """
     bystanders = "".join(_inserts(_bystanders(setup)))
     relatives = "".join(_inserts(list(setup.histories)))
@@ -202,8 +208,11 @@ def _text(value: str | None) -> str:
 def _moment(job: Job, number: int, kind: str) -> str:
     """Return an SQL expression for the timestamp of an event in the test data.
 
-    The timestamps order the events in three groups: the ordinary events of original exports, then the corrections of
-    those exports, then all events of replacement exports.
+    The timestamps put the events in this order:
+
+    1. The events of original exports, except corrections.
+    2. The corrections of original exports.
+    3. All events of replacement exports.
     """
     hours = {"Corrected": 36}.get(kind, 72) if job.original is None else 24
     return f"date_trunc('day', clock_timestamp()) - interval '{hours} hours' + interval '{number} seconds'"

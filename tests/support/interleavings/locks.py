@@ -1,6 +1,7 @@
-"""A model of row locks and visibility under READ COMMITTED.
+"""A model of PostgreSQL's row locks and row visibility under READ COMMITTED.
 
-The model follows a schedule step by step, and predicts lock waits, statement results and the committed rows.
+The model steps through the SQL statements of concurrent transactions in a given order. It predicts which
+statements wait for a lock, what each statement returns, and which rows are committed.
 """
 
 from dataclasses import dataclass, field, replace
@@ -20,7 +21,7 @@ class Transaction:
     locks: list[Lock] = field(default_factory=list)
     required_locks: list[Lock] = field(default_factory=list)
     snapshot: Change = field(default_factory=dict)
-    """The committed rows at the start of the running statement."""
+    """The rows that were already committed when this transaction's current SQL statement started."""
 
     @property
     def affects_others(self) -> bool:
@@ -37,7 +38,10 @@ class Transaction:
 
 
 class Transactions:
-    """The model's committed rows and open transactions. Equal states have equal string representations."""
+    """An in-memory model of the database: its committed rows and open transactions.
+
+    Two instances with the same state have the same `str()`.
+    """
 
     def __init__(self, rows: dict[str, Any], names: list[str]) -> None:
         self.committed = rows
@@ -53,10 +57,12 @@ class Transactions:
         mine.required_locks = MODELS[step.statement].required_locks(self._view(name), step.call)
 
     def waits_for(self, name: str, step: StatementCall, *, certain_only: bool = True) -> set[str]:
-        """Acquire a session's locks in the model, and return the names of any sessions that block this session.
+        """Return the names of the sessions that block the session `name` in the Python model.
 
-        Locks are acquired in order until the first conflict. If `certain_only` is True, ignore conflicts over locks
-        that PostgreSQL takes only under some query plans.
+        The session acquires its locks in order, and stops at the first conflict.
+
+        PostgreSQL takes some locks only under certain query plans. If `certain_only` is True, conflicts over those
+        locks are ignored.
         """
         mine = self.open[name]
         for wanted in mine.required_locks:
@@ -72,7 +78,10 @@ class Transactions:
         return set()
 
     def complete(self, name: str, step: StatementCall) -> str:
-        """Apply an SQL statement to the model once it has all its locks, and return the expected result code."""
+        """Simulate an SQL statement that has acquired all its locks.
+
+        Update the in-memory model, and return the result code that is expected from the real database.
+        """
         mine = self.open[name]
         view = self._view(name)
         code, changes = MODELS[step.statement].apply(view, step.call)

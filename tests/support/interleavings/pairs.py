@@ -22,18 +22,28 @@ _OTHER_RESOURCES: dict[str, Callable[[Call], set[str]]] = {
     "create_export": lambda call: {f"id {call.new}", f"key {call.key}"},
     **dict.fromkeys(READS, lambda _: set()),
 }
-"""For each SQL statement that targets no existing export, a function that names the rows and keys it may lock."""
+"""The resources, other than an existing export, that each SQL statement may lock.
+
+The dict maps a statement name to a function. That function takes a `Call`, and returns the names of the rows
+and unique keys that may be locked.
+"""
 _DECIDES = {"cancel": ("cancel_queued", "request_stop")}
-"""Maps a multi-statement transaction to those of its SQL statements that change an export."""
+"""Maps each multi-statement transaction to those of its SQL statements that change an export."""
 _NON_BLOCKING = "append_evidence"
-"""The name of a transaction that never blocks other transactions. Its scenarios therefore omit rollbacks."""
+"""The name of the transaction that appends evidence. It never blocks other transactions.
+
+A test scenario that pairs it with a different transaction is therefore run without rollbacks.
+"""
 _MAY_BE_REPEATED = frozenset({"cancel", "create_export"})
-"""The transactions that a client retries with the same ID after a lost response."""
+"""The transactions that a client might send twice with the same ID.
+
+A client repeats a request when the first response is lost.
+"""
 
 
 @cache
 def all_pairs() -> list[Interleaving]:
-    """Return one scenario for each distinct way in which two actions can conflict."""
+    """Return test scenarios of two concurrent actions, one scenario for each distinct kind of conflict."""
     found: dict[Hashable, Interleaving] = {}
     for setup in SETUPS.values():
         rows = setup.rows
@@ -44,7 +54,10 @@ def all_pairs() -> list[Interleaving]:
 
 
 def _find_conflicts(setup: Setup, rows: Rows) -> Iterator[tuple[Action, Action]]:
-    """Yield the pairs of transactions in which one transaction can block the other or change its effect."""
+    """Yield the pairs of transactions that can conflict.
+
+    Two transactions conflict if the first can block the second or change the second's result, or vice versa.
+    """
     actions = [action for action in generate_actions(setup) if not action.is_edge]
     after = {action.name: _apply(rows, action) for action in actions}
     touched = {action.name: _touches(setup.jobs, action) for action in actions}
@@ -67,9 +80,10 @@ def _pairs_of(setup: Setup, one: Action, other: Action) -> Iterator[Interleaving
 
 
 def _conflict_key(rows: Rows, one: Action, other: Action) -> Hashable:
-    """Return a hashable value for grouping pairs of transactions that conflict in the same way.
+    """Return a key for grouping pairs of transactions. Pairs with the same key conflict in the same way.
 
-    The value includes two expected results for each transaction: one for running first, and one for running second.
+    For each transaction, the key includes the expected result if it runs first and the expected result if
+    it runs second.
     """
     is_one_export = one.call.target == other.call.target
     return frozenset(
@@ -91,7 +105,7 @@ def _waits(rows: Rows, action: Action) -> bool:
 
 
 def _apply(rows: Rows, action: Action) -> Rows:
-    """Return the in-memory model's rows after applying a transaction."""
+    """Apply a transaction to the rows of the in-memory model, and return the resulting rows."""
     for statement in _decisive(action):
         changes = MODELS[statement].apply(View(rows), action.call)[1]
         rows = {**rows, **changes} if changes else rows

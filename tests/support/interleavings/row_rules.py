@@ -1,4 +1,4 @@
-"""Models of the statements that conditionally update a single export."""
+"""Python models of the SQL statements that perform a conditional update on a single export row."""
 
 from dataclasses import replace
 
@@ -8,9 +8,10 @@ from tests.support.interleavings.rules import Call, Rule, View, evidence_of, pub
 
 
 def _allowed(role: Role, *origins: Status, to: frozenset[Status] | None = None) -> frozenset[tuple[Status, Status]]:
-    """Return the status transitions that a database role may make from the given statuses.
+    """Return the status transitions that a database role may make, as (old status, new status) pairs.
 
-    If `to` is given, return only the transitions that lead to those statuses.
+    Only transitions from a status in `origins` are included. If the argument `to` is given, the new status must be
+    one of its values.
     """
     transitions = [
         transition for transition, roles in TRANSITIONS.items() if role in roles and transition[0] in origins

@@ -45,7 +45,7 @@ class Lock:
     resource: str
     mode: Mode
     is_certain: bool = True
-    """Whether the SQL statement always takes this lock. False means that it depends on the query plan."""
+    """True if the SQL statement always takes this lock, and False if the query plan determines whether it does."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,15 +66,18 @@ class Call:
     key: str = "key"
     message: str = ""
     anyone: bool = False
-    """Whether the `wake_waiting` statement may wake any export of the destination, rather than only `target`."""
+    """The `anyone` argument of the SQL statement `wake_waiting`.
+
+    If True, any waiting export of the destination may be woken. If False, only the export `target` may be woken.
+    """
     evidence: str = "seen"
     deadline_seconds: float = 1e9
-    """The time allowed between delivery authorization and publishing the file.
+    """The maximum time allowed between the authorization of a delivery and the publication of its file.
 
     The default is large because the exports in the test data were authorized days ago.
     """
     evidence_count: int = 0
-    """The number of evidence records on which the statement's caller based its decision."""
+    """The number of evidence records on which the caller based its decision about the export's outcome."""
     allow_same_user: bool = False
     outcome: str = ""
     found: tuple[Any, ...] = ()
@@ -82,7 +85,10 @@ class Call:
 
 @dataclass(frozen=True, slots=True)
 class View:
-    """The model rows that an SQL statement can see, and the names of the rows locked by other transactions."""
+    """The database as one SQL statement sees it in the Python model.
+
+    `rows` contains the visible rows. `held` contains the names of the rows that other transactions have locked.
+    """
 
     rows: Mapping[str, Any]
     held: frozenset[str] = frozenset()
@@ -94,7 +100,7 @@ class View:
 
 
 Change = dict[str, Any]
-"""The model rows that an SQL statement changed or locked, keyed by row name."""
+"""Maps row names to the simulated rows that an SQL statement changes or locks."""
 
 
 class StatementModel(Protocol):
@@ -105,7 +111,10 @@ class StatementModel(Protocol):
         """The database role that runs the statement."""
 
     def required_locks(self, view: View, call: Call) -> list[Lock]:
-        """Return the locks that the SQL statement requests, in order, based on the rows visible when it starts."""
+        """Return the locks that the SQL statement requests, in the order in which it requests them.
+
+        `view` contains the rows that are visible when the statement starts.
+        """
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
         """Return the statement's result code, and the rows that it changes or locks."""
@@ -113,7 +122,10 @@ class StatementModel(Protocol):
 
 @dataclass(frozen=True)
 class Rule:
-    """Predicts the locks and result of an SQL statement that conditionally updates one export."""
+    """A Python model of an SQL statement that updates one export if certain conditions are met.
+
+    It predicts the statement's result and the locks that the statement takes.
+    """
 
     role: Role
     transitions: frozenset[tuple[Status, Status]]
@@ -122,9 +134,9 @@ class Rule:
     caller_chooses_status: bool = False
     """Whether the export's new status is a parameter of the SQL statement."""
     locked_conditions: tuple[Callable[[Job, Call, View], bool], ...] | None = None
-    """The conditions that the SQL statement checks after it has locked the row by ID.
+    """The conditions that the SQL statement checks after it has locked the export's row by ID.
 
-    None means that the statement locks a row only when changing it.
+    None if the statement has no separate locking step and relies on the lock taken by its UPDATE.
     """
 
     def target(self, job: Job, call: Call) -> Status | None:
@@ -176,11 +188,11 @@ def evidence_of(view: View, attempt: str) -> int:
 
 
 def publishing_of(attempt: str) -> str:
-    """Return the name of the modeled record of an attempt's intent to publish the export's file."""
+    """Return the label that represents an attempt's `AboutToPublish` evidence record in the Python model."""
     return f"publishing of {attempt}"
 
 
 def find_active_replacement(view: View, original: str | None) -> str | None:
-    """Return the name of the active replacement of `original`, if there is one."""
+    """Return the name of the active export that replaces `original`, or None."""
     jobs = (row for row in view.rows.values() if isinstance(row, Job))
     return next((job.name for job in jobs if job.original == original and job.blocks_replacement), None)

@@ -1,4 +1,7 @@
-"""Non-blocking database sessions, so that one thread can drive several transactions that block each other."""
+"""Non-blocking database sessions.
+
+They let a single thread run several transactions, even when the transactions wait for each other's locks.
+"""
 
 import select
 import time
@@ -16,7 +19,7 @@ RESPONSE_TIMEOUT_SECONDS = 60.0
 
 @dataclass(frozen=True, slots=True)
 class Result:
-    """A statement's response: rows of text values, or an error."""
+    """The result of an SQL statement: either rows of text values or an error."""
 
     rows: list[tuple[str | None, ...]] = field(default_factory=list)
     sqlstate: str | None = None
@@ -49,7 +52,7 @@ class Session:
         self._libpq.send_query(text.encode())
 
     def receive(self) -> Result | None:
-        """Return the response, or None if the statement is still running."""
+        """Return the result of the last statement sent, or None if that statement is still running."""
         self._libpq.consume_input()
         while not self._libpq.is_busy():
             result = self._libpq.get_result()

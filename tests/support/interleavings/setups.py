@@ -28,12 +28,12 @@ class Setup:
     name: str
     original: History
     other: History | None = None
-    """An optional second export, which either replaces the first export or shares its destination."""
+    """An optional second export: a replacement for the first, or another export to the same destination."""
     hold: Hold = Hold.NONE
 
     @property
     def subject(self) -> History:
-        """The history of the export under test, which is the second export if this setup has two."""
+        """The history of the export under test: `other` if it is set, otherwise `original`."""
         return self.other or self.original
 
     @property
@@ -43,7 +43,7 @@ class Setup:
 
     @property
     def rows(self) -> dict[str, object]:
-        """The in-memory model's rows at the start of the test, keyed by row name."""
+        """The simulated database rows at the start of the test, keyed by row name."""
         evidence = (
             f"evidence of {event.attempt}: {number}"
             for history in self.histories
@@ -61,12 +61,15 @@ class Setup:
 
     @property
     def histories(self) -> tuple[History, ...]:
-        """The histories of all exports in this initial database state, starting with the original export."""
+        """The history of each export in this test setup. The original export comes first."""
         return (self.original,) if self.other is None else (self.original, self.other)
 
 
 def _after_many(history: History, attempts: int) -> History:
-    """Return a copy of `history` in which the export was claimed and released `attempts` times, then claimed again."""
+    """Return a copy of an export's `history` with more attempts added.
+
+    A worker claims and releases the export `attempts` times, and then claims it once more.
+    """
     for _ in range(attempts):
         history = history.claimed().requeued(released=True)
     return history.claimed()

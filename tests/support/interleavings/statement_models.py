@@ -1,4 +1,7 @@
-"""Models of the SQL statements that are too complex for `Rule`, which describes an update of a single row."""
+"""Python models of the more complex SQL statements.
+
+Simple statements that update a single row are modeled by the `Rule` class instead.
+"""
 
 from collections.abc import Callable
 from dataclasses import dataclass, replace
@@ -25,9 +28,10 @@ from tests.support.interleavings.rules import (
 
 
 def slot_of(original: str | None) -> str:
-    """Return the name of the modeled lock that allows only one active replacement of the export `original`.
+    """Return the name of the lock that the Python model uses for replacements of an export.
 
-    The lock represents an entry in the unique index `uq_export_jobs_one_replacement`.
+    `original` is the export being replaced. The lock represents an entry in the unique index
+    `uq_export_jobs_one_replacement`. That index allows only one active replacement per export.
     """
     return f"the slot of {original}"
 
@@ -35,14 +39,15 @@ def slot_of(original: str | None) -> str:
 class Correct(Rule):
     """Predicts the locks and result of the statement in correct.sql.
 
-    The prediction accounts for two unique indexes, which limit an export to one correction and one active replacement.
+    The prediction includes the effect of two unique indexes. An export can have at most one correction, and at
+    most one active replacement.
     """
 
     def required_locks(self, view: View, call: Call) -> list[Lock]:
-        """Return the locks that a correction needs, starting with the export's row.
+        """Return the locks needed to correct an export's outcome.
 
-        If the export is a replacement and its outcome is being corrected to `Completed`, the statement also locks an
-        entry in the unique index on replacements.
+        The statement always locks the export's row. If a replacement export is corrected to `Completed`, the statement
+        also locks an entry in the unique index of replacements.
         """
         job = view.job(call.target)
         locks = super().required_locks(view, call)
@@ -52,14 +57,20 @@ class Correct(Rule):
         )
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Apply a correction to the modeled export, or report a unique violation if it was already corrected."""
+        """Return the predicted result code and changed rows for a correction of an export's outcome.
+
+        An export can be corrected only once. A second correction violates a unique constraint.
+        """
         code, changes = super().apply(view, call)
         return (TAKEN, {}) if code == APPLIED and view.job(call.target).corrected else (code, changes)
 
 
 @dataclass(frozen=True)
 class Claim:
-    """Predicts the locks and result of claim.sql for a destination that allows one running export at a time."""
+    """Predicts the locks and result of the statement in claim.sql.
+
+    The prediction assumes that the destination runs only one export at a time.
+    """
 
     role: Role = Role.WORKER
 
@@ -72,7 +83,10 @@ class Claim:
         return [Lock(f"gate of {call.destination}", Mode.CHANGE), *row]
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Return the predicted result of the claim (`Claimed`, `Lost` or `Full`) and the changed rows."""
+        """Predict the result of claiming an export.
+
+        Return the result code (`Claimed`, `Lost` or `Full`) and the changed rows.
+        """
         if _is_full(view, call):
             return "Full", {}
         code, changes = RULES["claim"].apply(view, call)
@@ -119,7 +133,7 @@ class Authorize:
 class AppendEvidence:
     """Predicts the locks and result of the statement in append_evidence.sql.
 
-    The statement accepts evidence from any of an export's attempts, including an attempt that has lost its lease.
+    Any attempt of an export may add evidence, even after losing its lease.
     """
 
     role: Role = Role.WORKER
@@ -129,7 +143,7 @@ class AppendEvidence:
         return [Lock(call.target, Mode.KEY_SHARE)] if self._is_known(view, call) else []
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Add an evidence record to the model if the attempt belongs to the export."""
+        """Add an evidence record to the model if `call.attempt` is an attempt of the target export."""
         return (APPLIED, evidence_by(call)) if self._is_known(view, call) else (REFUSED, {})
 
     def _is_known(self, view: View, call: Call) -> bool:
@@ -148,7 +162,7 @@ class RecordPublishing:
         return [Lock(call.target, Mode.CHANGE)]
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Record in the model that an attempt is about to publish its file.
+        """Simulate recording that an attempt is about to publish its file.
 
         The attempt must still own the export, and the publishing deadline must not have passed.
         """
@@ -161,7 +175,7 @@ class RecordPublishing:
 
 
 def evidence_by(call: Call) -> Change:
-    """Return the model row for the evidence record that an SQL statement inserts."""
+    """Return the `Change` that adds the evidence record of `call` to the in-memory model."""
     return {f"evidence of {call.attempt}: {call.evidence}": True}
 
 
@@ -172,11 +186,14 @@ class LockForCancellation:
     role: Role = Role.API
 
     def required_locks(self, _: View, call: Call) -> list[Lock]:
-        """Return a lock on the export's row if the export belongs to the caller's tenant."""
+        """Return the row locks that this statement takes in the model.
+
+        The statement locks the export's row, but only if the export belongs to the caller's tenant.
+        """
         return [Lock(call.target, Mode.CHANGE)] if call.tenant == OURS else []
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Return the modeled export's status, and keep its row locked."""
+        """Return the export's status in the simulated database, and keep the export's row locked."""
         job = view.job(call.target)
         if call.tenant != OURS:
             return MISSING, {}
@@ -190,7 +207,7 @@ class RecordCancellation:
     role: Role = Role.API
 
     def required_locks(self, _: View, call: Call) -> list[Lock]:
-        """Return a lock on the unique index entry for the cancellation request's ID."""
+        """Return the one lock that the statement needs, on the unique index entry for the cancellation request ID."""
         return [Lock(f"request {call.request}", Mode.INSERT)]
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
@@ -206,11 +223,11 @@ class CreateExport:
     role: Role = Role.API
 
     def required_locks(self, _: View, call: Call) -> list[Lock]:
-        """Return locks on the unique index entries for the export ID and the delivery key."""
+        """Return the locks that the statement takes on two unique index entries: export ID and delivery key."""
         return [Lock(f"id {call.new}", Mode.INSERT), Lock(f"key {call.key}", Mode.INSERT)]
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Insert the export, or report a unique violation."""
+        """Simulate inserting a new export. Report a unique violation if its ID or delivery key is taken."""
         names = {f"id {call.new}", f"key {call.key}"}
         return (TAKEN, {}) if names & view.rows.keys() else (APPLIED, dict.fromkeys(names, True))
 
@@ -222,16 +239,20 @@ class CreateReplacement:
     role: Role = Role.API
 
     def required_locks(self, view: View, call: Call) -> list[Lock]:
-        """Return locks on the original export and on its entry in the unique index on replacements.
+        """Return the locks that are needed to create a replacement export.
 
-        Return an empty list if the export cannot be replaced.
+        Creating a replacement locks the original export's row. It also locks an entry in the unique index
+        that limits each export to one replacement. If the export cannot be replaced, return an empty list.
         """
         if not self._may_be_replaced(view, call):
             return []
         return [Lock(call.target, Mode.CHANGE), Lock(slot_of(call.target), Mode.INSERT)]
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Add a replacement export to the model if the original export is replaceable and has no active replacement."""
+        """Add a replacement export to the model.
+
+        The original export must be replaceable, and must not already have an active replacement.
+        """
         if not self._may_be_replaced(view, call):
             return REFUSED, {}
         if find_active_replacement(view, call.target) is not None:
@@ -270,7 +291,7 @@ class Sweep:
         return []
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Record a new wake-up message for a modeled export that has been queued for too long.
+        """Simulate the sweeper: record a new wake-up message for an export that has been queued for too long.
 
         Skip the export if it is on hold or its row is locked.
         """
@@ -292,9 +313,10 @@ class WakeWaiting:
         return []
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Record a new wake-up message for the modeled export if the export is queued and not locked.
+        """Simulate creating a wake-up message for a queued export.
 
-        Skip an export that is on hold, unless the hold's cause is the concurrency limit (`Full`).
+        The export is skipped if its row is locked or if it is on hold. The exception is a `Full` hold, which
+        enforces the concurrency limit and does not prevent a wake-up message.
         """
         job = view.job(call.target)
         waits = (
@@ -313,7 +335,10 @@ class OpenHold:
     role: Role = Role.WORKER
 
     def required_locks(self, _: View, call: Call) -> list[Lock]:
-        """Return a lock on the unique index entry that is created when the destination is put on hold."""
+        """Return the lock needed to put the destination on hold.
+
+        When PostgreSQL inserts the hold, it locks the new entry in a unique index.
+        """
         return [Lock(f"hold of {call.destination}", Mode.INSERT)]
 
     def apply(self, _: View, call: Call) -> tuple[str, Change]:
@@ -332,7 +357,10 @@ class TakeOutbox:
         return []
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Lock the modeled outbox message, unless the message is already published or locked."""
+        """Simulate how the dispatcher locks an outbox message.
+
+        A message that is already published or locked is skipped.
+        """
         free = not view.rows[call.message] and call.message not in view.held
         return (APPLIED, {call.message: False}) if free else (REFUSED, {})
 
@@ -344,7 +372,10 @@ class MarkPublished:
     role: Role = Role.DISPATCHER
 
     def required_locks(self, _: View, call: Call) -> list[Lock]:
-        """Return the lock on the outbox message. The dispatcher's transaction already holds this lock."""
+        """Return a list with one lock, on the outbox message.
+
+        The dispatcher's transaction already holds this lock.
+        """
         return [Lock(call.message, Mode.CHANGE)]
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
@@ -373,7 +404,10 @@ def _request_exists(view: View, call: Call) -> bool:
 
 
 READS: dict[str, StatementModel] = {"look up the request": Read(_request_exists)}
-"""Models of the read-only queries that the interleaving tests run in addition to the registered SQL statements."""
+"""In-memory models of the read-only queries that the interleaving tests run.
+
+The tests run these queries in addition to the application's registered SQL statements.
+"""
 
 _corrections = RULES["correct"]
 MODELS: dict[str, StatementModel] = {

@@ -65,10 +65,10 @@ def claimed_by(pid: int) -> set[uuid.UUID]:
 
 
 def verify_deliveries(requested: set[uuid.UUID], recipient: Recipient, *, max_interrupted: int) -> int:
-    """Check the requested exports against the delivered files, and return the number of unknown outcomes.
+    """Assert that the delivered files match the requested exports. Return the number of unknown outcomes.
 
-    Every export must be completed, except that up to `max_interrupted` exports may have an unknown outcome or may have
-    failed with the reason `NOT_DELIVERED`.
+    Up to `max_interrupted` exports may have been interrupted. All others must be completed. An interrupted
+    export either has an unknown outcome or has failed with the reason `NOT_DELIVERED`.
     """
     jobs = {job.id: job for job in ExportJob.objects.all()}
     assert jobs.keys() == requested

@@ -1,4 +1,7 @@
-"""A deployment on three machines: three workers, two beats, two dispatchers, two web processes."""
+"""A test deployment on three machines.
+
+It runs three workers, two Celery beat schedulers, two dispatchers and two web processes.
+"""
 
 from __future__ import annotations
 
@@ -38,7 +41,10 @@ class Deployment:
     processes: tuple[Process, ...]
 
     def check_processes(self) -> bool:
-        """Fail the test if any process has exited. Return True for use in wait conditions."""
+        """Fail the test if any process has exited.
+
+        Otherwise return True, so that a test can include this call in a condition that it polls.
+        """
         for process in self.processes:
             assert process.is_running, f"{process.log.name} exited. Output:\n{process.read_output()[-4000:]}"
         return True
@@ -109,7 +115,7 @@ class Launcher:
         return process
 
     def _to_network_url(self, url: str) -> str:
-        """Replace the loopback address in a URL with the server address that the machines can reach."""
+        """Replace 127.0.0.1 in a URL with an address that the simulated machines can reach."""
         parts = urlsplit(url)
         return urlunsplit(parts._replace(netloc=parts.netloc.replace("127.0.0.1", self._network.servers)))
 

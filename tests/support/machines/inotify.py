@@ -24,7 +24,7 @@ _HEADER = struct.Struct("iIII")
 
 @dataclass
 class EventLog:
-    """File names and inotify event masks, in order of occurrence."""
+    """A chronological log of inotify events. Each event is a (file name, event mask) pair."""
 
     events: list[tuple[str, int]] = field(default_factory=list)
 

@@ -48,20 +48,29 @@ class Machine:
 
 @dataclass(frozen=True)
 class Network:
-    """The simulated machines, and the IP address at which they reach the shared servers."""
+    """A network of simulated machines.
+
+    `servers` is the IP address at which the machines reach the database, the broker and the SFTP server.
+    """
 
     servers: str
     machines: tuple[Machine, ...]
 
 
 def one_machine() -> Network:
-    """Return a network of three simulated machines that all use the local host's address. Does not require root."""
+    """Return a `Network` of three machines that all use the address 127.0.0.1.
+
+    Unlike `three_machines()`, this function does not require root privileges.
+    """
     return Network("127.0.0.1", tuple(Machine(name, "127.0.0.1") for name in "abc"))
 
 
 @contextmanager
 def three_machines(ports: Sequence[int], directory: Path, clocks: Sequence[dict[str, str]]) -> Iterator[Network]:
-    """Create three network namespaces that can reach the given loopback `ports` through a bridge."""
+    """Simulate three machines, each in its own network namespace.
+
+    Through a network bridge, each machine can reach the given `ports` on this host's loopback interface.
+    """
     require_root()
     tag = secrets.token_hex(3)
     net = 16 + secrets.randbelow(200)
@@ -108,7 +117,11 @@ def require_root() -> None:
 
 
 def skewed_clocks(minutes: int) -> list[dict[str, str]]:
-    """Return the environment variables for three clocks: correct, `minutes` ahead and `minutes` behind."""
+    """Return three sets of environment variables that control the clock of a process.
+
+    The first leaves the clock correct. The second sets it ahead by `minutes`, and the third sets it back
+    by `minutes`.
+    """
     found = sorted(Path("/usr/lib").glob(f"{platform.machine()}-*/faketime/libfaketimeMT.so.1"))
     if not found:
         skip_or_fail("faketime is not installed")

@@ -1,6 +1,7 @@
-"""SQL mutants that the interleaving tests are not expected to detect.
+"""The SQL mutants that the interleaving tests are not required to detect.
 
-Each mutant removes a guard that is either redundant or covered by another test.
+A mutant is an SQL statement with one safety check removed. For each mutant listed here, the removed
+check is either redundant or covered by another test.
 """
 
 _ONE_ATTEMPT = "attempt IDs are unique, so the condition on the attempt already identifies the export"
@@ -71,4 +72,7 @@ EQUIVALENT = {
     for statement, reasons in _REASONS.items()
     for guard, reason in reasons.items()
 }
-"""Maps the name of each exempt SQL mutant to the reason why the interleaving tests need not detect it."""
+"""The SQL mutants that the interleaving tests are not required to detect.
+
+Each entry maps a mutant's name to the reason for the exemption.
+"""

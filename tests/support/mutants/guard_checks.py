@@ -1,6 +1,7 @@
-"""Checks of the SQL conditions that enforce contracts, reserved file names and start times.
+"""Functions that test the SQL conditions for contracts, file name reservations and start times.
 
-The interleaving tests do not cover these conditions. Each check returns whether the database behaved correctly.
+The interleaving tests do not cover these conditions. Each function returns whether the database behaved
+correctly.
 """
 
 import uuid
@@ -148,7 +149,7 @@ FUNCTION_GUARDS: list[tuple[str, str, str, Callable[[], bool]]] = [
     ("exports_may_use_name", "n.job_id = job", "true", name_of_another_export_is_refused),
     ("exports_may_use_name", "n.name = final_name", "true", name_of_another_export_is_refused),
 ]
-"""Mutants of database functions.
+"""Deliberate defects in database functions, which the tests must detect.
 
-Each entry has the function, the original SQL fragment, its replacement, and the check that must detect the change.
+Each entry is (function name, original SQL fragment, faulty replacement, check that must detect the defect).
 """

@@ -1,4 +1,7 @@
-"""A pytest plugin that replaces the proof_rules module with the file named by EXPORT_TEST_VERDICT_TABLE."""
+"""A pytest plugin that substitutes a mutated file for the `proof_rules` module.
+
+The environment variable EXPORT_TEST_VERDICT_TABLE names the file.
+"""
 
 import importlib.util
 import os

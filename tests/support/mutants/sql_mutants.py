@@ -51,9 +51,9 @@ class _Token:
 
 
 def make_mutants(statement: str, text: str) -> list[Mutant]:
-    """Return the mutants of an SQL statement, each with one guard removed.
+    """Return the mutants of an SQL statement. Each mutant is a copy of the statement with one safeguard removed.
 
-    If the same guard occurs several times, the names of its mutants are numbered.
+    A mutant is named after the removed safeguard. If several mutants would have the same name, they are numbered.
     """
     found = []
     occurrences = Counter[str]()
@@ -65,7 +65,10 @@ def make_mutants(statement: str, text: str) -> list[Mutant]:
 
 
 def _without_conditions(text: str) -> Iterator[tuple[str, str]]:
-    """Yield (removed text, mutated SQL) pairs. Each omits one AND operand, OR operand or CASE branch."""
+    """Yield (removed text, mutated SQL) pairs.
+
+    Each mutated statement omits one condition: an operand of AND or OR, or a branch of CASE.
+    """
     tokens = _read_tokens(text)
     for index, (before, token) in enumerate(pairwise(tokens), 1):
         opens_group = token.text == "(" and before.text in {"WHERE", "AND", "OR"} and tokens[index + 1].text != "SELECT"
@@ -117,7 +120,10 @@ def _without_locks(text: str) -> Iterator[tuple[str, str]]:
 
 
 def _without_records(text: str) -> Iterator[tuple[str, str]]:
-    """Yield (description, mutated SQL) pairs. Each omits one INSERT of an event, outbox message or history record."""
+    """Yield variants of an SQL statement as (description, SQL) pairs. Each variant lacks one INSERT.
+
+    The missing INSERT would have added an event, an outbox message or a history record.
+    """
     for record in _RECORD.finditer(text):
         if len(re.findall(rf"\b{record[1]}\b", text)) == 1:  # nothing reads from it
             end = next(token.end for token in _read_tokens(text) if token.start > record.end() and token.depth == 0)

@@ -1,4 +1,7 @@
-"""Runs the randomized test's operations against the real application, using its worker and database roles."""
+"""Runs the operations of the randomized test against the real application.
+
+The operations use the real worker and the real database roles.
+"""
 
 import contextlib
 import csv
@@ -73,11 +76,14 @@ class Outcome(Enum):
     REJECTED = auto()
     FAILED = auto()
     LOST_BY_PARTNER = auto()
-    """The SFTP server accepts the file, but the partner never processes it. The export's status must be corrected."""
+    """The SFTP server accepts the file, but the partner never processes it.
+
+    The export's status is then wrong and must be corrected.
+    """
 
     @property
     def arrives(self) -> bool:
-        """Whether the simulated partner receives and reads the export's file when a delivery has this outcome."""
+        """Whether this outcome means that the simulated partner receives and reads the file."""
         return self in (Outcome.DELIVERED, Outcome.UNKNOWN_ARRIVED, Outcome.REJECTED)
 
     @property
@@ -95,7 +101,7 @@ INTERRUPTED_AT = {
 
 @dataclass(frozen=True)
 class Servers:
-    """The worker and the two SFTP accounts that all runs of the randomized test share."""
+    """The test resources that are shared by all runs of the randomized test: one worker and two SFTP accounts."""
 
     worker: LocalWorker
     accounts: tuple[PartnerAccount, ...]
@@ -103,7 +109,7 @@ class Servers:
 
 @dataclass
 class Result:
-    """The result of a test export: the data that the application recorded and the file on the partner's server."""
+    """The result of one export in a test. Includes both the application's records and the delivered file."""
 
     delivery_key: str
     status: str = ""
@@ -114,9 +120,9 @@ class Result:
 
 
 class ApplicationDriver:
-    """Drives the real application for one tenant in a randomized test.
+    """A test driver that operates the real application for one tenant in a randomized test.
 
-    Methods identify a partner by its index and a person by their contact ID.
+    The methods use an index to identify a partner, and a contact ID to identify a person.
     """
 
     def __init__(self, servers: Servers) -> None:
@@ -186,9 +192,9 @@ class ApplicationDriver:
         return notices.filter(export_ids__contains=[job_id]).exists()
 
     def get_disclosures(self) -> dict[int, dict[tuple[str, UUID], list[str]]]:
-        """Return the column headers that the application recorded as disclosed.
+        """Return the application's record of the contacts and columns that each partner may have received.
 
-        The result is keyed by partner index, and then by (contact ID, export ID).
+        The result has the form `{partner index: {(contact ID, export ID): column headers}}`.
         """
         people = {number: person for person, number in self.numbers.items()}
         records: dict[int, dict[tuple[str, UUID], list[str]]] = defaultdict(dict)
@@ -220,7 +226,7 @@ class ApplicationDriver:
         ConnectionTest.objects.all().delete()  # the next partner poll would spend most of its time on them
 
     def resend_all(self, index: int) -> None:
-        """Request that a partner's next delta contains all contacts."""
+        """Request that a partner's next delta file include all contacts."""
         with role("api"):
             resend_all(self.destinations[index].id)
 
@@ -255,7 +261,7 @@ class ApplicationDriver:
         return created.job.id if isinstance(created, Created) else None
 
     def run_export(self, index: int, job_id: UUID, outcome: Outcome) -> Result:
-        """Run an export to its end, then read and remove its file from the partner's server.
+        """Run an export until it finishes, then read its file and remove it from the partner's server.
 
         If a safety check puts the export on hold, end the hold and run the export again.
         """
@@ -307,10 +313,12 @@ class ApplicationDriver:
         return status
 
     def correct(self, job_id: UUID, *, is_delivered: bool) -> str:
-        """Request a correction of an export's outcome, and return the export's status afterwards.
+        """Try to correct an export's outcome, and return the export's status afterwards.
 
-        The application may refuse the correction if two replacements of one export would count as delivered, or if
-        another export's file has the same name and content. Any other refusal fails the test.
+        The application may refuse the correction in only two cases. Any other refusal fails the test.
+
+        - Two replacements of the same export would both count as delivered.
+        - Another export's file has the same name and content.
         """
         correct = decisions.correct_to_delivered if is_delivered else decisions.correct
         result = correct(get_export(job_id))

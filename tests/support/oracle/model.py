@@ -35,8 +35,8 @@ IDENTIFIERS = ("id", "email", "hash", "phone")
 class Terms:
     """A simplified partner contract for the reference model.
 
-    Delta files identify each contact by the column that `key` names. If `has_removals` is true, they also list the
-    contacts that the partner must remove.
+    `key` is the name of the column that identifies each contact in a delta file. If `has_removals` is true,
+    delta files also list the contacts that the partner must remove.
     """
 
     key: str = "id"
@@ -100,7 +100,7 @@ class Terms:
 
 @dataclass(eq=False)
 class Request:
-    """The reference model's record of an active privacy request: the contacts and email addresses that it covers."""
+    """An active privacy request in the reference model, with the contacts and email addresses that it covers."""
 
     people: set[str]
     addresses: set[str]
@@ -113,7 +113,10 @@ class TenantModel:
     def __init__(self) -> None:
         self.contacts: dict[str, Values] = {}
         self.known_addresses: dict[str, set[str]] = {}
-        """Maps each contact ever imported to its current and former email addresses, in order of first import."""
+        """The current and former email addresses of every contact that was ever imported.
+
+        The contacts are ordered by their first import.
+        """
         self.requests: list[Request] = []
         self.ever_erased: set[str] = set()
 
@@ -139,14 +142,20 @@ class TenantModel:
         return {EMAILS[self.contacts[person]["email"]] for person in people if person in self.contacts} - {""}
 
     def search(self, text: str) -> set[str]:
-        """Return the contacts that match a contact ID or email address. Shared and former addresses also match."""
+        """Return the contacts that match `text`, which is a contact ID or an email address.
+
+        Former email addresses also match. For a contact ID, the result includes every contact that has or had
+        one of that contact's addresses.
+        """
         addresses = {EMAILS[text]} if text in EMAILS else self.get_addresses([text])
         return {person for person, known in self.known_addresses.items() if person == text or known & addresses}
 
     def suppress(self, text: str, confirmed: set[str], *, is_erasure: bool) -> Request:
         """Record a privacy request in the reference model.
 
-        The request covers the contact ID or email address in `text`, and the contacts in `confirmed`.
+        The request identifies a person by `text`, which is a contact ID or an email address. `confirmed`
+        contains the IDs of the contacts that were confirmed to match this person. The request applies to both
+        `text` and `confirmed`.
         """
         addresses = (self.get_addresses(confirmed) | {EMAILS.get(text, "")}) - {""}
         request = Request(confirmed | ({text} & set(IDS)), addresses, is_erasure)
@@ -166,7 +175,8 @@ class TenantModel:
     def select(self, terms: Terms) -> dict[str, Row]:
         """Return the rows that a partner should have, keyed by contact ID.
 
-        If the partner receives delta files, omit each row whose identifier column is empty or repeats an earlier row's.
+        A partner that receives deltas needs a unique row key in each row. For such a partner, rows with an empty key
+        are omitted. If several rows share a key, only the first is kept.
         """
         rows: dict[str, Row] = {}
         for person in self.known_addresses:

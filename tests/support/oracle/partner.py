@@ -22,7 +22,7 @@ PUBLIC_KEY = str(PRIVATE_KEY.extract_certificate())
 
 @dataclass(eq=False)
 class ExportModel:
-    """The model's record of one export: its content, its actual outcome and its recorded status."""
+    """An export as the randomized test tracks it: its content, its actual outcome and its recorded status."""
 
     id: UUID
     delivery_key: str
@@ -31,7 +31,7 @@ class ExportModel:
     rows: dict[str, Row] = field(default_factory=dict)
     """The data rows of the sent file, keyed by contact ID."""
     removed: set[str] = field(default_factory=set)
-    """The keys of the contacts that the delta file marks as removed."""
+    """The row keys of the contacts that the delta file marks as removed."""
     only: set[str] | None = None
     """The contact IDs that the export is limited to, or None if the export has no such limit."""
     has_arrived: bool = False
@@ -40,12 +40,12 @@ class ExportModel:
 
     @property
     def keys(self) -> set[str]:
-        """The values in the exported file's identifier column, including those in rows that remove a contact."""
+        """The identifiers of all contacts in the exported file, including those that the partner must remove."""
         return self.removed | {row[self.terms.key] for row in self.rows.values()}
 
     @property
     def counts_as_received(self) -> bool:
-        """Whether the export's status means that the partner must be assumed to have the file."""
+        """Whether the partner is assumed to have the file, because the export completed or its outcome is unknown."""
         return self.status in ("Completed", "OutcomeUnknown")
 
     @property
@@ -55,7 +55,7 @@ class ExportModel:
 
     @property
     def is_replaceable(self) -> bool:
-        """Whether the test may request a replacement for this export. Only `Completed` exports are excluded."""
+        """Whether the test may request a replacement for this export. True for every status except `Completed`."""
         return self.status != "Completed"
 
     @property
@@ -65,7 +65,10 @@ class ExportModel:
 
     @property
     def is_correctable(self) -> bool:
-        """Whether the export's recorded status is wrong and the test has not yet tried to correct it."""
+        """Whether the test should try to correct this export's status.
+
+        True if the recorded status is wrong and no correction has been tried yet.
+        """
         return self.is_misrecorded and not self.is_corrected
 
 
@@ -93,43 +96,50 @@ def parse(content: bytes, terms: Terms) -> list[Row]:
 
 
 class Partner:
-    """A simulated partner that updates its contact list from each received file, in order.
+    """A simulated partner that keeps a contact list and applies each received file to it, in order.
 
-    If the contract gives every delivery a unique file name, the partner ignores a file whose name it has seen before.
+    Under some contracts, every delivery has a unique file name. The partner then ignores any file whose name it
+    has already seen.
     """
 
     def __init__(self, terms: Terms) -> None:
         self.terms = terms
         self.exports: list[ExportModel] = []
         self.held: dict[str, tuple[str, Row]] = {}
-        """The partner's contact list, as (person, row) pairs.
+        """The simulated partner's contact list. Each value is a (person, row) pair.
 
-        The dictionary is keyed by the delta key, or by person if the partner receives full files.
+        If the partner receives delta files, the dictionary key is the row's identifier. Otherwise, the key
+        is the person.
         """
         self.notified: set[tuple[str, str]] = set()
         """The contact identifiers that the partner has received in privacy notices, as (column header, value) pairs."""
         self.excused: set[str] = set()
-        """The IDs of erased contacts that are allowed to remain on the partner's list.
+        """The IDs of erased contacts that are allowed to remain in the partner's list.
 
-        A delta file need not remove an erased contact if the contract had no removal rows or an export's status was
-        wrong. Only a privacy notice can then remove the contact.
+        A delta file normally removes an erased contact from the list. The contact may remain if the contract
+        did not allow removal rows, or if the recorded status of an export contradicted its actual outcome.
+        Only a privacy notice can then remove the contact.
         """
         self._delivery_keys: dict[str, str] = {}
 
     def change_terms(self, terms: Terms, *, is_new_list: bool) -> None:
         """Give the simulated partner new contract terms.
 
-        If the new terms specify delta files, the partner's contact list is cleared in three cases: the old terms
-        specified full files, the identifier column has changed, or `is_new_list` is true.
+        If the new terms specify delta files, the partner's contact list is cleared in each of these cases:
+
+        - The old terms specified full files.
+        - The identifier column has changed.
+        - `is_new_list` is true.
         """
         if terms.is_delta and (is_new_list or not self.terms.is_delta or terms.key != self.terms.key):
             self.held = {}
         self.terms = terms
 
     def check_name(self, export: ExportModel, name: str) -> bool:
-        """Check a received file's name, and return whether the file repeats an earlier delivery.
+        """Check the name of a file that the partner received. Return whether the file is a repeated delivery.
 
-        The partner must be able to recognize a repeated delivery by its file name (invariant I8).
+        A repeated delivery must have the same file name as the first, so that the partner can recognize it
+        (invariant I8).
         """
         names = {known for known, key in self._delivery_keys.items() if key == export.delivery_key}
         assert names <= {name}, f"I8: {names} was delivered again as {name}"
@@ -143,7 +153,9 @@ class Partner:
     def check_content(self, content: bytes, selection: dict[str, Row]) -> tuple[dict[str, Row], set[str]]:
         """Check that a sent file contains only approved data (invariant I11).
 
-        Return the file's data rows by contact ID, and the identifiers of the contacts that the file marks as removed.
+        Returns:
+            A pair. The first item maps each contact ID to its data row. The second item is the set of row keys that
+            the file marks as removed.
         """
         rows: dict[str, Row] = {}
         removed: set[str] = set()
@@ -173,7 +185,10 @@ class Partner:
             self.held[row[self.terms.key] if self.terms.is_delta else person] = person, row
 
     def check_convergence(self, selection: dict[str, Row]) -> None:
-        """Check that the partner's contact list matches `selection` once a file has been accepted (invariant I12)."""
+        """Assert that the partner ends up with the contacts in `selection` (invariant I12).
+
+        Call this after the partner has accepted a file.
+        """
         if not self.terms.is_delta:
             assert self.held.keys() >= selection.keys(), f"I12: the partner lacks some of {selection}"
             return
@@ -221,5 +236,8 @@ class Partner:
             assert not forgotten, f"I14: no record shows that the partner holds {forgotten}"
 
     def _was_sent(self, cells: Row) -> set[str]:
-        """Return the IDs of the contacts whose row in any file sent to this partner had all the given values."""
+        """Return the IDs of the contacts that were sent to this partner in a row that matches `cells`.
+
+        A row matches if it contains all the values in `cells`. The rows of all exports are searched.
+        """
         return {who for each in self.exports for who, row in each.rows.items() if cells.items() <= row.items()}

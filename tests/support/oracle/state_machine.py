@@ -64,21 +64,21 @@ TERMS: dict[str, tuple[Any, ...]] = {
 }
 """The values that the randomized test can choose for each contract term. Repeating a value makes it more likely."""
 BASELINE_TERMS = ("key", "account", "folder")
-"""The contract terms that most affect how delta files are computed.
+"""The contract terms that have the greatest effect on how delta files are computed.
 
-Half of all contract changes modify one of these terms.
+When the randomized test changes a contract, it chooses from these terms about half of the time.
 """
 FIELDS = {"email": list(EMAILS), "phone": list(PHONES), "country": list(COUNTRIES), "notes": list(NOTES)}
 FAULTS = (Outcome.UNKNOWN_ARRIVED, Outcome.UNKNOWN_LOST, Outcome.FAILED, Outcome.LOST_BY_PARTNER)
-"""The faulty delivery outcomes that each test run enables or disables at random.
+"""The delivery faults that a randomized test run can simulate. Each run enables a random subset.
 
 `REJECTED` is not listed, because the contract determines whether a partner can reject files.
 """
 PARTNER_INDEXES = (0, 0, 0, 0, 1)
-"""The partner indexes that the randomized test chooses from.
+"""The choices from which the randomized test picks a partner: 0 is the first and 1 is the second.
 
-The first partner is favoured, because most bugs appear only after several operations on the same partner. The second
-partner verifies that partners do not affect each other.
+The first partner is picked more often, because most bugs appear only after several operations on the
+same partner. The second is included to check that partners do not affect each other.
 """
 
 people = st.sampled_from(IDS)
@@ -89,8 +89,8 @@ all_terms = st.builds(Terms, **{name: st.sampled_from(choices) for name, choices
 class Oracle(RuleBasedStateMachine):
     """A Hypothesis state machine that applies random operations to a tenant with two partners.
 
-    Hypothesis cannot give `@rule` methods different probabilities, so a single such method chooses among all
-    operations.
+    It has a single `@rule` method, which chooses the operation. Separate rules would not work, because Hypothesis
+    cannot give them different probabilities.
     """
 
     data: st.DataObject
@@ -110,7 +110,8 @@ class Oracle(RuleBasedStateMachine):
     def start(self, data: st.DataObject) -> None:
         """Set up a randomized test run.
 
-        Choose which outcomes and operations are enabled, import contacts, and approve a contract for both partners.
+        First choose the outcomes and operations to enable. Then import contacts and create two partners,
+        each with an approved contract.
         """
         self.data = data
         faults = [each for each in FAULTS if self._flip(f"allow {each.name}")]
@@ -275,7 +276,7 @@ class Oracle(RuleBasedStateMachine):
         export.status = self.product.reconcile(export.id, is_delivered=self._flip("delivered"))
 
     def correct(self) -> None:
-        """Correct an export whose recorded status is wrong."""
+        """Correct the status of an export that was recorded with the wrong outcome."""
         _, export = self._choose("export", self._find_exports(lambda export: export.is_correctable))
         export.status = self.product.correct(export.id, is_delivered=export.has_arrived)
         export.is_corrected = True
@@ -325,7 +326,11 @@ class Oracle(RuleBasedStateMachine):
     # After every step
 
     def _check_records(self) -> None:
-        """Process privacy requests, then check the privacy notices and disclosure records against the sent files."""
+        """Check that the application's privacy records agree with the files that were sent.
+
+        Pending privacy requests are processed first. Then the notices and the disclosure records are checked for
+        each partner.
+        """
         if self.request_ids:
             self.product.process_requests()
         disclosures = self.product.get_disclosures()

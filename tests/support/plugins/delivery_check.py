@@ -1,7 +1,7 @@
-"""Fail the test run if any delivered file was written twice or was visible while incomplete.
+"""Fail the test run if a delivered file was written twice or became visible while incomplete.
 
-The embedded SFTP server and the faulty test servers log their file operations. This plugin checks those logs at
-the end of the run. Tests against third-party servers use inotify instead.
+The embedded SFTP server and the fault-injecting SFTP servers log their file operations. This plugin checks
+those logs at the end of the run. For third-party servers, the tests watch the files with inotify instead.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
 FILE_EVENTS: list[Event] = []
-"""File operations on the SFTP servers that run inside this process."""
+"""The file operations recorded so far by the SFTP servers that run inside this test process."""
 
 FINAL_NAME: Final = re.compile(r"contacts-[A-Za-z0-9-]+\.csv", re.ASCII)
 CREATING_OPERATIONS: Final = {FileOperation.CREATED, FileOperation.LINKED, FileOperation.RENAMED}
@@ -41,7 +41,10 @@ def find_violations(events: Iterable[Event]) -> list[str]:
 
 
 def _check_file(events: list[Event]) -> Iterator[str]:
-    """Yield a message for each unsafe SFTP operation on one delivered file. Explicit overwrites are allowed."""
+    """Yield a message for each unsafe SFTP operation on one delivered file.
+
+    An operation that explicitly requests an overwrite is not reported.
+    """
     if sum(event.operation in CREATING_OPERATIONS for event in events) > 1:
         yield f"was written more than once: {', '.join(event.operation for event in events)}"
     for event in events:
@@ -56,7 +59,7 @@ def _check_file(events: list[Event]) -> Iterator[str]:
 
 
 def read_journal(journal: Path) -> list[Event]:
-    """Parse the embedded SFTP server's journal, which is missing if the server never ran."""
+    """Parse the embedded SFTP server's journal. Return an empty list if the server never ran."""
     if not journal.exists():
         return []
     lines = map(json.loads, journal.read_text(encoding="utf-8").splitlines())

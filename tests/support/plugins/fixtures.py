@@ -33,10 +33,10 @@ if TYPE_CHECKING:
     from config.dev.stack import Stack
 
 IncrementCounter = Callable[[str], None]
-"""The type of a function that increments a named counter in the test run's summary."""
+"""Type alias for the `count` fixture, a function that increments a named counter in the test summary."""
 
 PROXIED_WORKER = "proxied_worker"
-"""The database alias that connects as exports_worker through the fault proxy."""
+"""The database alias whose connection goes through the fault-injecting proxy. It uses the worker's role."""
 
 PROXIED_API = "proxied_api"
 """The database alias that connects as exports_api through the fault proxy."""
@@ -85,13 +85,16 @@ def _get_session_pids() -> set[int]:
 
 @pytest.fixture
 def proxied_worker(proxy: WireProxy, transactional_db: None) -> Iterator[str]:  # noqa: ARG001 - needs the database
-    """Return a database alias that connects as the worker role through `proxy`."""
+    """Return the alias of a database connection that a test can interrupt.
+
+    The connection goes through `proxy` and uses the worker's database role.
+    """
     yield from _route_through_proxy(proxy, PROXIED_WORKER)
 
 
 @pytest.fixture
 def proxied_api(proxy: WireProxy, transactional_db: None) -> Iterator[str]:  # noqa: ARG001 - needs the database
-    """Return a database alias that connects as the API role through `proxy`."""
+    """Return the alias of a database connection that goes through `proxy` and uses the API role."""
     yield from _route_through_proxy(proxy, PROXIED_API)
 
 
@@ -111,7 +114,10 @@ def check_invariants(transactional_db: None) -> Iterator[None]:  # noqa: ARG001 
 
 @pytest.fixture
 def short_timeouts(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    """Reduce the statement and response timeouts to under a second for the worker's proxied database connection."""
+    """Shorten the timeouts of the worker's database connection that uses the fault proxy.
+
+    Both PostgreSQL's statement timeout and the client's response timeout are set to under a second.
+    """
     monkeypatch.setattr(sessions, "RESPONSE_MARGIN_SECONDS", 0.1)
     options = dict(connections.databases[PROXIED_WORKER]["OPTIONS"])
     connections.databases[PROXIED_WORKER]["OPTIONS"] |= {"options": "-c statement_timeout=300ms"}

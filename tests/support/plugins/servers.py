@@ -78,7 +78,7 @@ def start_servers(config: pytest.Config) -> None:
 
 
 def remove_abandoned_stacks() -> None:
-    """Stop and delete the embedded servers that killed test runs left behind.
+    """Stop and delete the embedded servers left over from test runs that were killed.
 
     A test run that is still active holds a lock, so its servers are skipped.
     """

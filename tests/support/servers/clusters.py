@@ -124,7 +124,7 @@ class Cluster:
 
 @contextmanager
 def use_cluster(stack: Stack) -> Iterator[Cluster]:
-    """Use a copy of the test database's cluster during the block.
+    """Copy the test PostgreSQL cluster, and use the copy inside the `with` block.
 
     Both this process and its child processes connect to the copy.
     """

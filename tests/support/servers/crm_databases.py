@@ -34,7 +34,7 @@ class CrmDatabase:
 
 @contextmanager
 def run_postgresql() -> Iterator[CrmDatabase]:
-    """Run the system's PostgreSQL. The embedded server is built without TLS."""
+    """Run this machine's PostgreSQL server with TLS, which the embedded server does not support."""
     initdb = next(Path("/usr/lib/postgresql").glob("*/bin/initdb"), None) or skip_or_fail("PostgreSQL is not installed")
     with _make_directory() as (directory, certificate, key):
         if account := get_server_account(directory.path / "postgres"):
@@ -88,7 +88,10 @@ def run_mariadb() -> Iterator[CrmDatabase]:
 
 @contextmanager
 def _make_directory() -> Iterator[tuple[StackDirectory, Path, Path]]:
-    """Yield a directory for a database server, containing a TLS certificate and private key for 127.0.0.1."""
+    """Yield a temporary directory for a database server.
+
+    The directory contains a TLS certificate and a private key for 127.0.0.1.
+    """
     directory = StackDirectory(Path(tempfile.mkdtemp(prefix="contact-exports-crm-")))
     try:
         directory.path.chmod(0o711)

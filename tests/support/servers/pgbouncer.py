@@ -19,7 +19,10 @@ START_SECONDS = 30.0
 
 @contextmanager
 def pgbouncer(directory: Path, port: int, role_urls: list[str], mode: str) -> Iterator[int]:
-    """Run PgBouncer for the server on `port`, accepting the credentials in `role_urls`, and yield its port."""
+    """Run PgBouncer in front of the PostgreSQL server on `port`, and yield PgBouncer's own port.
+
+    PgBouncer accepts the credentials in `role_urls`.
+    """
     if PROGRAM is None:
         skip_or_fail("PgBouncer is not installed here")
     account = get_server_account(directory / "none")  # PgBouncer refuses to run as root.

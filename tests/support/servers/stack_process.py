@@ -26,7 +26,7 @@ STOP_SECONDS = 60
 
 
 class RunningCommand:
-    """A Python child process with a minimal environment, and its captured output."""
+    """A Python child process that runs with a minimal environment. Its output is captured."""
 
     def __init__(self, *command: str | Path, account: dict[str, Any] | None = None, project: Path = PROJECT) -> None:
         python = [*_get_account_prefix(account), sys.executable]

@@ -25,7 +25,10 @@ def make_certificate(directory: Path) -> Path:
 
 @contextmanager
 def terminate_tls(certificate: Path, upstream_port: int) -> Iterator[tuple[int, bytearray]]:
-    """Run a TLS proxy in front of an unencrypted server. Yield the proxy's port and the plaintext sent by clients."""
+    """Run a TLS proxy in front of an unencrypted server.
+
+    Yield the proxy's port, and a buffer that collects the decrypted data from clients.
+    """
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(certificate)
     received = bytearray()

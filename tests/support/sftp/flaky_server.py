@@ -27,10 +27,12 @@ _COLLECT_INTERVAL_SECONDS = 0.002
 
 @dataclass
 class Behaviour:
-    """The faults and the request log of a flaky server.
+    """The fault settings of an unreliable test SFTP server, and a log of the requests it received.
 
-    `chance` is the probability that the server drops the connection during a request. The hooks `before` and `after`
-    receive the name of each request.
+    Attributes:
+        chance: The probability that the server drops the connection during a request.
+        before: A hook that is called with the request's name before each request.
+        after: A hook that is called with the request's name after each request.
     """
 
     chance: float = 0.0
@@ -166,9 +168,9 @@ async def _stop(server: Any) -> None:
 
 @contextmanager
 def collect_files_immediately(root: Path) -> Iterator[Counter[str]]:
-    """Simulate a partner that removes each published file from its server within milliseconds.
+    """Simulate a partner that removes each file from its server within milliseconds of its publication.
 
-    Yield a `Counter` that maps each file name to the number of times that the partner removed such a file.
+    Yield a `Counter` of the removed files, by file name.
     """
     taken: Counter[str] = Counter()
     is_over = threading.Event()

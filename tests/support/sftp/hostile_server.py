@@ -39,7 +39,7 @@ EXTENDED = 200
 EXTENDED_REPLY = 201
 LIMITS = b"limits@openssh.com"
 MAX_WRITE_FILE = "longest-write"
-"""The file in which the test SFTP server records the size of the largest write request in a session."""
+"""The file in which the test SFTP server records the size of a session's largest write request."""
 
 
 class Quirk(StrEnum):
@@ -320,7 +320,11 @@ class _Session(asyncssh.SSHServerSession[bytes]):
 
 @contextmanager
 def run_hostile_server(root: Path) -> Iterator[Callable[[Quirk], TestPartner]]:
-    """Run a deliberately faulty SFTP server, and yield a function that creates a test partner for a given `Quirk`."""
+    """Run a deliberately faulty SFTP server.
+
+    Yield a function that creates test partners. It takes a `Quirk`, which is the fault that the server will show
+    for that partner.
+    """
     key = make_key()
 
     class Server(PasswordServer):

@@ -1,4 +1,4 @@
-"""Helpers for delivering to a test SFTP server without a database."""
+"""Helpers for delivering files to a test SFTP server. They do not need a database."""
 
 import hashlib
 import os
@@ -106,7 +106,7 @@ class MemoryRecorder:
         return allowed
 
     def confirm_ownership(self) -> bool:
-        """Return True, because a delivery attempt in these tests never loses ownership of its export."""
+        """Return True, because in these tests an attempt always keeps ownership of its export."""
         return True
 
     def hold(self, cause: HoldCause, message: str) -> None:
@@ -147,7 +147,7 @@ class DeliveryAttempt:
         return self.partner.read(self.file.name)
 
     def replace(self, content: bytes | None = None, **changes: Any) -> "DeliveryAttempt":
-        """Return a replacement of this export."""
+        """Return a new test export that replaces this export and shares its delivery key."""
         return DeliveryAttempt(self.partner, content or os.urandom(100_000), self.key, original=self, **changes)
 
     def plan(self) -> PartnerDelivery:
@@ -183,9 +183,9 @@ class DeliveryAttempt:
         return verdict
 
     def deliver_until_held(self) -> Verdict:
-        """Run the delivery until it tries to put exports on hold, then stop the delivery and return its verdict.
+        """Run the delivery until it calls `recorder.hold()`. Then stop the delivery and return its verdict.
 
-        If it were not stopped, the delivery would keep retrying until its deadline.
+        The delivery must be stopped because it would otherwise keep retrying until its deadline.
         """
         with closing(self.plan()) as delivery:
             self.recorder.on_hold = delivery.request_shutdown

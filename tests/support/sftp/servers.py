@@ -198,7 +198,7 @@ def make_contract(port: int, user: str, host_key: str, folder: Path) -> Contract
 
 @contextmanager
 def run_erlang(directory: Path) -> Iterator[TestPartner]:
-    """Run Erlang/OTP's SFTP server, which closes the channel on an unknown extension."""
+    """Run Erlang/OTP's SFTP server. It closes the channel if a client uses an unsupported SFTP extension."""
     program = require_program("erl")
     key = make_key("ssh-rsa")
     port = find_free_port()

@@ -1,4 +1,4 @@
-"""Tests for the cancellation outcome for each export status."""
+"""Tests that a cancellation request has the right outcome in each export status."""
 
 from __future__ import annotations
 

@@ -18,7 +18,10 @@ ZONES = {
     "America/Santiago": time(0, 0),
     "Asia/Kolkata": time(2, 30),
 }
-"""Maps each time zone to a local time that is skipped when DST begins. Asia/Kolkata is a control without DST."""
+"""Maps each time zone to a local time that is skipped when DST begins.
+
+Asia/Kolkata has no DST, and is included for comparison.
+"""
 
 
 def format_due_times(line: str, zone: str, after: datetime, count: int) -> list[str]:
@@ -44,7 +47,7 @@ def test_daily_schedule_is_due_once_per_day_for_twenty_years(zone: str, at: time
         assert exists or (run - timedelta(minutes=1)).astimezone(time_zone).utcoffset() != local.utcoffset(), day
 
 
-def test_schedule_is_due_once_if_daylight_saving_skips_or_repeats_the_scheduled_time() -> None:
+def test_schedule_runs_exactly_once_across_a_daylight_saving_change() -> None:
     spring = datetime(2026, 3, 28, 12, tzinfo=UTC)
     autumn = datetime(2026, 10, 24, 12, tzinfo=UTC)
 

@@ -1,4 +1,4 @@
-"""Tests for the decision whether a due scheduled run creates an export."""
+"""Tests for the scheduler's decision to create an export or not when a run is due."""
 
 import pytest
 
@@ -16,7 +16,7 @@ from exports.models import RunOutcome
         (True, True, True, RunOutcome.SKIPPED),
     ],
 )
-def test_outcome_of_a_scheduled_run_depends_on_its_delay_and_the_previous_export(
+def test_scheduler_does_not_start_late_or_blocked_runs(
     *, is_late: bool, is_blocked: bool, waits: bool, outcome: RunOutcome | None
 ) -> None:
     assert decide(is_late=is_late, is_blocked=is_blocked, waits=waits) is outcome

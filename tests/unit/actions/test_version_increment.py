@@ -15,7 +15,7 @@ ASSIGNMENTS = re.compile(
 
 
 def writes_terms_without_increment(text: str) -> bool:
-    """Return whether a statement changes an export's terms without incrementing its version."""
+    """Return whether an SQL statement updates a column in `TERMS` without incrementing the export's `version`."""
     for update in ASSIGNMENTS.finditer(text):
         assigned = update["set"]
         writes = any(re.search(rf"(?<!\w){column}\s*=", assigned) for column in TERMS)
@@ -25,16 +25,16 @@ def writes_terms_without_increment(text: str) -> bool:
 
 
 @pytest.mark.parametrize("name", sorted(STATEMENTS))
-def test_statement_that_changes_export_terms_also_increments_the_export_version(name: str) -> None:
+def test_editing_an_export_always_increments_its_version(name: str) -> None:
     assert not writes_terms_without_increment(STATEMENTS[name].text)
 
 
-def test_version_increment_check_covers_both_export_and_reconciliation_statements() -> None:
+def test_reconciliation_sql_is_also_checked_for_version_increments() -> None:
     assert {"change_terms", "sweep", "requeue", "correct"} <= STATEMENTS.keys()
 
 
-def test_statement_that_omits_the_version_increment_is_detected() -> None:
-    """Negative control: the check must fail for the `change_terms` statement if its version increment is removed."""
+def test_sql_check_flags_a_statement_that_does_not_increment_the_version() -> None:
+    """Negative control: the check must detect a `change_terms` statement that does not increment `version`."""
     text = STATEMENTS["change_terms"].text
     assert writes_terms_without_increment(text.replace("version = j.version + 1, ", ""))
     assert not writes_terms_without_increment(text)

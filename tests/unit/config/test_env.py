@@ -60,14 +60,14 @@ def _empty_environment() -> Iterator[None]:
         ("EXPORT_API_CANCELS_PER_MINUTE", "0"),
     ],
 )
-def test_error_message_names_the_invalid_setting_without_revealing_a_password(name: str, value: str) -> None:
+def test_error_identifies_the_invalid_setting_without_revealing_a_password(name: str, value: str) -> None:
     os.environ.update(REQUIRED | {name: value})
     with pytest.raises(ImproperlyConfigured, match=name) as raised:
         read_environment()
     assert "hunter2" not in str(raised.value)
 
 
-def test_secrets_derived_from_the_master_secret_are_distinct_and_reproducible() -> None:
+def test_derived_secrets_are_distinct_and_reproducible() -> None:
     os.environ.update(REQUIRED)
     variables = resolve_variables()
     passwords = {parse_database_url(variables[name])["password"] for name in URL_VARIABLE.values()}
@@ -76,7 +76,7 @@ def test_secrets_derived_from_the_master_secret_are_distinct_and_reproducible() 
     assert variables["CREDENTIAL_KEYS"] == "0H3DSxctedcrHoB7muIUO1KM_xHtuS-VJGftj_lWKP4="
 
 
-def test_show_settings_command_prints_only_the_variables_that_the_given_process_needs(tmp_path: Path) -> None:
+def test_command_prints_only_the_settings_of_the_given_process(tmp_path: Path) -> None:
     (tmp_path / "key").write_text("first line\n\nit's the last\n")
     with mock.patch.dict(os.environ, REQUIRED, PGP_SIGNING_KEY_FILE=str(tmp_path / "key")):
         expected = build_environment("worker", resolve_variables())
@@ -101,7 +101,7 @@ def test_show_settings_command_prints_only_the_variables_that_the_given_process_
         (["run-data"], {"WORKER_DATABASE_URL_FILE": "elsewhere"}, None),
     ],
 )
-def test_settings_are_loaded_from_the_local_data_directory_with_the_highest_precedence(
+def test_settings_come_from_the_local_installation_with_the_highest_priority(
     tmp_path: Path,
     monkeypatch: pytest.MonkeyPatch,
     existing: list[str],

@@ -1,4 +1,4 @@
-"""The process list and the list of periodic jobs are complete and consistent."""
+"""Tests that the process list and the list of periodic jobs are complete and consistent."""
 
 import re
 
@@ -10,7 +10,7 @@ from exports.queue import heartbeats
 from tests.support.installation import run_python
 
 
-def test_every_queue_is_consumed_by_a_process_with_the_required_database_role() -> None:
+def test_every_queue_has_a_consumer_with_the_right_database_role() -> None:
     consumed = {
         (process.roles[0], queue)
         for process in PROCESSES.values()
@@ -21,17 +21,17 @@ def test_every_queue_is_consumed_by_a_process_with_the_required_database_role() 
 
 
 def test_preload_module_reads_no_settings_and_starts_no_threads() -> None:
-    """Import the preload module directly, because the fork server would hide an ImportError.
+    """The test imports the preload module in a plain subprocess, because the fork server hides import errors.
 
-    No Django settings are configured, so any attempt to read them raises an exception.
+    That subprocess has no Django settings, so any attempt to read a setting raises an exception.
     """
     result = run_python({}, "-c", "import config.preload, threading; print(threading.active_count())")
     assert result.stdout == "1\n", result.stderr
 
 
-def test_every_periodic_job_names_an_existing_function() -> None:
+def test_every_periodic_job_refers_to_an_existing_function() -> None:
     assert all(callable(job.load()) for job in settings.PERIODIC_JOBS)
 
 
-def test_every_queue_with_periodic_tasks_is_monitored() -> None:
+def test_queues_are_monitored_if_they_have_periodic_tasks() -> None:
     assert {job.queue for job in settings.PERIODIC_JOBS if job.queue} == set(heartbeats.QUEUES)

@@ -11,7 +11,7 @@ from exports.compat.mysql import abandon_result
 
 
 @pytest.mark.parametrize("is_abandoned", [True, False])
-def test_closing_a_mysql_cursor_does_not_read_the_remaining_rows_of_an_abandoned_query(*, is_abandoned: bool) -> None:
+def test_abandoned_mysql_cursor_closes_without_reading_the_remaining_rows(*, is_abandoned: bool) -> None:
     connection = Mock()
     connection._read_packet.return_value.read_struct.return_value = (0, 0)  # The fields of an EOF packet.
     connection._result = MySQLResult(connection)

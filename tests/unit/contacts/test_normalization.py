@@ -37,7 +37,7 @@ AMERICAN = ParseOptions(DateOrder.MDY, "US")
         ("boolean", ISO, ["maybe", "2", ""], None),
     ],
 )
-def test_different_spellings_of_a_value_are_normalized_to_the_same_form(
+def test_equivalent_contact_values_are_normalized_to_the_same_text(
     field_type: str, options: ParseOptions, spellings: list[str], expected: str | None
 ) -> None:
     assert {text: normalize(field_type, text, options) for text in spellings} == dict.fromkeys(spellings, expected)
@@ -50,5 +50,5 @@ def test_normalizing_a_contact_value_is_idempotent(field_type: FieldType, text: 
     assert canonical is None or normalize(field_type, canonical) == canonical
 
 
-def test_unicode_normalization_applies_to_the_whole_of_a_long_text() -> None:
+def test_long_text_is_normalized_in_full() -> None:
     assert normalize("text", "e\u0301\nx" * 1_000 + "語" * 1_234) == "é\nx" * 1_000 + "語" * 1_234

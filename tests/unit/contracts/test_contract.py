@@ -107,7 +107,7 @@ def test_conflicting_contract_fields_are_reported() -> None:
     assert "acknowledgment_name" in get_errors(acknowledgment_name="x{name}", acknowledged_by="disappears")
 
 
-def test_column_header_that_cannot_be_encoded_is_rejected() -> None:
+def test_unencodable_column_header_is_rejected() -> None:
     columns = [{"field": "email", "header": "電話"}]
     assert "latin-1 has no “電” (U+96FB)" in get_errors(columns=columns, encoding="latin-1")["columns"][0]
 
@@ -146,7 +146,7 @@ json_values = st.recursive(
 
 
 @given(st.dictionaries(st.sampled_from([*Contract.model_fields, "format"]), json_values, max_size=3))
-def test_arbitrary_contract_json_is_either_rejected_or_survives_a_serialization_round_trip(raw: dict[str, Any]) -> None:
+def test_any_accepted_contract_survives_a_json_round_trip(raw: dict[str, Any]) -> None:
     try:
         contract = Contract.model_validate(MINIMAL | raw)
     except ValidationError as error:
@@ -166,7 +166,10 @@ def test_contract_never_accepts_a_folder_with_path_traversal(folder: str) -> Non
 
 
 def make_patterns(date_parts: tuple[str, ...]) -> st.SearchStrategy[str]:
-    """Return a strategy for name patterns that have these placeholders in any order, with various separators."""
+    """Return a Hypothesis strategy that generates file name patterns.
+
+    Each pattern contains the placeholders in `date_parts`, in random order and with random separators.
+    """
     between = st.lists(st.sampled_from(["", "-", "1", "x_2"]), min_size=len(date_parts), max_size=len(date_parts))
     return st.builds(
         lambda parts, rest: "".join(map("".join, zip(parts, rest, strict=True))), st.permutations(date_parts), between
@@ -179,7 +182,7 @@ EXPORTS = st.tuples(st.uuids().map(str), DAYS, st.integers(1, 2_000))
 
 
 @given(pattern=st.sampled_from(PATTERNS).flatmap(make_patterns), one=EXPORTS, other=EXPORTS)
-def test_file_name_pattern_with_a_unique_placeholder_gives_each_export_a_distinct_name(
+def test_unique_placeholder_gives_each_export_a_distinct_file_name(
     pattern: str, one: tuple[str, datetime, int], other: tuple[str, datetime, int]
 ) -> None:
     contract = Contract.model_validate(MINIMAL | {"file_name": pattern})

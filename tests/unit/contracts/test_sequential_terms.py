@@ -1,4 +1,4 @@
-"""Tests for file name patterns, and for contract terms that are invalid for a sequential destination."""
+"""Tests for file name patterns, and for the contract terms of partners whose files must arrive in order."""
 
 from datetime import date
 from typing import Any
@@ -39,7 +39,7 @@ DELTAS = {"only_changes": True, "key_column": "email"}
         (DELTAS | {"key_column": "phone"}, "key_column"),
     ],
 )
-def test_unsafe_combination_of_contract_terms_is_rejected(terms: dict[str, Any], field: str) -> None:
+def test_contract_rejects_unsafe_combinations_of_terms(terms: dict[str, Any], field: str) -> None:
     with pytest.raises(ValidationError) as raised:
         Contract.model_validate(BASE | terms)
     assert list(list_problems(raised.value)) == [field]

@@ -1,4 +1,4 @@
-"""The interleaving model covers every registered statement, so a new statement cannot go untested."""
+"""Checks that every registered SQL statement has a Python model and is run by the concurrency tests."""
 
 from exports.sql import STATEMENTS
 from exports.states import TRANSITIONS, Status
@@ -10,11 +10,11 @@ from tests.support.interleavings.setups import SETUPS
 from tests.support.interleavings.statement_models import MODELS, READS
 
 
-def test_interleaving_model_has_exactly_one_rule_per_sql_statement() -> None:
+def test_interleaving_model_covers_every_sql_statement() -> None:
     assert MODELS.keys() - READS.keys() == STATEMENTS.keys()
 
 
-def test_interleaving_tests_run_every_sql_statement() -> None:
+def test_every_sql_statement_is_covered_by_an_interleaving_test() -> None:
     run = {name for setup in SETUPS.values() for action in generate_actions(setup) for name in action.statements}
     assert run == STATEMENTS.keys()
 
@@ -24,12 +24,12 @@ def test_interleaving_model_supplies_every_sql_parameter() -> None:
     assert {name: each.parameters - bound for name, each in STATEMENTS.items() if each.parameters - bound} == {}
 
 
-def test_roles_in_the_interleaving_model_match_the_sql_file_headers() -> None:
+def test_statement_models_use_the_database_roles_declared_for_their_statements() -> None:
     wrong = {name for name, each in STATEMENTS.items() if MODELS[name].role.value not in each.roles}
     assert wrong == set()
 
 
-def test_transitions_of_the_interleaving_model_match_the_transition_table() -> None:
+def test_interleaving_model_agrees_with_the_transition_table() -> None:
     transitions = {
         transition for rule in RULES.values() for transition in rule.transitions if transition[0] is not transition[1]
     }
@@ -37,7 +37,7 @@ def test_transitions_of_the_interleaving_model_match_the_transition_table() -> N
     assert transitions == {transition for transition in TRANSITIONS if transition[0] is not None}
 
 
-def test_roles_in_the_interleaving_model_match_the_transition_table() -> None:
+def test_interleaving_model_uses_only_permitted_database_roles() -> None:
     wrong = {
         (name, transition)
         for name, rule in RULES.items()

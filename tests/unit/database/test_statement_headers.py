@@ -1,4 +1,4 @@
-"""The SQL in each statement file agrees with the file's header comment and with `exports.states`."""
+"""Tests that the SQL in each statement file agrees with the file's header comment and with `exports.states`."""
 
 import re
 
@@ -14,7 +14,7 @@ _TRANSITION = re.compile(
 
 
 @pytest.mark.parametrize("name", sorted(STATEMENTS))
-def test_statement_casts_every_parameter_and_has_no_bare_percent_sign(name: str) -> None:
+def test_sql_statements_have_no_uncast_parameters_or_bare_percent_signs(name: str) -> None:
     text = STATEMENTS[name].text
     assert not re.search(r"%(?!\(\w+\)s)", text)
     assert not re.search(r"%\(\w+\)s(?!::)", text)
@@ -43,7 +43,7 @@ def test_sql_file_headers_match_the_transition_table() -> None:
 
 
 @pytest.mark.parametrize("name", sorted(STATEMENTS))
-def test_sql_statement_inserts_only_the_events_that_its_database_role_may_record(name: str) -> None:
+def test_sql_statement_inserts_only_events_allowed_for_its_database_roles(name: str) -> None:
     statement = STATEMENTS[name]
     for kind, writers in EVENT_WRITERS.items():
         if f"'{kind}', " in statement.text and "INTO export_attempt_events" in statement.text:

@@ -1,4 +1,7 @@
-"""Scan the source code to verify that only registered SQL statements write to the tables of export state."""
+"""Only registered SQL statements may write to the tables that store export state.
+
+These tests check this rule by scanning the source code.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +28,7 @@ WRITES_SQL = re.compile(
     re.IGNORECASE,
 )
 RETENTION = re.compile(r"\$retention\$.*?\$retention\$", re.DOTALL)
-"""Matches the retention functions, which are the only ones allowed to delete expired history."""
+"""A regex for the SQL of the data retention functions. Only they may delete expired history."""
 DEMO_HISTORY = PROJECT / "config" / "dev" / "demo" / "backdate.sql"
 """The SQL script that builds the demo's history as the schema owner. The production image omits this script."""
 MODELS = {
@@ -89,7 +92,7 @@ def sql_in_strings(tree: ast.AST) -> Iterator[int]:
             yield node.lineno
 
 
-def test_python_code_does_not_write_directly_to_export_state_tables() -> None:
+def test_python_code_never_writes_directly_to_the_state_tables() -> None:
     found = []
     for file in python_files():
         if "migrations" not in file.parts:
@@ -129,13 +132,13 @@ def test_source_scan_detects_a_direct_write_to_an_export_state_table(source: str
 
 
 @pytest.mark.parametrize("source", ["seen.update(job_id=1)", "form.save()", "'SELECT 1 FROM export_jobs FOR UPDATE'"])
-def test_scan_for_direct_table_writes_ignores_unrelated_code(source: str) -> None:
+def test_scanner_does_not_mistake_unrelated_code_for_table_writes(source: str) -> None:
     tree = ast.parse(source)
     assert [*orm_writes(tree), *sql_in_strings(tree)] == []
 
 
 @pytest.mark.parametrize("name", sorted(STATEMENTS))
-def test_statement_that_changes_the_destination_also_increments_the_export_version(name: str) -> None:
+def test_changing_the_destination_always_increments_the_export_version(name: str) -> None:
     assignments = re.findall(r"\bSET\b(.*?)(?:\bFROM\b|\bWHERE\b)", STATEMENTS[name].text, re.DOTALL)
     for assigned in assignments:
         if re.search(r"\bdestination_id\s*=", assigned):
@@ -143,6 +146,6 @@ def test_statement_that_changes_the_destination_also_increments_the_export_versi
 
 
 @pytest.mark.parametrize("name", sorted(STATEMENTS))
-def test_statement_that_queues_an_export_also_writes_an_outbox_message(name: str) -> None:
+def test_queuing_an_export_always_writes_an_outbox_message(name: str) -> None:
     if re.search(r"\bwoken_at\s*=", STATEMENTS[name].text) or "created AS" in STATEMENTS[name].text:
         assert re.search(r"INSERT INTO outbox", STATEMENTS[name].text), name

@@ -48,12 +48,12 @@ def test_public_address_is_allowed(address: str) -> None:
 
 
 @pytest.mark.parametrize("address", ["127.0.0.1", "10.1.2.3", "::1", "fc00::1", "::ffff:127.0.0.1"])
-def test_private_address_in_an_allowed_network_is_accepted(address: str) -> None:
+def test_private_address_is_accepted_if_its_network_is_allowed(address: str) -> None:
     assert is_allowed(address, ALLOWED)
 
 
 @pytest.mark.parametrize("address", ["10.2.0.1", "192.168.1.1", "169.254.169.254", "fe80::1", "240.0.0.1", "224.0.0.1"])
-def test_private_address_outside_allowed_networks_is_rejected(address: str) -> None:
+def test_private_address_is_rejected_unless_its_network_is_allowed(address: str) -> None:
     assert not is_allowed(address, ALLOWED)
 
 

@@ -62,7 +62,7 @@ def test_evidence_record_survives_a_serialization_round_trip(record: Evidence) -
     assert decode(encode(record)) == record
 
 
-def test_every_type_of_evidence_record_has_a_test_example() -> None:
+def test_every_evidence_type_has_an_example() -> None:
     assert {type(each) for each in RECORDS} == set(get_args(Evidence))
 
 

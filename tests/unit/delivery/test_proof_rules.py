@@ -1,6 +1,7 @@
 """Tests for the proof rules, which decide from the recorded evidence whether a file was delivered.
 
-They cover all combinations of facts, the partner's responses, and each `Evaluator`.
+The tests cover every combination of `Facts`. They also cover partners' acknowledgments and rejections, and each
+`Evaluator`.
 """
 
 from dataclasses import replace
@@ -54,9 +55,9 @@ EVERY_COMBINATION = [
 
 
 def expect(facts: Facts) -> Conclusion:
-    """Return the conclusion that the proof rules should reach for `facts`.
+    """Return the expected conclusion about a delivery, given the `facts` about its file.
 
-    This is a second implementation of the rules, which does not depend on the order in which they are evaluated.
+    This reimplements the proof rules independently. Unlike the real rules, it does not rely on their order.
     """
     accepted = facts.reply is Reply.ACCEPTED
     free = facts.before is Before.FREE
@@ -75,12 +76,12 @@ def expect(facts: Facts) -> Conclusion:
     return Conclusion.COMPLETED if any(proofs) else Conclusion.OUTCOME_UNKNOWN
 
 
-def test_proof_rules_match_an_independent_model_for_all_combinations_of_facts() -> None:
+def test_delivery_conclusion_matches_an_independent_model_for_every_input() -> None:
     assert [each for each in EVERY_COMBINATION if apply_rules(each).conclusion is not expect(each)] == []
 
 
 @pytest.mark.parametrize("rule", proof_rules.RULES, ids=lambda rule: rule.name)
-def test_removing_any_proof_rule_causes_a_wrong_conclusion(
+def test_every_proof_rule_is_needed_to_evaluate_deliveries_correctly(
     rule: proof_rules.Rule, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(proof_rules, "RULES", tuple(each for each in proof_rules.RULES if each is not rule))
@@ -155,7 +156,7 @@ def test_recorded_evidence_determines_whether_a_file_counts_as_delivered(
         (LaterCheck(files={FILE.name: OURS_BY_CONTENT}), "people.csv", UNKNOWN),
     ],
 )
-def test_ambiguous_evidence_proves_delivery_only_if_recorded_before_the_attempt_was_fenced(
+def test_ambiguous_evidence_proves_delivery_only_if_recorded_before_fencing(
     proof: Evidence, pattern: str, after_fence: Conclusion
 ) -> None:
     fence = Fenced(by_job_id=UUID(int=1))
@@ -171,13 +172,13 @@ def test_ambiguous_evidence_proves_delivery_only_if_recorded_before_the_attempt_
         (Reply.ACCEPTED, OURS, UNKNOWN),
     ],
 )
-def test_delivery_that_overwrites_an_identical_file_needs_a_successful_rename_and_matching_hash_as_proof(
+def test_identical_overwrite_completes_only_with_accepted_rename_and_matching_hash(
     reply: Reply, after: StatResult, outcome: Conclusion
 ) -> None:
     assert conclude(plan(OURS_BY_CONTENT), result(reply, after), if_name_taken=IfNameTaken.OVERWRITE) is outcome
 
 
-def test_missing_file_counts_as_picked_up_by_the_partner_only_within_an_hour_of_publishing() -> None:
+def test_missing_file_counts_as_picked_up_only_in_the_first_hour() -> None:
     gone: list[Evidence] = [plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT, seconds=3_600)]
     late: list[Evidence] = [plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT, seconds=3_601)]
 
@@ -185,7 +186,7 @@ def test_missing_file_counts_as_picked_up_by_the_partner_only_within_an_hour_of_
     assert conclude(*late, immediate_pickup=True) is UNKNOWN
 
 
-def test_successful_rename_proves_delivery_without_a_file_check_only_if_the_contract_allows_it() -> None:
+def test_rename_alone_proves_delivery_only_if_the_contract_allows_it() -> None:
     hidden: list[Evidence] = [plan(HIDDEN), result(Reply.ACCEPTED, HIDDEN)]
 
     assert conclude(*hidden) is UNKNOWN
@@ -233,7 +234,7 @@ REJECTED = Acknowledged(binding=Binding.ATTEMPT, accepted=False)
         ([plan(), result(Reply.REFUSED, ABSENT, PRESENT), VAGUE], UNKNOWN),
     ],
 )
-def test_partner_response_decides_the_outcome_unless_other_evidence_contradicts_it(
+def test_partner_response_decides_the_outcome_only_if_the_evidence_is_conclusive(
     evidence: list[Evidence], outcome: Conclusion
 ) -> None:
     assert conclude(*evidence, evaluator=Evaluator.USER, acknowledgment_name="{name}.ok") is outcome
@@ -262,7 +263,7 @@ def test_partner_response_decides_the_outcome_unless_other_evidence_contradicts_
         (Evaluator.USER, [NotPublished(reason=NotPublishedReason.NAME_TAKEN)], {}, UNKNOWN),
     ],
 )
-def test_delivery_verdict_depends_on_which_component_or_user_evaluates_the_evidence(
+def test_delivery_verdict_depends_on_who_evaluates_the_evidence(
     evaluator: Evaluator, evidence: list[Evidence], changes: dict[str, object], outcome: Conclusion
 ) -> None:
     assert conclude(*evidence, evaluator=evaluator, **changes) is outcome
@@ -281,7 +282,7 @@ def test_delivery_verdict_depends_on_which_component_or_user_evaluates_the_evide
         (ABSENT, {"original_acknowledged": True}, NotPublishedReason.ORIGINAL_DELIVERED),
     ],
 )
-def test_check_for_an_existing_file_with_the_same_name_decides_whether_publishing_may_proceed(
+def test_existing_remote_file_determines_whether_publishing_is_allowed(
     found: StatResult, changes: dict[str, object], reason: NotPublishedReason | None
 ) -> None:
     case = replace(Case(CONTRACT, (FILE,)), **changes)  # type: ignore[arg-type]
@@ -289,7 +290,7 @@ def test_check_for_an_existing_file_with_the_same_name_decides_whether_publishin
     assert find_obstacle(case, {FILE.name: found}) is reason
 
 
-def test_replacement_is_blocked_once_the_partner_acknowledges_the_original_export() -> None:
+def test_replacement_is_blocked_if_the_partner_acknowledges_the_original() -> None:
     contract = CONTRACT.model_copy(update={"acknowledgment_name": "{name}.ok"})
     case = Case(contract, (FILE,), [Acknowledged(binding=Binding.ORIGINAL)], original=FILE)
 
@@ -297,14 +298,14 @@ def test_replacement_is_blocked_once_the_partner_acknowledges_the_original_expor
     assert find_obstacle(replace(case, evidence=[]), {}) is None
 
 
-def test_partner_confirmation_proves_delivery_of_a_replacement_only_if_the_original_file_was_different() -> None:
+def test_partner_confirmation_completes_a_replacement_only_if_unlike_the_original_file() -> None:
     case = Case(CONTRACT, (FILE,), [*INCONCLUSIVE, RECEIVED])
 
     assert evaluate(replace(case, original=FILE), Evaluator.USER).conclusion is UNKNOWN
     assert evaluate(replace(case, original=replace(FILE, sha256="dd" * 32)), Evaluator.USER).conclusion is COMPLETED
 
 
-def test_verdict_reason_omits_inapplicable_details() -> None:
+def test_reason_for_a_verdict_omits_details_that_do_not_apply() -> None:
     both = Case(CONTRACT, (FILE, MARKER), [plan()])
     interrupted = Case(CONTRACT, (FILE,), [Interrupted(step="writing")])
 
@@ -312,7 +313,7 @@ def test_verdict_reason_omits_inapplicable_details() -> None:
     assert evaluate(interrupted, Evaluator.ATTEMPT).reason == proof_rules.RULES[0].verdict.reason
 
 
-def test_outcome_is_unknown_if_a_file_written_directly_to_its_final_name_is_missing() -> None:
+def test_outcome_is_unknown_if_a_directly_uploaded_file_is_missing() -> None:
     contract = CONTRACT.model_copy(update={"publishing": Publishing.DIRECT})
     case = Case(contract, (FILE,), [plan(directly=True), result(Reply.ACCEPTED, ABSENT)])
 

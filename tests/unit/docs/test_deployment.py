@@ -62,7 +62,7 @@ def test_systemd_unit_file_is_valid(tmp_path: Path) -> None:
     assert UNIT.name not in result.stderr
 
 
-def test_deployment_stop_timeouts_exceed_the_drain_timeout() -> None:
+def test_deployment_gives_workers_enough_time_to_drain() -> None:
     timeouts = [APP["stop_grace_period"].removesuffix("s"), re.findall(r"TimeoutStopSec=(\d+)", UNIT.read_text())[0]]
     assert min(map(int, timeouts)) > ExportSettings().drain_seconds + EXIT_TIMEOUT_SECONDS
 

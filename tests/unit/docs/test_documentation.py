@@ -39,7 +39,7 @@ def test_relative_links_point_to_existing_files(page: Path) -> None:
 
 
 @for_each_page
-def test_file_paths_mentioned_in_the_documentation_exist(page: Path) -> None:
+def test_documentation_mentions_only_existing_paths(page: Path) -> None:
     paths = [code for code in find_inline_code(page) if re.fullmatch(r"[\w.-]+/[\w./-]*", code)]
 
     assert [path for path in paths if path.endswith(PATH_SUFFIXES) and not (PROJECT / path).exists()] == []

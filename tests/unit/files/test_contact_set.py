@@ -16,7 +16,7 @@ CONSECUTIVE = st.builds(
 
 @example([[1, 1, 3]])
 @given(st.lists(SCATTERED | CONSECUTIVE, max_size=6))
-def test_contact_bitmap_contains_exactly_the_numbers_that_were_added(blocks: list[list[int]]) -> None:
+def test_bitmap_contains_exactly_the_added_numbers(blocks: list[list[int]]) -> None:
     contacts = ContactSet()
     for block in blocks:
         contacts.add(b"".join(b"%016x" % number for number in reversed(block)))

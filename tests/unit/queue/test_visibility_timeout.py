@@ -1,4 +1,7 @@
-"""The broker does not redeliver a message while a worker may still be claiming its export."""
+"""Tests that the broker waits long enough before it redelivers a message.
+
+The wait must exceed the longest time that a worker can take to claim an export.
+"""
 
 from config.celery import configure
 from exports.database.lost_response import REREAD_TIMEOUT_SECONDS
@@ -9,7 +12,7 @@ from exports.states import Role
 from exports.worker.writes import CLAIM_TIMEOUT_SECONDS
 
 
-def test_broker_visibility_timeout_exceeds_the_longest_time_to_claim_an_export() -> None:
+def test_broker_visibility_timeout_exceeds_the_maximum_time_to_claim_an_export() -> None:
     statement = float(DEFAULTS[Role.WORKER]["statement_timeout"].removesuffix("s"))
     slowest_response = statement + RESPONSE_MARGIN_SECONDS
     slowest_claim = CLAIM_TIMEOUT_SECONDS + slowest_response + REREAD_TIMEOUT_SECONDS + slowest_response

@@ -22,7 +22,7 @@ HASH = "ab" * 32
         (b"a.csv\na.csv\n", ListedFile()),
     ],
 )
-def test_list_of_received_files_can_be_parsed_from_common_formats(content: bytes, expected: ListedFile) -> None:
+def test_parser_reads_partner_file_lists_in_common_formats(content: bytes, expected: ListedFile) -> None:
     assert read_partner_list(content, ["a.csv", "b.csv"]) == {"a.csv": {expected}}
 
 
@@ -34,7 +34,7 @@ def test_list_of_received_files_can_be_parsed_from_common_formats(content: bytes
         (b'name\na.csv\n"b.csv\n', 3, "a quotation mark left open"),
     ],
 )
-def test_oversized_or_malformed_list_of_received_files_is_rejected(start: bytes, lines: int, words: str) -> None:
+def test_parser_rejects_oversized_or_malformed_file_lists(start: bytes, lines: int, words: str) -> None:
     with pytest.raises(PartnerListError, match=words):
         read_partner_list(start + b"a.csv\n" * lines, ["a.csv"])
 
@@ -50,14 +50,12 @@ def test_oversized_or_malformed_list_of_received_files_is_rejected(start: bytes,
     ],
     ids=["unit", "too long", "unit in header", "other hash", "unknown headers"],
 )
-def test_list_of_received_files_is_rejected_if_a_size_or_hash_cannot_be_interpreted(
-    content: bytes, message: str
-) -> None:
+def test_parser_rejects_an_invalid_size_or_hash(content: bytes, message: str) -> None:
     with pytest.raises(PartnerListError, match=message):
         read_partner_list(content, ["a.csv"])
 
 
-def test_every_bulk_reconciliation_category_has_a_target_status_except_the_unclear_category() -> None:
+def test_bulk_reconciliation_has_a_status_for_every_group_except_unclear() -> None:
     assert set(bulk_reconciliation.STATUS_BY_GROUP) == set(bulk_reconciliation.Group) - {
         bulk_reconciliation.Group.UNCLEAR
     }

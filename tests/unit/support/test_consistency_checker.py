@@ -47,7 +47,7 @@ FINAL_STATE = Observation(frozenset({"Canceled"}), 1, 1, "a")
         ([received(1, REFUSED, request="r")], {"r": (CHANGED, 5.0)}, ""),
     ],
 )
-def test_consistency_checker_accepts_valid_histories_and_rejects_contradictory_ones(
+def test_consistency_checker_accepts_only_valid_histories(
     responses: list[Response], requests: dict[str, tuple[str, float]], found: str
 ) -> None:
     contradictions = "\n".join(find_contradictions(responses, Snapshot({"1": Row(FINAL_STATE)}, requests)))
@@ -56,7 +56,7 @@ def test_consistency_checker_accepts_valid_histories_and_rejects_contradictory_o
     assert found in contradictions
 
 
-def test_consistency_checker_requires_the_file_to_be_at_the_correct_destination() -> None:
+def test_checker_detects_a_file_at_the_wrong_destination() -> None:
     exports = {"1": Row(Observation(frozenset({"Completed"}), destination="a"), "key", "5a")}
 
     assert find_contradictions([], Snapshot(exports, files={("a", "key"): "5a"})) == []

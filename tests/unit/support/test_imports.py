@@ -1,4 +1,7 @@
-"""No module imports a test module or a conftest, so that each test module can be moved or deleted on its own."""
+"""Tests that no module imports a test module or a conftest.
+
+This rule allows each test module to be moved or deleted on its own.
+"""
 
 import ast
 from collections.abc import Iterator
@@ -36,5 +39,5 @@ def test_no_module_imports_a_test_module_or_conftest() -> None:
         "if TYPE_CHECKING: from tests.integration.api.conftest import caller",
     ],
 )
-def test_forbidden_import_is_detected(source: str) -> None:
+def test_checker_flags_imports_from_test_modules(source: str) -> None:
     assert list(find_forbidden_imports(source)) == [1]

@@ -7,7 +7,7 @@ from typing import Any
 from exports.worker.process import Drain
 
 
-def test_starting_graceful_shutdown_in_a_signal_handler_does_not_deadlock() -> None:
+def test_signal_handler_can_start_graceful_shutdown_without_deadlock() -> None:
     drain = Drain()
     done = threading.Event()
 
@@ -29,7 +29,7 @@ def test_starting_graceful_shutdown_twice_keeps_the_first_deadline() -> None:
     assert drain.ends_at == ends_at
 
 
-def test_drain_timeout_runs_callbacks_except_those_that_were_removed(settings: Any) -> None:
+def test_unregistered_callbacks_are_not_run_when_draining_times_out(settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, drain_seconds=0.05)
     drain = Drain()
     unregistered = threading.Event()

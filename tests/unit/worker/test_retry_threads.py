@@ -1,4 +1,7 @@
-"""Tests for how a worker that is shutting down waits for the threads that retry deliveries."""
+"""Tests for shutting down a worker while a thread that retries a delivery is blocked.
+
+The worker waits for the thread only until the shutdown deadline.
+"""
 
 import threading
 import time
@@ -8,7 +11,7 @@ import pytest
 from exports.worker.retries import RetryThreads
 
 
-def test_shutdown_stops_waiting_for_a_blocked_retry_thread_at_the_deadline(caplog: pytest.LogCaptureFixture) -> None:
+def test_shutdown_abandons_a_blocked_retry_thread_at_the_deadline(caplog: pytest.LogCaptureFixture) -> None:
     released = threading.Event()
 
     def block() -> None:

@@ -1,4 +1,4 @@
-"""Tests for the signal that tells a running attempt to stop, and for the signal's callbacks."""
+"""Tests for the stop signal, which interrupts a running export attempt, and for the signal's callbacks."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ if TYPE_CHECKING:
     import pytest
 
 
-def test_setting_the_stop_signal_again_does_not_change_its_reason() -> None:
+def test_stop_signal_keeps_the_original_reason_when_set_again() -> None:
     stop = StopSignal()
     assert (stop.is_set, stop.reason) == (False, None)
 
@@ -21,7 +21,7 @@ def test_setting_the_stop_signal_again_does_not_change_its_reason() -> None:
     assert (stop.is_set, stop.reason) == (True, StopReason.LEASE_LOST)
 
 
-def test_setting_the_stop_signal_runs_each_callback_once() -> None:
+def test_stop_signal_runs_each_callback_once() -> None:
     stop = StopSignal()
     calls = list[str]()
     stop.on_set(lambda: calls.append("first"))
@@ -45,7 +45,7 @@ def test_callback_runs_immediately_if_the_stop_signal_is_already_set() -> None:
     assert calls == [True]
 
 
-def test_callback_removed_from_the_stop_signal_does_not_run() -> None:
+def test_unregistered_callback_does_not_run() -> None:
     stop = StopSignal()
     calls = list[str]()
     unregister = stop.on_set(lambda: calls.append("taken back"))
@@ -58,7 +58,7 @@ def test_callback_removed_from_the_stop_signal_does_not_run() -> None:
     assert calls == ["kept"]
 
 
-def test_exception_in_one_stop_signal_callback_does_not_prevent_other_callbacks(
+def test_failing_callback_does_not_prevent_other_callbacks_from_running(
     caplog: pytest.LogCaptureFixture,
 ) -> None:
     stop = StopSignal()
@@ -75,7 +75,7 @@ def test_exception_in_one_stop_signal_callback_does_not_prevent_other_callbacks(
     assert [record.message for record in caplog.records] == ["stop_callback_failed"]
 
 
-def test_stop_signal_callback_can_register_another_callback_without_a_deadlock() -> None:
+def test_callback_can_register_another_callback_without_a_deadlock() -> None:
     stop = StopSignal()
     calls = list[StopReason | None]()
     stop.on_set(lambda: stop.on_set(lambda: calls.append(stop.reason)))
@@ -116,7 +116,7 @@ def race(stop: StopSignal, calls: list[int]) -> None:
         thread.join(20)
 
 
-def test_each_callback_runs_once_if_threads_set_the_stop_signal_concurrently() -> None:
+def test_callbacks_run_once_if_threads_set_the_stop_signal_concurrently() -> None:
     for _ in range(200):
         stop = StopSignal()
         calls = list[int]()

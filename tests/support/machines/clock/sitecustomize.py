@@ -1,4 +1,7 @@
-"""Reimplement time.sleep() with select(), because libfaketime breaks sleeping until a monotonic deadline."""
+"""Replace time.sleep() with a version based on select().
+
+The built-in version sleeps until a deadline on the monotonic clock, which does not work under libfaketime.
+"""
 
 import select
 import time
