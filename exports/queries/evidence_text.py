@@ -259,7 +259,7 @@ class EvidenceSide(StrEnum):
 def classify_evidence(record: evidence.Evidence, expected: ExpectedFile | None) -> EvidenceSide:
     """Return whether an evidence record suggests that the `expected` file was delivered.
 
-    The result is `Side.FOR`, `Side.AGAINST` or `Side.INCONCLUSIVE`.
+    The result is `EvidenceSide.FOR`, `EvidenceSide.AGAINST` or `EvidenceSide.INCONCLUSIVE`.
     """
     match record:
         case evidence.Published(files=(data, *_others)):
