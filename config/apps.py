@@ -17,9 +17,9 @@ class ConsoleAdminConfig(SimpleAdminConfig):
     default_site = "exports.admin.site.ConsoleSite"
 
     def ready(self) -> None:
-        """Load the console's pages, and arrange for the user roles to be created after migrations.
+        """Load the console's pages, and connect a `post_migrate` handler that creates the user roles.
 
-        The pages are loaded only in processes that serve them, because loading them takes a third of the startup time.
+        Loading the pages takes a third of the startup time, so processes that serve no pages skip this step.
         """
         from exports.access import create_groups  # noqa: PLC0415 - requires loaded apps
 

@@ -1,7 +1,7 @@
 """A Django cache backend that uses the same Redis server as the Celery broker.
 
-The web processes use this cache to share sign-in lockouts and rate limits. Values are stored as JSON. With
-pickle, anyone with access to Redis could run code in a web process.
+The web processes use this cache to share sign-in lockouts and rate limits. Values are stored as JSON,
+because pickle would allow anyone with access to Redis to run code in a web process.
 """
 
 import json

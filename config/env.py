@@ -86,24 +86,30 @@ class _Settings(BaseSettings):
 
 
 class Environment(_Settings):
-    """Infrastructure settings. Each field is read from the variable of the same name in upper case."""
+    """Infrastructure settings, read from environment variables.
+
+    The name of each variable is the field's name in uppercase.
+    """
 
     model_config = SettingsConfigDict(alias_generator=str.upper)
 
     database_url: str = ""
-    """PostgreSQL URL with any libpq options. The role in the URL is only for setup and needs `CREATEROLE`."""
+    """The PostgreSQL URL, which may include libpq options.
+
+    The database role in this URL is used only during setup. It must have the `CREATEROLE` privilege.
+    """
     broker_url: str = ""
     """A Redis or Valkey URL (`redis://` or `rediss://`), or a semicolon-separated list of `sentinel://` URLs."""
     master_secret: str = Field(default="", min_length=32)
     """A secret of at least 32 random characters.
 
-    The passwords of the database roles, `SECRET_KEY` and `CREDENTIAL_KEYS` are derived from it.
+    It is used to derive `SECRET_KEY`, `CREDENTIAL_KEYS` and the password of each database role.
     """
 
     web_bind: str = Field(default="127.0.0.1:8000", pattern=r"^.+:\d+$")
     """The `address:port` on which the web process listens."""
     broker_master: str = ""
-    """With Sentinel, the name of the monitored master."""
+    """The name of the Sentinel master, if the broker uses Sentinel."""
     mail_url: str = "smtp://localhost:25"
     """Mail server URL, in the form `scheme://user:password@host:port`.
 
@@ -129,7 +135,10 @@ class Environment(_Settings):
     csrf_trusted_origins: tuple[str, ...] = ()
     """Origins that the CSRF check trusts in addition to `PUBLIC_URL`."""
     debug: bool = False
-    """Django's debug mode. Allowed only if `PUBLIC_URL` and `ALLOWED_HOSTS` are loopback addresses."""
+    """Whether to enable Django's debug mode.
+
+    It can be enabled only if all hosts in `PUBLIC_URL` and `ALLOWED_HOSTS` are loopback addresses.
+    """
 
     export_role: Literal["owner", "api", "worker", "dispatcher", "acknowledger", "auditor", "retention"] = "api"
     """The database role of this process. The default depends on the command that is run."""
@@ -138,15 +147,15 @@ class Environment(_Settings):
     migration_database_url: str = ""
     """Connection URL for the database role `exports_owner`. By default, it is derived from `DATABASE_URL`."""
     api_database_url: str = ""
-    """Connection URL for the database role `exports_api`. Overrides the derived URL."""
+    """Connection URL for the database role `exports_api`. By default, it is derived from `DATABASE_URL`."""
     reconciliation_database_url: str = ""
-    """Connection URL for the database role `exports_reconciler`. Overrides the derived URL."""
+    """Connection URL for the database role `exports_reconciler`. Derived from `DATABASE_URL` by default."""
     worker_database_url: str = ""
     """Connection URL for the database role `exports_worker`. Derived from `DATABASE_URL` by default."""
     dispatcher_database_url: str = ""
-    """Connection URL for the database role `exports_dispatcher`. Overrides the derived URL."""
+    """Connection URL for the database role `exports_dispatcher`. Derived from `DATABASE_URL` by default."""
     acknowledger_database_url: str = ""
-    """Connection URL for the database role `exports_acknowledger`. Overrides the derived URL."""
+    """Connection URL for the database role `exports_acknowledger`. Derived from `DATABASE_URL` by default."""
     auditor_database_url: str = ""
     """Connection URL for the database role `exports_auditor`. Overrides the derived URL."""
     retention_database_url: str = ""
@@ -179,10 +188,12 @@ class Environment(_Settings):
         return self
 
     def derive_secret(self, purpose: str) -> str:
-        """Derive a 256-bit key from MASTER_SECRET, in URL-safe Base64. Return "" if MASTER_SECRET is not set.
+        """Derive a 256-bit key from MASTER_SECRET, and return the key as URL-safe Base64.
 
-        A derived key reveals neither the master secret nor any other key. Never change an existing `purpose` string:
-        the derived key would change in every installation.
+        Return "" if MASTER_SECRET is not set.
+
+        A derived key reveals neither the master secret nor any other key. Never change an existing `purpose`
+        string, because the derived key would then change in every installation.
         """
         if not self.master_secret:
             return ""

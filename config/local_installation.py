@@ -46,10 +46,11 @@ def load_defaults(variables: Mapping[str, str]) -> None:
 
 
 def use_local_installation() -> None:
-    """Load the settings of a local installation. Do nothing if the environment already configures a database.
+    """Load the settings of a local installation, unless the environment already configures a database.
 
-    There can be two local installations: the main one, which `make run` creates, and the demo. The main one is
-    preferred even when it is not running. This prevents importing real data into the demo by accident.
+    There can be two local installations: the main one (created by `make run`) and the demo. If both exist,
+    the main one is used, even when it is not running. This way, a user does not accidentally import real
+    data into the demo.
     """
     if any(value and name.removesuffix("_FILE").endswith("DATABASE_URL") for name, value in os.environ.items()):
         return

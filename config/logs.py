@@ -23,7 +23,10 @@ SHARED_PROCESSORS: list[Processor] = [
 """The structlog processors that are applied to every log record, including records from libraries."""
 
 LIBRARY_LOG_LEVELS = dict.fromkeys(("paramiko", "celery.app.trace", "celery.worker.strategy", "celery.beat"), "WARNING")
-"""Higher log levels for noisy libraries. Their INFO messages are redundant or irrelevant to operators."""
+"""The minimum log levels for noisy libraries.
+
+The INFO messages of these libraries are redundant or irrelevant to operators.
+"""
 
 
 def configure_structlog() -> None:
@@ -41,7 +44,10 @@ def configure_structlog() -> None:
 
 
 def logging_config(*, as_json: bool | None) -> dict[str, Any]:
-    """Return Django's LOGGING. If `as_json` is None, use JSON unless standard error is a terminal."""
+    """Return the value for Django's `LOGGING` setting.
+
+    If `as_json` is None, logs are written as JSON unless stderr is a terminal.
+    """
     json_lines = not sys.stderr.isatty() if as_json is None else as_json
     return {
         "version": 1,

@@ -1,13 +1,14 @@
 """Runs several processes as one foreground service.
 
-Daemonizing, log storage and starting at boot are left to the service manager, such as systemd or a container
-engine.
+The service manager, such as systemd or a container engine, is responsible for daemonizing, storing
+logs and starting the service at boot.
 
-The children are forked from the standard library's fork server, so they share its memory. The fork server
-is a fresh interpreter that imports the libraries but never sees a secret. After the fork, each child
-receives its own credentials through a pipe.
+Each child process is forked from the standard library's fork server and shares memory with it. The fork
+server is a fresh interpreter that imports the libraries but never receives any secrets. After the fork,
+each child receives its own credentials through a pipe.
 
-A general-purpose supervisor would start a new interpreter for each process, and use about 50% more memory.
+A general-purpose supervisor would start a new interpreter for each process, and use about 50% more
+memory.
 """
 
 import ctypes
@@ -54,12 +55,13 @@ def _prctl(option: int, argument: ctypes.c_ulong | bytes) -> None:
 def run_processes(environments: Mapping[str, dict[str, str]], bind: str, drain_seconds: float) -> None:
     """Run child processes until SIGINT or SIGTERM, and restart any process that exits.
 
-    The application's settings are first removed from `os.environ`, so that the children do not inherit them.
+    The application's settings are first removed from `os.environ`, so that the children do not inherit
+    them.
 
     Args:
-        environments: Maps the name of each process to run to its environment variables.
+        environments: The environment variables of each child process, keyed by process name.
         bind: The web server's address.
-        drain_seconds: How long running exports may take to finish after the signal.
+        drain_seconds: The time that exports in progress are given to finish after the signal.
 
     Raises:
         ImproperlyConfigured: A process failed its startup checks. The other processes have been stopped.

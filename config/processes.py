@@ -18,7 +18,7 @@ EXIT_MISCONFIGURED = 3
 If a gunicorn worker exits with this status, gunicorn does not restart it.
 """
 STARTUP_ERROR_PREFIX = "Cannot start "
-"""Marks the line of output in which a process reports why it exits with `EXIT_MISCONFIGURED`."""
+"""The prefix of the error message that a process prints before exiting with `EXIT_MISCONFIGURED`."""
 
 
 @dataclass(frozen=True)
@@ -38,7 +38,7 @@ class ProcessType:
         return self.arguments.format(bind=bind).split()
 
     def get_command(self, bind: str) -> list[str]:
-        """Return the command line, to be run in the project directory."""
+        """Return the command line that starts this process. Run the command from the project directory."""
         return [sys.executable, "-m", *self.get_arguments(bind)]
 
 

@@ -29,7 +29,10 @@ account_pages: list[URLPattern | URLResolver] = [
     path("provider/", include("allauth.socialaccount.urls")),
     path("", include("allauth.socialaccount.providers.openid_connect.urls")),
 ]
-"""The django-allauth URLs that the console uses. Public sign-up and changing one's own email address are omitted."""
+"""The django-allauth URLs that the console uses.
+
+There are no URLs for signing up or for changing one's own email address.
+"""
 
 urlpatterns = [
     path("", RedirectView.as_view(pattern_name="admin:index")),

@@ -1,7 +1,8 @@
 """Tenant isolation and the permissions of each console role.
 
-Every page and endpoint filters its queries by a `TenantScope`, so another tenant's object appears not to exist.
-Database roles enforce a second layer of privileges (invariant I10).
+Every page and endpoint filters its queries by a `TenantScope`, so objects of other tenants are treated
+as nonexistent. As a second layer of protection, each database role has limited privileges
+(invariant I10).
 """
 
 from collections.abc import Iterable
@@ -144,8 +145,8 @@ def get_grantable_scopes(user: User) -> list[ClientScope]:
 def create_groups(app_config: AppConfig, using: str, **_: Any) -> None:
     """Create a Django group for each built-in role, and reset the group's permissions.
 
-    This function receives the `post_migrate` signal and is idempotent. It overwrites manual changes to these groups, so
-    create additional groups for custom roles.
+    This function is an idempotent `post_migrate` receiver. It overwrites manual changes to the permissions
+    of these groups. For a custom role, create a separate group.
     """
     if app_config.label != "exports":
         return

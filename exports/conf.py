@@ -22,12 +22,15 @@ MIN_RENEWALS_PER_LEASE = 3
 class ExportSettings:
     """Settings for timings, limits and extension points.
 
-    To set a tuple from an environment variable, separate the values with commas.
+    If a setting is a tuple, its environment variable takes a comma-separated list of values.
     """
 
     # Workers
     lease_seconds: PositiveFloat = 60.0
-    """The length of a worker's lease on an export. If the lease is not renewed in time, recovery takes over."""
+    """The duration of a worker's lease on an export.
+
+    If the worker does not renew the lease in time, the recovery task takes over the export.
+    """
     renew_seconds: PositiveFloat = 20.0
     """Interval between lease renewals."""
     stop_poll_seconds: PositiveFloat = 1.0
@@ -35,14 +38,17 @@ class ExportSettings:
     max_attempts: PositiveInt = 5
     """The maximum number of attempts at an export before it is marked as failed."""
     drain_seconds: PositiveFloat = 120.0
-    """How long running exports may continue after SIGTERM.
+    """How many seconds an export that is already running may continue after SIGTERM.
 
     Set the stop timeout of your service manager to a higher value.
     """
     spool_dir: Path = Path("spool")
-    """Private directory in which files are built. A relative path starts at the project directory."""
+    """Private directory in which export files are built.
+
+    A relative path is resolved against the project directory.
+    """
     spool_min_free_bytes: NonNegativeInt = 256 * 1024 * 1024
-    """Free disk space that the spool directory needs before a worker starts to build an export file."""
+    """The minimum free disk space in the spool directory. With less, a worker does not start a build."""
     policy: str = "exports.queue.policy.BuiltInPolicy"
     """Dotted path of the class that decides whether an export may start."""
     failpoints: str = ""
@@ -52,13 +58,16 @@ class ExportSettings:
     recover_every_seconds: PositiveFloat = 10.0
     """Interval between recovery runs."""
     resolve_after_seconds: PositiveFloat = 900.0
-    """How long recovery waits for an unreachable partner before it records an unknown outcome."""
+    """How long the recovery job waits for an unreachable partner before recording the outcome as unknown."""
     sweep_after_seconds: PositiveFloat = 1800.0
     """If an export stays queued for this long, the sweeper sends a new wake-up message for it."""
     sweep_batch: PositiveInt = 500
     """Maximum number of queued exports that the sweeper handles in one batch. Each gets a new wake-up message."""
     sweep_every_seconds: PositiveFloat = 60.0
-    """Interval between runs of the sweeper, which wakes exports that have been queued for too long."""
+    """Interval between runs of the sweeper.
+
+    The sweeper creates a new wake-up message for each export that has been queued for too long.
+    """
     clean_up_every_seconds: PositiveFloat = 300.0
     """Interval at which abandoned temporary files are deleted."""
     cancel_lock_timeout_ms: PositiveInt = 2000
@@ -95,7 +104,10 @@ class ExportSettings:
     public_url: Annotated[str, Field(alias="PUBLIC_URL")] = ""
     """The console's address, such as `https://exports.example.org`. Plain HTTP is accepted only on loopback."""
     second_factor: bool = True
-    """Require an authenticator app or a passkey. Can be turned off only if the console is served on loopback."""
+    """Whether users must sign in with an authenticator app or a passkey as a second factor.
+
+    This setting can be turned off only if the console is served on a loopback address.
+    """
     idle_seconds: PositiveFloat = 1800.0
     """Number of seconds that a console session can be idle before it expires."""
     session_seconds: PositiveFloat = 28_800.0
@@ -115,9 +127,9 @@ class ExportSettings:
     metrics_token: str = field(default="", repr=False)
     """Bearer token for the `/metrics` endpoint of the web process. If no token is set, the endpoint is off."""
     metrics_port: NonNegativeInt = 0
-    """Port on which a worker serves Prometheus metrics; 0 disables it.
+    """Port on which a worker serves Prometheus metrics. If set to 0, workers do not serve metrics.
 
-    The `serve` command gives its processes consecutive ports, starting with this one.
+    The `serve` command assigns consecutive ports to its processes, starting at this port number.
     """
     metrics_address: str = "127.0.0.1"
     """The address on which each process serves its metrics."""

@@ -74,7 +74,7 @@ def rotate(token: bytes, keys: Sequence[str]) -> bytes:
 
 
 def new_key() -> str:
-    """Generate a key for the keyring."""
+    """Generate a key for encrypting stored credentials."""
     return Fernet.generate_key().decode()
 
 

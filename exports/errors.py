@@ -15,7 +15,10 @@ class ExportBuildError(ExportError):
     """The file could not be built. Nothing was sent."""
 
     def __init__(self, cause: str, advice: str = "") -> None:
-        """Join the cause and the advice into the message. Lists of exports show only the cause."""
+        """Build the error message from `cause` and `advice`.
+
+        Only `cause` is shown on pages that list exports.
+        """
         super().__init__(f"{cause} {advice}" if advice else cause)
         self.cause = cause
 
@@ -36,4 +39,7 @@ class BuildStoppedError(ExportError):
 
 
 class DirectWriteError(ExportError):
-    """This table cannot be written with save() or delete(). Use the statement methods of its manager."""
+    """Raised when save() or delete() is called on a model that only dedicated SQL statements may change.
+
+    Use the methods of the model's manager instead.
+    """

@@ -1,7 +1,8 @@
 """Named points at which tests inject failures. A failpoint has no effect unless it is armed.
 
-There is a failpoint before and after every commit and external call. Tests arm them with `arm()`, or in a child process
-with EXPORT_FAILPOINTS, for example "claim.after=kill,build.before=raise:2".
+There is a failpoint before and after every commit and external call. To arm a failpoint in the current
+process, call `arm()`. To arm failpoints in a child process, set EXPORT_FAILPOINTS, for example to
+"claim.after=kill,build.before=raise:2".
 """
 
 from __future__ import annotations
@@ -21,7 +22,7 @@ _lock = threading.Lock()
 
 
 class FailpointError(ExportError):
-    """An armed failpoint was reached."""
+    """Raised when execution reaches a failpoint that is configured with the `raise` action."""
 
 
 def failpoint(name: str) -> None:
@@ -31,7 +32,7 @@ def failpoint(name: str) -> None:
 
 
 def arm(name: str, action: Callable[[], object]) -> None:
-    """Run `action` every time the named failpoint is reached, until it is disarmed."""
+    """Register `action` to run each time the failpoint `name` is reached, until the failpoint is disarmed."""
     _armed[name] = action
 
 
@@ -44,10 +45,10 @@ def disarm(name: str | None = None) -> None:
 
 
 def arm_from(specification: str) -> None:
-    """Arm the failpoints in a comma-separated list.
+    """Arm each failpoint that is listed in the comma-separated string `specification`.
 
-    Each item has the form `name=action[:nth]`. The action is `kill`, `stop` or `raise`. It runs the nth
-    time that the failpoint is reached, or the first time if `nth` is omitted.
+    Each item has the form `name=action[:nth]`. The action is `kill`, `stop` or `raise`. `nth` defaults to
+    1. For example, `name=kill:3` kills the process when it reaches that failpoint for the third time.
     """
     for item in filter(None, specification.split(",")):
         name, _, action = item.partition("=")
@@ -56,7 +57,7 @@ def arm_from(specification: str) -> None:
 
 
 def _on_nth(nth: int, action: Callable[[], None]) -> Callable[[], None]:
-    """Return a function that runs `action` only on its nth call."""
+    """Return a wrapper function that runs `action` only the nth time the wrapper is called."""
     reached = 0
 
     def count() -> None:

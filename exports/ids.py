@@ -16,7 +16,10 @@ _RESERVED_BITS: Final = UUID("00000000-0000-8000-8000-000000000000").int
 
 
 def derive_id(namespace: UUID, name: str) -> UUID:
-    """Derive a deterministic ID from `namespace` and `name`. The ID is in a range that clients cannot use."""
+    """Derive a deterministic ID from `namespace` and `name`.
+
+    The ID is in a reserved range. API clients cannot choose IDs from that range.
+    """
     return UUID(int=(uuid5(namespace, name).int & ~_RESERVED_MASK) | _RESERVED_BITS)
 
 

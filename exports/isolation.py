@@ -43,13 +43,18 @@ class IsolatedError(ExportError):
 def run_isolated(
     function: str, source: IO[bytes], failure: str, on_wait: Callable[[], None] = lambda: None
 ) -> Generator[Any, None, None]:
-    """Yield the values that a generator function yields in a child process. Closing the iterator kills the child.
+    """Run a generator function in a child process, and yield its values.
+
+    Closing the returned iterator kills the child process.
 
     Args:
-        function: The function's dotted path. It receives `source` as a file, and yields small JSON values.
+        function: The dotted path of the generator function. The function receives `source` as a file and
+            yields small JSON values.
         source: The input, which is read from its current position.
-        failure: The default error message. If the function raises ExportError, that error's message is used instead.
-        on_wait: Called every POLL_SECONDS while the child produces no output. It can raise to stop the child.
+        failure: The default error message. If the function raises ExportError, that error's message is
+            used instead.
+        on_wait: A callback that runs every POLL_SECONDS while the child produces no output. It can stop
+            the child by raising an exception.
 
     Raises:
         IsolatedError: The function did not finish.

@@ -1,8 +1,9 @@
 """Leases and retry delays for background work that uses a database table as its queue.
 
-A worker claims a row in a short transaction, and then works without holding a lock. If the worker dies, the
-lease expires and another worker claims the row. The work must therefore be idempotent. Exports have their own,
-stricter protocol.
+A worker claims a row in a short transaction, and then works without holding a lock. If the worker dies,
+the lease expires and another worker claims the row. The work must therefore be idempotent.
+
+Export attempts use a separate protocol, which is stricter.
 """
 
 import time
@@ -47,9 +48,10 @@ def claim_next(due: QuerySet[RowT], **changes: object) -> RowT | None:
 
 
 def lease_next(due: QuerySet[RowT], duration: timedelta) -> RowT | None:
-    """Lease the first available row in `due` for `duration`, and return it. Return None if there is none.
+    """Lease and return the first available row of the queryset `due`.
 
-    A row is available if its `lease_expires_at` is null or in the past.
+    A row is available if its `lease_expires_at` is null or in the past. The lease lasts for `duration`.
+    Return None if no row is available.
     """
     return claim_next(due.filter(IS_UNLEASED), lease_expires_at=ClockTimestamp() + duration)
 

@@ -1,9 +1,11 @@
 """Model managers that run the export protocol's SQL statements, with one method per file in exports/sql.
 
-Each .sql file has a header that documents the statement's precondition (its "guard") and its locks. A
-`WriteResult` return value reports whether that precondition was met. Database errors are not caught.
+The header of each .sql file documents the statement's precondition (the "guard") and the locks that
+the statement takes. If a method returns a `WriteResult`, the result indicates whether the precondition
+was met. Database errors are not caught.
 
-The manager classes take the model as a type parameter, so that this module does not have to import the models.
+The manager classes take the model as a type parameter, so that this module does not have to import
+the models.
 """
 
 import json
@@ -74,8 +76,8 @@ class ExportJobManager(StatementManager[Model]):
     ) -> WriteResult:
         """Create an export, together with its delivery key, its creation request and its first outbox message.
 
-        The export does not start until `not_before` has been reached and `window_seconds` have passed since its
-        creation. The `window_seconds` delay leaves time to cancel the export.
+        The export waits for `window_seconds` after it is created, which leaves time to cancel it. It also
+        never starts earlier than `not_before`.
 
         Raises:
             IntegrityError: The ID or the delivery key is already in use.
@@ -184,14 +186,14 @@ class ExportJobManager(StatementManager[Model]):
         return job
 
     def authorized_for_key(self, original_id: UUID) -> models.QuerySet[Model]:
-        """Return the exports that were authorized for delivery, among `original_id` and its replacements."""
+        """Return the export `original_id` and its replacements, omitting any never authorized for delivery."""
         same_key = models.Q(id=original_id) | models.Q(replaces_job_id=original_id)
         return self.filter(same_key, delivery_authorized_at__isnull=False)
 
     def reject(self, *, job_id: UUID, checked_version: int, reasons: Sequence[str]) -> WriteResult:
         """Mark a queued export as `Rejected`, and record the reasons.
 
-        The write is applied only if the export's version still equals `checked_version`.
+        The export is rejected only if its version still equals `checked_version`.
         """
         return self._write("reject", job_id=job_id, checked_version=checked_version, reasons=json.dumps(list(reasons)))
 
@@ -240,7 +242,7 @@ class ExportJobManager(StatementManager[Model]):
     def return_lease(self, *, job_id: UUID, attempt_id: UUID) -> WriteResult:
         """Release the lease of a running attempt, so that the recovery job requeues the export.
 
-        The attempt does not count toward the export's maximum number of attempts.
+        This attempt does not count toward the export's attempt limit.
         """
         return self._write("return_lease", job_id=job_id, attempt_id=attempt_id)
 
@@ -258,9 +260,9 @@ class ExportJobManager(StatementManager[Model]):
         counts: str = "{}",
         revision: int = 0,
     ) -> Authorization:
-        """Authorize an export attempt to upload its file.
+        """Authorize the upload of the file that an attempt has built.
 
-        After this, the export can no longer be stopped (invariant I4).
+        Once the upload is authorized, the export can no longer be stopped (invariant I4).
 
         Args:
             job_id: The export.
@@ -269,8 +271,8 @@ class ExportJobManager(StatementManager[Model]):
             file_rows: The number of data rows.
             file_bytes: The file's size.
             file_sha256: The file's digest.
-            parts: The part number (`ExportedContacts.part`) of each bitmap in `members`.
-            members: The bitmaps that record which contacts the file contains, concatenated.
+            parts: The number (`ExportedContacts.part`) of each bitmap segment in `members`.
+            members: The concatenated bitmap segments. They record which contacts the file contains.
             counts: The file's `BuildCounts`, as JSON.
             revision: The revision of the contact store from which the file was built.
 
@@ -357,7 +359,7 @@ class ExportJobManager(StatementManager[Model]):
     def wake_waiting(
         self, *, destination_id: UUID, batch: int, woken_before: datetime | str, job_id: UUID | None
     ) -> list[UUID]:
-        """Create wake-up messages for a batch of a partner's queued exports, and return the exports' IDs.
+        """Create wake-up messages for up to `batch` queued exports of one partner, and return the export IDs.
 
         Call this when a hold ends, or when the partner drops below its concurrency limit. The exports that
         have gone longest without a wake-up message come first.
@@ -431,7 +433,9 @@ class CancellationRequestManager(StatementManager[Model]):
         found_attempt_count: int,
         found_delivery_authorized_at: datetime | None,
     ) -> Model:
-        """Record a cancellation request, together with its outcome and the export's state at the time of the request.
+        """Record a cancellation request and its outcome.
+
+        The record includes the state that the export was in when the request was made.
 
         Raises:
             IntegrityError: The tenant already has a request with this ID.
@@ -453,7 +457,7 @@ class CancellationRequestManager(StatementManager[Model]):
 
 
 class HoldManager(StatementManager[Model]):
-    """The model manager through which the system puts a destination's exports on hold."""
+    """The model manager for automatic holds on a destination's exports."""
 
     def open_hold(
         self,

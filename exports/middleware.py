@@ -31,7 +31,8 @@ def content_security_policy(get_response: GetResponse) -> GetResponse:
 def serve_monitoring_early(get_response: GetResponse) -> GetResponse:
     """Serve health checks and metrics before host validation, sessions and authentication.
 
-    Prometheus and load balancers address each process by IP, which ALLOWED_HOSTS would reject.
+    Prometheus and load balancers connect to each process by its IP address. The ALLOWED_HOSTS check would
+    reject these requests.
     """
 
     def middleware(request: HttpRequest) -> HttpResponse:

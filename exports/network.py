@@ -27,7 +27,7 @@ class AddressError(Exception):
 
 
 def is_listed(address: str, networks: Sequence[Network]) -> bool:
-    """Return whether an IP address belongs to one of the networks."""
+    """Return whether an IP address belongs to any of the given networks."""
     return any(_parse_address(address) in network for network in networks)
 
 

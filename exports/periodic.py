@@ -1,4 +1,7 @@
-"""Runs the jobs in `settings.PERIODIC_JOBS` in threads or as management commands."""
+"""Runs periodic jobs, either in threads or as management commands.
+
+The jobs are listed in `settings.PERIODIC_JOBS`.
+"""
 
 import atexit
 import json
@@ -81,7 +84,7 @@ class PeriodicThread:
 
 
 def start_periodic_threads(process_kind: str) -> None:
-    """Start a thread for each periodic job that lists `process_kind` in `threads_in`."""
+    """Start a thread for each periodic job whose `threads_in` attribute contains `process_kind`."""
     threads = [
         PeriodicThread(job.name, job.load(), job.seconds)
         for job in settings.PERIODIC_JOBS
@@ -117,7 +120,10 @@ class PeriodicCommand(BaseCommand):
         return job.load()()
 
     def handle(self, *_: Any, once: bool, **__: Any) -> None:
-        """Repeat the job until SIGTERM or SIGINT, and print the counters of each run as a line of JSON."""
+        """Run the periodic job repeatedly until the process receives SIGTERM or SIGINT.
+
+        After each run, print the job's counters as one line of JSON. With `--once`, run the job only once.
+        """
         job = next(job for job in settings.PERIODIC_JOBS if job.name == self.job_name)
         stopped = threading.Event() if once else stop_on_signal()
         while True:

@@ -55,7 +55,7 @@ class EventKind(StrEnum):
 
 
 RETURNED = "returned"
-"""The `detail` text of a `RequeuedByRecovery` event when a worker voluntarily releases its lease.
+"""The `detail` text of a `RequeuedByRecovery` event if the worker released its lease voluntarily.
 
 An export attempt that ends this way does not count toward the attempt limit.
 """
@@ -163,9 +163,9 @@ EVENT_WRITERS: dict[EventKind, frozenset[Role]] = {
 
 
 class WriteResult(StrEnum):
-    """Whether a conditional database write was applied or refused.
+    """The result of a conditional database write: applied or refused.
 
-    Such a write is never applied partially (invariants I1 and I2).
+    A conditional write is never partially applied (invariants I1 and I2).
     """
 
     APPLIED = "Applied"
@@ -179,19 +179,20 @@ class Claim(StrEnum):
     FULL = "Full"
     """The destination has reached its concurrency limit."""
     LOST = "Lost"
-    """The claim failed because another transaction had already claimed, canceled or changed the export."""
+    """The export was not claimed, because another transaction had already claimed, canceled or changed it."""
     UNKNOWN = "Unknown"
-    """It is unknown whether the worker claimed the export, because the database's response was lost.
+    """The worker cannot determine whether it claimed the export.
 
-    After losing a response, the worker rereads the export's row. This result means that the row could
-    not be read, or that the export was still queued.
+    The database's response to the claim was lost, so the worker tried to reread the export's row.
+    Either the read failed, or the export was still queued.
     """
 
 
 class Authorization(StrEnum):
-    """The result of trying to authorize an export attempt to send its file.
+    """The result of a worker's request for authorization to send an export's file.
 
-    The result is determined during the database write, while the rows are locked (invariant I4).
+    The SQL statement that authorizes the delivery determines this result while it holds the row locks
+    (invariant I4).
     """
 
     AUTHORIZED = "Authorized"
@@ -203,11 +204,11 @@ class Authorization(StrEnum):
     NAME_NOT_RESERVED = "NameNotReserved"
     """No file name is reserved for the export. The next attempt must choose a name again.
 
-    Each reservation belongs to a delivery key. An export and its replacements have the same delivery key.
+    File names are reserved per delivery key. An export and its replacements have the same delivery key.
     """
     FROZEN = "Frozen"
     CONTACT_SUPPRESSED = "ContactSuppressed"
-    """The file must be built again, because one of its contacts was put on the suppression list in the meantime."""
+    """The file must be rebuilt, because one of its contacts was suppressed after the build started."""
     STOP_RECORDED = "StopRecorded"
     ORIGINAL_COMPLETED = "OriginalCompleted"
     LEASE_LAPSED = "LeaseLapsed"
@@ -248,16 +249,16 @@ class FieldType(StrEnum):
 
 
 class HoldCause(StrEnum):
-    """The reason why a hold keeps exports queued."""
+    """The reason why exports are on hold."""
 
     PAUSED = "Paused"
     """A user paused the destination or the tenant, so its exports must wait."""
     FROZEN = "Frozen"
-    """All exports wait because a user froze them."""
+    """A user has frozen all exports, so they stay queued."""
     REWOUND = "Rewound"
     """The database may have lost committed transactions. All exports wait until a user has reviewed the loss."""
     FULL = "Full"
-    """Exports wait because the destination has reached its concurrency limit."""
+    """The destination has reached its concurrency limit, so its remaining exports must wait."""
     UNREACHABLE = "Unreachable"
     """Exports wait because the partner's server could not be reached."""
     REFUSED = "Refused"
@@ -266,15 +267,18 @@ class HoldCause(StrEnum):
     One export keeps retrying, and the partner's other exports wait.
     """
     GUARD = "Guard"
-    """An export's file failed a safety check and needs a user's approval."""
+    """An export is on hold because its file failed a safety check. A user must approve the file."""
     DELAYED = "Delayed"
     """The export is waiting for its planned start time, or for its cancellation window to end."""
     UNCOLLECTED = "Uncollected"
-    """An export is waiting for the partner to download and remove an earlier file with the same name."""
+    """An earlier file with the same name is still on the partner's server.
+
+    The export waits until the partner has downloaded and removed that file.
+    """
 
 
 AUTOMATIC_HOLDS = frozenset({HoldCause.FULL, HoldCause.UNREACHABLE, HoldCause.REFUSED})
-"""The causes for which a hold on a partner starts and ends automatically.
+"""The causes of automatic holds. An automatic hold applies to a partner, and starts and ends by itself.
 
 A partner has at most one active hold for each of these causes.
 """

@@ -20,7 +20,7 @@ logger = logging.getLogger(__name__)
 class StopReason(StrEnum):
     """The reason why a worker must stop an export attempt.
 
-    A stop applies only while the delivery is not yet authorized.
+    An attempt can be stopped only before its delivery is authorized.
     """
 
     STOP_REQUESTED = "stop_requested"

@@ -1,10 +1,10 @@
-"""Reads partners' acknowledgment and rejection files, and records them as delivery evidence (invariant I6).
+"""Reads partners' acknowledgment and rejection files, and saves them as delivery evidence (invariant I6).
 
-Such a file proves a delivery only if all of the following are true:
+A file from a partner counts as proof of a delivery only if all of the following are true:
 
-- It refers unambiguously to that delivery.
-- It is in the delivery's folder.
-- It appeared after the delivery.
+- The file refers unambiguously to the delivery.
+- The file is in the delivery's folder.
+- The file appeared after the delivery.
 """
 
 import re
@@ -186,10 +186,10 @@ def _append(session: SftpSession, awaited: AwaitedResponse, stat: StatResult) ->
 def _read_hashes(session: SftpSession, awaited: AwaitedResponse, stat: StatResult) -> set[str]:
     """Return the SHA-256 hashes that appear in a partner's acknowledgment or rejection file.
 
-    Some partners respond by moving the exported file itself to another folder. In that case, return the hash of
-    the exported file.
+    Some partners write no such file and instead move the exported file to another folder. In that case,
+    return the hash of the exported file.
 
-    The partner's file may contain contact data, so its content is never stored.
+    The content of an acknowledgment or rejection file is never stored, because it may include contact data.
     """
     data = awaited.case.files[0]
     file = awaited.file
@@ -202,8 +202,8 @@ def _read_hashes(session: SftpSession, awaited: AwaitedResponse, stat: StatResul
 def _is_stale(session: SftpSession, awaited: AwaitedResponse, hashes: set[str]) -> bool:
     """Return whether an acknowledgment or rejection file already existed before this delivery.
 
-    As an exception, return False if the partner later rewrote that file to contain the hash of the
-    delivered data file.
+    However, return False if the partner has since rewritten that file and it now contains the hash of
+    the delivered data file.
     """
     case = awaited.case
     file = awaited.file
@@ -229,12 +229,15 @@ def _is_for_other_export(awaited: AwaitedResponse, hashes: set[str]) -> bool:
 
 
 def _find_binding(awaited: AwaitedResponse, hashes: set[str]) -> Binding:
-    """Determine which delivery a partner's acknowledgment or rejection refers to (invariant I8).
+    """Determine which delivery a partner's response refers to (invariant I8).
+
+    A response is an acknowledgment or a rejection.
 
     Returns:
-        - `ATTEMPT` if the response refers to the delivery of `awaited.job`.
-        - `ORIGINAL` if `awaited.job` is a replacement, and the response refers to the original export.
-        - `KEY` if the response could refer to more than one delivery, or is otherwise unclear.
+        - `Binding.ATTEMPT` if the response refers to the delivery of `awaited.job`.
+        - `Binding.ORIGINAL` if `awaited.job` is a replacement and the response refers to the original
+          export.
+        - `Binding.KEY` if the response could refer to more than one delivery, or is otherwise unclear.
     """
     case = awaited.case
     others = {file.sha256 for other in _find_other_candidates(awaited) if (file := read_expected_file(other))}
@@ -247,16 +250,19 @@ def _find_binding(awaited: AwaitedResponse, hashes: set[str]) -> Binding:
 
 
 def _find_other_candidates(awaited: AwaitedResponse) -> QuerySet[ExportJob]:
-    """Return the other deliveries that a partner's acknowledgment or rejection could refer to.
+    """Return the deliveries, other than `awaited.job`, that a partner's response could refer to.
 
-    If the contract does not reuse file names, these are the deliveries with the same delivery key.
+    A response is an acknowledgment or a rejection.
 
-    If the contract reuses file names, a delivery must have the same file name and must not have failed. In
-    addition:
+    If the contract does not reuse file names, return the deliveries that have the same delivery key as
+    `awaited.job`.
 
-    - A later delivery always qualifies.
-    - An earlier delivery qualifies only if it still awaits a response. It never qualifies if the partner
-      responds by removing a file.
+    If the contract reuses file names, consider the deliveries that have the same file name as
+    `awaited.job` and have not failed:
+
+    - Later deliveries are always included.
+    - Earlier deliveries are included only if they still await a response. They are never included if the
+      partner's way of responding is to remove a file.
     """
     job = awaited.job
     contract = awaited.case.contract

@@ -29,7 +29,7 @@ from reconciliation.managers import outcomes
 logger = logging.getLogger(__name__)
 
 STATUS_BY_CONCLUSION: Final = {Conclusion.COMPLETED: Status.COMPLETED, Conclusion.NOT_DELIVERED: Status.FAILED}
-"""The export status to record when the evidence shows that a file was delivered, or that it was not."""
+"""Maps a conclusion from the evidence (delivered or not delivered) to the export status to record."""
 RETRY_TIMEOUT_SECONDS: Final = 5.0
 """How long to keep retrying a write to a locked row. The time is short because a user is waiting."""
 
@@ -43,24 +43,24 @@ class DecisionResult(Enum):
 
     RECORDED = auto()
     NOT_FOUND = auto()
-    """This tenant has no such export."""
+    """The export does not exist or belongs to another tenant."""
     ALREADY_DECIDED = auto()
     """The export's status or attempt has changed since the user loaded the page."""
     NEW_EVIDENCE = auto()
-    """Evidence was added after the user loaded the page."""
+    """Delivery evidence was added after the user loaded the form for this decision."""
     AGAINST_EVIDENCE = auto()
-    """The user must give a justification, because the delivery evidence does not prove the chosen status."""
+    """The delivery evidence does not prove the chosen status, and the user gave no justification."""
     NOT_PROVED = auto()
     """The export cannot be corrected to `Completed`, because no evidence proves that its file arrived."""
     NOT_AUTHORIZED = auto()
     """Delivery was never authorized, so there is no outcome to correct."""
     SAME_USER = auto()
-    """The user cannot correct this outcome, because the same user reconciled it."""
+    """The user who reconciled an outcome cannot also correct it, unless the tenant allows self-approval."""
     REPLACEMENT_EXISTS = auto()
-    """The decision was refused because the original export already has another replacement.
+    """The user's decision was refused because it conflicts with another replacement export.
 
-    This export and the other replacement both replace that original. The other replacement is in progress
-    or was delivered.
+    The decision concerns a replacement. Another replacement for the same original export is already in
+    progress or was delivered.
     """
     NO_RESPONSE = auto()
     """The database did not respond, so the user's decision may or may not be recorded. Retrying is safe."""
@@ -70,8 +70,10 @@ class DecisionResult(Enum):
 class Decision:
     """A user's decision about the outcome of an attempt.
 
-    The decision is applied only if the export is still as the user saw it: its status is `found_status`, and its
-    attempt has `evidence_count` evidence records. The functions that record the decision set its optional fields.
+    The decision is applied only if the export has not changed since the user viewed it. The export's status
+    must still be `found_status`, and the attempt must still have `evidence_count` evidence records.
+
+    The optional fields are filled in by the functions that record the decision.
     """
 
     tenant_id: UUID
@@ -93,8 +95,8 @@ def reconcile_outcome(decision: Decision, justification: str = "") -> DecisionRe
     """Change an unknown outcome to `Completed`, or to `Failed` with the reason `NotDelivered`.
 
     Args:
-        decision: The new status, and the export's state as the user saw it.
-        justification: Required if the evidence does not prove the new status.
+        decision: The new status, and the state that the export was in when the user loaded the page.
+        justification: Required unless the evidence proves that the new status is correct.
     """
     job = find_export(decision.tenant_id, decision.job_id)
     if job is None:
@@ -181,8 +183,8 @@ def find_export(tenant_id: UUID, job_id: UUID) -> ExportJob | None:
 def evaluate_for_user(job: ExportJob) -> Verdict | None:
     """Evaluate an export's delivery evidence, and return the verdict.
 
-    The proof rules for users apply, rather than those for background processes. Return None if the
-    attempt's contract or file was never recorded.
+    The evaluation uses the proof rules for `Evaluator.USER`, not those for background processes. Return
+    None if the current attempt has no recorded file, or if its contract is missing or cannot be parsed.
     """
     case = load_case(job)
     return evaluate(case, Evaluator.USER) if case else None
@@ -262,7 +264,7 @@ def _correct(decision: Decision) -> WriteResult:
 def _read_result(decision: Decision, kind: EventKind) -> DecisionResult:
     """Reread the database to find out whether a decision about an export's outcome was saved.
 
-    If the decision was not saved, the result gives the reason.
+    Return `RECORDED` if it was saved. Otherwise, return a `DecisionResult` that indicates why not.
     """
     # After a lost response, only the reconciler's connection is reopened. The default connection may still be broken.
     job = ExportJob.objects.using(ALIAS).get(id=decision.job_id)

@@ -24,13 +24,15 @@ BATCH_SIZE: Final = 500
 class Group(StrEnum):
     """The category of an export in a bulk reconciliation.
 
-    The partner provides a list of the files that it received. To choose the category, that list is compared with
-    the export's delivery evidence.
+    The partner provides a list of the files that it received. The category depends on how that list
+    compares with the export's delivery evidence.
 
     Attributes:
-        NAMED: The file's name is on the list, but the list does not prove that the content was right.
+        NAMED: The file's name is on the list, but the list does not prove that the partner received the
+            correct content.
         MISSING: The file's name is not on the list.
-        UNCLEAR: The list is ambiguous or contradicts the evidence, or the export's outcome was already decided.
+        UNCLEAR: The list is ambiguous or contradicts the evidence, or the export's outcome was already
+            decided.
     """
 
     DELIVERED = "delivered"
@@ -51,9 +53,9 @@ STATUS_BY_GROUP: Final = {
 Exports in the `UNCLEAR` group are skipped.
 """
 PROVED: Final = frozenset({Group.DELIVERED, Group.NOT_DELIVERED})
-"""The categories of exports whose outcome is proved by evidence.
+"""The groups in which an export's outcome is proved by evidence.
 
-A bulk reconciliation sorts its exports into categories. Exports in the `NAMED` and `MISSING` categories lack
+A bulk reconciliation assigns each export to a `Group`. Exports in the `NAMED` and `MISSING` groups lack
 proof, so the user must confirm them explicitly.
 """
 
@@ -174,7 +176,7 @@ def _make_statement(file: ListedFile, action: BulkAction, reference: str, *, rec
 
 
 def choose_groups(action: BulkAction, groups: Sequence[Group]) -> None:
-    """Limit a bulk reconciliation to the exports in `groups`, and mark all its other exports as skipped."""
+    """Limit a bulk reconciliation to the categories in `groups`. Mark exports in other categories as skipped."""
     action.items.exclude(proposal__group__in=groups).update(outcome=SKIPPED)
 
 
@@ -217,12 +219,12 @@ def reconcile_item(item: BulkActionItem) -> str:
 
 
 def _make_record(group: Group, action: BulkAction, proposal: Proposal) -> PartnerStatement | Document:
-    """Build the delivery evidence to store for one export of a bulk reconciliation.
+    """Build the delivery evidence to store for one export in a bulk reconciliation.
 
     The evidence is normally a `PartnerStatement`, based on the partner's list of received files.
 
-    Sometimes the list adds nothing: the outcome is already proved, and the list gives no size or hash. The
-    evidence is then a `Document` that only cites the source of the list, such as a ticket number.
+    If the export's outcome is already proved and the list contains no size or hash for the file, return a
+    `Document` instead. It only cites the source of the list, such as a ticket number.
     """
     file = ListedFile(proposal["size"], proposal["sha256"])
     if group is Group.NAMED or file != ListedFile():

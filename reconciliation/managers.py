@@ -9,14 +9,14 @@ from exports.states import FailureReason, Status, WriteResult
 
 
 class OutcomeManager(StatementManager[ExportJob]):
-    """The model manager that the recovery job and the reconciliation staff use to change exports.
+    """The model manager for export changes made by the recovery job or by reconciliation staff.
 
     Its methods take over an export attempt after the attempt's lease has expired (invariant I3). They
     also reconcile and correct the outcomes of exports.
 
     Some methods have an `evidence_count` argument: the number of evidence records on which the caller
-    based its decision. If the current number is different, these methods return `REFUSED`. This
-    prevents a decision from overlooking new evidence.
+    based its decision. If the export now has a different number of records, these methods return
+    `REFUSED`. This ensures that no new evidence is overlooked.
     """
 
     def __init__(self) -> None:
@@ -40,7 +40,7 @@ class OutcomeManager(StatementManager[ExportJob]):
     ) -> WriteResult:
         """Mark a running export as `Failed` because it has used up its attempts.
 
-        The write applies only if the export's lease has expired and the attempt limit has been reached.
+        The export is updated only if its lease has expired and it has reached the attempt limit.
         """
         return self._write(
             "exhaust",

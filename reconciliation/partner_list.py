@@ -48,13 +48,13 @@ def read_partner_list(content: bytes, names: Collection[str]) -> dict[str, set[L
 
     Args:
         content: The uploaded or pasted list.
-        names: The file names of interest. Other entries are ignored.
+        names: The file names to look for. Entries with other names are ignored.
 
     Returns:
-        The distinct entries for each listed name.
+        A dictionary that maps each file name that was found to its distinct entries in the list.
 
     Raises:
-        PartnerListError: The list is too long or malformed, or contains none of the names.
+        PartnerListError: The list is too long, is malformed, or contains none of `names`.
     """
     wanted = frozenset(names)
     lines = _decode(content).splitlines()

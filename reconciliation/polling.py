@@ -68,7 +68,7 @@ MAX_AUTHENTICATION_RETRY_DELAY: Final = timedelta(minutes=15)
 It is long because many servers block an IP address after repeated failures.
 """
 HOLD_EXTENSION_MARGIN: Final = timedelta(seconds=5)
-"""An unreachable partner's hold is extended when its remaining time falls below this margin."""
+"""When an `Unreachable` hold is this close to expiring, the partner is polled and the hold is extended."""
 MAX_DUE_DESTINATIONS: Final = 100
 """The maximum number of partners that are polled in one cycle."""
 
@@ -163,8 +163,8 @@ def _connect(destination: Destination, contract: Contract, outage: Hold | None, 
 def _poll_former_account(destination: Destination, responses: list[AwaitedResponse]) -> None:
     """Fetch the partner's acknowledgments and rejections from a former SFTP account.
 
-    The current contract no longer uses this account. The connection therefore uses the account's most recently
-    approved credential.
+    The current contract uses a different account. This function therefore connects with the credential
+    from the latest approved contract that used the former account.
     """
     original = responses[0].case.contract
     approved = (find_contract(version.id) for version in load_versions(destination).approved)
@@ -231,7 +231,7 @@ def _claim(destination: Destination) -> bool:
 def _extend_hold(outage: Hold, now: datetime, max_delay: timedelta = MAX_RETRY_DELAY) -> bool:
     """Keep an unreachable partner on hold until the next connection attempt.
 
-    Return False if another process changed the hold first.
+    Return False if another process has changed or ended the hold since it was loaded.
     """
     assert outage.until is not None  # noqa: S101 - every outage hold has an expiry
     unchanged = Hold.objects.filter(id=outage.id, until=outage.until, ended_at=None)
@@ -242,9 +242,9 @@ def _extend_hold(outage: Hold, now: datetime, max_delay: timedelta = MAX_RETRY_D
 
 
 def _end_outage(session: SftpSession, contract: Contract, outage: Hold) -> bool:
-    """End an outage hold if the partner's server accepts files again.
+    """End the hold `outage` if the partner's server is accepting files again.
 
-    Return whether the server accepts files.
+    Return whether the server is accepting files.
     """
     if not _accepts_files(session, contract):
         return False

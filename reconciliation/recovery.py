@@ -40,8 +40,8 @@ MAX_ATTEMPTS_PER_RUN = 10_000
 MAX_RUN_SECONDS = 60.0
 """The time limit for a single run of the recovery job.
 
-Each run first lists the attempts whose leases have expired. The limit equals the default lease
-duration, because the list is out of date after that time.
+Each run first lists the attempts whose leases have expired. This list becomes out of date within one
+lease duration. The limit therefore equals the default lease duration.
 """
 LOCK_TIMEOUT_MS = 100
 """How long the recovery job waits for the lock on an export's row.
@@ -57,10 +57,10 @@ class Result(StrEnum):
     """The result of trying to take over one attempt whose lease has expired.
 
     Attributes:
-        RETURNED: The worker had released the lease. The export was requeued, and the attempt was not
-            counted.
+        RETURNED: The worker had released the lease. The export was requeued, and the attempt does not
+            count toward `max_attempts`.
         WAITING: The partner's server has not responded yet.
-        CHANGED: Recovery found the expired attempt, but then the lease was renewed or the attempt ended.
+        CHANGED: Before the takeover could be applied, the lease was renewed or the attempt ended.
         SKIPPED: A transient error, such as a lock timeout, prevented the takeover.
         FAILED: A permanent database error prevented the takeover. This indicates a bug.
     """
@@ -134,7 +134,7 @@ class _Run:
         If the recorded evidence does not show whether a file was delivered, this method checks the partner's
         server and then evaluates the delivery again.
 
-        Return True if the work finished before the deadline.
+        Return True if the work finished within the time limit, `MAX_RUN_SECONDS`.
         """
         execute(f"SET lock_timeout = {LOCK_TIMEOUT_MS}")
         if waiting := self._process(find_expired_attempts()):
@@ -145,9 +145,9 @@ class _Run:
         return time.monotonic() < self._deadline
 
     def _process(self, jobs: list[ExportJob]) -> list[ExportJob]:
-        """Try to take over the expired attempt of each export in `jobs`.
+        """Try to take over each export in `jobs`. The leases of these exports have expired.
 
-        Some exports cannot be resolved until the partner's server has been checked. Return those exports.
+        Return the exports that cannot be resolved until the partner's server has been checked.
         """
         waiting = []
         for job in jobs:
@@ -205,7 +205,7 @@ class _Run:
         )
 
     def _resolve(self, job: ExportJob) -> Result:
-        """End an export attempt that was interrupted in the status `Delivering`.
+        """End an export attempt that was interrupted while the export's status was `Delivering`.
 
         The delivery evidence determines the outcome: delivered, not delivered or unknown (invariant I6).
         """

@@ -1,11 +1,11 @@
-"""Searches partners' servers for the files of interrupted export attempts.
+"""Remote file checks, which search partner servers for the files of interrupted export attempts.
 
 The results are recorded as delivery evidence. If a partner has reported a missing control file, the
 check first delivers the control file and then searches the server.
 
 The recovery job starts one check per destination. Each check runs in its own thread, so that an
-unresponsive server does not delay the others. A check may finish after the job has ended. Its results
-are then used the next time the job runs.
+unresponsive server does not delay the other checks. If a check finishes after the job has ended, its
+results are used the next time the job runs.
 """
 
 import logging
@@ -28,10 +28,10 @@ from reconciliation.control_files import are_control_files_missing, deliver_miss
 logger = logging.getLogger(__name__)
 
 MAX_WAIT_SECONDS = 10.0
-"""How long the recovery job waits while partners' servers are checked for delivered files.
+"""How many seconds the recovery job waits for the checks that look for files on partners' servers.
 
-This is much shorter than an export attempt's lease, and much longer than a server's normal response
-time.
+This time is much shorter than an export attempt's lease, and much longer than a server's normal
+response time.
 """
 MAX_THREADS = 50
 """The maximum number of partner servers that are checked concurrently.
@@ -48,7 +48,9 @@ _threads_lock = threading.Lock()
 
 
 def check_remote_files(jobs: list[ExportJob], observed_by: str) -> None:
-    """Check the servers for these exports' files. Checks that exceed MAX_WAIT_SECONDS continue in the background.
+    """Look for each export's files on the partner's server.
+
+    Wait up to MAX_WAIT_SECONDS. Any unfinished checks then continue in the background.
 
     Args:
         jobs: Exports whose delivery was authorized.
@@ -75,7 +77,7 @@ def check_remote_files(jobs: list[ExportJob], observed_by: str) -> None:
 def _check_destination(jobs: list[ExportJob], observed_by: str) -> None:
     """Check one partner's server for the files of the given exports.
 
-    If the server stops responding, leave the remaining files to the next recovery run.
+    If the server stops responding, skip the remaining files. The recovery job checks them on its next run.
     """
     session = contract = None
     try:
@@ -113,12 +115,13 @@ def _check_destination(jobs: list[ExportJob], observed_by: str) -> None:
 
 
 def _record_intent(job: ExportJob, record: AboutToPublish, observed_by: str) -> bool:
-    """Record that a temporary file is about to be published, and return whether publishing is still allowed.
+    """Save the intent to publish a temporary file, and return whether publishing is still allowed.
 
-    A later export can forbid publishing by fencing the current export attempt.
+    Publishing is not allowed if a later export has fenced the current export attempt.
 
-    This function writes the record first, and then checks whether the attempt has been fenced. If fencing
-    starts after the check, the later export will find the record and can remove the temporary file.
+    This function first saves `record`, and then checks whether the attempt has been fenced. If a later
+    export starts fencing the attempt after this check, that export will find `record` and can remove the
+    temporary file.
     """
     _append(job, record, observed_by)
     case = load_case(job)

@@ -2,8 +2,8 @@
 
 The record of a delivery can be lost in a database rewind, such as a restore from backup.
 
-The search changes nothing on the server. The admin console cannot decrypt SFTP credentials, so the
-search runs when the servers are periodically polled.
+The search changes nothing on a partner's server. It runs in the periodic job that polls these servers,
+because the admin console cannot decrypt SFTP credentials.
 """
 
 from collections.abc import Iterable
@@ -38,10 +38,10 @@ LEASE = timedelta(minutes=3)
 
 
 def create_scans() -> None:
-    """Request a scan of each partner's server after a database rewind, such as a restore from backup.
+    """Schedule a scan of each partner's server after a database rewind, such as a restore from backup.
 
-    The scans find files that were sent but whose records were lost in the rewind. Once a scan has finished,
-    it is repeated only if the partner's contract has changed.
+    A rewind can lose the records of files that were already sent. The scans find those files. A finished
+    scan is repeated only if the partner's contract has changed.
     """
     if rewind := find_open_rewind():
         missing = find_scanned_destinations().exclude(id__in=rewind.scans.values("destination_id"))
@@ -93,10 +93,12 @@ def _search(scan: RewindScan) -> tuple[set[str], str]:
 
 
 def _search_under(contract: Contract | None, scan: RewindScan) -> tuple[set[str], str]:
-    """Search the partner's server for delivered files that are missing from the database's records.
+    """Search the partner's server for delivered files that are not recorded in the database.
 
-    Only the folders named in `contract` are searched. Return (file names, error message). The error message is
-    empty if the search was complete.
+    Only the folders named in `contract` are searched.
+
+    Returns:
+        A set of file names and an error message. The message is empty if the search was complete.
     """
     if contract is None:
         return set(), "The contract is no longer valid."
@@ -125,8 +127,8 @@ def _search_under(contract: Contract | None, scan: RewindScan) -> tuple[set[str]
 def _list_locations(contract: Contract) -> list[tuple[str, str]]:
     """Return the locations to search on a partner's server, as (folder, file name pattern) pairs.
 
-    The patterns match data files, control files, acknowledgment files and rejection files. The last three
-    may remain after the partner has picked up the data file.
+    The search is not limited to data files. It includes control files, acknowledgment files and rejection
+    files, because these may remain on the server after the partner has picked up the data file.
     """
     pattern = contract.file_name
     return [
@@ -137,10 +139,10 @@ def _list_locations(contract: Contract) -> list[tuple[str, str]]:
 
 
 def _predict_names(scan: RewindScan, contract: Contract) -> list[str]:
-    """Predict the file names of a partner's unfinished exports and missed scheduled runs.
+    """Predict the file names for a partner's unfinished exports and for scheduled runs that were missed.
 
-    Names are predictable only if the name pattern depends on nothing but the delivery key. For any other
-    pattern, return an empty list.
+    Names can be predicted only if the delivery key is the only variable in the file name pattern. For any
+    other pattern, return an empty list.
     """
     if not depends_only_on_key(contract.file_name):
         return []
@@ -152,11 +154,13 @@ def _predict_names(scan: RewindScan, contract: Contract) -> list[str]:
 
 
 def _filter_unrecorded(names: Iterable[str], scan: RewindScan, contract: Contract) -> set[str]:
-    """Return the file names that cannot be attributed to a completed export.
+    """Return the file names that no completed export accounts for.
 
-    Names that do not match the contract's file name pattern are never returned. If the pattern allows names
-    to be reused, a name is attributed to an export only if the name contains a date well before the period
-    lost in the database rewind.
+    Names that do not match the contract's file name pattern are ignored.
+
+    Some patterns allow a name to be reused, so an export whose record was lost in the database rewind may
+    have written the same name again. With such a pattern, a completed export accounts for a name only if
+    the name contains a date well before the period whose records were lost.
     """
     days = {name: parsed.day for name in names if (parsed := parse_name(contract.file_name, name))}
     completed = ExportJob.objects.filter(status=Status.COMPLETED, expected_file_name__in=days)

@@ -20,7 +20,7 @@ Discarding the task is harmless. The poll remains due, so a later task polls the
 
 @shared_task(name="reconciliation.poll_due_destinations", ignore_result=True)
 def poll_due_destinations() -> None:
-    """Queue a poll for each destination with pending work."""
+    """Queue a polling task for each destination that is due to be polled."""
     for destination_id in polling.start_poll_cycle():
         poll_destination.apply_async(
             (str(destination_id),), queue="acknowledgments", expires=POLL_EXPIRY_SECONDS, retry=False
@@ -34,5 +34,5 @@ def request_polls() -> None:
 
 @shared_task(name="reconciliation.poll_destination", ignore_result=True)
 def poll_destination(destination_id: str) -> None:
-    """Poll one partner's server and run the pending work, such as collecting acknowledgments."""
+    """Poll one partner's server and do any pending work, such as collecting acknowledgments."""
     polling.poll_destination(UUID(destination_id))

@@ -1,7 +1,7 @@
-"""Ends the hold on an export when its file name becomes free on the partner's server.
+"""Ends holds on exports that are waiting for a file name to become available.
 
-An export is put on hold if an earlier file has the same name. The name becomes free when the partner
-downloads and removes that file.
+An export is put on hold if a file with the same name is already on the partner's server. The name
+becomes available when the partner downloads and removes that file.
 """
 
 from datetime import timedelta
@@ -32,11 +32,10 @@ def find_waiting_exports(destination_id: UUID | OuterRef) -> QuerySet[ExportJob]
 
 
 def release_waiting_exports(session: SftpSession, destination_id: UUID, contract: Contract) -> None:
-    """End the hold on the next export whose file name is free again on the partner's server.
+    """End the hold on the oldest waiting export whose file name is no longer in use.
 
-    An export is on hold until the partner removes an earlier file with the same name. The waiting exports
-    are checked oldest first. Only the first one whose name is free may proceed in each call, because a
-    second export would find the name in use again.
+    An export is on hold while the partner's server has an earlier file with the same name. Each call
+    lets at most one export proceed, because that export's file will occupy the name again.
 
     This function also ends the hold on any export that no longer needs to wait for its file name.
     """

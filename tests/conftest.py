@@ -28,7 +28,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 
 
 def pytest_collection_finish() -> None:
-    """Exclude the collected tests and their imports from garbage collection."""
+    """Exclude all objects loaded so far, such as tests and imported modules, from garbage collection."""
     startup.freeze_gc()
 
 

@@ -1,4 +1,5 @@
 """Embedded PostgreSQL, broker and SFTP servers for `make run`, the demo and the tests.
 
-A stack keeps all of its state in one directory. Its servers listen on free loopback ports and use generated passwords.
+Together, these servers form a stack. Each stack keeps all of its state in one directory. The servers
+listen on free loopback ports and use generated passwords.
 """

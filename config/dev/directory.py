@@ -1,4 +1,4 @@
-"""The directory that stores the embedded servers' data, passwords, ports and process records."""
+"""The directory that stores the data, passwords, ports and process IDs of the embedded servers."""
 
 import contextlib
 import fcntl
@@ -106,7 +106,7 @@ class StackDirectory:
 
     @property
     def env_file(self) -> Path:
-        """The file with the servers' connection settings.
+        """The path of the file that contains the connection settings for the embedded servers.
 
         The file is deleted at startup, and written again once the servers are ready.
         """
@@ -150,12 +150,12 @@ class StackDirectory:
         raise DevstackError(f"{name} did not start: {process.read_last_lines()}")
 
     def close(self) -> None:
-        """Stop every process and release the lock."""
+        """Stop every process and unlock the directory."""
         self.processes.stop_all()
         self._lock.close()
 
     def remove(self) -> None:
-        """Stop every process and delete the directory."""
+        """Stop all processes of the development stack, and delete its data directory."""
         self.processes.stop_all()
         database = self.path / "postgres"
         if database.is_symlink():

@@ -42,7 +42,8 @@ MASTER_SECRET={secret}
 def run_installation(path: Path, report: Report) -> NoReturn:
     """Create or upgrade the installation in `path`, then run its console and workers.
 
-    This function never returns. A shutdown signal ends it with ShutdownRequestedError.
+    This function never returns. It raises ShutdownRequestedError when the process receives a shutdown
+    signal.
     """
     is_new = not (path / SETTINGS_FILE).exists()
     if is_new and (path / "postgres").exists():

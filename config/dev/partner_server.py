@@ -32,7 +32,7 @@ class FileOperation(StrEnum):
     LINKED = "linked"
     RENAMED = "renamed"
     REPLACED = "replaced"
-    """The file was renamed with posix-rename, which may overwrite the target."""
+    """The file was renamed with the `posix-rename` extension, which can overwrite an existing file."""
     REMOVED = "removed"
 
 
@@ -122,7 +122,10 @@ class JournalingSFTPServer(asyncssh.SFTPServer):
 
 
 class _SlowSFTPServer(JournalingSFTPServer):
-    """An SFTP session that delays its response to `lstat` if the requested export file does not exist."""
+    """An SFTP session that delays some `lstat` responses.
+
+    A response is delayed if the file's name starts with "contacts-" and the file does not exist.
+    """
 
     def __init__(
         self,

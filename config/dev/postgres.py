@@ -117,11 +117,11 @@ class Postgres:
     def _create_root(self, root: Path, account: dict[str, Any]) -> None:
         """Create the PostgreSQL server's directory, DIR/postgres.
 
-        The server's operating system account may be unable to access that path, for example in a private home
-        directory. DIR/postgres then becomes a symbolic link to a new directory in /var/tmp.
+        If the server's operating system account cannot access that path (for example, inside a private home
+        directory), create a directory in /var/tmp and make DIR/postgres a symbolic link to it.
 
-        A persistent installation (`make run`) uses /var/lib instead, because the operating system deletes old files
-        in /var/tmp.
+        A persistent installation (`make run`) uses /var/lib instead, because the operating system deletes old
+        files in /var/tmp.
         """
         if root.is_symlink() and not root.exists():
             directory = self._directory.path
@@ -141,8 +141,8 @@ class Postgres:
     def _find_runnable_programs(self, root: Path, account: dict[str, Any]) -> Path:
         """Return the directory that contains the PostgreSQL executables.
 
-        PostgreSQL runs as the operating system user in `account`. If that user cannot run the installed
-        executables, copy them into `root` and return the directory of the copies.
+        `account` specifies the operating system user that runs PostgreSQL. If that user cannot run the
+        installed executables, copy them into `root` and return the directory of the copies.
         """
         programs = find_postgres_programs()
         if can_run([programs / "postgres", "--version"], account):

@@ -117,7 +117,10 @@ class Processes:
         stop_signal: signal.Signals = signal.SIGTERM,
         **options: Any,
     ) -> Process:
-        """Start a command in a new session, without inheriting environment variables. `options` are passed to Popen."""
+        """Start a command as a child process in a new POSIX session.
+
+        The child process does not inherit environment variables. `options` are passed to Popen.
+        """
         log = self.directory / "logs" / f"{name}.log"
         log.parent.mkdir(mode=0o700, exist_ok=True)
         if log.exists():
@@ -193,7 +196,10 @@ class Processes:
         return None
 
     def _wait_for_exit(self, names: Iterable[str], seconds: float) -> None:
-        """Wait for processes to exit. Signals are ignored, so that a second Ctrl-C leaves no orphans."""
+        """Wait up to `seconds` for the named processes to exit.
+
+        Stop signals do not interrupt the wait, so a second Ctrl-C cannot leave child processes running.
+        """
         deadline = time.monotonic() + seconds
         while time.monotonic() < deadline and any(self._find(name) for name in names):
             time.sleep(_POLL_SECONDS)

@@ -58,7 +58,7 @@ class Stack:
             raise
 
     def stop(self) -> None:
-        """Stop every process and release the directory's lock."""
+        """Stop all of the stack's processes, and release the lock on its data directory."""
         self.directory.close()
 
     def remove(self) -> None:

@@ -140,8 +140,8 @@ def plan(
 def confirm(action: BulkAction, reason: str, proposal: dict[str, Any] | None = None) -> None:
     """Confirm and queue a bulk action. Idempotent.
 
-    `proposal` is optional input that is stored on every item of the bulk action. It is used later, when each
-    export is processed. For replacements, for example, it contains the approver's answers.
+    If `proposal` is given, it is stored on every item of the bulk action and used when that item is
+    processed. For example, a bulk replacement uses it for the approver's duplicate-risk checklist.
     """
     unconfirmed = BulkAction.objects.filter(id=action.id, confirmed_at=None)
     with transaction.atomic():
@@ -156,7 +156,10 @@ def retry_busy(action: BulkAction) -> None:
 
 
 def run() -> None:
-    """Process confirmed bulk actions until none remain or the time limit passes. Requires the `api` database role."""
+    """Run the confirmed bulk actions until none remain or the time limit is reached.
+
+    This function requires the `api` database role.
+    """
     run_until_idle(run_batch, MAX_RUN_SECONDS)
 
 

@@ -43,8 +43,8 @@ def propose_contract(
     The new version's number is `expected_version + 1`. Repeating the call returns the same version. The
     caller must check the user's permission.
 
-    If the new version would send a stored credential to a different server or account than before, the
-    connection test is deferred until the version is approved.
+    If the new version reuses a stored credential for a different server or account, the connection test is
+    deferred until the version is approved.
 
     Returns:
         The new version, or None if another version was proposed in the meantime.
@@ -98,10 +98,11 @@ class ApprovalResult(Enum):
     SAME_USER = auto()
     """The user is an author of this contract version, and therefore may not approve it.
 
-    A version may be based on an earlier, unapproved version. The authors of both versions then count as authors.
+    If this version builds on earlier versions that still await a decision, the authors of those versions
+    also count as authors of this one.
     """
     BASELINE_NOT_CHOSEN = auto()
-    """A valid choice between keeping and resetting the delta baseline is required, but none was given."""
+    """The approver must choose whether to keep or reset the delta baseline, but made no valid choice."""
     NOT_TESTED = auto()
     """The contract version has not passed a connection test."""
 
@@ -116,15 +117,19 @@ def decide_contract(
     baseline: BaselineChoice | None = None,
     allow_untested: bool = False,
 ) -> ApprovalResult:
-    """Approve or decline a contract version. Idempotent. The caller must check the user's permission.
+    """Approve or decline a contract version.
+
+    The call is idempotent. The caller must check the user's permission.
 
     Args:
-        version: The partner's latest version. If approved, it applies to all later attempts.
+        version: The latest version of the partner's contract. If it is approved, all later export attempts
+            use it.
         decision: Whether the version is approved or declined.
         decided_by: The actor recorded in the history.
         reason: The explanation saved with the decision.
         allow_same_user: Whether an author of the version may approve it.
-        baseline: One of `list_baseline_choices()`, if the change affects deltas.
+        baseline: What to do with the delta baseline. If `list_baseline_choices()` returns any choices,
+            approval requires one of them.
         allow_untested: Whether approval is possible without a successful connection test.
     """
     with transaction.atomic(durable=True):
@@ -165,10 +170,10 @@ def decide_contract(
 
 
 def list_baseline_choices(versions: Versions) -> tuple[BaselineChoice, ...]:
-    """Return the delta baseline options for the user who approves the latest contract version.
+    """Return the options for the delta baseline, such as keeping it or resetting it.
 
-    For example, the user may keep the baseline or reset it. The result is empty if no decision about the
-    baseline is needed.
+    The user who approves the latest contract version chooses one of them. The result is empty if no
+    decision about the baseline is needed.
     """
     old, new = _load_change(versions)
     if new is None or versions.active is None:

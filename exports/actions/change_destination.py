@@ -1,4 +1,7 @@
-"""Create, rename, disable and enable destinations. Connection details are part of the contract."""
+"""Create, rename, disable and enable destinations.
+
+This module does not change a destination's connection details, because they are part of its contract.
+"""
 
 from uuid import UUID
 

@@ -25,12 +25,12 @@ if TYPE_CHECKING:
 logger = logging.getLogger(__name__)
 
 RETRY_AFTER_SECONDS = 1
-"""The delay that clients are advised to wait before retrying. Row locks normally last only milliseconds."""
+"""How long a client should wait before it retries. A row is normally locked for only milliseconds."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TermsEdit:
-    """A request to change an export's destination.
+    """A request to move an export to a different destination (partner).
 
     The request is refused if the export's version differs from `expected_version`.
     """
@@ -72,9 +72,9 @@ class ExportNotFound:
 
 @dataclass(frozen=True, slots=True)
 class TermsBusy:
-    """Returned when a change of an export's destination may or may not have been saved.
+    """Returned when an attempt to change an export's destination could not be confirmed.
 
-    The caller should retry with the same `expected_version`.
+    The change may or may not have been saved. The caller should retry with the same `expected_version`.
     """
 
     retry_after_seconds: int = RETRY_AFTER_SECONDS
@@ -86,8 +86,8 @@ TermsResult = Changed | NotChanged | ExportNotFound | TermsBusy
 def change_terms(edit: TermsEdit) -> TermsResult:
     """Change a queued export's destination. Idempotent.
 
-    Return `TermsBusy` after a lock timeout, or if the connection was lost and the result is unknown. Other database
-    errors are raised.
+    Return `TermsBusy` if a lock times out, or if a lost connection leaves the result unknown. Any other
+    database error propagates to the caller.
     """
     failpoint("terms.before")
     try:

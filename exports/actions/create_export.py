@@ -103,11 +103,13 @@ def create_export(
         destination: The partner. The export belongs to this partner's tenant.
         created_by: The actor to record in the export's history.
         job_id: The idempotency key, which becomes the export's ID. Generated if omitted.
-        selection: Limits the export to some of the contract's contacts. See `build_selection()`.
+        selection: Limits the export to a subset of the contacts that the contract selects. See
+            `build_selection()`.
         not_before: The earliest start time. A time in the past is accepted, so that a delayed retry does
             not fail.
-        from_console: Whether the request came from the console. The contract has a separate cancellation
-            window for such requests. The cancellation window is the delay before the export starts.
+        from_console: Whether the request came from the console. A new export waits before it starts, so
+            that users can cancel it. The contract sets one such cancellation window for console
+            requests and another for all other requests.
 
     Raises:
         SelectionError: The selection is not valid for the partner or the tenant's fields. Nothing was
@@ -193,8 +195,8 @@ def _check_replay(request: _Request) -> CreationResult:
     Return `Repeated` if the existing export was created by an identical request. Otherwise return
     `IdReused`.
 
-    The request is compared with the stored `CreationRequest` rather than with the export, because the
-    export's destination may have changed since the export was created.
+    The new request is compared with the stored `CreationRequest`. The export itself is not used for the
+    comparison, because its destination may have changed.
     """
     recorded = CreationRequest.objects.filter(
         job_id=request.job_id,

@@ -1,11 +1,11 @@
 """Creates a replacement for an export that failed or has an unknown outcome.
 
-A replacement is a new export that reuses the original export's delivery key (invariant I8). A named user
-must approve the replacement. The original export never changes. The INSERT statement locks the original
-export's row and checks its status.
+A replacement is a new export that reuses the original export's delivery key (invariant I8). It must be
+approved by an identified user. The original export never changes. The SQL statement that inserts the
+replacement also locks the original export's row and checks its status.
 
-Sometimes the partner may already have the original file. The approver must then answer questions about the
-risk of a duplicate delivery. The answers are saved with the reason for the replacement.
+If the partner might already have the original file, the approver must answer questions about the risk
+of a duplicate delivery. The answers are saved together with the reason for the replacement.
 """
 
 from __future__ import annotations
@@ -152,10 +152,10 @@ ReplacementResult = (
 
 
 def create_replacement(request: ReplacementRequest) -> ReplacementResult:
-    """Create a replacement for an export that failed or whose outcome is unknown.
+    """Create a new export to replace one that failed or whose outcome is unknown.
 
-    Replacements do not form chains. If the given export is itself a replacement, the new export replaces
-    the original export instead.
+    A replacement always refers to the original export. For example, if B replaced A, a request to
+    replace B creates another replacement for A.
 
     The caller must check that `request.decided_by` may approve replacements in the export's tenant.
     """
@@ -248,7 +248,7 @@ class _PlannedReplacement:
         return None if ref is None or agreements.exists() else AgreementNotFound()
 
     def write(self) -> ReplacementResult:
-        """Insert the replacement and return the result."""
+        """Insert the replacement export into the database, and return a `ReplacementResult`."""
         try:
             failpoint("replace.before")
             written = ExportJob.objects.create_replacement(
@@ -287,10 +287,10 @@ class _PlannedReplacement:
         return ReplacementExists(self._find_existing_replacement())
 
     def _find_existing_replacement(self) -> UUID | None:
-        """Return the ID of the replacement that prevents the original export from being replaced again, or None.
+        """Return the ID of an existing replacement that prevents a new one, or None.
 
-        A replacement that ended without being delivered is ignored, unless it failed because the original
-        export had been delivered.
+        A replacement that ended without a delivery does not prevent a new one. The exception is a replacement
+        that failed because the original export had already been delivered.
         """
         others = ExportJob.objects.filter(tenant_id=self.original.tenant_id, replaces_job_id=self.original.id)
         found_original = others.filter(failure_reason=FailureReason.ORIGINAL_DELIVERED)
@@ -306,9 +306,10 @@ class _PlannedReplacement:
         )
 
     def _check_replay(self) -> ReplacementResult:
-        """Distinguish a repeated request from an ID conflict when the export `job_id` already exists.
+        """Distinguish a repeated request from an ID conflict.
 
-        Return `Repeated` if an earlier copy of this request created the export. Otherwise, return `IdReused`.
+        This method is called when an export with the ID `job_id` already exists. Return `Repeated` if an
+        earlier copy of this request created that export. Otherwise, return `IdReused`.
         """
         recorded = CreationRequest.objects.filter(
             job_id=self.job_id,
@@ -320,9 +321,10 @@ class _PlannedReplacement:
 
 
 def _format_reason(request: ReplacementRequest) -> str:
-    """Format the reason for a replacement, and append the approver's answers about duplicate delivery.
+    """Format the reason for a replacement, followed by the approver's duplicate-risk checklist.
 
-    If the approver stated how an answer was verified, that statement follows the answer in parentheses.
+    Each checklist question gets one line with a yes or no answer. If the approver entered a source for
+    the answer, the source is added in parentheses.
     """
     answers = request.answers
     if answers is None:

@@ -1,6 +1,7 @@
-"""Manual holds: pause a destination or tenant, freeze all exports, or end a hold (invariant I5).
+"""Actions that let a user create or end a hold (invariant I5).
 
-Waiting exports are woken within seconds after their hold ends.
+A user can pause a destination, pause a tenant, or freeze all exports. Within seconds after a hold
+ends, wake-up messages are sent for the exports that were on hold.
 """
 
 from __future__ import annotations
@@ -63,9 +64,11 @@ class IdReused:
 
 
 def open_hold(pause: PauseRequest) -> HoldOpened | IdReused:
-    """Pause exports by creating a hold. The caller must check the user's permission and access to the tenant.
+    """Pause exports by creating a hold.
 
-    Database errors are raised. Retrying with the same ID creates at most one hold.
+    The caller must check that the user has the required permission and can access the tenant.
+
+    Database errors propagate to the caller. Repeated calls with the same ID create at most one hold.
     """
     values = asdict(pause) | {"cause": pause.cause.value}
     hold, _ = Hold.objects.get_or_create(id=pause.id, defaults=values)

@@ -1,4 +1,4 @@
-"""Record that a partner agrees to have a file overwritten (invariant I8)."""
+"""Records a partner's consent to overwriting a file on their server (invariant I8)."""
 
 from __future__ import annotations
 
@@ -18,10 +18,10 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Agreement:
-    """A partner's consent to have a file overwritten.
+    """A partner's permission to overwrite a file on the partner's server.
 
-    Replacement exports refer to the agreement by `ref`. `agreed_by` is the partner's representative who
-    gave the consent. `recorded_by` is the console user who recorded it.
+    `ref` identifies the agreement in replacement exports. `agreed_by` is the person who gave permission
+    on behalf of the partner. `recorded_by` is the console user who recorded the agreement.
     """
 
     ref: str
@@ -45,7 +45,7 @@ class AgreementRecorded:
 
 @dataclass(frozen=True, slots=True)
 class ReferenceReused:
-    """Returned when a different agreement already has the given reference. Nothing was written.
+    """Returned when a new agreement has the same `ref` as a different, existing one. Nothing was saved.
 
     An agreement records a partner's consent to overwriting a file.
     """

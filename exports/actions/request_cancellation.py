@@ -3,8 +3,8 @@
 The export's row is locked while the outcome of a request is decided. The request and its outcome are
 recorded together.
 
-The lock blocks workers, so the transaction is kept short. It consists of a SELECT that locks the row, a
-lookup, at most one UPDATE, and one INSERT.
+Workers must wait for this lock, so the transaction is kept short. It locks the row with a SELECT,
+checks for an earlier request with the same ID, and runs at most one UPDATE and one INSERT.
 """
 
 from __future__ import annotations
@@ -39,7 +39,10 @@ The delay is short because a row is normally locked for only milliseconds.
 
 
 class ChangedUnderLockError(ExportError):
-    """The export changed although its row was locked, which indicates a bug. The cancellation was not recorded."""
+    """Raised if an export changes while its row is locked, which indicates a bug.
+
+    The cancellation was not recorded.
+    """
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -79,7 +82,7 @@ class RequestIdReused:
 
 
 class BusyCause(StrEnum):
-    """Why a request to cancel an export got no definite result."""
+    """The reason why a cancellation request returned `Busy` instead of a definite result."""
 
     REFUSED = "Refused"
     """The transaction was rolled back, so the cancellation request had no effect."""
@@ -93,7 +96,10 @@ class BusyCause(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Busy:
-    """Returned when the outcome of a cancellation request could not be confirmed. Retry with the same request ID."""
+    """The outcome of a cancellation request could not be confirmed.
+
+    The caller should retry with the same request ID.
+    """
 
     request_id: UUID
     cause: BusyCause

@@ -1,6 +1,7 @@
-"""Actions for reviewing a database restore or failover: recording decisions and unfreezing exports.
+"""Actions for the review that follows a database restore or failover.
 
-The caller must check the user's permission.
+These actions record the reviewer's decisions and unfreeze exports. The caller must check the user's
+permission.
 """
 
 from collections.abc import Iterable, Iterator
@@ -28,10 +29,10 @@ class ReviewError(ExportError):
 
 
 def send_item(rewind: DatabaseRewind, item: ReviewItem, actor: str) -> None:
-    """Record a user's decision to send an item that was listed for review after a database rewind.
+    """Record a user's decision to let an export or a missed scheduled run proceed.
 
-    `item` is either an export or a scheduled run that was missed. This function is idempotent. Nothing is
-    sent while exports are frozen.
+    Users make this decision during the review that follows a database rewind. Nothing is sent while
+    exports are frozen. This function is idempotent.
     """
     if item.schedule is not None:
         _record_missed_run(item.schedule, item, RunOutcome.STARTED)

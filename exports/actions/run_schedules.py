@@ -37,11 +37,15 @@ def run() -> None:
 def run_next(schedule_id: UUID) -> bool:
     """Process a schedule's next run.
 
-    A single transaction creates the export, records the run and advances the schedule. Times come from the
-    database's clock.
+    A single transaction creates the export, records the run and advances the schedule. A missed or skipped
+    run creates no export. All times come from the database's clock.
 
     Returns:
-        False in three cases: no run is due, the run must wait, or another worker has locked the schedule.
+        True if the schedule was advanced. False in these cases:
+
+        - No run is due.
+        - Another worker has locked the schedule.
+        - The run must wait until the previous export finishes, or until a database rewind is reviewed.
     """
     with transaction.atomic(durable=True):
         due = Schedule.objects.filter(id=schedule_id, next_run_at__lte=ClockTimestamp())
@@ -70,9 +74,10 @@ def decide(*, is_late: bool, is_blocked: bool, waits: bool) -> RunOutcome | None
     """Return the outcome of a scheduled run (started, missed or skipped), or None if the run should wait.
 
     Args:
-        is_late: Whether the run is later than the schedule allows, or the next run is already due.
-        is_blocked: Whether the schedule's previous export is still unfinished.
-        waits: Whether the schedule is configured to wait for its previous export instead of skipping
+        is_late: True if the run's delay exceeds the schedule's `window_hours`, or if the next run is
+            already due.
+        is_blocked: True if the schedule's previous export is still unfinished.
+        waits: True if the schedule is configured to wait for its previous export instead of skipping
             the run.
     """
     if is_blocked:

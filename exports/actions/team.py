@@ -36,9 +36,10 @@ class InvalidLinkError(ExportError):
 
 
 class UnconfirmedAccountError(ExportError):
-    """A user with an unconfirmed email address would get more access than their inviter may grant.
+    """Raised when a user must have a confirmed email address before they can be given more access.
 
-    Until an owner confirms the address, the inviter might be in control of the user's account.
+    Until an owner confirms the address, the person who invited the user might control the account. The
+    user therefore cannot be given access that this person is not allowed to grant.
     """
 
 
@@ -46,7 +47,8 @@ class UnconfirmedAccountError(ExportError):
 class InvitationLink:
     """A valid invitation link.
 
-    An invitation has two links: one is emailed, and one is shown for copying. The inviter never sees the emailed link.
+    An invitation has two links. One is emailed to the invited person, and the inviter never sees it. The
+    other is displayed to the inviter, who can copy and share it.
     """
 
     invitation: Invitation
@@ -90,7 +92,10 @@ class Access:
 
 
 def get_grantable_roles(user: User) -> QuerySet[Group]:
-    """Return the roles that `user` may grant. Granting a role requires having all of its permissions."""
+    """Return the roles that `user` may grant.
+
+    A user may grant a role only if they have every permission in that role.
+    """
     roles = Group.objects.order_by("id")
     if user.is_superuser:
         return roles
@@ -112,9 +117,9 @@ def may_grant(user: User, access: Access) -> bool:
 def may_manage(user: User, member: User) -> bool:
     """Return whether `user` may change the roles and tenants of `member`.
 
-    `user` must be allowed to grant every role and tenant that `member` already has, because each role
-    applies in all of a member's tenants. Adding a role grants it in every tenant that the member belongs
-    to. Adding a tenant grants all of the member's roles in that tenant.
+    A member's roles apply in all of the member's tenants. A new role takes effect in every existing
+    tenant, and every existing role takes effect in a new tenant. `user` must therefore be allowed to grant
+    all the access that `member` already has.
     """
     return may_grant(user, Access.of_user(member)) and (user.is_superuser or not member.user_permissions.exists())
 
@@ -212,12 +217,12 @@ def read_invitation_token(token: str) -> InvitationLink:
 def accept_invitation(token: str, user: User) -> None:
     """Create the invited user with the invitation's roles and tenants, or raise InvalidLinkError.
 
-    An invitation has two links: one that is emailed, and one that the inviter can copy. The inviter could
-    open the copied link, so using it does not prove ownership of the invited email address.
+    An invitation has two links: one that is emailed, and one that the inviter can copy. The copied link
+    does not prove that the new user owns the invited email address, because the inviter can also open it.
 
-    An account created through the copied link therefore has no email address, unless the inviter is an
-    owner. Single sign-on cannot match an account that has no address. Such an account also does not
-    prevent the same address from being invited again.
+    If the copied link is used, the account is created without an email address, unless the inviter is an
+    owner. Without an address, the account cannot be matched by single sign-on, and the invited address can
+    still receive another invitation.
     """
     with lock_team():
         link = read_invitation_token(token)
@@ -263,8 +268,8 @@ def change_access(user: User, member: User, access: Access, *, is_active: bool) 
 
     Raises:
         PermissionDenied: `user` is not allowed to make this change.
-        UnconfirmedAccountError: The member has not confirmed their email address, and would gain access
-            that the user who invited them is not allowed to grant.
+        UnconfirmedAccountError: The change would extend the member's access, but the member's email
+            address is unconfirmed and the member's inviter is not allowed to grant that access.
     """
     with lock_team():
         # Reload both users: two owners may be demoting each other.
@@ -284,10 +289,12 @@ def change_access(user: User, member: User, access: Access, *, is_active: bool) 
 
 
 def remove_from_tenants(user: User, member: User, tenants: Collection[Tenant]) -> None:
-    """End a member's access to `tenants`. The caller must check that `user` administers those tenants.
+    """Remove `member` from `tenants`, on behalf of `user`.
+
+    The caller must check that `user` administers those tenants.
 
     Raises:
-        PermissionDenied: The member is an owner, and `user` is not.
+        PermissionDenied: `member` is an owner, but `user` is not.
     """
     with lock_team():
         if not user.is_superuser and User.objects.filter(id=member.id, is_superuser=True).exists():

@@ -95,7 +95,8 @@ def selected_scope(request: HttpRequest) -> TenantScope:
 def current_tenant(request: HttpRequest) -> Tenant:
     """Return the tenant that the user has selected in the console.
 
-    If no tenant is selected and the user has exactly one, return that tenant. Otherwise, raise TenantRequiredError.
+    If no tenant is selected, return the user's only tenant. If the user has several tenants or none, raise
+    TenantRequiredError instead.
     """
     if tenant := selected_tenant(request):
         return tenant

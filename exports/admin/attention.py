@@ -164,7 +164,10 @@ def _run_providers(request: HttpRequest) -> list[AttentionItem]:
 
 
 def count_items(request: HttpRequest) -> int:
-    """Return the number of items on the "Needs attention" list. At most `MAX_UNDECIDED` exports are counted."""
+    """Return the number of items on the "Needs attention" list.
+
+    The list contains exports and other items. The count includes at most `MAX_UNDECIDED` exports.
+    """
     return len(_run_providers(request)) + len(find_undecided(request))
 
 
@@ -207,7 +210,10 @@ def _get_cache_key(request: HttpRequest) -> str:
 
 @per_request
 def find_undecided(request: HttpRequest) -> list[UUID]:
-    """Return the IDs of up to `MAX_UNDECIDED` exports that need a decision, within the selected tenants."""
+    """Return the IDs of up to `MAX_UNDECIDED` exports that need a user's decision.
+
+    Only exports that belong to the selected tenants are included.
+    """
     if not request.user.has_perm("exports.view_exportjob"):
         return []
     return find_undecided_exports(selected_scope(request), MAX_UNDECIDED)

@@ -101,7 +101,7 @@ def describe_condition(condition: Condition, fields: Fields) -> str:
 
 
 def describe_format(column: Column) -> str:
-    """Return the label of a column's format, followed by the column's `value` if it is set."""
+    """Return the label of a column's format. If `column.value` is not empty, append it in quotes."""
     label = FORMAT_LABELS[column.format]
     return f"{label} “{column.value}”" if column.value else label
 
@@ -166,9 +166,9 @@ def list_changes(
 
 
 def describe_counts(counts: BuildCounts, fields: Fields) -> Iterator[str]:
-    """Yield lines that describe the omitted contacts and invalid values of an export file (invariant I13).
+    """Yield lines that report how many contacts were left out and how many values were invalid.
 
-    Example: "3 left out: duplicate key".
+    The counts are for one export file (invariant I13). Example: "3 left out: duplicate key".
     """
     reasons = (
         (counts.suppressed, "suppressed"),

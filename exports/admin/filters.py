@@ -67,7 +67,7 @@ class OpenHoldFilter(ChoiceFilter):
     parameter_name = "state"
 
     def lookups(self, _request: HttpRequest, _model_admin: object) -> Choices:
-        """Return the choices Active and Ended."""
+        """Return the filter's choices: "Active" and "Ended"."""
         return [("open", gettext_lazy("Active")), ("ended", gettext_lazy("Ended"))]
 
     def filter_by(self, rows: Rows, value: str) -> Rows:

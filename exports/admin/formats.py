@@ -77,12 +77,12 @@ def render_active_badge(*, is_active: bool) -> SafeString:
 
 
 def format_count(count: int, limit: int) -> str:
-    """Return a count that was capped at `limit`, such as "12" or "1,000+"."""
+    """Format a count as text, such as "12". If the count reaches `limit`, use the form "1,000+"."""
     return f"{count:,}" if count < limit else f"{limit:,}+"
 
 
 def format_row_count(rows: QuerySet[Model], limit: int) -> str:
-    """Return the number of rows as text for display. Counting stops at `limit`."""
+    """Count at most `limit` rows, and return the count as text for display."""
     return format_count(rows.order_by().values("pk")[:limit].count(), limit)
 
 

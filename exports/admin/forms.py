@@ -90,12 +90,12 @@ class DestinationField(forms.ModelChoiceField):  # type: ignore[type-arg] # gene
 
 
 def posted_data(request: HttpRequest) -> QueryDict | None:
-    """Return the data to bind a form to: the body of a POST request, otherwise None."""
+    """Return `request.POST` for a POST request, or None otherwise, for use as a form's `data` argument."""
     return request.POST if request.method == "POST" else None
 
 
 def current_step(request: HttpRequest, form: ActionForm) -> FormStep:
-    """Return the step that a form has reached: fill in, review or execute."""
+    """Return the form's current step: `FILL_IN`, `REVIEW` or `EXECUTE`."""
     if request.method != "POST" or CHANGE in request.POST or not form.is_valid():
         return FormStep.FILL_IN
     return FormStep.EXECUTE if CONFIRMED in request.POST else FormStep.REVIEW

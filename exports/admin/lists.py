@@ -38,14 +38,14 @@ def paginate(request: HttpRequest, rows: QuerySet[ModelT], keyset: Keyset, size:
 
 
 class KeysetChangeList(CursorChangeList):
-    """A change list with keyset pagination, which never counts rows."""
+    """A change list that uses keyset pagination and never counts rows."""
 
     cursor_parameter = CURSOR_VAR
     model_admin: "ConsoleAdmin"
     page: Page[Model]
 
     def get_title(self) -> str:
-        """Return the heading that the model admin declares, if any."""
+        """Return the model admin's `list_title`, which is empty by default."""
         return str(self.model_admin.list_title)
 
     def load_page(self, request: HttpRequest, rows: QuerySet[Model]) -> list[Model]:
@@ -115,7 +115,7 @@ class ConsoleAdmin(RecordAdmin):
         raise Http404
 
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
-        """Add the buttons from `list_links()`."""
+        """Show the list page with the buttons from `list_links()`."""
         return super().changelist_view(request, {**(extra_context or {}), "links": self.list_links(request)})
 
     def get_record_context(self, request: HttpRequest, obj: Any) -> dict[str, Any]:

@@ -1,15 +1,16 @@
-"""Decides whether to show a user how many contacts match a selection.
+"""Decides whether a user may see the number of contacts that match a selection.
 
 A count can reveal personal data to a user who lacks permission to view contacts. For example, the
-count for "email is X and birthday is before 1980" discloses whether that person was born before 1980.
-Hiding small counts would not help, because the difference between two large counts reveals the same
-information.
+number of contacts that match "email is X and birthday is before 1980" reveals whether that person was
+born before 1980. Hiding small counts would not help, because the difference between two large counts
+reveals the same information.
 
-For a user without that permission, the first matching rule applies:
+For a user without that permission, these rules are checked in order:
 
-- If the selection uses only the approved contract's conditions, the count is shown but not logged.
+- If the selection uses only conditions from the approved contract, the count is shown but not logged.
 - If the selection can identify a person, for example by name or email address, the count is hidden.
-- Otherwise, the count is shown and recorded in the audit log, up to a daily limit for each user.
+- Otherwise, the count is shown and recorded in the audit log. Each user may see only a limited number
+  of these counts per day.
 """
 
 import json
@@ -91,7 +92,7 @@ def _fingerprint(query: ContactQuery, conditions: Sequence[Condition]) -> str:
 
 
 def _describe(query: ContactQuery, conditions: Sequence[Condition], fingerprint: str) -> str:
-    """Describe a selection for the audit log by its fingerprint and the fields that its conditions test."""
+    """Return the audit log text for a selection: the fields that it filters on, and its fingerprint."""
     criteria = [each.field for each in conditions]
     if query.numbers is not None:
         criteria.append(f"an ID list of length {len(query.numbers)}")

@@ -39,7 +39,10 @@ class SetupStep:
 
 
 def overview_context(request: HttpRequest) -> dict[str, Any]:
-    """Return the context of the overview; empty for a user who may not view exports."""
+    """Return the template context for the overview page.
+
+    The context is empty if the user does not have permission to view exports.
+    """
     if not request.user.has_perm("exports.view_exportjob"):
         return {}
     scope = selected_scope(request)

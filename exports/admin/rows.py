@@ -1,4 +1,7 @@
-"""Formsets that edit a list of pydantic records. Rows are added, moved and removed without JavaScript."""
+"""Formsets that edit a list of pydantic objects, with one row for each object.
+
+Users can add, move and remove rows without JavaScript.
+"""
 
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
@@ -51,9 +54,12 @@ class RowForm(forms.Form):
 
     model: ClassVar[type[BaseModel]]
     prefix_name: ClassVar[str]
-    """The formset's prefix, which is also the name of the contract term that the formset edits."""
+    """The formset's prefix. It is also the name of the contract field that the formset edits."""
     main_inputs: ClassVar[tuple[str, ...]]
-    """The names of the row's main inputs. If all of them are empty, the row is ignored."""
+    """The names of the inputs that determine whether the row is blank.
+
+    If all of these inputs are empty, the row is ignored.
+    """
 
     def __init__(self, *, contact_fields: Fields, initial: Row | None = None, **kwargs: Any) -> None:
         super().__init__(initial=self.from_row(initial or {}), **kwargs)
@@ -106,9 +112,10 @@ class RowForm(forms.Form):
 
 
 class RowFormSet(forms.BaseFormSet):  # type: ignore[type-arg] # generic to the type checker only
-    """A formset whose rows the user can add, remove and reorder.
+    """A formset that lets the user add, remove and reorder rows.
 
-    Each button submits an `edit` value: `<prefix>-add`, or `<prefix>-<index>-<remove|up|down>`.
+    The buttons for these actions submit a parameter named `edit`. Its value is either `<prefix>-add` or
+    `<prefix>-<index>-<remove|up|down>`.
     """
 
     form: type[RowForm]
@@ -150,6 +157,6 @@ class RowFormSet(forms.BaseFormSet):  # type: ignore[type-arg] # generic to the 
 
 
 def make_formset(form: type[RowForm], max_rows: int) -> type[RowFormSet]:
-    """Return the formset class for a row form."""
+    """Return a formset class for the given `RowForm` subclass."""
     formset = forms.formset_factory(form, RowFormSet, extra=0, max_num=max_rows, validate_max=True)
     return cast("type[RowFormSet]", formset)

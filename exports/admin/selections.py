@@ -176,7 +176,11 @@ class SelectionFormView(ConsoleFormView):
         return super().get_form_kwargs() | {"partners": self.get_partners(), "previous": self.get_previous_selection()}
 
     def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        """Submit the form. If the user clicked an `edit` button, apply the edit and redisplay the form instead."""
+        """Handle the submitted form.
+
+        If the user clicked an `edit` button, update the filter conditions and redisplay the form without
+        saving anything.
+        """
         form = self.get_form()
         if "edit" not in request.POST or form.partner is None:
             return super().post(request, *args, **kwargs)

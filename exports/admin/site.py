@@ -74,8 +74,9 @@ HIDDEN_APPS: Final = frozenset({"account", "auth", "mfa", "socialaccount", "user
 REMOVED_URLS: Final = frozenset({"index", "login", "app_list", "autocomplete", "view_on_site", "password_change_done"})
 """The names of admin URLs that the console replaces or omits.
 
-"View on site" would load a row of any table by ID, without a tenant or permission check. Passwords are changed on the
-account pages. No form uses autocomplete, whose queries would count the rows of whole tables.
+Django's "View on site" URL is omitted because it loads a row of any table by ID, without a tenant or
+permission check. Passwords are changed on the account pages instead of in the admin. The autocomplete
+URL is omitted because no form uses it and its queries count the rows of whole tables.
 """
 
 
@@ -104,7 +105,7 @@ class ConsoleSite(AdminSite):
         super().register([each for each in models if each._meta.app_label not in HIDDEN_APPS], *args, **kwargs)  # noqa: SLF001 - documented by Django
 
     def each_context(self, request: HttpRequest) -> dict[str, Any]:
-        """Add the sidebar to the context, plus a banner while all exports are stopped."""
+        """Add the sidebar to the context. If a hold is stopping all exports, also add a banner."""
         context = {**super().each_context(request), "time_zone": timezone.get_current_timezone_name()}
         if not self.has_permission(request):
             return context
@@ -156,7 +157,7 @@ class ConsoleSite(AdminSite):
         ]
 
     def has_permission(self, request: HttpRequest) -> bool:
-        """Return whether the user is a staff member and meets the second factor requirement."""
+        """Return whether the user is a staff member and meets the two-factor authentication requirement."""
         return bool(super().has_permission(request)) and has_second_factor(request.user)
 
     def admin_view(self, view: Any, cacheable: bool = False) -> Any:  # noqa: FBT001, FBT002 - the framework's signature

@@ -131,9 +131,10 @@ def describe_page_status(history: History, held: ActiveHold | None) -> StatusTex
 
 
 def _describe_lost_delivery(history: History) -> str:
-    """Return a warning if this export may have been sent before a database rewind.
+    """Return a warning if this export may have been sent even though no delivery is recorded.
 
-    A rewind, such as a restore from backup, can erase the record of a delivery.
+    This can happen after a database rewind, such as a restore from backup, which can erase the record of
+    a delivery.
     """
     job = history.job
     if job.status not in (Status.QUEUED, Status.RUNNING, Status.CANCELED, Status.STOPPED):
@@ -268,7 +269,10 @@ CANCEL_PROMPTS: Mapping[CancellationOutcome, tuple[Promise, Promise]] = {
         gettext_lazy("Record my request"),
     ),
 }
-"""The message and button label shown before a user cancels an export, keyed by the predicted outcome."""
+"""The message and button label shown before a user cancels an export.
+
+Each key is the predicted outcome of the cancellation.
+"""
 
 OUTCOMES: Mapping[str, Promise] = {
     CancellationOutcome.CANCELED_WHILE_QUEUED: gettext_lazy("Cancelled while waiting"),
@@ -289,7 +293,7 @@ REQUEST_ID_REUSED = gettext_lazy("This request ID was already used for another r
 
 
 def describe_cancellation(request: CancellationRequest, history: History) -> Notice:
-    """Return a notice that shows the requester the recorded outcome of a cancellation (invariant I9)."""
+    """Return a notice for the user who requested a cancellation, with its recorded outcome (invariant I9)."""
     warning = _describe_lost_delivery(history)
     match CancellationOutcome(request.outcome):
         case CancellationOutcome.CANCELED_WHILE_QUEUED | CancellationOutcome.STOP_REQUESTED if warning:
@@ -371,9 +375,10 @@ def format_hold_target(hold: Hold) -> str:
 
 
 def label_outcome(event: ExportAttemptEvent) -> str:
-    """Describe the outcome that an event records with console labels, such as "Delivered" for `Completed`.
+    """Describe an event's outcome for display in the console.
 
-    For an event without an outcome, return its `detail`.
+    The description uses the console's status labels, such as "Delivered" for `Completed`. If the event has
+    no outcome, return its `detail`.
     """
     if event.outcome is None:
         return event.detail or ""

@@ -1,4 +1,7 @@
-"""Base classes of console pages. Route them through `AdminSite.admin_view()`, which authenticates the user."""
+"""Base classes for the console's views.
+
+Wrap each view in `AdminSite.admin_view()`, which authenticates the user.
+"""
 
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -41,10 +44,15 @@ class Notice:
 
 @dataclass(frozen=True, slots=True)
 class AttentionItem:
-    """One row of "Needs attention".
+    """One row of the "Needs attention" list.
 
-    `tone` and `label` form the badge, `subject` names the affected partner or object, and `summary` gives the reason
-    in one line. `action` labels a button that leads to `url`, which the user must be allowed to open.
+    Attributes:
+        tone: The style of the row's badge.
+        label: The text of the badge.
+        subject: The name of the affected partner or object.
+        summary: A one-line explanation of why the subject needs attention.
+        action: The text of the row's button.
+        url: The page that the button opens. The user must be allowed to open this page.
     """
 
     tone: str
@@ -122,7 +130,7 @@ class ConsoleFormView(ConsoleMixin, FormView):  # type: ignore[type-arg] # gener
     is_dangerous = False
 
     def get_cancel_url(self) -> str:
-        """Return the target of the Back button; by default, the parent page."""
+        """Return the URL of the Back button. The default is the URL of the parent page."""
         parents = self.get_breadcrumbs()
         return parents[-1][1] if parents else reverse("admin:index")
 

@@ -110,7 +110,7 @@ class ClientViewSet(GenericViewSet[Any]):
 
     Attributes:
         required_scopes: The token scope that each action requires.
-        throttle_scopes: Maps an action to the name of its rate limit. Write actions that are not listed
+        throttle_scopes: Maps an action to the name of its rate limit. Unlisted actions that write data
             share the rate limit named "write".
         queries: Maps an action to the serializer for its query string. Actions that are not listed
             accept no query parameters.
@@ -161,9 +161,9 @@ class ClientViewSet(GenericViewSet[Any]):
 
     @property
     def approver(self) -> User | None:
-        """The user who is recorded as the approver if this request creates a replacement export.
+        """The user who approves any replacement export that is created with this request's API token.
 
-        The value comes from the API token. It is None if the token has no approver.
+        The value is None if the token has no approver.
         """
         return cast("ClientToken", self.request.auth).approver
 

@@ -50,7 +50,7 @@ class ValueField(serializers.JSONField):
     """A serializer field that accepts a JSON scalar and converts it to text."""
 
     def to_internal_value(self, data: object) -> Any:
-        """Reject arrays, objects and null characters."""
+        """Return the value as text. Raise ValidationError for an array, an object or a null character."""
         text = to_text(data)
         if UNREADABLE in text:
             raise serializers.ValidationError("Expected text, a number, a boolean or null.")

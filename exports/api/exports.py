@@ -188,7 +188,10 @@ class ExportViewSet(ClientViewSet):
 
     @schema.CANCEL
     def cancel(self, _request: Request, job_id: str) -> Response:
-        """Cancel a queued export or stop a running one. The response is the recorded outcome."""
+        """Cancel a queued export or stop a running one.
+
+        The response contains the stored cancellation request and its outcome.
+        """
         job = self.find(job_id)
         body = self.read_body(CancellationBody)
         cancellation = CancellationInput(
@@ -304,7 +307,7 @@ ReplacementFailure = (
 
 
 def respond_not_replaced(result: ReplacementFailure) -> Response:
-    """Return the error response for a replacement that was not created."""
+    """Return an error response that explains why a replacement export could not be created."""
     match result:
         case creation.IdReused():
             return error_response(409, "IdReused", ID_REUSED)

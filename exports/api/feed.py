@@ -15,7 +15,7 @@ PAGE_SIZE = 100
 
 
 class FeedViewSet(ClientViewSet):
-    """The API endpoint that lists the events of the client's tenants in feed order."""
+    """The API endpoint for the event feed. It lists events from the client's tenants, oldest first."""
 
     required_scopes: ClassVar = {"read": ClientScope.VIEW}
     queries: ClassVar = {"read": FeedQuery}

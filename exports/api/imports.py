@@ -70,7 +70,7 @@ class ImportConfirmation(StrictSerializer):
 
 
 class ImportProblemSerializer(serializers.Serializer[Any]):
-    """A row of an imported file that was skipped or has an invalid value."""
+    """A problem with one row of an imported file: the row was skipped or has an invalid value."""
 
     line = serializers.IntegerField()
     message = serializers.CharField()
@@ -179,7 +179,7 @@ class ImportViewSet(ClientViewSet):
     def confirm(self, _request: Request, import_id: str) -> Response:
         """Confirm an import that was created through the API and is waiting for confirmation.
 
-        If the actual changes turn out to differ from the preview, you must confirm the import again.
+        If the import would now make different changes than its preview showed, you must confirm it again.
         """
         record = self._find(import_id, source=ImportSource.API)
         digest = self.read_body(ImportConfirmation)["preview_digest"]

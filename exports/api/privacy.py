@@ -1,6 +1,7 @@
 """API endpoints for privacy requests.
 
-A CRM uses them to report a person's objection or erasure, and to list the exports that contained the person's data.
+A CRM uses these endpoints when a person objects to the export of their data or requests its erasure.
+The CRM can also list the exports that contained the person's data.
 """
 
 import uuid

@@ -17,8 +17,9 @@ class SubjectBody(StrictSerializer):
 
 
 class PrivacyRequestBody(SubjectBody):
-    """A person's request to be excluded from exports (an objection) or to have their data erased.
+    """A person's privacy request: either an objection or an erasure request.
 
+    An objection excludes the person from exports. An erasure request also deletes the person's data.
     Identify the person by contact ID, email address or both.
     """
 
@@ -34,7 +35,7 @@ class PrivacyRequestBody(SubjectBody):
 
 
 class MatchSerializer(serializers.Serializer[Any]):
-    """A contact that matches the person by ID, or by a current or former email address."""
+    """A contact that matches a person's ID or email address. The contact's former addresses also count."""
 
     number = serializers.IntegerField(source="contact.id")
     external_id = serializers.CharField(source="contact.external_id", allow_null=True, help_text="Null if deleted.")
@@ -42,7 +43,7 @@ class MatchSerializer(serializers.Serializer[Any]):
 
 
 class DisclosedColumnSerializer(serializers.Serializer[Any]):
-    """A column in which the person's data was exported."""
+    """A column of an export file that contained a person's data."""
 
     field = serializers.CharField()
     header = serializers.CharField(source="title")
@@ -93,7 +94,10 @@ class DisclosureListSerializer(serializers.Serializer[Any]):
 
 
 class PersonSerializer(DisclosureListSerializer):
-    """The result of a search for a person: the matching contacts and the exports that contained them."""
+    """The result of a search for a person.
+
+    It lists the matching contacts and the exports that contained those contacts.
+    """
 
     matches = MatchSerializer(many=True)
 

@@ -116,7 +116,10 @@ class TermsBody(StrictSerializer):
 
 
 class AnswerBody(StrictSerializer):
-    """The approver's answer to one yes-or-no question, with the source of the information."""
+    """An answer to one yes-or-no question in a request for a replacement export.
+
+    `source` is where the approver got the information for the answer.
+    """
 
     yes = serializers.BooleanField()
     source = serializers.CharField(max_length=MAX_LINE_LENGTH)  # type: ignore[assignment] # the metaclass removes declared fields
@@ -129,8 +132,8 @@ class AnswerBody(StrictSerializer):
 class AnswersBody(StrictSerializer):
     """The approver's answers to questions about the risk of a duplicate delivery.
 
-    A replacement export might deliver a file that the partner already has. If the answers do not rule
-    this out, the `why_nevertheless` field must contain a justification.
+    A replacement export might deliver a file that the partner already has. If the answers show that
+    this risk remains, the `why_nevertheless` field must contain a justification.
     """
 
     original_may_still_upload = AnswerBody()
@@ -174,7 +177,10 @@ class ListQuery(PageQuery):
 
 
 class HeldSerializer(serializers.Serializer[ActiveHold]):
-    """The reason why an export is waiting. During delivery retries, `reason` is the error from the partner's server."""
+    """The hold that keeps an export waiting.
+
+    While a delivery is being retried, `reason` contains the error from the partner's server.
+    """
 
     scope = serializers.ChoiceField(choices=[scope.value for scope in Scope])
     reason = serializers.CharField(allow_null=True)
@@ -192,8 +198,8 @@ class HeldSerializer(serializers.Serializer[ActiveHold]):
 class ExportSerializer(serializers.ModelSerializer[ExportJob]):
     """An export.
 
-    `cancellable` is the outcome to expect if you cancel the export now. If the export is on hold, `held`
-    gives the reason.
+    The `cancellable` field predicts the result of canceling the export now. If the export is on hold, the
+    `held` field contains the reason.
     """
 
     tenant = serializers.SlugRelatedField[Any](slug_field="slug", read_only=True)
@@ -223,7 +229,7 @@ class ExportSerializer(serializers.ModelSerializer[ExportJob]):
 
     @extend_schema_field(_one_of(CancellationOutcome))
     def get_cancellable(self, job: ExportJob) -> str:
-        """Predict the outcome of a request to cancel the export now."""
+        """Return the outcome that a cancellation request would have if it arrived now."""
         return decide(Status(job.status), stop_requested=job.stop_request_id is not None).value
 
     @extend_schema_field(HeldSerializer(allow_null=True))
@@ -240,7 +246,10 @@ class ExportDetailSerializer(ExportSerializer):
 
     @extend_schema_field(serializers.CharField(allow_null=True, help_text="The cause of a failure, and its remedy."))
     def get_failure_detail(self, job: ExportJob) -> str | None:
-        """Return the cause of a failure or unknown outcome, and the suggested next step. Null for other statuses."""
+        """Return why the export failed or why its outcome is unknown, and a suggested next step.
+
+        The value is null if the export has any other status.
+        """
         return failure_detail(job) or None
 
 
@@ -291,7 +300,10 @@ class EventSerializer(serializers.ModelSerializer[ExportAttemptEvent]):
         fields = ("id", "attempt_id", "kind", "version", "worker_id", "observed_by", "detail", "recorded_at")
 
     def to_representation(self, instance: ExportAttemptEvent) -> dict[str, Any]:
-        """Add the remark of a user's decision to `detail`."""
+        """Serialize the event. If it records a user's decision, append a remark to `detail`.
+
+        The remark states what the delivery evidence proved, or that a correction was self-approved.
+        """
         return super().to_representation(instance) | {"detail": instance.detail and format_detail(instance)}
 
 
@@ -301,7 +313,10 @@ class FoundStatusField(serializers.CharField):
 
 
 class CancellationRequestSerializer(serializers.ModelSerializer[CancellationRequest]):
-    """A cancellation request, with its recorded outcome and the export's state when the request arrived."""
+    """A cancellation request and its recorded outcome.
+
+    Includes the state that the export was in when the request arrived.
+    """
 
     request_id = serializers.UUIDField(source="id", read_only=True)
     job_id = serializers.UUIDField(read_only=True)

@@ -88,13 +88,19 @@ class HeaderNegotiation(DefaultContentNegotiation):
     def select_renderer(
         self, request: Request, renderers: Iterable[BaseRenderer], format_suffix: str | None = None
     ) -> tuple[BaseRenderer, str]:
-        """Select the JSON renderer. A format suffix takes precedence over `?format=`."""
+        """Select the renderer that matches the URL's format suffix, or JSON if there is no suffix.
+
+        The `?format=` query parameter is ignored.
+        """
         renderer, media_type = super().select_renderer(request, renderers, format_suffix or "json")
         return renderer, media_type
 
 
 def close_strict_schemas(result: dict[str, Any], **_: object) -> dict[str, Any]:
-    """Declare `additionalProperties: false` for strict serializers (a drf-spectacular postprocessing hook)."""
+    """Add `additionalProperties: false` to the OpenAPI schema of each strict serializer.
+
+    This function is a postprocessing hook for drf-spectacular.
+    """
     for schema in result["components"]["schemas"].values():
         if schema.pop(_STRICT_MARKER, False):
             schema["additionalProperties"] = False

@@ -1,13 +1,20 @@
 """Wraps the undocumented django-allauth APIs that the console needs.
 
-- allauth's limit on failed sign-ins counts by username alone, so anyone could lock a user out. Only the adapter's
-  `pre_authenticate()` can change what the limit counts by.
-- `perform_login()` signs a new user in with allauth's session tracking, which Django's `login()` would bypass.
-- `rate_limit()` applies `ACCOUNT_RATE_LIMITS` to a view that is not allauth's own.
-- `is_mfa_enabled()` and `UserSession.end()` check a second factor and end a tracked session just as allauth does.
+- allauth limits failed sign-ins per username, so anyone could lock a user out. The only way to use a
+  different rate limit key is to override the adapter's `pre_authenticate()`.
+- `perform_login()` signs in a new user and lets allauth track the session. Django's `login()` would
+  bypass this tracking.
+- `rate_limit()` applies `ACCOUNT_RATE_LIMITS` to views outside allauth.
+- `is_mfa_enabled()` checks whether a user has a second factor, in the same way as allauth.
+- `UserSession.end()` ends a tracked session, in the same way as allauth.
 
-Contract tests: tests/integration/admin/test_sign_in.py, and test_first_run_setup.py and test_account_recovery.py in
-tests/integration/accounts. Upper bound: django-allauth in requirements/base.in.
+The contract tests for these APIs are in:
+
+- tests/integration/admin/test_sign_in.py
+- tests/integration/accounts/test_first_run_setup.py
+- tests/integration/accounts/test_account_recovery.py
+
+requirements/base.in sets an upper bound on the django-allauth version.
 """
 
 from collections.abc import Sequence

@@ -5,8 +5,8 @@ be acknowledged right after the worker claims the export. If it were acknowledge
 lose the message. If it were acknowledged later, the broker would redeliver the message during a long
 export (invariant I5).
 
-This module uses a custom request class, which is part of Celery's public API. It also relies on
-undocumented behavior: the thread pool calls `on_accepted` and runs the task in the same thread.
+This module uses a custom request class, a feature of Celery's public API. The module also relies on
+undocumented behavior: in Celery's thread pool, `on_accepted` and the task run in the same thread.
 
 The tests in tests/integration/queue/test_broker.py check this behavior. The Celery version has an upper
 bound in requirements/base.in.
@@ -39,6 +39,6 @@ class ManualAckTask(Task[..., None]):
 
 
 def get_current_request() -> Request:
-    """Return the request of the ManualAckTask that is running in this thread."""
+    """Return the Celery `Request` object for the ManualAckTask that is running in this thread."""
     request: Request = _local.request
     return request

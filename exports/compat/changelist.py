@@ -1,7 +1,8 @@
 """An admin `ChangeList` that never counts its rows.
 
-It takes seconds to count or skip millions of rows, and `ModelAdmin.paginator` supports only numbered
-pages. This module therefore uses undocumented internals of Django's `ChangeList`.
+With millions of rows, a COUNT query or a large OFFSET takes seconds. Cursor pagination avoids both, but
+`ModelAdmin.paginator` supports only numbered pages. This module therefore uses undocumented internals
+of Django's `ChangeList`.
 
 Because these internals can change, Django is pinned to one feature release. The tests in
 tests/integration/admin/test_system_lists.py check that the internals still behave as expected.
@@ -43,7 +44,7 @@ class CursorChangeList(ChangeList):
         raise NotImplementedError
 
     def get_queryset(self, request: HttpRequest, exclude_parameters: list[str | None] | None = None) -> QuerySet[Model]:
-        """Return the matching rows, without treating the cursor as a filter."""
+        """Return the matching rows. Do not treat the pagination cursor in the query string as a filter."""
         self.params.pop(self.cursor_parameter, None)
         self.filter_params.pop(self.cursor_parameter, None)
         return super().get_queryset(request, exclude_parameters)

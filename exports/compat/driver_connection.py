@@ -1,11 +1,11 @@
 """Gives access to the psycopg connection behind a Django database connection.
 
-We need psycopg features that Django does not wrap. They are used to build export files, set response timeouts
-and handle lost responses. This module therefore reads Django's undocumented `connection` attribute. Going
-through a cursor is not an option, because creating a cursor may reconnect. Django is pinned to one feature
-release.
+The application needs psycopg features to build export files, set response timeouts and handle lost
+responses. Django does not wrap these features, so this module reads Django's undocumented
+`connection` attribute. The module cannot use a cursor instead, because Django may reconnect when it
+creates a cursor. The attribute could change, so Django is pinned to one feature release.
 
-Contract test: tests/integration/database/test_driver_connection.py.
+Contract test for this attribute: tests/integration/database/test_driver_connection.py.
 """
 
 from typing import cast

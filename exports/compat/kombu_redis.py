@@ -1,11 +1,13 @@
-"""Gives access to the Redis client of a kombu channel, which kombu's transport-independent API does not expose.
+"""Gives access to a kombu channel's Redis client.
 
-Two checks store keys in Redis: one detects lost database transactions, and the other detects lost broker
-messages. Both must use the same Redis server as the broker. A separate client would have to duplicate
+kombu's transport-independent API does not expose this client.
+
+The application stores keys in Redis to detect lost database transactions and lost broker messages.
+These keys must be on the same Redis server as the broker. A separate client would have to duplicate
 kombu's handling of Sentinel and TLS.
 
-tests/integration/queue/test_broker.py checks that kombu still behaves as expected. requirements/base.in sets
-an upper bound on kombu's version.
+tests/integration/queue/test_broker.py checks that kombu still behaves as expected.
+requirements/base.in sets an upper bound on kombu's version.
 """
 
 from typing import Any

@@ -1,7 +1,8 @@
 """A model admin built on Django's undocumented `get_object()`, `render_change_form()` and `opts`.
 
-Only `get_object()` can turn a missing record into a 404 on every page, and only `render_change_form()` receives both
-the record and the context of its page. Django is pinned to one feature release.
+There are no documented alternatives. `get_object()` is the only method that can make every page return
+404 for a missing record. `render_change_form()` is the only method that receives both the record and
+the template context. Django is pinned to one feature release.
 
 Contract test: tests/integration/admin/test_model_admin.py.
 """
@@ -20,11 +21,14 @@ else:
 
 
 class RecordAdmin(_ModelAdmin):
-    """A base model admin that responds to a missing record with 404, and lets subclasses extend a record's page."""
+    """A base ModelAdmin that returns a 404 response if a record does not exist.
+
+    Subclasses can add context to a record's page by implementing `get_record_context()`.
+    """
 
     @property
     def view_permission(self) -> str:
-        """The name of the permission to view the model's records."""
+        """The name of the model's "view" permission, in the form "app_label.view_modelname"."""
         return f"{self.opts.app_label}.view_{self.opts.model_name}"
 
     def get_record_context(self, request: HttpRequest, obj: Any) -> dict[str, Any]:
@@ -34,7 +38,7 @@ class RecordAdmin(_ModelAdmin):
     def render_change_form(
         self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
     ) -> HttpResponse:
-        """Add the context from `get_record_context()`."""
+        """Render the change form with extra template context from `get_record_context()`."""
         context |= self.get_record_context(request, kwargs.get("obj"))
         return super().render_change_form(request, context, *args, **kwargs)
 

@@ -1,11 +1,13 @@
-"""Django cursors that bind parameters on the server, and that can prepare their statements.
+"""Django cursors that use server-side parameter binding and support prepared statements.
 
-Private API: the `cursor` attribute of Django's `CursorWrapper`, which holds the psycopg cursor.
+Private API: the `cursor` attribute of Django's `CursorWrapper`, which stores the psycopg cursor.
 
-Reason: PostgreSQL takes longer to plan the protocol's statements than to run them, so they must be prepared. Django's
-`server_side_binding` option would affect every ORM query, and not all ORM queries can be prepared.
+Reason: The SQL statements in `exports/sql` must be prepared, because PostgreSQL takes longer to plan
+them than to run them. Django's `server_side_binding` option would affect every ORM query, and not all
+ORM queries can be prepared.
 
-Contract test: tests/integration/database/test_prepared_cursor.py. Django is pinned to one feature release.
+Contract test: tests/integration/database/test_prepared_cursor.py. Django is pinned to one feature
+release.
 """
 
 from typing import Any, Self

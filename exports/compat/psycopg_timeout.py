@@ -1,10 +1,12 @@
 """A client-side response timeout for psycopg connections.
 
-Private API: `Connection.wait()` and its `timeout` argument are undocumented.
+Private API: This module uses psycopg's `Connection.wait()` and its `timeout` argument, which are
+undocumented.
 
-Reason: neither libpq nor psycopg has a read timeout. `statement_timeout` needs a working server, and TCP keepalives
-are acknowledged by the kernel even if the server or a proxy is frozen. Without this timeout, a query, a COMMIT or
-Django's health check could block forever.
+Reason: Neither libpq nor psycopg has a read timeout. `statement_timeout` works only if the server is
+responsive. TCP keepalives do not help, because the kernel acknowledges them even if the server or a
+proxy is frozen. Without a client-side timeout, a query, a COMMIT or Django's health check could block
+forever.
 
 Contract test: tests/integration/database/test_response_timeout.py.
 """

@@ -1,7 +1,8 @@
-"""Exposes Django's undocumented check of redirect targets.
+"""Wraps the undocumented Django function that validates redirect URLs.
 
-Browsers interpret malformed URLs in many ways, so a check of our own would risk an open redirect. Django is pinned to
-one feature release.
+Browsers interpret malformed URLs in many ways, so writing our own validation would risk an open
+redirect vulnerability. The project pins Django to one feature release, which limits the risk that the
+function changes.
 
 Contract test: tests/integration/admin/test_navigation.py.
 """

@@ -1,11 +1,11 @@
 """Adds a total timeout to Django's SMTP backend.
 
 `EMAIL_TIMEOUT` applies to each socket operation separately, so a server that responds slowly could
-block a worker forever. This module adds the timeout through the undocumented property
-`connection_class`. The property could change, so Django is pinned to one feature release.
+block a worker forever. This module adds the total timeout through the backend's undocumented
+`connection_class` property. The property could change, so Django is pinned to one feature release.
 
-Contract test for this property: `test_email_is_retried_after_server_failure` in
-tests/integration/notifications/test_mail.py.
+`test_email_is_retried_after_server_failure` in tests/integration/notifications/test_mail.py checks that
+the property still works.
 """
 
 import smtplib

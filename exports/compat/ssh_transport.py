@@ -20,9 +20,10 @@ from paramiko.kex_curve25519 import KexCurve25519
 
 
 class _AuthHandler(AuthOnlyHandler):
-    """A paramiko authentication handler that cannot miss a fast response from the server.
+    """A paramiko authentication handler that avoids a race condition when the server responds quickly.
 
-    It creates the `threading.Event` for the response before it sends the request.
+    The `threading.Event` for the response is created before the request is sent, so the response is
+    never missed.
     """
 
     def send_auth_request(
@@ -45,7 +46,7 @@ class _AuthHandler(AuthOnlyHandler):
 
 
 class Transport(paramiko.ServiceRequestingTransport):  # type: ignore[name-defined,misc] # not in the stubs
-    """An SSH transport that sends the request for the authentication service only once.
+    """An SSH transport that requests the authentication service only once.
 
     Servers written in Go do not accept a second request.
     """

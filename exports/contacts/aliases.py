@@ -1,4 +1,4 @@
-"""The column names that common CRMs and address books use for this application's default contact fields."""
+"""Alternative column names for the default contact fields, as used by common CRMs and address books."""
 
 import re
 from typing import Final

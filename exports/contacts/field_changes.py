@@ -2,8 +2,8 @@
 
 These changes are refused while a contract uses the field (invariant I11).
 
-A type change or a deletion must rewrite the values stored in contacts. Both operations therefore run as a
-contact import, with the field's current values as the input.
+Deleting a field or changing its type rewrites the values stored in contacts. Both operations
+therefore run through the import pipeline, which reads the field's current values instead of a file.
 """
 
 from collections.abc import Iterator
@@ -73,20 +73,19 @@ def rename_field(field: ContactField, key: str) -> None:
 def request_conversion(
     field: ContactField, field_type: FieldType, settings: ImportSettings, created_by: str
 ) -> ContactImport:
-    """Queue a preview that shows the effect of converting a contact field to `field_type`.
+    """Queue a preview of converting a contact field to `field_type`.
 
-    The preview is processed as a `ContactImport`, which this function returns. `settings` specifies how
-    to parse the field's stored values.
+    Return the `ContactImport` that will compute the preview. `settings` specifies how to parse the
+    field's stored values.
     """
     settings = settings.replace(field_types={field.key: field_type})
     return _queue_preview(field, f"Change {field.label} to {field_type}", settings, created_by)
 
 
 def request_deletion(field: ContactField, created_by: str) -> ContactImport:
-    """Queue a preview that shows the effect of deleting a contact field.
+    """Queue and return a `ContactImport` that previews the deletion of a contact field.
 
-    The preview is processed as a `ContactImport`, which this function returns. Raise ContactDataError if the
-    field is in use.
+    Raise ContactDataError if the field is in use.
     """
     _require_unused(field)
     return _queue_preview(field, f"Delete the field {field.label}", ImportSettings(deletes_field=True), created_by)
@@ -121,11 +120,12 @@ def read_field(tenant_id: UUID, settings: ImportSettings) -> Table:
 def changing_field(tenant_id: UUID, settings: ImportSettings) -> Iterator[None]:
     """Change a contact field's type, or delete the field.
 
-    The body of the `with` block must rewrite the field's stored values. The caller must already have called
-    `lock_fields` and `lock_store`.
+    This function is a context manager. Call `lock_fields` and `lock_store` first, then rewrite the field's
+    stored values inside the `with` block.
 
     Raises:
-        ContactDataError: The field is in use, or the change would allow a suppressed contact to be exported.
+        ContactDataError: The field is in use, or the change would allow a suppressed contact to be
+            exported.
     """
     field = _get_unused_field(tenant_id, settings)
     suppressed = _find_suppressed(tenant_id)

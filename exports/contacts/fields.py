@@ -26,9 +26,9 @@ class ContactDataError(ExportError):
 
 
 def get_fields(tenant_id: UUID) -> dict[str, ContactField]:
-    """Return a tenant's contact fields in order, keyed by field key.
+    """Return a tenant's contact fields in order, as a dictionary that maps each key to its field.
 
-    The first field is the external ID, represented by an unsaved text field at position 0.
+    The first field is the external ID. It is an unsaved `ContactField` of type text, at position 0.
     """
     external_id = ContactField(tenant_id=tenant_id, key=EXTERNAL_ID, label="ID", type=FieldType.TEXT, position=0)
     stored = ContactField.objects.filter(tenant_id=tenant_id)

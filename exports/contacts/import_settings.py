@@ -38,7 +38,7 @@ class ImportSettings(BaseModel):
     columns: dict[str, str] = {}
     """Maps each column header to a field key. A column that maps to an empty key is ignored."""
     field_types: dict[str, FieldType] = {}
-    """Maps the key of each contact field that the import adds or converts to the field's new type."""
+    """The new type of each contact field that the import adds or converts, indexed by field key."""
     deletes_field: bool = False
     """Whether this import exists only to delete a contact field.
 
@@ -52,7 +52,7 @@ class ImportSettings(BaseModel):
 
     @property
     def parse_options(self) -> ParseOptions:
-        """The options for parsing imported values. Options that are not set get their default."""
+        """The options for parsing imported values. Defaults are used for any options that are not set."""
         return ParseOptions(**self.model_dump(include=set(PARSE_SETTINGS), exclude_none=True))
 
     def replace(self, **changes: Any) -> Self:

@@ -72,20 +72,22 @@ def import_file(
     allow_deletions: bool = False,
     on_progress: Progress | None = None,
 ) -> ContactImport:
-    """Import a file in the calling process.
+    """Import a contact file in the current process.
 
     Args:
-        tenant_id: The tenant whose contacts are changed.
+        tenant_id: The tenant that the contacts are imported into.
         file: A seekable CSV, XLSX or JSON Lines file.
-        created_by: The actor that the import history shows.
-        mode: Whether existing contacts that are missing from the file are deleted.
-        name: The file name that the import history shows.
-        settings: The format and mapping. Unset values are detected or taken from an earlier import.
-        allow_deletions: Confirms any number of deletions in advance.
+        created_by: The actor to show in the import history.
+        mode: Whether to delete existing contacts that are missing from the file.
+        name: The file name to show in the import history.
+        settings: The file format and column mapping. Any setting that is not given is detected or taken
+            from an earlier import.
+        allow_deletions: If true, any number of contacts may be deleted without further confirmation.
         on_progress: Called after each batch.
 
     Returns:
-        The updated import. An error in the file sets its status to `Failed` instead of raising an exception.
+        The updated `ContactImport`. If the file contains an error, the import's status is `Failed` and no
+        exception is raised.
     """
     record = ContactImport.objects.create(
         tenant_id=tenant_id,
@@ -242,8 +244,8 @@ def _find_confirmation_warning(record: ContactImport, result: _Result) -> str | 
     """Decide whether a contact import must wait for a user's confirmation.
 
     Returns:
-        None if the import may commit now, or a string if it must wait. The string is a warning to show to
-        the user. It is empty if the import must wait but there is no warning.
+        None if the import may commit now. Otherwise, the import must wait, and the result is a warning
+        to show to the user, or an empty string if there is no warning.
     """
     risk = _describe_risk(result)
     if not record.confirmed_by:
@@ -282,7 +284,10 @@ def _complete(record: ContactImport, lease: ImportLease, result: _Result) -> Non
 
 
 def _pause(record: ContactImport, file: IO[bytes] | None, table: Table, lease: ImportLease, **values: Any) -> None:
-    """Pause an import for user input. The file is stored in the database, so that any worker can resume the import."""
+    """Pause an import until a user provides input.
+
+    The uploaded file is stored in the database, so that any worker can resume the import.
+    """
     with transaction.atomic():
         if file is not None and record.size is None:
             values["size"] = store_upload(record.id, file)

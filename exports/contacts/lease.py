@@ -1,4 +1,4 @@
-"""Renews the lease of a running import, publishes progress, and detects when the import is canceled."""
+"""Renews the lease of a running import, saves the import's progress, and detects its cancellation."""
 
 import threading
 from collections.abc import Callable

@@ -1,7 +1,7 @@
-"""Decides which column of an imported file goes into which contact field.
+"""Maps the columns of an imported file to contact fields.
 
-The import's explicit settings take priority. Next come the mappings used by earlier imports. The remaining columns are
-matched by their header names.
+The import's explicit settings are applied first, then the column mappings saved by earlier imports.
+Any remaining columns are matched to fields by their header names.
 """
 
 import re
@@ -36,9 +36,10 @@ _HEADER_HINTS: Final = {
 
 
 def suggest_settings(record: ContactImport, header: Sequence[str]) -> ImportSettings:
-    """Return the import's settings, with missing choices filled in from `header` and from earlier imports.
+    """Return the import's settings, with suggested values for any that are missing.
 
-    A column that matches no contact field is left out of the `columns` setting.
+    The suggestions are based on `header` and on earlier imports. If a column matches no contact field,
+    it is left out of the `columns` setting.
 
     Raises:
         ContactDataError: `record.settings` refers to a column that is not in `header`.
@@ -92,9 +93,10 @@ def resolve_settings(record: ContactImport, table: Table) -> ImportSettings:
 
 
 def validate_columns(settings: ImportSettings, fields: Mapping[str, ContactField]) -> None:
-    """Raise ContactDataError if a column is mapped to an unknown field, or several columns to the same field.
+    """Validate the mapping of columns to contact fields.
 
-    Email and phone fields are an exception: several columns may be mapped to such a field.
+    Raise ContactDataError if a column is mapped to an unknown field, or if several columns are mapped to
+    the same field. However, email and phone fields may each have several columns.
     """
     types = {key: field.type for key, field in fields.items() if key != EXTERNAL_ID} | settings.field_types
     for key, count in Counter(filter(None, settings.columns.values())).items():
@@ -105,11 +107,11 @@ def validate_columns(settings: ImportSettings, fields: Mapping[str, ContactField
 
 
 def with_new_fields(settings: ImportSettings, types: Mapping[str, FieldType], taken: Collection[str]) -> ImportSettings:
-    """Return a copy of `settings` in which the columns in `types` are mapped to new contact fields.
+    """Return a copy of `settings` that maps the given columns to new contact fields.
 
     Args:
         settings: The import settings to copy.
-        types: The type of each new field, by column name.
+        types: A mapping from each column's name to the type of its new field.
         taken: The keys of the existing fields. The new fields do not reuse these keys.
     """
     columns = dict(settings.columns)
@@ -170,10 +172,10 @@ def _make_key(name: str) -> str:
 
 
 def _get_earlier_imports(record: ContactImport) -> QuerySet[ContactImport]:
-    """Return the completed imports that are of the same kind as `record`, newest first.
+    """Return the completed imports that are comparable to the import `record`, newest first.
 
-    If `record` comes from a database sync, return the other runs of that sync. Otherwise, return the tenant's
-    file imports.
+    If `record` is a run of a database sync, these are the other runs of that sync. Otherwise, they are the
+    tenant's file imports.
     """
     completed = ContactImport.objects.filter(tenant_id=record.tenant_id, status=ImportStatus.COMPLETED)
     if record.sync_id:
@@ -182,7 +184,7 @@ def _get_earlier_imports(record: ContactImport) -> QuerySet[ContactImport]:
 
 
 def _find_earlier_settings(record: ContactImport, header: Sequence[str]) -> ImportSettings:
-    """Return the `ImportSettings` of the recent import whose columns best match `header`."""
+    """Compare `header` with the columns of recent imports, and return the settings of the best match."""
     stored = _get_earlier_imports(record).values_list("settings", flat=True)[:MAX_EARLIER_IMPORTS]
     candidates = [each for each in map(ImportSettings.model_validate, stored) if each.id_column in header]
     return max(candidates, key=lambda each: len({*each.columns, each.id_column} & set(header)), default=AUTOMATIC)
@@ -191,14 +193,14 @@ def _find_earlier_settings(record: ContactImport, header: Sequence[str]) -> Impo
 def describe_missing_columns(record: ContactImport, settings: ImportSettings, header: Sequence[str]) -> str:
     """Return a warning if this import lacks columns that the previous import used, or else an empty string.
 
-    If a column is missing, the contact field that it used to fill is not updated. A field such as consent
-    could then become outdated without anyone noticing.
+    If a column is missing, the corresponding contact field is not updated. A field such as consent could
+    then become outdated without anyone noticing.
 
     The previous import is chosen as follows:
 
     - For a database sync, it is the last run of that sync.
     - For a full import, it is the last full import.
-    - For any other import that a user reviews, it is whichever recent import has the most similar header.
+    - For any other import that needs review, it is the recent import with the most similar header.
     """
     earlier = _get_earlier_imports(record)
     previous = None
@@ -219,9 +221,10 @@ def describe_missing_columns(record: ContactImport, settings: ImportSettings, he
 
 
 def _find_column(name: str, header: Sequence[str], columns: Mapping[str, str] | None = None) -> str:
-    """Return the entry of `header` that matches `name`, a column name entered by a user.
+    """Return the column name in `header` that matches the user-entered `name`.
 
-    If `columns` is given, `name` can also be the key of the contact field that a column is mapped to.
+    The optional `columns` argument maps column names to contact field keys. If it is given, `name` can also
+    be one of those keys.
     """
     matches = [each for each in header if each == name]
     matches += [each for each in header if simplify(each) == simplify(name)]

@@ -54,7 +54,7 @@ _COUNTRY_ALIASES: Final = {
     "TR": ("Turkey",),
     "XK": ("XK", "Kosovo"),
 }
-"""Maps a country code to common names and postal prefixes that are not in ISO 3166."""
+"""Maps a country code to aliases that ISO 3166 does not list, such as common names and postal prefixes."""
 
 
 class DateOrder(StrEnum):
@@ -187,12 +187,13 @@ def fold(text: str) -> str:
 
 
 def _normalize_unicode(form: Literal["NFC", "NFKC", "NFKD"], text: str) -> str:
-    """Apply Unicode normalization to text. Long text is normalized in pieces.
+    """Apply Unicode normalization to text, splitting long text into pieces first.
 
-    Python takes quadratic time to sort consecutive combining marks, and it holds the GIL while it does so.
-    Without the splitting, a megabyte of such marks would block every thread for minutes.
+    Normalization sorts consecutive combining marks. In Python, this sort takes quadratic time and holds
+    the GIL. If the text were not split, a megabyte of such marks would block every thread for minutes.
 
-    Where possible, the text is split before an ASCII character, because a split there does not affect the result.
+    Where possible, the text is split before an ASCII character, because splitting at that position does
+    not change the result.
     """
     if len(text) <= _MAX_PIECE_LENGTH or text.isascii():
         return unicodedata.normalize(form, text)

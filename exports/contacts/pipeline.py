@@ -94,7 +94,7 @@ class Report:
         self.add_problem("unreadable", line, f"Unreadable: {reason}.")
 
     def get_digest(self, settings: ImportSettings) -> str:
-        """Return a hash of the import's effect.
+        """Return a hash that summarizes the changes made by the import.
 
         The hash covers the import settings, the row counts (added, changed and so on), and the contacts that
         the import deletes.
@@ -107,14 +107,14 @@ class Report:
 class Pipeline:
     """Imports the rows of one `Table` as contacts.
 
-    The import has two steps. First call `scan` while holding the lock from `lock_fields`. Then call `apply`
-    inside `changing_contacts`.
+    The import has two steps. First, call `scan()` while holding the lock from `lock_fields()`. Then call
+    `apply()` inside `changing_contacts()`.
 
-    Another process can change a contact between the two steps. That change is kept, unless `scan` had
-    already marked the contact for an update or deletion.
+    Another process can change a contact between the two steps. The import preserves the change, unless
+    `scan()` has already marked the contact to be updated or deleted.
 
     Args:
-        settings: The complete import settings. All contact fields used in them must already exist.
+        settings: The complete import settings. Every contact field that they refer to must already exist.
         is_full: Whether to delete contacts that are missing from the table.
         checkpoint: Called after each batch with the number of rows read and the percentage done. It may
             raise an exception to abort the import.
@@ -185,9 +185,9 @@ class Pipeline:
         pickle.dump(pending, spool)
 
     def apply(self, spool: IO[bytes]) -> Report:
-        """Save the contact rows that `scan()` wrote to the temporary file `spool`.
+        """Save the contacts that `scan()` wrote to `spool`, a temporary file.
 
-        A full import also deletes existing contacts that are not in the imported data.
+        For a full import, also delete existing contacts that are not in the imported data.
 
         Raises:
             ContactDataError: Two different rows have the same ID.
@@ -278,7 +278,7 @@ class Pipeline:
         self._report.counts["unchanged"] += len(unchanged)
 
     def _remove_duplicates(self, batch: _Batch) -> None:
-        """Remove the rows from `batch` whose external ID already appeared earlier in this import."""
+        """Remove each row from `batch` if its external ID appeared earlier in this import."""
         for external_id, number, stored_hash, _ in self._query(_FIND, ids=json.dumps(list(batch))):
             if number in self._finished:
                 line, row_hash, _ = batch.pop(external_id)

@@ -33,7 +33,7 @@ Unicode reserves U+FFFF for internal use, so it can serve as a sentinel.
 """
 
 _MAX_RATED_LENGTH: Final = 32 * 1024
-"""How much of each line is used to detect the delimiter."""
+"""The maximum number of characters per line that are examined to detect the delimiter."""
 _BYTE_ORDER_MARKS: Final = {codecs.BOM_UTF8: "utf-8-sig", codecs.BOM_UTF16_LE: "utf-16", codecs.BOM_UTF16_BE: "utf-16"}
 _COMMON_UTF_8: Final = re.compile(rb"[\xc2-\xc5\xce-\xd1\xd7-\xd9][\x80-\xbf]|[\xe0-\xf0][\x80-\xbf]{2}")
 _DELIMITER_HINT: Final = re.compile(r"sep=([,;\t|])\s*")
@@ -78,8 +78,9 @@ def read_csv(file: IO[bytes], settings: ImportSettings) -> Iterator[Row]:
 def _rate_delimiter(lines: Sequence[str], delimiter: str) -> tuple[int, int]:
     """Score a candidate delimiter by how consistently it splits the lines.
 
-    Group the records by their number of cells, and return (number of records, cells per record) for the
-    largest group. For example, (40, 5) means that 40 records have five cells each.
+    Parse the lines as CSV, and find the most common number of cells per row. Rows with fewer than two
+    cells are ignored. Return (number of rows with that many cells, number of cells). For example, (40, 5)
+    means that 40 rows have five cells each.
     """
     widths: Counter[int] = Counter()
     with suppress(csv.Error):

@@ -89,9 +89,10 @@ class Outcome(StrEnum):
 
 
 class Change(NamedTuple):
-    """New values for one contact, keyed by field key.
+    """New values for one contact.
 
-    A field that is not listed keeps its current value. A blank string clears a field.
+    `values` maps the key of each contact field to its new value. A field that is not listed keeps its
+    current value. A blank string clears a field.
     """
 
     external_id: str
@@ -170,10 +171,12 @@ class ContactWriter:
         return list(results.values())
 
     def _skip_erased(self, rows: list[_ContactRow], results: dict[str, Saved]) -> list[_ContactRow]:
-        """Filter out the rows that would re-create an erased person, and mark them as ERASED in `results`.
+        """Filter out rows that would re-create the contact of a person whose data was erased.
 
-        A row that updates an existing contact is always kept. If that row has an erased person's email address,
-        the contact is updated but excluded from exports.
+        These rows are marked as ERASED in `results`.
+
+        A row that updates an existing contact is always kept, even if it contains the email address of a
+        person whose data was erased. In that case, the contact is updated but excluded from exports.
         """
         additions = {
             row["external_id"]: [row["id_hash"], *row["email_hashes"]]
@@ -187,7 +190,7 @@ class ContactWriter:
     def _prepare(self, change: Change, id_hash: bytes, stored: _Stored) -> tuple[Saved, _ContactRow]:
         """Compute a contact's new values from `change`, without saving them.
 
-        Return a `Saved` result and the row to write.
+        Return a tuple of a `Saved` object, which describes the outcome, and the database row to write.
         """
         originals, normalized = self._parse(change.values, stored)
         if not stored.is_live:

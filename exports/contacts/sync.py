@@ -43,9 +43,10 @@ def download(sync: DatabaseSync, file: IO[bytes], checkpoint: Progress) -> None:
 
 
 def _build_request(sync: DatabaseSync) -> dict[str, object]:
-    """Return the arguments for the `SyncRequest` of a database sync.
+    """Return the `SyncRequest` arguments for importing contacts from an external database.
 
-    The arguments include the database server's IP addresses. To prevent SSRF, these addresses are validated first.
+    The arguments include the IP addresses of the external server. To prevent SSRF, these addresses are
+    validated first.
     """
     settings = get_settings()
     password = decrypt(bytes(sync.ciphertext), settings.credential_keys).password

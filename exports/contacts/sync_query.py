@@ -34,7 +34,7 @@ READ_TIMEOUT_SECONDS: Final = 600
 RESPONSE_MARGIN_SECONDS: Final = 5
 FETCH_ROWS: Final = 2_000
 MAX_CPU_SECONDS: Final = 60
-"""The CPU time limit of a database sync. The limit applies to each batch of `FETCH_ROWS` rows."""
+"""The maximum CPU time that a database sync may spend on each batch of `FETCH_ROWS` rows."""
 MAX_PART_LENGTH: Final = 256 * 1024
 
 _Batches = Generator[Sequence[Sequence[object]], None, None]
@@ -68,8 +68,11 @@ class SyncRequest:
 def read_csv(request: IO[bytes]) -> Iterator[tuple[int, str]]:
     """Run the query for a database sync, and yield the result as CSV text in chunks.
 
-    `request` is a file that contains a `SyncRequest` as JSON. Each yielded item is a tuple: the number of
-    rows read so far, and one chunk of text.
+    Args:
+        request: A binary file that contains a JSON-encoded `SyncRequest`.
+
+    Yields:
+        Tuples of (number of rows read so far, chunk of text).
     """
     limit_cpu(MAX_CPU_SECONDS)
     sync = SyncRequest(**json.load(request))

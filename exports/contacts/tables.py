@@ -66,8 +66,8 @@ class Table:
         A row with only one non-empty cell is ambiguous. It could be a report's title, or a contact that has
         only an ID. Such a row is treated as part of the footer in two cases:
 
-        - It has no other cells, not even empty ones, and the next row is part of the footer.
-        - It follows a blank line, and a later row starts with a word such as "Total".
+        - The row is exactly one cell long, and the next row is part of the footer.
+        - The row follows a blank line, and a later row starts with a word such as "Total".
         """
         start = len(rows)
         has_keyword = False
@@ -88,9 +88,10 @@ class Table:
         return start
 
     def _is_footer(self, cells: list[str], id_index: int) -> bool:
-        """Return whether a row belongs to the file's footer, such as a total or a remark.
+        """Return whether a row is a footer row, such as a total or a remark.
 
-        Having too few cells is not enough to make a row a footer. Such a row may be a contact in a truncated file.
+        A row is not treated as a footer just because it has too few cells. A short row may be a contact that
+        was cut off when the file was truncated.
         """
         filled = _get_filled(cells)
         if not filled:
@@ -102,7 +103,10 @@ class Table:
 
 
 def _is_separated(above: Row, below: Row) -> bool:
-    """Return whether the row `above` is blank, or a blank line separates it from the next row, `below`."""
+    """Return whether there is a gap between two consecutive rows.
+
+    There is a gap if the upper row is blank, or if a blank line lies between the rows.
+    """
     line, cells = above
     last_line = line + sum(cell.count("\n") for cell in cells)
     return below[0] > last_line + 1 or not _get_filled(cells)
@@ -186,9 +190,9 @@ def _find_header(rows: Sequence[Row], settings: ImportSettings) -> int:
 
 
 def _is_contact(header: Sequence[str], sample: Sequence[list[str]], settings: ImportSettings) -> bool:
-    """Return whether the presumed header row looks like a contact's data instead of column names.
+    """Return whether `header` looks like a contact's data instead of column names.
 
-    This matters because the header is saved in the import history, which must not contain personal data.
+    The header row is saved in the import history, which must not contain personal data.
     """
     known_count = len(KNOWN_HEADERS.intersection(map(simplify, header)))
     if known_count > 1:

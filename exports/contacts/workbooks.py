@@ -16,7 +16,11 @@ MAX_LOADED_BYTES: Final = 50 * 1024 * 1024
 MAX_ROWS: Final = 1_048_576
 """The maximum number of rows in an imported worksheet. This is the same as Excel's limit."""
 MAX_CPU_SECONDS: Final = 60
-"""The CPU time for loading the workbook, and then for every ROWS_PER_CPU_LIMIT rows with values."""
+"""The CPU time limit for reading a workbook.
+
+The limit starts when the workbook begins to load. It is reset each time another ROWS_PER_CPU_LIMIT
+non-empty rows have been read.
+"""
 ROWS_PER_CPU_LIMIT: Final = 1_000
 
 _TOO_LARGE: Final = "The workbook is too large. Save it as CSV."

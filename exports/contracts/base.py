@@ -22,7 +22,7 @@ class ContractPart(BaseModel):
 
 
 class Terms(ContractPart):
-    """A group of contract terms that can be validated without the other groups."""
+    """A group of related contract terms. Each group can be validated on its own."""
 
     def find_conflicts(self) -> Iterator[tuple[str, str]]:
         """Yield (field name, message) for each field that conflicts with another. Overrides must call super()."""
@@ -30,7 +30,7 @@ class Terms(ContractPart):
 
     @model_validator(mode="after")
     def reject_conflicts(self) -> Self:
-        """Raise one validation error that lists every conflict."""
+        """Raise a single validation error that lists all conflicts between fields, if there are any."""
         if conflicts := dict(self.find_conflicts()):
             raise PydanticCustomError("conflict", "Some fields conflict: {fields}", {"fields": conflicts})
         return self

@@ -26,7 +26,7 @@ _MAX_KEY_LENGTH: Final = 16_384  # a 16 kbit RSA key has 2.7 KB of base64
 
 
 def check_line(value: str) -> str:
-    """Require text without control characters."""
+    """Return `value`, or raise `ValueError` if it contains a line break or another control character."""
     if _CONTROL.search(value):
         raise ValueError("Remove line breaks and control characters.")
     return value
@@ -45,7 +45,10 @@ def check_host(value: str) -> str:
 
 
 def check_folder(value: str) -> str:
-    """Require a normalized path without '..', empty segments or control characters. Strip a trailing slash."""
+    """Validate a folder path, and return it without a trailing slash.
+
+    The path must be normalized, and must not contain '..' segments, empty segments or control characters.
+    """
     if value != "/":
         value = value.removesuffix("/")
     parts = value.removeprefix("/").split("/")
@@ -80,7 +83,8 @@ def check_suffix(value: str) -> str:
 def check_file_name(value: str) -> str:
     """Validate a file name pattern.
 
-    The name must be portable. It may use only known placeholders, and each of them only once.
+    Each placeholder must be a supported one, and may appear only once. For portability, the rest of the
+    pattern may contain only ASCII letters, digits, dots, hyphens and underscores.
     """
     parts = name_patterns.list_parts(value)
     example = name_patterns.PLACEHOLDER.sub("x", value)
@@ -191,7 +195,7 @@ def check_host_key(value: str) -> str:
 
 
 def decode_host_key(value: str) -> bytes:
-    """Return the binary form of a public key line."""
+    """Decode a public key from the OpenSSH text format ("<type> <base64>") to bytes."""
     return base64.b64decode(value.split()[1], validate=True)
 
 

@@ -32,7 +32,7 @@ class ConnectionTerms(Terms):
     contact: Line = Field("", title="Contact at the partner")
     """The partner's contact person. Operators see this when they need the partner's help with a problem."""
     test_writes_files: bool = Field(default=True, title="The connection test uploads files")
-    """Whether the connection test uploads files. If this is off, the test only authenticates.
+    """Whether files are uploaded during a connection test. If this is off, the test only logs in.
 
     Turn it off if the partner processes every upload and has no test folder.
     """
@@ -42,5 +42,5 @@ class ConnectionTerms(Terms):
     """How long to wait for one response from the server."""
 
     def add_contact(self, message: str) -> str:
-        """Return the error `message` with the partner's contact details appended, if the contract includes them."""
+        """Return `message` followed by the partner's contact details, if the contract includes them."""
         return f"{message} Ask {self.contact}." if self.contact else message

@@ -1,4 +1,4 @@
-"""The result of a connection test, and the contract changes that it suggests."""
+"""The report of a connection test, including suggested changes to the contract."""
 
 from enum import StrEnum
 from typing import Any
@@ -52,10 +52,10 @@ class ConnectionReport(_FrozenModel):
 
     Attributes:
         host_key: The fingerprint of the host key that the server used.
-        offered_host_key: The server's public key, if the contract does not list it. A user must verify it.
+        offered_host_key: The server's public key, if it is not in the contract. A user must verify it.
         findings: The server's capabilities, or None if the test ended early.
         problem: The error that ended the test early, with advice.
-        problem_step: The failed step whose message `problem` repeats, if any.
+        problem_step: The step whose failure is described in `problem`, if any.
     """
 
     steps: tuple[Step, ...] = ()
@@ -68,7 +68,7 @@ class ConnectionReport(_FrozenModel):
 
     @property
     def other_steps(self) -> list[Step]:
-        """The steps, except the one that `problem` already describes."""
+        """The steps of the connection test, excluding any failed step that is already described in `problem`."""
         return [step for step in self.steps if step.passed or step.name is not self.problem_step]
 
     def suggest_changes(self, contract: Contract) -> dict[str, Any]:

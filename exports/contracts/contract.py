@@ -120,7 +120,7 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
     def account(self) -> Account:
         """The SFTP account's host, port and user.
 
-        The same path can be assumed to refer to the same file only within one account.
+        In two different accounts, identical paths may refer to different files.
         """
         return self.host.lower(), self.port, self.user
 

@@ -1,4 +1,4 @@
-"""Contract terms that define how a file is published and what proves its delivery."""
+"""The delivery terms of a contract: how a file is published, and what counts as proof of delivery."""
 
 import re
 from collections.abc import Iterator
@@ -65,9 +65,10 @@ class IfNameTaken(StrEnum):
 
 
 class ControlFile(ContractPart):
-    """A small file that is published after the data file to mark it as complete.
+    """A small file that is published after the data file, to show that the data file is complete.
 
-    Some partners, such as Adobe and users of the DDEX standards, wait for this file before they read the data file.
+    Some partners, such as Adobe and users of the DDEX standards, wait for the control file before they
+    read the data file.
     """
 
     suffix: Annotated[str, AfterValidator(checks.check_suffix)]
@@ -102,20 +103,26 @@ class DeliveryTerms(Terms):
     temporary_folder: Folder = ""
     """A folder for incomplete uploads. Leave empty to use the delivery folder.
 
-    Both folders must be on the same file system.
+    This folder must be on the same file system as the delivery folder.
     """
     temporary_name: Annotated[str, AfterValidator(checks.check_temporary_name)] = ".{name}.part"
     """The name that a file has while it is being uploaded. The partner must ignore files with such names."""
     existence_check: ExistenceCheck = Field(ExistenceCheck.STAT, title="Checking for files")
-    """How to check that a file exists. Some upload-only servers allow neither a stat request nor a listing."""
+    """How to check that a file exists on the partner's server.
+
+    Some upload-only servers do not allow reading a file's attributes (`stat`) or listing a folder.
+    """
     immediate_pickup: bool = Field(default=False, title="Immediate pickup")
     """Whether the partner downloads and removes files as soon as they appear on its server."""
     may_read: bool = Field(default=False, title="Read files back")
-    """Read each delivered file back to verify its content, instead of checking only its size."""
+    """Download each delivered file to verify its content, instead of checking only its size."""
     may_remove: bool = Field(default=True, title="Remove temporary files")
     """Whether the server allows this application to remove its own temporary files."""
     accepted_is_delivered: bool = Field(default=False, title="The server's response proves delivery")
-    """Count a file as delivered once the server accepts it. Use this if the server hides delivered files."""
+    """Count a file as delivered once the server accepts it.
+
+    Use this option if uploaded files are not visible on the server, so their arrival cannot be checked.
+    """
     size_identifies: bool = Field(default=False, title="Name and size identify a file")
     """The partner agrees that a file can be identified by its name and size.
 
@@ -129,7 +136,7 @@ class DeliveryTerms(Terms):
     Either wait for the partner to remove that file, or overwrite it.
     """
     overwrite_agreement: Line = ""
-    """Who at the partner agreed that files may be overwritten, and where that is recorded."""
+    """The person at the partner who agreed to let files be overwritten, and where the agreement is recorded."""
 
     acknowledgment_name: ResponseName = Field("", title="Acknowledgment file")
     """The name of the file with which the partner confirms receipt, such as done/{name} or {stem}.ok.
@@ -143,7 +150,7 @@ class DeliveryTerms(Terms):
     acknowledgment_hours: int = Field(24, ge=1, le=720, title="Acknowledgment deadline (hours)")
     """How long the partner may take to acknowledge a file."""
     acknowledgment_completes: bool = Field(default=False, title="Acknowledgments reconcile unknown outcomes")
-    """Whether a partner's acknowledgment automatically completes an export whose outcome is unknown."""
+    """Whether an acknowledgment automatically changes an export from `OutcomeUnknown` to `Completed`."""
 
     console_cancellation_seconds: int = Field(60, ge=0, le=86_400, title="Cancellation window in the console (seconds)")
     """How long an export created in the console waits before it starts, so that a user can cancel it."""
@@ -159,16 +166,16 @@ class DeliveryTerms(Terms):
     """How long a delivery may take, including reconnections."""
 
     keep_days: int = Field(1_095, ge=30, le=36_500, title="Retention (days)")
-    """How long to keep two records of each file: the evidence of its delivery, and the list of its contacts."""
+    """How many days to keep the delivery evidence and the contact list for each exported file."""
     notices_to: Annotated[Line, AfterValidator(checks.check_notices_to)] = Field("", title="Privacy notices")
-    """Where to notify the partner of a person's objection or erasure (GDPR, Article 19).
+    """Where to notify the partner when a person objects or their data is erased (GDPR, Article 19).
 
     Enter an email address, an https:// webhook URL, or a folder on the partner's server, such as /privacy.
     """
 
     @property
     def needs_visible_files(self) -> bool:
-        """Whether finding the file on the server is the only way to prove a delivery."""
+        """Whether the only way to prove a delivery is to find the delivered file on the partner's server."""
         return not (self.accepted_is_delivered or self.acknowledgment_name)
 
     @property

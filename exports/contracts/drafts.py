@@ -32,10 +32,11 @@ _SERVER_TERMS: Final = ("host", "port", "user", "host_keys")
 
 
 class Draft:
-    """One user's changes to a destination's contract. Values may be incomplete or invalid.
+    """The edits that one user has made to a destination's contract. Values may be incomplete or invalid.
 
-    Only the changed terms are stored. They apply on top of the proposed or active version, so submitting an old draft
-    does not revert changes that other users made in the meantime.
+    A draft stores only the edited terms, which are applied on top of the proposed or active contract
+    version. Submitting an old draft therefore does not revert changes that other users made in the
+    meantime.
     """
 
     def __init__(self, destination: Destination, author: str, versions: Versions) -> None:
@@ -65,9 +66,10 @@ class Draft:
         return hashlib.sha256(content.encode()).hexdigest()
 
     def save(self, terms: Mapping[str, Any]) -> None:
-        """Save the draft. Only the terms that differ from the draft's base version of the contract are stored.
+        """Save the draft.
 
-        If a term is missing from `terms`, it is reset to its default.
+        A draft is based on a contract version. Only the terms that differ from that version are stored. If a
+        term is missing from `terms`, it is reset to its default.
         """
         values = {name: _normalize(name, terms.get(name, default)) for name, default in DEFAULTS.items()}
         changes = {name: value for name, value in values.items() if value != self._base[name]}

@@ -59,9 +59,11 @@ class FileTerms(Terms):
     """How files are named and written."""
 
     file_name: Annotated[str, AfterValidator(checks.check_file_name)] = "contacts-{key}.csv"
-    """Placeholders: {key} (delivery key), {nnn} (sequence number), {yyyy} {yy} {mm} {dd} (date),
-    {hh} {mi} {ss} (time) and {unix}. If the name has neither {key} nor a sequence number, two files can get
-    the same name. Files are then sent one at a time.
+    """The pattern for the file name.
+
+    Placeholders: {key} (delivery key), {nnn} (sequence number), {yyyy} {yy} {mm} {dd} (date),
+    {hh} {mi} {ss} (time) and {unix}. If the pattern has neither {key} nor a sequence number, files are
+    sent one at a time, because two files can get the same name.
     """
     time_zone: Annotated[str, AfterValidator(checks.check_time_zone)] = "UTC"
     """The time zone for dates and times in the file name, such as Europe/Berlin.
@@ -82,14 +84,14 @@ class FileTerms(Terms):
     unquoted_header: bool = Field(default=False, title="Do not quote the header row")
     """Leave the column names unquoted, even if every value is quoted."""
     line_breaks: LineBreaks = Field(LineBreaks.KEEP, title="Line breaks in values")
-    """Whether line breaks in values are kept or replaced.
+    """Whether line breaks in values are kept, or replaced with a space or a comma.
 
-    Choose a space or a comma if the partner reads the file line by line.
+    Replace them if the partner reads the file line by line.
     """
     header_record: Record = ""
-    """An extra first line, such as HDR|{yyyy}{mm}{dd}. It may also contain {name}, {rows} and {tab}."""
+    """An extra first line, such as HDR|{yyyy}{mm}{dd}. You can also use {name}, {rows} and {tab}."""
     trailer_record: Record = ""
-    """An extra last line, such as TRL|{rows}. {rows} counts data rows; {rows:9} pads the count with zeros."""
+    """An extra last line, such as TRL|{rows}. Use {rows} for the data row count, or {rows:9} to zero-pad it."""
     spreadsheet_safe: bool = Field(default=False, title="Safe for spreadsheets")
     """Put an apostrophe before values that a spreadsheet would run as formulas."""
 
@@ -115,7 +117,7 @@ class FileTerms(Terms):
         return "{rows" in self.header_record
 
     def find_conflicts(self) -> Iterator[tuple[str, str]]:
-        """Yield a (term name, error message) pair for each conflict in the contract's file format."""
+        """Yield a (field name, error message) pair for each conflict between the contract's file format options."""
         yield from super().find_conflicts()
         for name in ("header_record", "trailer_record"):
             if missing := checks.find_missing_character(getattr(self, name), self.encoding):

@@ -1,7 +1,8 @@
 """File name patterns, such as `contacts_{yyyy}{mm}{dd}_{nnn}.csv`.
 
-A pattern is *unique* if it contains a placeholder for the delivery key or a sequence number. Exports with different
-delivery keys then never get the same file name (invariant I8). Any other pattern is *reusable*.
+A pattern is *unique* if it contains a placeholder for the delivery key or a sequence number. With a
+unique pattern, two exports never get the same file name if their delivery keys differ (invariant I8).
+Any other pattern is *reusable*.
 """
 
 import re
@@ -38,7 +39,7 @@ def is_numbered(pattern: str) -> bool:
 
 
 def is_unique(pattern: str) -> bool:
-    """Return whether the pattern gives every delivery key a different name."""
+    """Return whether the pattern produces a different file name for each delivery key."""
     return "{key}" in pattern or is_numbered(pattern)
 
 

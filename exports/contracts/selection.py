@@ -91,8 +91,8 @@ class Column(ContractPart):
     value: Line = ""
     """Custom text for the column.
 
-    In a constant column, every cell contains this text. In a boolean column, it specifies the words to
-    write instead of `true/false`. In a change column, it replaces `added/changed/removed`.
+    In a constant column, this text is written to every cell. In a boolean column, the text replaces the
+    words `true/false`. In a change column, it replaces the words `added/changed/removed`.
     """
 
     @property
@@ -117,15 +117,15 @@ class Column(ContractPart):
     @model_validator(mode="before")
     @classmethod
     def expand_shorthand(cls, value: object) -> object:
-        """If `value` is a string, treat it as the field key of a column with default settings."""
+        """Expand a string such as "email" to `{"field": "email"}`, which defines a column with default settings."""
         return {"field": value} if isinstance(value, str) else value
 
     @model_validator(mode="after")
     def check_field(self) -> Self:
-        """Validate `field` and `header` against the column's format.
+        """Check that the column has the `field` or `header` that its format requires.
 
-        If the column contains contact data, `field` is required. If the column is a constant or a change
-        marker, `header` is required and `field` must be empty.
+        A column of contact data requires `field`. A constant column or a delta file's `change` column
+        requires `header`, and its `field` must be empty.
         """
         if self.has_contact_data and not self.field:
             raise ValueError("Choose a field.")
@@ -135,10 +135,10 @@ class Column(ContractPart):
 
     @model_validator(mode="after")
     def check_value(self) -> Self:
-        """Validate the column's `value` attribute against its format.
+        """Check that the column's `value` attribute is valid for the column's format.
 
-        Boolean and change columns require a `value`. It is optional for a constant column, and must be empty
-        for any other column.
+        `value` is required if the format is `BOOLEAN` or `CHANGE`. It is optional for a constant column, and
+        must be empty for any other column.
         """
         match self.format, self.words:
             case ColumnFormat.BOOLEAN, [true, false] if true != false:
@@ -155,16 +155,16 @@ class Column(ContractPart):
 
 
 class SelectionTerms(Terms):
-    """Which contacts and columns are sent, and the safety checks that apply before sending."""
+    """The contract terms that select contacts and columns, and that configure the safety checks."""
 
     filters: tuple[Condition, ...] = Field((), max_length=MAX_CONDITIONS, title="Conditions")
-    """Only contacts that match all conditions are sent."""
+    """A contact is sent only if it matches all of these conditions."""
     columns: tuple[Column, ...] = Field(min_length=1, max_length=MAX_COLUMNS)
     """The columns of the file, in order. No other field is ever sent."""
     only_changes: bool = Field(default=False, title="Send deltas")
     """Send only the contacts that were added, changed or removed since the last delivery.
 
-    Removed contacts are sent only if the file has a column that marks the kind of change.
+    Removals are sent only if the file has a column that marks each contact as added, changed or removed.
     """
     key_column: Line = ""
     """The header of the column that identifies each contact to the partner. Used only for delta files."""
@@ -172,9 +172,10 @@ class SelectionTerms(Terms):
     send_empty: bool = Field(default=False, title="Send empty files")
     """Send a file even if no contacts are selected. By default, such an export is held for review."""
     check_size_change: bool = Field(default=True, title="Hold on a large change in size")
-    """Hold an export if the number of contacts falls by more than half or more than doubles.
+    """Hold an export if the number of contacts more than doubles or falls by more than half.
 
-    The number of contacts that the contract selects is compared with that of the previous delivery.
+    The check compares how many contacts the contract selects now with how many it selected for the
+    previous delivery.
     """
     max_contacts: int | None = Field(None, ge=1, title="Maximum contacts in a file")
     """An export with more contacts than this is held for review. Leave empty for no limit."""

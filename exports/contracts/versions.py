@@ -51,14 +51,18 @@ class Versions:
 
     @property
     def base(self) -> DestinationContract | None:
-        """The version that a draft builds on: the proposed version if there is one, otherwise the active version."""
+        """The contract version on which a draft is based.
+
+        This is the proposed version if there is one, and the active version otherwise.
+        """
         return self.proposed or self.active
 
     @property
     def authors(self) -> tuple[str, ...]:
         """The authors of the proposed contract version, newest first.
 
-        A proposal can build on earlier proposals that are still undecided. The authors of those proposals are included.
+        If the version builds on earlier proposals that are still undecided, the result also includes the
+        authors of those proposals.
         """
         return tuple(dict.fromkeys(version.created_by for version in takewhile(self._is_undecided, self.all)))
 
@@ -72,11 +76,11 @@ class Versions:
         ]
 
     def redirects_credential(self, terms: Mapping[str, Any]) -> bool:
-        """Return whether `terms` would send a stored credential to a different server or account.
+        """Return whether using `terms` would send a stored credential to a different server or account.
 
-        The host, port, user and host keys in `terms` are compared with those of a trusted contract version.
-        If the active version uses the same credential, it is the trusted version. Otherwise, the trusted
-        version is the earliest one that used the credential.
+        If the active contract version uses the same credential, the host, port, user and host keys in `terms`
+        are compared with that version. Otherwise, they are compared with the earliest version that used the
+        credential.
         """
         credential_id = terms.get("credential_id")
         with_credential = [version for version in self.all if version.terms.get("credential_id") == credential_id]
@@ -87,10 +91,10 @@ class Versions:
         return not (is_same_account and set(terms["host_keys"]) <= set(trusted["host_keys"]))
 
     def may_test(self, version: DestinationContract) -> bool:
-        """Return whether a connection test may be run for a contract version.
+        """Return whether a connection test is allowed for a contract version.
 
-        The version must be active or proposed. In addition, a stored credential may be sent only to the server and
-        account for which it was stored.
+        The version must be active or proposed. If it uses a stored credential, it must also specify the server
+        and account that the credential was stored for.
         """
         return version in (self.active, self.proposed) and not self.redirects_credential(version.terms)
 

@@ -15,7 +15,10 @@ PUBLIC = "PUBLIC"
 
 
 class Grant(NamedTuple):
-    """A role and one of its privileges in GRANT syntax, such as `UPDATE (published_at) ON TABLE outbox`."""
+    """A privilege granted to a database role.
+
+    `privilege` is written in GRANT syntax, such as `UPDATE (published_at) ON TABLE outbox`.
+    """
 
     privilege: str
     role: str
@@ -65,10 +68,13 @@ def find_differences(connection: Connection) -> list[str]:
 
 
 def apply_grants(connection: Connection) -> list[str]:
-    """Repair the privileges of the application's roles and of PUBLIC. Return the differences that were found.
+    """Repair the database privileges of the application's roles and of PUBLIC.
 
-    The connection must use the table owner's role. Roles and tables that do not exist yet are skipped.
-    Privileges held by other roles are reported but not revoked.
+    The connection must use the role that owns the tables. Roles and tables that do not exist yet are
+    skipped. Privileges of other roles are reported but not revoked.
+
+    Returns:
+        The differences between the actual and the expected privileges, as found before the repair.
     """
     with connection.transaction():
         if not (differences := find_differences(connection)):

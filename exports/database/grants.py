@@ -1,16 +1,19 @@
 """The table and column privileges of each database role (invariants I7 and I10).
 
-`exports.database.grant_check` applies them after every migration and during provisioning. Only the table owner may
-TRUNCATE, and nothing is granted to PUBLIC.
+`exports.database.grant_check` applies these privileges during provisioning and after every migration.
+Only a table's owner may run TRUNCATE. Nothing is granted to PUBLIC.
 """
 
 from exports.states import Role
 
 Privileges = dict[str, str]
-"""Maps SELECT, INSERT, UPDATE or DELETE to a space-separated list of columns, or to ALL."""
+"""Maps a privilege (SELECT, INSERT, UPDATE or DELETE) to the columns on which it is granted.
+
+Each value is either a space-separated list of column names or the constant `ALL`.
+"""
 
 ALL = ""
-"""Used in place of a column list to grant a privilege on the whole table, including future columns."""
+"""A placeholder for all columns of a table, including future ones. It can replace a column list."""
 READ: Privileges = {"SELECT": ALL}
 EDIT: Privileges = {"SELECT": ALL, "INSERT": ALL, "UPDATE": ALL, "DELETE": ALL}
 
@@ -260,7 +263,10 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
     },
     Role.RETENTION: {},  # may only call exports_remove_expired and exports_prune
 }
-"""Privileges by role and table. Identity columns need no privileges on their sequences."""
+"""Maps each database role to its privileges on each table.
+
+Sequences are not listed, because a role can use an identity column without privileges on its sequence.
+"""
 
 GRANTS[Role.AUDITOR] = {
     **{table: READ for tables in GRANTS.values() for table in tables},

@@ -1,6 +1,6 @@
-"""Determines whether a database write was applied, after the response to the write was lost.
+"""Determines whether a database write was applied when the database's response is lost.
 
-The result comes from reading the row again, and is never guessed from the exception (invariant I6).
+The row is read again to find out. The result is never inferred from the exception (invariant I6).
 """
 
 import logging
@@ -32,7 +32,10 @@ PAUSE_SECONDS = 0.1
 
 
 class Failure(Enum):
-    """The ways in which a database write can fail, classified by whether the write may have been applied."""
+    """The kinds of failure that can occur when writing to the database.
+
+    The kind indicates whether the write may have been applied.
+    """
 
     NOT_APPLIED = auto()
     """The write was not applied because of a transient error, and can be retried."""
@@ -90,9 +93,10 @@ def write_or_reread(
 
 
 def reread_after_loss(reread: Callable[[], Result], *, unknown: Result, using: str = DEFAULT_DB_ALIAS) -> Result:
-    """Terminate the lost database session, then call `reread` and return its result.
+    """Terminate the database session whose connection was lost, then call `reread` and return its result.
 
-    Both steps are retried for up to REREAD_TIMEOUT_SECONDS. If they still fail, return `unknown`.
+    Both steps are retried for up to REREAD_TIMEOUT_SECONDS. If they still fail, return the value that was
+    passed as `unknown`.
     """
     old = get_session(using)
     connections[using].close()
@@ -109,9 +113,10 @@ def reread_after_loss(reread: Callable[[], Result], *, unknown: Result, using: s
 
 
 def retry_idempotent(statement: Callable[[], Result], *, deadline: float) -> Result:
-    """Run a read or an idempotent write, reconnecting and retrying after a lost connection or a transient error.
+    """Run a read or an idempotent write, retrying until it succeeds or `deadline` passes.
 
-    The last error is raised once the `time.monotonic()` deadline `deadline` has passed.
+    After a lost connection or a transient error, reconnect and try again. If `deadline` has passed, raise
+    the last error instead. `deadline` is a `time.monotonic()` value.
     """
     while True:
         try:

@@ -2,9 +2,11 @@
 
 Provisioning is idempotent, and can run both before and after migrations.
 
-Provisioning cannot be a migration, because migrations run as the table owner, which is not allowed to
-create roles. It runs as a database administrator instead. That account needs CREATEROLE but does not
-have to be a superuser, so provisioning also works on managed PostgreSQL services.
+Provisioning runs as a database administrator. That account needs CREATEROLE but does not have to be a
+superuser, so provisioning also works on managed PostgreSQL services.
+
+A migration cannot do this work. Migrations run as the table owner, and that role is not allowed to
+create other roles.
 """
 
 import logging
@@ -45,7 +47,7 @@ WHERE relnamespace = to_regnamespace('public') AND relkind = 'r' AND pg_get_user
 
 
 class ProvisioningError(ExportError):
-    """The server cannot be provisioned. The message explains what to change."""
+    """The PostgreSQL server cannot be provisioned. The error message explains what to change."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,7 +77,9 @@ class ConnectionUrls:
 
 
 def provision(urls: ConnectionUrls, *, reset_passwords: bool = False) -> list[str]:
-    """Create or repair the roles, database and grants, and return a description of each difference found.
+    """Create or repair the database, its roles and their grants.
+
+    Return a description of each difference between the previous setup and the expected setup.
 
     Args:
         urls: The connection strings. Each role's password is set to the one in its connection string.
@@ -83,7 +87,6 @@ def provision(urls: ConnectionUrls, *, reset_passwords: bool = False) -> list[st
 
     Raises:
         ProvisioningError: A prerequisite is not met.
-
     """
     with _connect_admin(urls.admin_url) as admin:
         _check_prerequisites(admin, urls)

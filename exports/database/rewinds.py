@@ -1,18 +1,19 @@
 """Detects a database rewind, and freezes all exports until a user has reviewed the rewind.
 
-A rewind is a loss of committed transactions, caused by a restore or by a failover to a lagging replica. A
-delivered or canceled export can then appear as queued again. Every invariant assumes that this never happens.
+A rewind is a loss of committed transactions, caused by a restore or by a failover to a lagging
+replica. A delivered or canceled export can then appear as queued again. Every invariant assumes that
+committed transactions are never lost.
 
-Four signals reveal a rewind:
+The rewind check looks for four signs:
 
 * The system identifier changes when the data is loaded into another cluster.
-* The WAL timeline changes with a promotion or a point-in-time recovery.
+* The WAL timeline changes after a replica is promoted, and after a point-in-time recovery.
 * The OID of `export_jobs` changes when a dump is restored.
-* The time of the last check is stored in both the database and Redis (the high-water mark). After a disk
-  snapshot is restored, the database has an older time than Redis.
+* The time of the last check (the high-water mark) is stored in both the database and Redis. After a
+  disk snapshot is restored, the time in the database is earlier than the time in Redis.
 
-The check runs on every new connection, before the application can use that connection. Workers repeat the check
-every second to keep the high-water mark current.
+The check runs on every new connection, before the application can use that connection. Workers repeat
+the check every second to keep the high-water mark current.
 """
 
 import logging

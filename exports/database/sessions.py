@@ -49,7 +49,7 @@ WHERE pid = %(pid)s AND backend_start = %(backend_start)s
 
 @dataclass(frozen=True, slots=True)
 class DatabaseSession:
-    """Identifies a PostgreSQL backend, even across server restarts and PID reuse."""
+    """Identifies one PostgreSQL session, even if the server restarts or the session's PID is reused."""
 
     address: str | None
     port: int | None
@@ -62,10 +62,11 @@ _sessions: WeakKeyDictionary[BaseDatabaseWrapper, DatabaseSession] = WeakKeyDict
 
 
 def prepare_session(connection: BaseDatabaseWrapper, **_: object) -> None:
-    """Record the PostgreSQL session of a new connection, and set the connection's response timeout.
+    """Store a new connection's PostgreSQL session identity, and set its response timeout.
 
-    This function is a receiver for the `connection_created` signal. If either step fails, it closes the
-    connection. Without a record of the session, the application could not terminate that session later.
+    The identity is needed to terminate the session later. If either step fails, the connection is closed.
+
+    This function is a receiver for the `connection_created` signal.
     """
     raw = open_driver_connection(connection)
     try:
@@ -98,13 +99,13 @@ def get_session(using: str) -> DatabaseSession | None:
 
 
 def end_session(old: DatabaseSession | None, using: str) -> bool:
-    """Terminate the database session `old`, after its client connection was lost.
+    """Terminate `old`, a database session that has lost the connection to its client.
 
-    The request is sent over this thread's current connection.
+    The termination request is sent over this thread's current connection.
 
     Returns:
-        True if the old session can no longer commit. False if that is uncertain: either the session did not exit
-        in time, or the current connection leads to a different server.
+        True if the old session can no longer commit. False if that is uncertain: either the session did not
+        exit in time, or the current connection leads to a different server.
     """
     if old is None:
         return True
@@ -120,13 +121,14 @@ def end_session(old: DatabaseSession | None, using: str) -> bool:
 
 
 def is_transaction_pooler(**parameters: Any) -> bool:
-    """Return whether these libpq parameters lead to a connection pooler in transaction or statement mode.
+    """Return whether the database server is behind a connection pooler in transaction or statement mode.
 
-    Such poolers break session settings, session locks and `end_session`.
+    `parameters` are libpq connection parameters. Session settings, session locks and `end_session` do not
+    work through such a pooler.
 
-    To detect a pooler, this function opens two connections. It starts a transaction on the second connection
-    while the first is idle. A pooler is present if both connections get the same backend PID, or if the first
-    connection's PID changes.
+    This function opens two connections, and starts a transaction on the second while the first is idle. A
+    pooler is present if both connections get the same backend PID, if the first connection's PID changes,
+    or if the transaction is rejected with a protocol violation.
     """
     with (
         closing(psycopg.connect(**parameters, autocommit=True)) as first,

@@ -101,7 +101,8 @@ class _TestRun:
     def finish(self, **found: object) -> ConnectionReport:
         """Return the final report of the connection test.
 
-        The keyword arguments are added to the report. They give either the findings or the error that ended the test.
+        Each keyword argument sets a field of the report. Pass either the test's findings or the error that
+        ended the test.
         """
         self._change(**found)
         return self._report

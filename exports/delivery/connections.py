@@ -24,7 +24,10 @@ from exports.sftp.connection import ConnectError, ConnectFailure, SftpConnection
 from exports.stop_signal import StopSignal
 
 MAX_IDLE_SECONDS: Final = 10.0
-"""How long an unused session stays in the pool. This is short, because partners limit concurrent connections."""
+"""How many seconds an unused SFTP session stays in the pool.
+
+The time is short because partners limit the number of concurrent connections.
+"""
 
 
 def open_session(contract: Contract, stop: StopSignal | None = None) -> SftpSession:
@@ -98,7 +101,8 @@ class SessionPool:
     def open(self, stop: StopSignal | None = None) -> SftpSession:
         """Return a session from the pool, or open a new session. Raise ConnectError if connecting fails.
 
-        The server may have dropped a pooled session unnoticed, so the caller must be prepared to reconnect.
+        The server may have closed a session while it was in the pool. This is not always detected, so the
+        caller must be prepared to reconnect.
         """
         with _pool_lock:
             kept = [session for session in _pool.pop(self.contract_id, ()) if not session.is_broken]

@@ -67,7 +67,7 @@ class DeliveryRecorder(Protocol):
         """Store an evidence record about this attempt's delivery."""
 
     def record_intent(self, record: AboutToPublish) -> bool:
-        """Record that the delivery is about to publish its files, and return whether it may go ahead."""
+        """Record that the delivery is about to publish its files, and return whether publishing may proceed."""
 
     def confirm_ownership(self) -> bool:
         """Return whether the current export attempt still owns its export."""
@@ -110,10 +110,10 @@ class DeliveryConnection:
         return self._session
 
     def open(self, stop: StopSignal) -> SftpSession:
-        """Open an SFTP session for preparing a delivery. At this point, the delivery is not yet authorized.
+        """Open an SFTP session to prepare a delivery that is not yet authorized.
 
         Raises:
-            ConnectError: Connecting failed.
+            ConnectError: The connection could not be opened.
             BuildStoppedError: `stop` was set.
         """
         failpoint("connect.before")
@@ -133,7 +133,10 @@ class DeliveryConnection:
         self.session.set_deadline(self._deadline - self._connected_at)
 
     def retry(self, step: Callable[[SftpSession], T]) -> T:
-        """Retry a step until it succeeds, reconnecting if necessary. Raises DeliveryAbortedError at the deadline."""
+        """Retry a step until it succeeds, reconnecting if necessary.
+
+        Raise DeliveryAbortedError if the delivery's deadline passes or the worker shuts down.
+        """
         while True:
             try:
                 return step(self.connect())
@@ -192,7 +195,7 @@ class DeliveryConnection:
     def end_hold(self) -> None:
         """End the hold that this delivery created, if any.
 
-        If the partner's server refuses a request, the delivery puts the partner's other exports on hold.
+        A delivery creates a hold on the partner's other exports when the partner's server refuses a request.
         """
         if self._is_held:
             self._recorder.end_hold()

@@ -60,8 +60,8 @@ class FinalNames:
         self.before: StatResults = {}
         """The state of the partner's server before any file is published.
 
-        The caller sets this attribute. It maps the final name of each file to the result of an SFTP `stat`
-        request for that name.
+        Each key is a final file name. Each value is the result of an SFTP `stat` request for that name. The
+        caller sets this attribute.
         """
         self._contract: Final = contract
         self._directly: Final = contract.publishing is Publishing.DIRECT
@@ -151,10 +151,11 @@ class FinalNames:
     def _stat(
         self, session: SftpSession, files: Sequence[File], responses: dict[str, ServerResponse]
     ) -> tuple[StatResults, StatResults]:
-        """Check which of the files exist on the server, under their temporary and final file names.
+        """Check whether each file in `files` exists on the server under its temporary name or its final name.
 
-        The temporary names are checked first. If the order were reversed, a file renamed between the two checks
-        would be found under neither name and would appear to be lost.
+        Unless the server accepted every rename, the temporary names are checked first. If the order were
+        reversed, a file that is renamed between the two checks would be found under neither name and would
+        appear to be lost.
         """
         accepted = all(responses.get(file.expected.name, _NOT_SENT).reply is Reply.ACCEPTED for file in files)
         if not accepted:
@@ -176,7 +177,7 @@ class FinalNames:
     def _stat_finals(self, session: SftpSession, files: Sequence[File]) -> StatResults:
         """Check which of `files` exist on the server under their final file names.
 
-        The result also includes a remote file's hash if the size alone cannot prove that we uploaded the file.
+        If a remote file's size is not enough to identify it as our upload, the result also includes its hash.
         """
         pending_session, wait = self._pending_stat or (None, None)
         self._pending_stat = None

@@ -21,14 +21,16 @@ class PartnerRefusedError(ExportError):
 
 @dataclass(frozen=True)
 class EarlierFile:
-    """A temporary file or trash folder that an earlier export attempt left on the partner's server.
+    """A temporary file (or a trash folder) left on the partner's server by an earlier export attempt.
 
-    The earlier attempt may still be running. It could then publish the temporary file, or move a file into the
-    trash folder.
+    The earlier attempt may still be running. If so, it could still publish the temporary file or move a
+    file into the trash folder.
 
     Attributes:
-        folder: The parent folder on the server, or None if the current delivery cannot remove anything there.
-        harmless_at: The monotonic time after which the earlier attempt can no longer publish or move a file.
+        folder: The parent folder on the server, or None if the current attempt cannot remove anything
+            from that folder.
+        harmless_at: The monotonic time after which the earlier attempt can no longer publish or move a
+            file.
     """
 
     name: str
@@ -47,8 +49,8 @@ def remove_earlier_files(
 ) -> None:
     """Remove the temporary files that earlier export attempts left on the server.
 
-    Removing a temporary file prevents the earlier attempt from publishing it (invariants I8 and I12). If a
-    file cannot be removed, wait until the earlier attempt's delivery deadline has passed.
+    Once a file is removed, the attempt that uploaded it can no longer publish it (invariants I8 and I12).
+    If a file cannot be removed, this function waits until that attempt's delivery deadline has passed.
 
     Raises:
         BuildStoppedError: The `stop` signal was set while this function was waiting.
@@ -61,13 +63,13 @@ def remove_earlier_files(
 
 
 def require_visibility(contract: Contract, results: Collection[StatResult]) -> None:
-    """Check that the `stat` results from the partner's delivery folder allow a safe delivery.
+    """Check that files in the partner's delivery folder are visible enough for a safe delivery.
 
-    Raise PartnerRefusedError in any of these cases:
+    `results` contains the results of `stat` requests. Raise PartnerRefusedError in any of these cases:
 
     - A `stat` request failed.
     - The server hides its files, and the contract reuses file names.
-    - The server hides its files, and the contract allows no proof of delivery other than finding the file.
+    - The server hides its files, and the contract requires a visible file as proof of delivery.
     """
     for result in results:
         if result.found is Found.NO_RESPONSE:

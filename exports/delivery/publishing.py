@@ -3,9 +3,9 @@
 The worker uploads the files under temporary names and verifies them. It then records that it is about
 to publish the files. Finally, it publishes each file by renaming it.
 
-After a successful rename, the temporary file no longer exists. A repeated rename therefore cannot
-publish the file twice, and the worker can detect a successful rename by looking for the temporary
-file. If the connection breaks, the delivery continues over a new connection.
+After a successful rename, the temporary file no longer exists, so repeating the rename cannot publish
+the file twice. To find out whether a rename succeeded, the worker can check whether the temporary file
+is gone. If the connection breaks, the delivery continues over a new connection.
 """
 
 import time
@@ -69,7 +69,8 @@ from exports.stop_signal import StopSignal
 MAX_PREPARE_TRIES: Final = 5
 """The maximum number of SFTP connections that an export attempt may open while preparing a delivery.
 
-If all of them break, the attempt releases its lease.
+The attempt reconnects whenever its connection is lost. If the last allowed connection is also lost,
+the attempt releases its lease.
 """
 
 
@@ -121,11 +122,11 @@ class PartnerDelivery:
             None if the delivery may proceed. Otherwise, a verdict with one of these reasons:
 
             - A final file name is already in use.
-            - This export is a replacement, but the export that it replaces was delivered after all.
+            - This export is a replacement, but the original export turns out to have been delivered.
 
         Raises:
             ConnectError: There is no stable connection.
-            PartnerRefusedError: The folder cannot be written to or checked.
+            PartnerRefusedError: The worker cannot write to the folder, or cannot check which files exist.
             BuildStoppedError: `stop` was set.
         """
         for pause in BACKOFF_SECONDS[:MAX_PREPARE_TRIES]:
@@ -192,8 +193,8 @@ class PartnerDelivery:
     def close(self) -> None:
         """Remove leftover temporary files, and return the SFTP session to the pool.
 
-        A delivery can put the partner on a `Refused` hold when the server refuses a request. If this delivery
-        did so and later succeeded, also end the hold.
+        If this delivery created a `Refused` hold and later succeeded, also end that hold. A delivery can create
+        such a hold when the partner's server refuses a request.
         """
         if self.last_evidence is not None:
             self._connection.end_hold()
@@ -286,8 +287,8 @@ class PartnerDelivery:
     def _remove_old_control_files(self, session: SftpSession, observed: dict[str, StatResult]) -> dict[str, StatResult]:
         """Remove the control files that an earlier delivery left on the server.
 
-        The file that is published last is removed first. Return a dict that maps the name of each removed file
-        to `StatResult(found=Found.ABSENT)`.
+        The files are removed in reverse order of publication. Return a dict that maps the name of each
+        removed file to `StatResult(found=Found.ABSENT)`.
         """
         names = [file.name for file in reversed(self._case.files[1:]) if observed[file.name].found is Found.PRESENT]
         for name in names:
@@ -328,9 +329,9 @@ class PartnerDelivery:
         return [facts for _, facts in remaining]
 
     def _may_retry(self, remaining: Sequence[Facts], results: Sequence[PublishedFile]) -> bool:
-        """Return whether it is safe to retry publishing the files in `remaining`.
+        """Return whether the worker can safely try again to publish the files in `remaining`.
 
-        It is never safe to repeat a request that the server has accepted.
+        A retry is never safe if the server accepted an earlier request to publish one of these files.
         """
         if not all(map(is_unpublished, remaining)):
             return False

@@ -1,7 +1,7 @@
-"""Handles the reuse of a file name from an earlier delivery.
+"""Handles a delivery that has the same file name as an earlier delivery.
 
-The files from that delivery may still be on the partner's server. The partner's acknowledgment or
-rejection files may also still be there.
+The partner's server may still contain the earlier delivery's files, and the partner's acknowledgment
+or rejection files.
 """
 
 from uuid import UUID
@@ -55,15 +55,15 @@ def remove_control_file(
 ) -> None:
     """Remove an earlier delivery's control file from the partner's server (invariant I12).
 
-    Removing the file directly is unsafe. This worker could freeze, resume much later, and remove a file
+    Removing the file directly is unsafe. The worker could freeze, resume much later, and remove a file
     that belongs to a newer export. SFTP has no conditional removal, so this function uses a trash folder:
 
     1. Create the trash folder.
     2. Confirm that this attempt still owns the export.
     3. Move the control file into the trash folder.
 
-    A newer export deletes the trash folder before it publishes its own files. If the frozen worker then
-    resumes, step 3 fails.
+    Suppose that the worker freezes after step 2, and a newer export starts. The newer export deletes the
+    trash folder before publishing any files. If the worker then resumes, step 3 fails.
 
     Raises:
         RetryableError: An SFTP request failed.

@@ -1,8 +1,9 @@
-"""An authenticated SFTP session with a partner's server. Each operation returns its result as evidence.
+"""An authenticated SFTP session with a partner's server.
 
-Server and network errors are returned, not raised. Once `is_broken` is true, the result of every
-request is `NO_RESPONSE`, and the caller must open a new session. Only `set_deadline` and
-`close_if_overdue` may be called from another thread.
+Each operation returns a result that can be stored as delivery evidence. Server and network errors are
+returned, not raised. Once `is_broken` is true, the result of every request is `NO_RESPONSE`, and the
+caller must open a new session. Only `set_deadline` and `close_if_overdue` may be called from another
+thread.
 """
 
 import time
@@ -76,36 +77,36 @@ class SftpSession:
     def inspect(self, name: str, folder: str = "") -> StatResult:
         """Return the `StatResult` for a remote file.
 
-        The result includes the file's SHA-256 hash if the contract allows reading files.
+        The result includes the file's SHA-256 hash if the contract allows files to be read from the server.
         """
         return self.add_hash(name, self.stat_many([name], folder)[name], folder)
 
     def stat(self, name: str, folder: str = "") -> StatResult:
         """Check whether a remote file exists, using an SFTP stat request.
 
-        This ignores the contract, which may specify another method such as listing the folder.
+        A stat request is used even if the contract specifies another method, such as listing the folder.
         """
         return self._begin_stat(self._path(name, folder))()
 
     def add_hash(
         self, name: str, observed: StatResult, folder: str = "", opened: Callable[[], bytes] | None = None
     ) -> StatResult:
-        """Add a file's SHA-256 to its stat result, if the contract allows files on the server to be read.
+        """Add a file's SHA-256 to its stat result, if the contract allows reading from the server.
 
         Args:
             name: The file name.
             observed: The file's stat result.
             folder: The file's folder.
-            opened: The function that `open_early` returned for this file, if any. It waits for the handle.
+            opened: An optional function from `open_early` that waits for the file handle and returns it.
         """
         if not self._contract.may_read or not observed.is_file or observed.found not in (Found.PRESENT, Found.HIDDEN):
             return observed
         return self._read_content(self._path(name, folder), observed, opened)
 
     def open_early(self, names: Sequence[str], folder: str = "") -> dict[str, Callable[[], bytes]]:
-        """Send requests to open files for reading, without waiting for the server's responses.
+        """Start opening files for reading, without waiting for the server's responses.
 
-        The requests are sent together with the caller's `stat` requests, which saves a round trip.
+        The `open` requests are sent together with the caller's `stat` requests, which saves a round trip.
 
         Files are opened only if all of these conditions are met:
 
@@ -209,12 +210,12 @@ class SftpSession:
     def stat_and_create(
         self, finals: Sequence[str], temporary: str
     ) -> tuple[dict[str, StatResult], OpenFile | ServerResponse]:
-        """Check whether each file in `finals` exists on the server, and create an empty temporary file.
+        """Check which files already exist on the server, and create an empty temporary file.
 
-        `finals` contains final file names. `temporary` is the name of the file to create.
+        `finals` contains the final file names to check. `temporary` is the name of the file to create.
 
-        If the contract specifies SFTP stat requests for existence checks, both steps share one network round
-        trip.
+        If the contract's existence check is `stat`, the check and the file creation share one network
+        round trip.
         """
         if self._contract.existence_check is not ExistenceCheck.STAT:
             return self.stat_many(finals), self.create_unused(temporary, self._contract.temporary_folder)
@@ -232,8 +233,8 @@ class SftpSession:
         """Write all `size` bytes of `source`, fsync if the server supports it, and close the remote file.
 
         Returns:
-            A function that waits for the server's responses to these requests. Its result is the first failure,
-            or `ACCEPTED` if every request succeeded.
+            A function that waits for the server's responses to the write, fsync and close requests. That
+            function returns the first failure, or `ACCEPTED` if every request succeeded.
 
         Raises:
             OSError: `source` cannot be read, or its length differs from `size`.
@@ -283,7 +284,7 @@ class SftpSession:
         return _ACCEPTED if response.code == NO_SUCH_FILE else response
 
     def create_trash(self, trash: str, folder: str) -> ServerResponse:
-        """Create the subfolder `trash` on the partner's server. An unwanted file can then be moved into it."""
+        """Create a trash folder on the partner's server, so that an unwanted file can be moved into it."""
         return _to_response(lambda: self._requests.mkdir(self._path(trash, folder)))
 
     def move_to_trash(self, name: str, trash: str, folder: str) -> ServerResponse:
@@ -345,9 +346,10 @@ class SftpSession:
         return create
 
     def _probe_hidden(self, observed: dict[str, StatResult], folder: str) -> dict[str, StatResult]:
-        """Try to open each file whose `stat` result is `HIDDEN`, to find out whether the file exists.
+        """Try to open each `HIDDEN` file to find out whether it exists, and return the updated results.
 
-        If the contract does not allow reading files, return `observed` unchanged.
+        `observed` maps file names to the results of an earlier existence check. `HIDDEN` means that the check
+        was not allowed. If the contract does not allow reading files, return `observed` unchanged.
         """
         if not self._contract.may_read:
             return observed
@@ -366,9 +368,10 @@ class SftpSession:
     def _check_folder(self, observed: dict[str, StatResult], folder: str) -> dict[str, StatResult]:
         """Check that the remote folder exists before trusting a stat result of `ABSENT`.
 
-        If the whole folder is missing, for example because a disk is not mounted, its files may still exist.
-        In that case, return a copy of `observed` with each `ABSENT` changed to `NO_RESPONSE`. Otherwise, return
-        `observed` unchanged.
+        A missing folder does not prove that its files are gone. For example, a disk may not be mounted.
+
+        If the folder is missing, return a copy of `observed` with each `ABSENT` changed to `NO_RESPONSE`.
+        Otherwise, return `observed` unchanged.
         """
         found = {each.found for each in observed.values()}
         if Found.ABSENT not in found or Found.PRESENT in found:
@@ -396,10 +399,10 @@ class SftpSession:
         return {name.decode(): _describe(each) for name, each in found.items() if name.isascii()}
 
     def _read_content(self, path: str, observed: StatResult, opened: Callable[[], bytes] | None) -> StatResult:
-        """Add the remote file's hash to the stat result in `observed`, and return the new result.
+        """Return the stat result `observed`, updated with the hash of the remote file.
 
-        The hash is added only if the file can be read. Some servers hide files from stat requests. If a
-        hidden file can be read, it is reported as present.
+        The hash is added only if the file can be read. On some servers, a stat request cannot detect a file
+        even though the file exists. If such a file can be read, it is reported as present.
         """
         try:
             digest = self._query_hash(path)

@@ -1,6 +1,6 @@
 """Uploads the files of one delivery under temporary names, and verifies them.
 
-A temporary name is written only once. An interrupted upload restarts under a new name.
+A temporary name is never reused. An interrupted upload restarts under a new name.
 """
 
 import io
@@ -33,9 +33,9 @@ STAT_INTERVAL_SECONDS: Final = 0.5
 
 
 class CollectedOnCloseError(Exception):
-    """The partner took a file too early, while the file still had its temporary name.
+    """The partner collected an uploaded file before it was renamed to its final name.
 
-    Such a partner picks up every file as soon as its upload ends.
+    This happens if the partner collects every file as soon as the upload ends.
     """
 
 
@@ -87,11 +87,11 @@ class TemporaryFiles:
     ) -> tuple[dict[str, StatResult], ServerResponse | None]:
         """Create an empty temporary file on the server. The data file is later uploaded into it.
 
-        Also send a `stat` request for the final name of each file in `files`.
+        For each file in `files`, also send a `stat` request to check whether its final file name is in use.
 
         Returns:
-            A pair. The first item maps each final name to the result of its `stat` request. The second item is
-            the server's error response, or None if the temporary file was created.
+            A pair. The first item maps each final file name to the result of its `stat` request. The second
+            item is the server's error response, or None if the temporary file was created.
         """
         file = files[0]
         file.temporary = self._allocate_name(file)
@@ -105,10 +105,11 @@ class TemporaryFiles:
         """Upload and verify each file that is not yet complete on the server.
 
         Returns:
-            The result of a stat request for each final file name, which shows whether that name is in use.
+            A dictionary that maps each file's final name to a `StatResult`. The result shows whether that name
+            is already in use on the server.
 
         Raises:
-            RetryableError: A request failed, or an upload is damaged.
+            RetryableError: A request failed, or an uploaded file is damaged.
             CollectedOnCloseError: The partner downloaded and removed a temporary file.
             OSError: A local file is unreadable.
         """
@@ -132,12 +133,12 @@ class TemporaryFiles:
         progress: Progress,
         opened: dict[str, Callable[[], bytes]],
     ) -> dict[str, StatResult]:
-        """Upload the files that are not yet written, then stat each file's temporary name and final name.
+        """Upload any files that are not yet written, then call `stat` on all temporary and final names.
 
-        Return the stat results by name.
+        Return a dictionary that maps each name to its `stat` result.
 
         To save time, this method may also start opening the files that still need verification. For each of
-        these files, it adds a function to `opened`. Call that function to wait for the file handle.
+        these files, it adds a function to the `opened` dictionary. That function waits for the file handle.
         """
         with ExitStack() as writing:  # Started uploads are finished even if a later file is refused.
             for file in files:
@@ -251,8 +252,9 @@ class TemporaryFiles:
         2. The server deleted the file because our quota is exceeded.
         3. The partner has already downloaded and removed the file.
 
-        To distinguish cause 2 from cause 3, upload a one-byte test file. If the test file stays on the server, assume
-        that the quota is the cause.
+        First, wait for the file to appear. If it does not, upload a one-byte test file. If the test file
+        stays on the server, assume that the quota was exceeded. If it also disappears, assume that the
+        partner removed both files.
         """
         observed = self._poll_until_found(session, file.temporary)
         if observed.found is not Found.ABSENT:

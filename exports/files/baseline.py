@@ -27,11 +27,11 @@ WHERE f.id = r.file_id AND f.destination_id = %(destination_id)s AND r.row_hash 
 
 
 def list_choices(old: Contract | None, new: Contract) -> tuple[BaselineChoice, ...]:
-    """Return the delta baseline options for the user who approves replacing contract `old` with `new`.
+    """Return the available choices for the delta baseline when contract `new` replaces contract `old`.
 
-    If `new` switches to delta files or changes the key column, the only option is to reset the baseline.
-    Otherwise, if the account or folder changes, the baseline can be kept or reset. The result is empty if
-    no decision is needed.
+    The user who approves `new` selects one of these choices. If `new` switches to delta files or changes
+    the key column, the only choice is to reset the baseline. Otherwise, if the account or folder changes,
+    the baseline can be kept or reset. The result is empty if no decision is needed.
     """
     if old is None or not new.only_changes:
         return ()

@@ -45,7 +45,10 @@ BLOCK_BYTES: Final = 32 * 1024
 STOP_POLL_MS: Final = 50
 """How often a file build checks for a stop signal while waiting for PostgreSQL."""
 CANCEL_TIMEOUT_SECONDS: Final = 1.0
-"""The timeout for cancelling a PostgreSQL query. A server on the same network responds within milliseconds."""
+"""The timeout for a request to cancel a PostgreSQL query.
+
+It is short because a database server on the same network responds within milliseconds.
+"""
 
 SETTINGS: Final = {
     # The role's timeout suits single writes. A build reads millions of rows, but its snapshot also delays vacuum.
@@ -76,7 +79,7 @@ _FAILURES: Final = {
     "42501": ("The worker's database role may not read the contacts.", "Run provision_roles."),
     "53100": ("The disk of the database is full.", ""),
 }
-"""The cause and the advice for permanent database failures during a file build, by SQLSTATE."""
+"""Maps a SQLSTATE to a (cause, advice) pair, for permanent database errors while a file is being built."""
 _INTERRUPTIONS: Final = {
     "": "The database could not be reached, or the connection was lost.",
     "08": "The connection to the database was lost.",
@@ -85,7 +88,7 @@ _INTERRUPTIONS: Final = {
     "55": "The contacts stayed locked by another session for too long.",
     "57": "The database was shut down, or ended the build's session.",
 }
-"""Maps a SQLSTATE class to an error message, for transient database errors while a file is being built."""
+"""The error messages for transient database errors that interrupt a file build, keyed by SQLSTATE class."""
 _DISK_FAILURES: Final = {
     errno.ENOSPC: "The disk of the spool directory is full.",
     errno.EDQUOT: "The disk quota of the spool directory is used up.",
@@ -107,26 +110,29 @@ def build(
     numbers: Sequence[int] | None = None,
     progress: Callable[[int, int], None] = lambda _rows, _size: None,
 ) -> ExportFile:
-    """Build the file of an attempt from one snapshot of the contacts. The caller must delete the file.
+    """Build the file for an export attempt from a single snapshot of the contacts.
+
+    The caller must delete the file.
 
     Args:
-        job_id: The export.
-        attempt_id: The attempt that owns the file.
-        tenant_id: The tenant whose contacts are read.
-        contract: Defines the selection and the format.
-        stop: Ends the build within 100 ms, even while the query waits for a lock.
-        contract_id: The contract's version. If given, the build's SQL is cached.
-        name: The file's name at the partner.
+        job_id: The ID of the export.
+        attempt_id: The ID of the attempt that owns the file.
+        tenant_id: The ID of the tenant whose contacts are read.
+        contract: The contract that defines the contact selection and the file format.
+        stop: A signal that stops the build within 100 ms, even if the query is waiting for a lock.
+        contract_id: The ID of the contract version. If given, the SQL for a full file is cached,
+            unless `conditions` or `numbers` is also given.
+        name: The name that the file will have on the partner's server.
         day: The date for header and trailer records. Defaults to today in the contract's time zone.
-        conditions: Narrows the contract's selection with further conditions.
-        numbers: Narrows the selection to these contact numbers.
-        progress: Called with the rows and bytes written so far, after each block.
+        conditions: Additional conditions that narrow the contract's selection.
+        numbers: If given, the selection is limited to the contacts with these numbers.
+        progress: A function that is called after each block is written. It receives the row count
+            and the byte count so far.
 
     Raises:
         BuildStoppedError: `stop` was set.
         BuildInterruptedError: The database interrupted the build. The next attempt may succeed.
         ExportBuildError: The build cannot succeed until something is changed.
-
     """
     today = datetime.now(ZoneInfo(contract.time_zone)).date()
     copy = _CopyReader(contract, name, day or today, stop)
@@ -180,15 +186,17 @@ class _HashedFile:
 def _get_cached_queries(tenant_id: UUID, contract: Contract, _contract_id: UUID, _today: date) -> sql.SQL:
     """Return the result of `_compose_full_queries()` for all contacts that a contract version selects.
 
-    The result can be cached, because the fields that a contract uses cannot change. Two arguments serve only as cache
-    keys. `_today` is needed because filters such as "within 30 days" contain the date. `_contract_id` is needed because
-    a database restore can change where a field is stored, while the contract's terms stay the same.
+    Caching is safe, because a contact field cannot be changed while a contract uses it.
+
+    Two arguments serve only as cache keys. `_today` is needed because the SQL for a filter such as
+    "within 30 days" depends on the current date. `_contract_id` is needed because a database restore
+    can change where a field is stored, even though the contract's terms stay the same.
     """
     return sql.SQL(_compose_full_queries(ContactQuery.load(tenant_id, contract)).as_string())
 
 
 def _compose_full_queries(query: ContactQuery) -> sql.Composed:
-    """Return the SQL statements that read the statistics and rows of a full file, as opposed to a delta."""
+    """Return the SQL statements that read the statistics and rows for a full (non-delta) export file."""
     rows = query.select_ordered(sql.SQL("int8send(contact.id), {}").format(query.cells()))
     statistics = _compose_statistics(query, count_selected=query.contract.has_count_in_header)
     return sql.SQL("{}; {}").format(statistics, compose_copy(rows, query.contract))
@@ -200,7 +208,11 @@ def _compose_statistics(query: ContactQuery, *, count_selected: bool) -> sql.Com
 
 
 def _compose_delta_build(query: ContactQuery, job_id: UUID, attempt_id: UUID) -> sql.Composed:
-    """Return the SQL statements that register a delta file, compare the contacts with its baseline, and read it."""
+    """Return the SQL statements that build a delta file.
+
+    The statements register the file, compare the current contacts with the partner's delta baseline, and
+    then output the file's rows.
+    """
     settings = _compose_settings(SETTINGS | deltas.SETTINGS, attempt_id)
     queries = sql.SQL("{statistics}; {comparison} {copy}").format(
         statistics=_compose_statistics(query, count_selected=False),
@@ -264,7 +276,7 @@ class _CopyReader:
             raise BuildStoppedError
 
     def read(self, server: PGconn, statements: str) -> Iterator[bytes]:
-        """Send the build's SQL statements in one round trip, and yield the file's content.
+        """Send the SQL `statements` to PostgreSQL in one round trip, and yield the export file's content.
 
         Raises:
             _QueryError: PostgreSQL rejected a statement.
@@ -317,8 +329,8 @@ class _CopyReader:
     def _finish_lines(self, lines: list[memoryview]) -> bytes:
         r"""Convert lines of COPY output into lines of the export file.
 
-        Each input line starts with an extra cell that holds the contact number (the contact's primary key).
-        This method removes that cell, adds the number to `contacts`, and applies the contract's line ending.
+        Each input line starts with an extra cell that holds the contact's primary key. This method removes
+        that cell, adds the primary key to `contacts`, and applies the contract's line ending.
 
         The extra cell consists of \x and 16 hexadecimal digits. It is quoted if the contract quotes all cells.
         """

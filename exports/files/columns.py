@@ -17,7 +17,10 @@ from exports.models import ContactField
 from exports.states import FieldType
 
 FORMULA_STARTS: Final = "=+-@\t\r\n\uff1d\uff0b\uff0d\uff20"
-"""Spreadsheets treat a cell that starts with one of these as a formula. The last four are full-width = + - @."""
+"""The characters that make a spreadsheet treat a cell as a formula if they appear at its start.
+
+The last four are the full-width forms of `=`, `+`, `-` and `@`.
+"""
 
 _DATES: Final = {
     ColumnFormat.DATE_ISO: "{0}",

@@ -10,20 +10,20 @@ from collections.abc import Iterator
 from typing import Final
 
 PART_SIZE: Final = 1 << 16
-"""The number of bits in one part of the contact bitmap. Each bit stands for one contact number."""
+"""The number of bits in each part of a `ContactSet` bitmap. Each bit represents one contact."""
 
 
 class ContactSet:
-    """A set of contact numbers below 2**47."""
+    """A set of internal contact IDs (`Contact.id`). Each ID must be less than 2**47."""
 
     def __init__(self) -> None:
         self._parts: dict[int, bytearray] = {}
 
     def add(self, numbers: bytes) -> None:
-        """Add contacts to the set, given their internal numbers.
+        """Add contacts to the set.
 
-        `numbers` contains 16 hexadecimal digits per contact, with no separators. Adding a contact more than
-        once has no further effect.
+        `numbers` contains the internal number of each contact as 16 hexadecimal digits, with no separators.
+        Adding a contact more than once has no further effect.
         """
         decoded = struct.unpack(f">{len(numbers) // 16}Q", unhexlify(numbers))
         if not decoded:

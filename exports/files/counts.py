@@ -6,9 +6,9 @@ from pydantic import BaseModel, ConfigDict
 
 
 class BuildCounts(BaseModel):
-    """Statistics of one export file, taken from the same database snapshot as its rows.
+    """Statistics about one export file. They contain no personal data.
 
-    They contain no personal data.
+    The statistics and the file's rows come from the same database snapshot.
     """
 
     model_config = ConfigDict(frozen=True, extra="forbid")
@@ -19,26 +19,26 @@ class BuildCounts(BaseModel):
     For a delta file, this also counts unchanged contacts, although the file omits them.
     """
     before_narrowing: int | None = None
-    """The number of contacts that match the contract's filter alone, ignoring the export's own selection.
+    """The number of contacts that match the contract's filter, before a one-off selection is applied.
 
-    None if the export has no one-off contact selection.
+    None if the export has no one-off selection of contacts.
     """
     suppressed: int = 0
     """The number of contacts that match the filters but are suppressed by a privacy request."""
     unmatched_invalid: int = 0
-    """The number of contacts that were excluded only because they have an invalid value in a filtered field."""
+    """The number of contacts that were excluded only because a filter depends on an invalid value."""
     invalid: dict[str, int] = {}
     """The number of invalid values in each exported field, counting only the selected contacts."""
     blanked: dict[str, int] = {}
     """Maps each field key to the number of invalid values that were exported as empty cells.
 
-    An invalid value is exported as an empty cell in any column that is formatted or hashed.
+    If a column formats or hashes its values, it exports invalid values as empty cells.
     """
     imported_at: datetime | None = None
     """The time of the tenant's last successful import."""
 
     baseline: int = 0
-    """For a delta file, the size of the partner's list before the file is applied, counted in row keys."""
+    """For a delta file, the number of row keys in the partner's list before the file is applied."""
     removed: int = 0
     """The number of removal rows in a delta file. Each such row removes a contact from the partner's list."""
     empty_keys: int = 0
@@ -48,5 +48,5 @@ class BuildCounts(BaseModel):
 
     @property
     def contract_size(self) -> int:
-        """The number of contacts selected by the contract, before any one-off selection is applied."""
+        """The number of contacts that match the contract's filter, ignoring any one-off contact selection."""
         return self.selected if self.before_narrowing is None else self.before_narrowing

@@ -19,9 +19,10 @@ from exports.files.columns import compose_cell, compose_constant
 from exports.files.source import ContactQuery
 
 REMOVAL_NUMBER: Final = b"0" * 16
-"""The placeholder for the internal contact number in delta file rows that remove a contact.
+"""A hexadecimal placeholder for a contact's internal number.
 
-The value is hexadecimal. It is not added to the record of exported contacts.
+In a delta file, each row that removes a contact is built with this placeholder instead of a real
+number. The placeholder is not added to the record of exported contacts.
 """
 
 SETTINGS: Final = {
@@ -98,13 +99,14 @@ def compose_preparation(job_id: UUID, attempt_id: UUID, settings: sql.Composable
 
 
 def compose_comparison(query: ContactQuery, attempt_id: UUID) -> sql.Composed:
-    """Return the SQL that computes a delta by comparing the current contacts with the partner's delta baseline.
+    """Return the SQL that compares the current contacts with the partner's baseline to compute a delta.
 
-    The partner identifies each contact by a row key, which is the value in the contract's key column. The
-    statement stores the delta's row keys in the table `delta_rows`. It returns counts in the column `statistics`.
+    The partner identifies each contact by a row key, which is the value in the contract's key column.
+    The SQL statement stores the delta's row keys in the `delta_rows` table. Its result has a `statistics`
+    column that contains the counts.
 
-    Contacts with an empty row key are left out. If several contacts share a row key, only the contact with the
-    lowest contact number is sent.
+    Contacts with an empty row key are left out. If several contacts share a row key, only the one with the
+    lowest contact number (primary key) is sent.
     """
     contract = query.contract
     cells = [compose_cell(column, query.fields, contract) for column in contract.columns]

@@ -58,7 +58,10 @@ def encrypt(target: IO[bytes], contract: Contract) -> Iterator[IO[bytes]]:
 
 @contextmanager
 def _prepare_gnupg(keys: Sequence[RecipientKey], signing_key: str) -> Iterator[list[str]]:
-    """Yield a gpg command line that uses a temporary keyring. gpg-agent exits when the keyring is deleted."""
+    """Import the keys into a temporary keyring, and yield a gpg command line that uses it.
+
+    The keyring is deleted when the `with` block ends, which also stops gpg-agent.
+    """
     program = shutil.which("gpg")
     if program is None:
         raise ExportBuildError("The partner's PGP key is a legacy key.", "Install GnuPG (gpg) on the workers.")

@@ -1,4 +1,4 @@
-"""The CSV dialect of a file, and the lines before and after its data rows."""
+"""The layout of an export file: its CSV dialect and the lines that precede and follow its data rows."""
 
 import csv
 import io
@@ -21,7 +21,10 @@ _POSTGRES_ENCODINGS: Final = {
 
 
 def compose_copy(select: sql.Composable, contract: Contract) -> sql.Composed:
-    """Return the COPY statement that streams a query's rows in the contract's dialect, with LF line endings."""
+    """Return the COPY statement that streams a query's rows as CSV, with LF line endings.
+
+    The contract determines the delimiter, encoding and quoting.
+    """
     return sql.SQL("COPY ({}) TO STDOUT (FORMAT csv, DELIMITER {}, ENCODING {}{})").format(
         select,
         contract.delimiter.value,
@@ -31,9 +34,10 @@ def compose_copy(select: sql.Composable, contract: Contract) -> sql.Composed:
 
 
 def begin_file(contract: Contract, name: str, day: date, rows: int) -> bytes:
-    """Return the start of a file: the byte order mark, header record and header row.
+    """Return the bytes that precede the data rows of a file.
 
-    Each part is included only if the contract requires it.
+    These are the byte order mark, the header record (an extra first line) and the row of column names. Each
+    part is included only if the contract requires it.
     """
     start = BOM_UTF8 if contract.encoding is Encoding.UTF_8_SIG else b""
     if contract.header_record:

@@ -33,14 +33,13 @@ RETURNING id
 
 
 def find_file_time(job: ExportJob, contract: Contract) -> datetime:
-    """Return the time that fills the date placeholders in an export's file name.
+    """Return the time to use for the date placeholders in an export's file name.
 
     A scheduled export uses its due time, and a delayed export uses its start time. Any other export uses
     its creation time. A replacement uses the same time as the original export.
 
     Delta files are a special case. The partner must apply them in order, so their names must sort in that
-    order. If these rules would date a delta file earlier than a file that has already been sent, the
-    current time is used instead.
+    order. If a file with a later time has already been sent, a delta file uses the current time instead.
     """
     original = job
     # A worker's export already carries its start time, which saves a query for each attempt.
@@ -99,10 +98,13 @@ def reserve_name(job: ExportJob, attempt_id: UUID, contract: Contract, file_time
 
 
 def next_sequence_number(destination_id: UUID, contract: Contract, day: date) -> int:
-    """Return the next sequence number for a file name: the highest number reserved or used so far, plus one.
+    """Return the next sequence number for a file name.
 
-    A destination's sequence continues across contract versions. Destinations share a sequence if they use the same name
-    pattern and remote location. If the pattern contains a full date, the sequence restarts every day.
+    It is one more than the highest number that has been reserved or used.
+
+    A destination's sequence continues across contract versions. Destinations share a sequence if they use
+    the same name pattern and remote location. If the pattern contains a full date, the sequence restarts
+    every day.
     """
     shared = Q(location=contract.location, pattern=contract.file_name)
     names = FileName.objects.filter(Q(destination_id=destination_id) | shared)

@@ -13,9 +13,9 @@ from exports.errors import ExportBuildError
 from exports.files.encryption import encrypt
 
 COMPRESSION_LEVEL: Final = 4
-"""The compression level.
+"""The compression level for gzip and zip files.
 
-Compared with the default level 6, compression is nearly twice as fast, and files are 10% larger.
+Level 4 is nearly twice as fast as the default, level 6, and produces files that are 10% larger.
 """
 MAX_ZIP_BYTES: Final = 2**31 - 1
 
@@ -31,9 +31,10 @@ def pack(target: IO[bytes], contract: Contract, name: str) -> Iterator[IO[bytes]
     """Yield a writable stream that compresses and encrypts data as the contract specifies.
 
     Args:
-        target: Receives the resulting bytes.
-        contract: Defines the compression and the PGP keys.
-        name: The file's name on the partner's server. For a zip archive, the entry's name is derived from it.
+        target: The stream that the resulting bytes are written to.
+        contract: The contract that defines the compression and the PGP keys.
+        name: The file's name on the partner's server. If the file is a zip archive, the name of the CSV
+            file inside the archive is derived from `name`.
     """
     with ExitStack() as layers:
         stream = target
@@ -52,7 +53,7 @@ def pack(target: IO[bytes], contract: Contract, name: str) -> Iterator[IO[bytes]
 
 
 def _get_entry_name(name: str) -> str:
-    """Return the name that the CSV file has inside the zip archive called `name`."""
+    """Return the name of the CSV file inside a zip archive, given the archive's name."""
     while name.endswith(_PACKAGING_SUFFIXES):
         name = name.rpartition(".")[0]
     return name if "." in name else f"{name}.csv"

@@ -16,9 +16,9 @@ from exports.files.counts import BuildCounts
 TOLERANCE_PERCENT: Final = 10
 """The percentage by which a measured value may change after a user accepts a failed safety check.
 
-After the user accepts, the export's file is built again and the check is repeated. The contacts may
-have changed in the meantime. If the value has changed by more than this percentage, the user must
-accept the failed check again.
+When a user accepts a failed check, the file is built again and the check is repeated. The contacts may
+have changed in the meantime. If the measured value has changed by more than this percentage, the user
+must accept the failed check again.
 """
 MAX_SIZE_FACTOR: Final = 2
 
@@ -50,13 +50,13 @@ class Finding(BaseModel):
     field: str = ""
 
     def covers(self, other: Self) -> bool:
-        """Return whether accepting this safety finding also counts as accepting `other`.
+        """Return whether a user's acceptance of this safety finding also applies to `other`.
 
         `other` is a finding from a later build of the file. Both findings must concern the same safety check
-        and field. The new value must be within `TOLERANCE_PERCENT` of the accepted value.
+        and field, and `other.value` must be within `TOLERANCE_PERCENT` of `self.value`.
 
-        For the `INVALID_VALUES` check, rates are compared instead of counts, and a lower rate always counts as
-        accepted.
+        For the `INVALID_VALUES` check, rates are compared instead of counts, and the acceptance always
+        applies to a lower rate.
         """
         if (self.check, self.field) != (other.check, other.field):
             return False
@@ -95,9 +95,10 @@ def run_checks(
     Args:
         terms: The contract terms that set the limits for the checks.
         counts: The statistics collected while the file was built.
-        rows: The number of rows in the file. Zero rows is not a failure for a delta without changes.
-        previous_size: The number of contacts that the contract selected for the previous delivery. None if this
-            is the first delivery.
+        rows: The number of rows in the file. A delta file with no changes has no rows, which does not
+            cause a check to fail.
+        previous_size: The number of contacts that the contract selected for the previous delivery. None if
+            this is the first delivery.
         now: The current time.
     """
     if counts.selected == 0 and not terms.send_empty:

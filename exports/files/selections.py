@@ -43,9 +43,11 @@ def build_selection(
 
     Args:
         tenant_id: The tenant whose contacts are selected.
-        request_id: Used to derive the selection's ID, so that a retry with the same content gets the same ID.
+        request_id: Used to derive the selection's ID, so that a retry with the same content gets the
+            same ID.
         conditions: Conditions that apply in addition to the contract's filter.
-        external_ids: The CRM IDs to send, in any order. None means that contacts are not restricted by ID.
+        external_ids: The CRM IDs of the contacts to export, in any order. If None, contacts are not
+            filtered by ID.
     """
     ids = None if external_ids is None else sorted(set(map(normalize_id, external_ids)))
     stored_conditions = [condition.model_dump(mode="json") for condition in conditions]

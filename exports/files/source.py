@@ -1,7 +1,7 @@
 """SQL queries for the contacts that a contract selects or excludes (invariants I11, I13).
 
-Execute these queries without parameters. Their values are embedded as SQL literals, because PostgreSQL's
-COPY command does not accept parameters.
+Do not pass parameters when executing these queries. All values are already embedded as SQL literals,
+because PostgreSQL's COPY command does not accept parameters.
 """
 
 from collections.abc import Iterable, Sequence
@@ -42,7 +42,7 @@ _REFERENCE: Final = sql.SQL("contact.external_id, contact.id")
 
 
 class ContactReference(NamedTuple):
-    """A contact's ID in the CRM, and its contact number."""
+    """The two identifiers of a contact: its ID in the CRM and its internal number."""
 
     external_id: str
     number: int
@@ -56,8 +56,8 @@ class ContactQuery:
 
     Attributes:
         conditions: Conditions that a contact must meet in addition to those in the contract.
-        numbers: If given, only contacts with these numbers can be selected. None means no restriction.
-            An empty list selects no contacts.
+        numbers: If given, only contacts with these contact numbers (primary keys) can be selected. None
+            means no restriction. An empty list selects no contacts.
     """
 
     tenant_id: UUID
@@ -99,7 +99,7 @@ class ContactQuery:
         return sql.SQL("{} ORDER BY contact.external_id").format(self.select(expressions))
 
     def validate(self) -> None:
-        """Raise SelectionError if a column or condition does not fit the tenant's fields."""
+        """Raise SelectionError if a column or filter condition is invalid for the tenant's contact fields."""
         self.select(self.cells())
 
     def count(self) -> int:
@@ -108,14 +108,14 @@ class ContactQuery:
         return int(count)
 
     def count_unmatched_invalid(self) -> int:
-        """Count the contacts that the filter excludes only because of an invalid value."""
+        """Count the contacts that fail the contract's filters only because a field has an invalid value."""
         # PostgreSQL does not compute the subquery's unused columns.
         query = sql.SQL("SELECT unmatched_invalid FROM ({}) counts").format(self.statistics(count_selected=False))
         ((count,),) = execute(query.as_string(), prepare=False)
         return int(count)
 
     def find_unmatched_invalid(self, limit: int) -> list[ContactReference]:
-        """Return up to `limit` contacts that fail the filters only because a field has an invalid value."""
+        """Return up to `limit` contacts that the filters exclude only because of an invalid field value."""
         query = sql.SQL("""
             SELECT {} FROM contacts contact
             WHERE contact.has_invalid AND {} AND {} AND ({}) IS NOT TRUE AND contact.id NOT IN ({})""")
@@ -134,10 +134,11 @@ class ContactQuery:
         return _find_contacts(query.format(self.select(_REFERENCE), cells, f"[^\x01-\x7f{non_ascii}]"), limit)
 
     def statistics(self, *, count_selected: bool) -> sql.Composed:
-        """Return a SELECT statement that computes the statistics of a file build, as one row.
+        """Return a SELECT statement that computes one row of statistics for an export file.
 
-        The row has a `revision` column with the contact store's revision. The other columns are named after fields
-        of `BuildCounts`. The `selected` column requires a full scan, so it is NULL unless `count_selected` is true.
+        The `revision` column is the revision of the tenant's contact data. The other columns are named after
+        fields of `BuildCounts`. The `selected` column requires a full scan, so it is NULL unless
+        `count_selected` is true.
         """
         count = sql.SQL("count(*)")
         whole = replace(self, conditions=(), numbers=None)

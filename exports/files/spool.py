@@ -40,13 +40,13 @@ class SpoolError(ExportError):
 
 @dataclass(frozen=True, slots=True)
 class ExportFile:
-    """An export file that has been built and is ready to be uploaded once its delivery is authorized.
+    """An export file that has been built. It can be uploaded once its delivery is authorized.
 
     Attributes:
         rows: The number of data rows, without header and trailer.
         bytes: The size on disk.
         sha256: The digest of the content on disk.
-        contacts: The internal contact numbers of the contacts in the file.
+        contacts: The internal IDs of the contacts in the file.
     """
 
     path: Path
@@ -117,7 +117,10 @@ def require_space() -> None:
 
 @contextmanager
 def create_file(job_id: UUID, attempt_id: UUID) -> Iterator[BinaryIO]:
-    """Create an attempt's file and yield it for writing. Remove the file if the block raises."""
+    """Create the spool file for an export attempt, and yield it for writing.
+
+    Remove the file if the `with` block raises an exception.
+    """
     name = file_name(job_id, attempt_id)
     with open_spool() as directory:
 

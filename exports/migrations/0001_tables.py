@@ -1,7 +1,8 @@
 """Create all tables. Until the first release, edit this migration instead of adding another.
 
-The five protocol tables are defined in SQL, because Django cannot express their composite foreign keys.
-`state_operations` describes them to Django. Indexes named ix_x_… only speed up queries.
+The five tables of the export protocol are defined in SQL, because Django cannot express their composite
+foreign keys. The matching Django models are declared in `state_operations`. Indexes whose names start
+with `ix_x_` exist only to speed up queries.
 """
 
 import uuid

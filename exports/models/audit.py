@@ -28,11 +28,12 @@ class AuditEntryManager(models.Manager["AuditEntry"]):
         Args:
             actor: `user:<username>` or `client:<name>`.
             action: A fixed phrase in the past tense, such as "Issued token".
-            target: The object acted on.
-            detail: What changed, or the reason given.
-            tenant_id: Defaults to the target's tenant. An entry without a tenant is shown in the audit log only to
-                users who have access to every tenant.
-            counted_selection: The fingerprint of the selection, if the action was to count its contacts.
+            target: The object that the action was performed on.
+            detail: A description of the change, or the reason that the actor gave.
+            tenant_id: Defaults to the target's tenant. An entry without a tenant is shown in the audit log
+                only to users who have access to every tenant.
+            counted_selection: If the actor counted the contacts in a contact selection, the fingerprint of
+                that selection.
         """
         own_tenant_id = target.pk if isinstance(target, Tenant) else getattr(target, "tenant_id", None)
         return self.create(

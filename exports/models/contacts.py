@@ -1,4 +1,7 @@
-"""The contact store: each tenant's fields and contacts. Write contacts only through `exports.contacts.store`."""
+"""Models for each tenant's contacts and contact fields.
+
+Always use `exports.contacts.store` to modify contacts.
+"""
 
 from typing import Any, ClassVar, Final
 
@@ -30,7 +33,7 @@ DEFAULT_FIELDS: Final = (
 
 
 class ContactStore(models.Model):
-    """Data that applies to all of a tenant's contacts, such as the hash key and the time of the last import.
+    """Per-tenant data about contacts, such as the tenant's hashing key and the time of the last import.
 
     A tenant's row is created on first use.
     """
@@ -126,7 +129,7 @@ class Contact(models.Model):
     """Keyed hashes of the contact's current and former email addresses. They are used only for searching."""
     search_terms = SearchVectorField(null=True)
     row_hash = models.BinaryField(null=True)
-    """A hash of the row from which this contact was last imported, combined with the import settings.
+    """A hash of the contact's most recently imported row and the settings of that import.
 
     The hash is NULL if the contact's latest change did not come from an import.
     """

@@ -1,4 +1,7 @@
-"""Models for bulk actions, and for dismissing an export that failed or has an unknown outcome."""
+"""Models for bulk actions and dismissals.
+
+A user can dismiss an export if it failed or if its outcome is unknown.
+"""
 
 import uuid
 

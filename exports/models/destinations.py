@@ -10,9 +10,10 @@ from exports.states import Approval
 
 
 class Destination(models.Model):
-    """A partner that receives a tenant's exports under its active contract.
+    """A partner that receives a tenant's exports.
 
-    Exports to a disabled destination are rejected. Exports to a destination without an active contract wait.
+    The destination's active contract applies to these exports. If the destination is disabled, its
+    exports are rejected. If it has no active contract, they wait.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
@@ -25,7 +26,7 @@ class Destination(models.Model):
     polled_at = models.DateTimeField(null=True, editable=False)
     """When the partner's server was last polled for acknowledgments and leftover files."""
     wake_requested_at = models.DateTimeField(null=True, editable=False)
-    """When new wake-up messages were requested for the exports that are waiting for this partner.
+    """The time when new wake-up messages were requested for this partner's waiting exports.
 
     The maintenance worker handles the request (invariant I5). The value is None if no request is pending.
     """
@@ -114,8 +115,8 @@ class ContractDecision(models.Model):
 
     The table is append-only and has at most one row per version.
 
-    `is_self_approved` is True if the approver is an author of this version, or of an earlier, undecided
-    version on which this version is based.
+    `is_self_approved` is True if the approver is an author of this version. If this version is based on
+    earlier versions that were never approved or declined, their authors count too.
     """
 
     contract = models.OneToOneField(
@@ -126,9 +127,9 @@ class ContractDecision(models.Model):
     decided_by = models.TextField()
     is_self_approved = models.BooleanField(default=False)
     baseline = models.TextField(null=True)
-    """The approver's choice of baseline for the next delta file (a `BaselineChoice`).
+    """The baseline that the approver chose for the next delta file (a `BaselineChoice`).
 
-    Null if the contract change did not require this choice.
+    Null if the contract change did not require the approver to choose a baseline.
     """
     reason = models.TextField()
     decided_at = models.DateTimeField(db_default=ClockTimestamp())
@@ -152,10 +153,11 @@ class ContractDecision(models.Model):
 
 
 class ConnectionTest(models.Model):
-    """A test of a contract version against the partner's server.
+    """A connection test, which checks one version of a contract against the partner's server.
 
-    `id` is the request's idempotency key. `report` stores a `ConnectionReport` as JSON. The report is updated after
-    every step, and is complete once `finished_at` is set.
+    `id` is the idempotency key that was sent when the test was requested. The `report` field stores a
+    `ConnectionReport` as JSON. It is updated after each step of the test, and is complete once
+    `finished_at` is set.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)

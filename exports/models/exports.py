@@ -101,7 +101,7 @@ class ExportJob(StatementOwned):
 class Delivery(StatementOwned):
     """A delivery key, which is the identifier that an export shares with its replacements.
 
-    Each row refers to the original export and never changes.
+    A `Delivery` links the key to the original export. It never changes.
     """
 
     pk = models.CompositePrimaryKey("tenant_id", "delivery_key")
@@ -128,21 +128,33 @@ class ExportAttemptEvent(StatementOwned):
     worker_id = models.TextField(null=True)
     observed_by = models.TextField(null=True)
     detail = models.TextField(null=True)
-    """A value or a message, depending on `kind`. Never parse a message: the fields below hold its parts."""
+    """The event's data, such as a file name, or a human-readable message. The content depends on `kind`.
+
+    Never parse the message. The same information is stored in the fields below.
+    """
     recorded_at = models.DateTimeField()
 
     outcome = models.TextField(null=True)
-    """The new status, in a `Finished`, `ResolvedByRecovery`, `Reconciled` or `Corrected` event."""
+    """The export's new status.
+
+    Set for `Finished`, `ResolvedByRecovery`, `Reconciled` and `Corrected` events.
+    """
     explanation = models.TextField(null=True)
-    """The reason for `outcome` or, in a `Failed` event, the cause of a failed build without the advice."""
+    """The reason for `outcome`.
+
+    In a `Failed` event, this is the cause of the build error. It omits any advice on how to fix the error.
+    """
     evidence_ref = models.TextField(null=True)
-    """The reference, such as a ticket number, that a reconciliation or correction cites."""
+    """A reference to the evidence for a reconciliation or correction, such as a ticket number."""
     evidence_conclusion = models.TextField(null=True)
-    """What the evidence proved when a user reconciled the outcome, or None if it could not be evaluated."""
+    """The conclusion that was drawn from the delivery evidence when a user reconciled the outcome.
+
+    None if the evidence could not be evaluated.
+    """
     justification = models.TextField(null=True)
-    """The grounds for a user's reconciliation. Required unless the evidence proved the outcome."""
+    """The reason that the user gave for a reconciliation. Required unless the evidence proved the outcome."""
     is_self_approved = models.BooleanField(db_default=False)
-    """Whether a correction was made by the user who had reconciled the attempt."""
+    """Whether the user who corrected an export's outcome is the same user who reconciled it."""
 
     objects: ClassVar[AttemptEventManager[Self]] = AttemptEventManager()
 
@@ -213,8 +225,9 @@ class OutboxMessage(StatementOwned):
 
 
 class CreationRequest(StatementOwned):
-    """The original parameters of a request to create an export. They are kept to recognize idempotent replays.
+    """The original parameters of a request to create an export.
 
+    The parameters are stored so that a repeated request can be recognized as an idempotent replay.
     `web_request_id` links the export to the log entries of the HTTP request.
     """
 
@@ -236,7 +249,7 @@ class CreationRequest(StatementOwned):
 
 
 class TermsChange(StatementOwned):
-    """A record of moving a queued export to another destination."""
+    """A record that a queued export was moved to another destination."""
 
     id = models.BigAutoField(primary_key=True)
     job = unconstrained_foreign_key("exports.ExportJob")
@@ -273,10 +286,10 @@ class ExportRejection(StatementOwned):
 
 
 class ExportedContacts(models.Model):
-    """One part of the bitmap that records which contacts an export file contains. Append-only.
+    """A segment of a bitmap that records which contacts an export file contains. Append-only.
 
-    A worker may save the bitmap before the delivery is authorized, so the file may never have been sent.
-    The bitmap is ignored unless an `AuthorizedFile` exists for the same attempt.
+    A worker may save the bitmap before the delivery is authorized, so a bitmap does not prove that the
+    file was sent. The bitmap is ignored unless an `AuthorizedFile` exists for the same attempt.
     """
 
     pk = models.CompositePrimaryKey("part", "attempt_id")
@@ -301,7 +314,7 @@ class AuthorizedFile(StatementOwned):
     revision = models.BigIntegerField(db_default=0)
     """The revision of the contact store that the file was built from."""
     counts = models.JSONField(db_default={})
-    """The file's statistics, as the JSON of `exports.files.counts.BuildCounts` (invariant I13)."""
+    """The file's statistics: an `exports.files.counts.BuildCounts` object stored as JSON (invariant I13)."""
 
     class Meta:
         db_table = "authorized_files"

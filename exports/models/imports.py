@@ -121,7 +121,10 @@ class ContactImport(models.Model):
     sample = models.JSONField(default=list)
     """The header and first rows of the imported file, shown on the column mapping page."""
     needs_review = models.BooleanField(default=False)
-    """Whether a user must confirm the import's preview, even if few or no contacts would be deleted."""
+    """Whether the import always waits for a user to confirm its preview.
+
+    If False, the import can still require confirmation, for example if it would delete many contacts.
+    """
 
     added = models.IntegerField(default=0)
     changed = models.IntegerField(default=0)
@@ -144,7 +147,7 @@ class ContactImport(models.Model):
     If the actual changes turn out to have a different digest, the user must confirm the import again.
     """
     detail = models.TextField(default="")
-    """An explanation of why the import failed, is waiting or was canceled."""
+    """The reason why the import is waiting, has failed or was canceled."""
 
     attempt_id = models.UUIDField(null=True)
     lease_expires_at = models.DateTimeField(null=True)

@@ -69,10 +69,10 @@ class Interval(models.IntegerChoices):
 class Subscription(models.Model):
     """A subscription that sends some of a tenant's events to a user or an external system.
 
-    Events are numbered. The `cursor` field stores the number up to which all events have been sent. The
-    `newest` field stores the number of the last event that is waiting to be sent.
+    Each event has a number. All events up to and including number `cursor` have been sent. `newest` is the
+    number of the last event that is waiting to be sent.
 
-    A worker takes a lease on the subscription before sending, so only one worker sends at a time. The
+    Before sending, a worker takes a lease on the subscription, so only one worker sends at a time. The
     value of `lease_expires_at` also serves as the lease's ID (a fencing token).
     """
 
@@ -97,8 +97,8 @@ class Subscription(models.Model):
     recent_attempts = models.JSONField(default=list, editable=False)
     """Recent attempts to send a notification, newest first.
 
-    Each entry records the time of the attempt and any error. One notification can cover several events, so the
-    entry also records the first event and the number of events.
+    Each entry contains the time of the attempt and any error. It also contains the notification's first
+    event and its number of events, because one notification can cover several events.
     """
 
     class Meta:

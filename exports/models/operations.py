@@ -13,8 +13,8 @@ from exports.states import AUTOMATIC_HOLDS, HoldCause
 class Hold(models.Model):
     """A recorded reason why queued exports must wait (invariant I5).
 
-    A hold applies to one export, one destination or one tenant. If none of these is set, the hold applies
-    to all exports. The `until` field is the time at which the hold expires.
+    A hold applies to one export (`job_id`), one `destination` or one `tenant`. If none of these fields is
+    set, the hold applies to all exports. The `until` field is the time at which the hold expires.
 
     After the hold ends, a wake-up message is written for each export that was waiting. `released_at` is set
     once all of these messages have been written.
@@ -33,10 +33,10 @@ class Hold(models.Model):
     Used only for holds whose cause is `UNREACHABLE`.
     """
     findings = models.JSONField(default=list, db_default=[], editable=False)
-    """The results of the failed safety checks on the export's file. Set only if the hold's cause is `GUARD`.
+    """The results of the safety checks that an export's file failed.
 
-    Each item is an `exports.files.safety.Finding` as JSON. The hold's `reason` field contains only a text
-    description.
+    This field is set only for holds whose cause is `GUARD`. Each item is an `exports.files.safety.Finding`
+    as JSON. The `reason` field contains only a text description.
     """
     created_by = models.TextField()
     created_at = models.DateTimeField(db_default=ClockTimestamp())

@@ -27,7 +27,7 @@ class PrivacyRequest(models.Model):
     kind = models.TextField(choices=RequestKind)
     reference = models.TextField(default="")
     subject_hash = models.BinaryField()
-    """The concatenation of the keyed hashes of the submitted identifiers (contact ID and email address).
+    """The keyed hashes of the submitted contact ID and email address, joined into one value.
 
     This value is used to recognize a retry of the same privacy request.
     """
@@ -36,9 +36,9 @@ class PrivacyRequest(models.Model):
     created_by = models.TextField()
     created_at = models.DateTimeField(db_default=ClockTimestamp())
     process_at = models.DateTimeField(db_default=ClockTimestamp(), null=True)
-    """The time when this request is next due to be processed by a worker. None if processing is complete."""
+    """When a worker should next process this privacy request, or None if processing is complete."""
     planned_at = models.DateTimeField(null=True)
-    """When the application finished creating the notices that inform partners of this privacy request.
+    """The time by which all notices to partners had been created for this privacy request.
 
     The notices cover every export that began before the request was recorded.
     """
@@ -88,9 +88,10 @@ class PrivacyRequest(models.Model):
 
 
 class Suppression(models.Model):
-    """A contact ID or email address that must not be exported, stored as a keyed hash.
+    """The keyed hash of a contact ID or email address that must not be exported.
 
-    Matching contacts are left out of all export files. The suppression ends when its privacy request is lifted.
+    Matching contacts are left out of all export files. The suppression ends when the privacy request that
+    created it is lifted.
     """
 
     pk = models.CompositePrimaryKey("hash", "request_id")
@@ -137,7 +138,7 @@ class PrivacyNotice(models.Model):
 
     @property
     def status(self) -> str:
-        """The notice's status: `Pending`, `NeedsAttention`, `Sent` or `Dismissed`."""
+        """The status of this privacy notice: `Pending`, `NeedsAttention`, `Sent` or `Dismissed`."""
         if self.closed_at is None:
             return "NeedsAttention" if self.problem else "Pending"
         return "Sent" if self.sent_to else "Dismissed"
@@ -146,12 +147,12 @@ class PrivacyNotice(models.Model):
 class FormerIdentifiers(models.Model):
     """The identifiers that a contact had in the past. A database trigger writes these rows.
 
-    Each tenant has one revision number, which increases whenever the tenant's contacts change. The values
-    in a row were valid up to and including revision `last_revision`. The array columns have the same layout
-    as in `Contact`, but contain values only for the fields that identify the person.
+    Each tenant has one revision number, which increases whenever the tenant's contacts change. Each row
+    holds values that were valid up to and including revision `last_revision`. The array columns have the
+    same layout as in `Contact`, but contain values only for the fields that identify the person.
 
-    To find a contact's identifiers in a file that was built at revision R, use the contact's first row with
-    `last_revision` >= R. If there is no such row, use the contact's current values.
+    To find the identifiers that a contact had in a file built at revision R, use the earliest row for that
+    contact where `last_revision` >= R. If there is no such row, use the contact's current values.
     """
 
     pk = models.CompositePrimaryKey("contact_id", "last_revision")

@@ -98,7 +98,10 @@ class RewindScan(models.Model):
 
 
 class RewindRelease(models.Model):
-    """A user's decision to send an unfinished export after a database restore or failover. Append-only."""
+    """An append-only record of a user's decision to send an export.
+
+    The decision is for an export that was unfinished after a database restore or failover.
+    """
 
     id = models.BigAutoField(primary_key=True)
     rewind = models.ForeignKey(DatabaseRewind, on_delete=models.PROTECT, related_name="releases", db_index=False)

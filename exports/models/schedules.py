@@ -1,4 +1,4 @@
-"""Schedules of exports, and the outcome of each run."""
+"""Models for export schedules and for the outcome of each scheduled run."""
 
 import uuid
 from collections.abc import Iterator
@@ -40,8 +40,8 @@ class Schedule(models.Model):
     Attributes:
         next_run_at: When the next run is due. None while the schedule is disabled.
         window_hours: The maximum number of hours by which a run may start late.
-        waits: Whether a run waits for the previous export to finish. If false, the run is skipped
-            when that export is unfinished.
+        waits: What happens if a run is due before the previous export has finished. If true, the run
+            waits for that export. If false, the run is skipped.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)

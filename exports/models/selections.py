@@ -22,12 +22,15 @@ class Selection(models.Model):
     id = models.UUIDField(primary_key=True)
     """The selection's ID, derived from the request ID and a keyed hash of the selection's content.
 
-    A retry of the request produces the same ID. This holds even if a privacy erasure has since changed the
-    stored selection.
+    Retrying the request produces the same ID, even if a privacy erasure has since changed the stored
+    selection.
     """
     tenant = models.ForeignKey(Tenant, on_delete=models.PROTECT, related_name="+")
     conditions = models.JSONField()
-    """The conditions, each stored as the JSON of `exports.contracts.selection.Condition`."""
+    """The conditions that a contact must meet to be selected.
+
+    Each one is an `exports.contracts.selection.Condition`, stored as JSON.
+    """
     numbers = ArrayField(models.BigIntegerField(), null=True)
     """The internal IDs (`Contact.id`) of the contacts to which this selection is limited.
 

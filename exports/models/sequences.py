@@ -9,10 +9,10 @@ from django.db import models
 class FileName(models.Model):
     """A file name that is reserved for one export (invariant I8).
 
-    A name is reserved only if it contains a date or a sequence number. No reservation is needed if the
-    delivery key is the only variable part of the name.
+    Only names that contain a date or a sequence number need a reservation. A name does not need one if its
+    only variable part is the delivery key.
 
-    The name is first reserved during an export attempt. When the delivery is authorized, the name is
+    A worker reserves the name during an export attempt. When the delivery is authorized, the name is
     marked as consumed. From then on, row-level security prevents any change to the row.
     """
 
@@ -54,13 +54,13 @@ class FileName(models.Model):
 
 
 class DeltaFile(models.Model):
-    """A record of a delta file, which contains only added, changed and removed contacts.
+    """A record of a delta file. A delta file lists only the contacts that were added, changed or removed.
 
     A destination's delta files are built one at a time, so their IDs are in the order of delivery.
 
-    This table does not store whether a file was delivered. The database function `exports_delta_files`
-    computes that from the export's current status and the boolean fields below. The table therefore
-    needs no update when an export's outcome is reconciled or corrected.
+    This table does not store whether a file was delivered. Instead, the database function
+    `exports_delta_files` derives the delivery state from the export's current status and the boolean
+    fields below. The table therefore needs no update when an export's outcome is reconciled or corrected.
     """
 
     id = models.BigAutoField(primary_key=True)
@@ -70,13 +70,16 @@ class DeltaFile(models.Model):
     is_rejected = models.BooleanField(db_default=False)
     """Whether the partner rejected the file.
 
-    A database trigger copies this flag from the delivery evidence. The copy is needed because the evidence is
-    deleted after the retention period.
+    A database trigger sets this flag when a rejection is stored as delivery evidence. The flag is needed
+    because the evidence is deleted after the retention period.
     """
     needs_resend = models.BooleanField(db_default=False)
     is_discarded = models.BooleanField(db_default=False)
     is_compacted = models.BooleanField(db_default=False)
-    """Whether the older `DeltaRow` records that this file made obsolete have been deleted."""
+    """Whether obsolete `DeltaRow` records have been deleted.
+
+    This covers only the older records that were superseded by this file.
+    """
 
     class Meta:
         db_table = "delta_files"
@@ -101,7 +104,7 @@ class DeltaRow(models.Model):
     key_hash = models.BigIntegerField()
     """A hash of `key`. It is used for sorting and lookups, because `key` can be too long to index."""
     row_hash = models.BigIntegerField(null=True)
-    """A hash of the row's cells, or None if the row removes a contact from the partner's list."""
+    """A hash of the row's cells, or None if the row marks a contact as removed from the partner's list."""
     is_addition = models.BooleanField()
     key = models.TextField(db_collation="C")
     """The value by which the partner identifies the contact, exactly as written to the delta file.

@@ -72,9 +72,9 @@ class Invitation(models.Model):
 class UnconfirmedAccount(models.Model):
     """Marks a new user account whose email address has not been confirmed.
 
-    An inviter can copy an invitation link, and could then use the link to sign up as the invitee. An
-    account created from a copied link therefore has no email address at first. When an owner confirms
-    `invited_email`, the account gets that address and this row is deleted.
+    A user who creates an invitation can copy its link, and so could sign up in place of the invited person.
+    For this reason, an account created from a copied link has no email address at first. When an owner
+    confirms `invited_email`, the account gets that address and this row is deleted.
     """
 
     user = models.OneToOneField(settings.AUTH_USER_MODEL, models.CASCADE, primary_key=True, related_name="unconfirmed")
@@ -133,9 +133,9 @@ class ClientToken(models.Model):
     """The first characters of the token, shown in the console to identify it."""
     client = models.ForeignKey(Client, on_delete=models.PROTECT, related_name="tokens")
     approver = models.ForeignKey(settings.AUTH_USER_MODEL, on_delete=models.PROTECT, related_name="+", null=True)
-    """The user who is recorded as the approver when this token is used to replace an export.
+    """The user who issued this token, or None if the token does not allow replacing exports.
 
-    The approver is the user who issued the token. The field is None if the token may not replace exports.
+    When an API client replaces an export with this token, this user is recorded as the approver.
     """
     request_id = models.UUIDField(unique=True)
     """The idempotency key of the request that issued the token."""

@@ -1,1 +1,1 @@
-"""Notifications by email, webhooks and the API's event feed."""
+"""Notifications, which are sent by email, posted to webhooks, and listed in the API's event feed."""

@@ -16,7 +16,10 @@ from exports.errors import ExportError
 from exports.network import AddressError, OutboundConnection, is_listed, resolve
 
 TIMEOUT_SECONDS: Final = 15.0
-"""The total timeout of one webhook. Standard Webhooks recommends at least 15 seconds."""
+"""The total time allowed for one webhook request.
+
+The Standard Webhooks specification recommends at least 15 seconds.
+"""
 DEFAULT_PORTS: Final = {"http": 80, "https": 443}
 
 
@@ -71,8 +74,8 @@ def post(url: str, body: bytes, headers: dict[str, str]) -> None:
 def _send_request(url: str, body: bytes, headers: dict[str, str]) -> tuple[int, str]:
     """Send an HTTP request and return the response's status code and reason phrase.
 
-    The h11 library is used because it opens no connection itself. The request therefore goes to the IP address that
-    passed the SSRF check.
+    This function opens the connection itself, so the request goes to the IP address that passed the SSRF
+    check. It uses the h11 library because h11 only encodes and parses HTTP and never opens a connection.
     """
     parts, host, port = _parse_url(url)
     headers = {

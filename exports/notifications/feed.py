@@ -1,9 +1,9 @@
 """Maintains the event feed: assigns sequence numbers to events, and adds an event for each late export.
 
-A database trigger writes each event in the same transaction as the change that caused the event. An
-event that is written first may therefore be committed last. For this reason, an event gets its
-sequence number only after it has been committed, and the numbers always increase. Readers see only
-numbered events, so a reader's cursor never skips an event.
+A database trigger writes each event in the same transaction as the change that caused it. Transactions
+can commit in any order, so an event gets its sequence number only after it has been committed. The
+numbers always increase, and readers see only numbered events. As a result, a reader's cursor never
+skips an event.
 """
 
 from collections.abc import Iterator
@@ -26,7 +26,7 @@ LATE_AFTER = timedelta(minutes=10)
 Exports normally start within seconds, or within minutes if the partner is busy.
 """
 MAX_LATE_EXPORTS = 1_000
-"""The maximum number of feed events that one call to `report_late_exports()` creates."""
+"""The maximum number of late exports that `report_late_exports()` reports in one call."""
 
 _TRY_LOCK = "SELECT pg_try_advisory_xact_lock(hashtext('exports.notifications.feed'))"
 _LOCK = "SELECT pg_advisory_xact_lock(hashtext('exports.notifications.feed'))"

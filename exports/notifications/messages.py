@@ -159,7 +159,10 @@ def as_text(summaries: Sequence[Summary]) -> str:
 
 
 def as_json(event: FeedEvent) -> dict[str, Any]:
-    """Return an event's payload for the feed and for webhooks, in the Standard Webhooks format."""
+    """Return an event's payload in the Standard Webhooks format.
+
+    Both webhooks and the API's event feed use this payload.
+    """
     data = {name: getattr(event, name) for name in ("tenant_id", "destination_id", "job_id", "detail")}
     timestamp = event.recorded_at.isoformat()
     return {"id": str(event.number), "type": event.kind, "timestamp": timestamp, "data": data}

@@ -23,16 +23,15 @@ MAX_RETRY_DELAY = timedelta(hours=6)
 MAX_RETRY_PERIOD: Final = timedelta(days=2)
 """How long failed webhook deliveries are retried. Email is retried indefinitely."""
 MAX_REFUSED_EVENTS: Final = 100
-"""The maximum number of rejected events that can wait in a webhook's retry queue.
+"""The maximum number of rejected events in a webhook's retry queue.
 
-If the queue is full, the next rejected event is not added to it. That event then blocks all later
-events.
+If an event is rejected while the queue is full, it cannot be set aside, so it blocks all later events.
 """
 SLOW_RESPONSE: Final = timedelta(seconds=1)
-"""A notification receiver is throttled if it takes longer than this to respond.
+"""The response time above which a webhook receiver is throttled.
 
-For example, if a response takes 3 seconds, the next message to that receiver is delayed by 3 seconds. One
-receiver therefore uses at most half of a worker's time.
+The next message to that receiver is delayed by the response time. For example, a 3-second response is
+followed by a 3-second delay. As a result, a slow receiver uses at most half of a worker's time.
 """
 
 
@@ -62,7 +61,7 @@ def handle_failure(
 ) -> dict[str, object]:
     """Handle a failed notification by scheduling a retry or disabling the subscription.
 
-    Return the subscription's new field values. `now` is the database's time.
+    Return the new values for the subscription's fields. `now` is the current time on the database clock.
     """
     since = subscription.failing_since or now
     failed_for = now - since

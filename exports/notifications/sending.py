@@ -1,8 +1,8 @@
 """Delivers each subscription's pending events at least once, in the order of the event feed.
 
 A worker takes a lease on one subscription at a time. It sends a message, waits for the receiver to
-accept it, and only then marks it as sent. If the worker dies before it marks an accepted message,
-that message is sent again with the same ID.
+accept it, and only then marks it as sent. If the worker dies between the last two steps, the message is
+sent again with the same ID.
 """
 
 import json
@@ -35,10 +35,10 @@ from exports.sql import execute
 logger = logging.getLogger(__name__)
 
 MAX_RUN_SECONDS = 20.0
-"""The time limit of one task that sends notifications.
+"""The time limit for one run of the task that sends notifications.
 
-A task assigns sequence numbers to new events only when it starts. Events that occur later are left for
-the next task.
+New events cannot be sent until they have sequence numbers, which are assigned only at the start of a
+run. Events that occur during a run therefore wait for the next run.
 """
 LEASE = timedelta(minutes=2)
 """How long a worker has exclusive use of a notification subscription.
@@ -61,9 +61,9 @@ It can give false positives, but it never misses a subscription that `_lease_sub
 
 
 def run() -> None:
-    """Assign numbers to the new events in the feed, then send the notifications that are due.
+    """Assign sequence numbers to new `FeedEvent` rows, then send the notifications that are due.
 
-    Sending stops when no notification is due or after `MAX_RUN_SECONDS`.
+    Sending stops when no more notifications are due, or when `MAX_RUN_SECONDS` have passed.
     """
     number_events()
     if not execute(_MAY_BE_DUE, {})[0][0]:

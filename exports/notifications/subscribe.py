@@ -29,10 +29,10 @@ def subscribe(subscription: Subscription) -> None:
 
 
 def change_subscription(subscription: Subscription, field_names: Iterable[str]) -> None:
-    """Save the given fields of a subscription, and restart the retries of its failed events.
+    """Save the given fields of a subscription, and reset the retry schedule of its failed events.
 
-    Unsent events normally remain queued. However, they are dropped if this is an email subscription that
-    was inactive. A user who resubscribes therefore receives only new events.
+    Unsent events normally remain queued. However, if an email subscription was inactive before this
+    change, its unsent events are dropped. A user who resubscribes therefore receives only new events.
     """
     now = ClockTimestamp()
     rows = Subscription.objects.filter(id=subscription.id)
@@ -56,7 +56,7 @@ def issue_secret(subscription: Subscription) -> str:
 
 
 def redeliver(webhook: Subscription, event: FeedEvent) -> None:
-    """Queue an event for immediate redelivery with its original ID."""
+    """Queue an event to be sent to a webhook again immediately. The event keeps its ID."""
     schedule = {"since": ClockTimestamp(), "due_at": ClockTimestamp()}
     RefusedEvent.objects.update_or_create(subscription=webhook, event=event, defaults=schedule)
     Subscription.objects.filter(id=webhook.id).update(due_at=ClockTimestamp())

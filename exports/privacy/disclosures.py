@@ -1,4 +1,4 @@
-"""Finds the exports that contained a person's data, and the columns of each of those exports.
+"""Finds which exports contained a person's data, and which columns those exports had.
 
 See invariant I14 and GDPR article 15.
 """
@@ -27,7 +27,7 @@ ORDER BY j.delivery_authorized_at DESC
 
 @dataclass(frozen=True, slots=True)
 class Disclosure:
-    """An export whose file contained the contacts in `contact_ids`.
+    """A record that certain contacts (`contact_ids`) were included in an export file.
 
     The export was authorized for delivery, so the file may have reached the partner.
     """
@@ -46,7 +46,7 @@ class Disclosure:
 
     @property
     def columns(self) -> list[Column]:
-        """The columns of the exported file that contained contact data."""
+        """The exported columns that contained contact data."""
         return [each for each in map(Column.model_validate, self.contract.terms["columns"]) if each.has_contact_data]
 
 

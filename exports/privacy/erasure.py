@@ -56,19 +56,18 @@ def start_erasure(request: PrivacyRequest) -> None:
 
 
 def continue_erasure(request: PrivacyRequest) -> bool:
-    """Finish erasing a person's data if possible, and return whether the erasure is complete.
+    """Run the remaining steps of an erasure request, and return whether the erasure is complete.
 
-    The person's identifiers are kept only as long as they are needed to inform partners of the erasure.
+    The erased person's identifiers are kept only while they are needed to inform partners of the erasure.
     """
     ((is_complete,),) = execute("SELECT exports_erase(%(id)s)", {"id": request.id})
     return bool(is_complete)
 
 
 def find_pending_removals(request: PrivacyRequest) -> list[Destination]:
-    """Return the partners that still need a delta file that removes the erased person from their list.
+    """Return the partners that have not yet received the erased person's removal in a delta file.
 
-    The delta file must identify the person by row key. The row key is therefore kept until that file has
-    been delivered.
+    A delta file identifies the person by row key, so the row key is kept until the file has been delivered.
     """
     if request.kind != RequestKind.ERASURE or request.erased_at or request.lifted_at:
         return []

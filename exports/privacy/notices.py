@@ -1,6 +1,8 @@
-"""Sends privacy notices, which inform a partner of a person's objection or erasure (GDPR article 19).
+"""Sends privacy notices to partners (GDPR article 19).
 
-The contract specifies whether a notice is sent by email, webhook or SFTP. Each notice is sent at least once.
+A notice informs a partner that a person has objected to the use of their data, or that their data has
+been erased. The contract specifies whether a notice is sent by email, webhook or SFTP. Each notice is
+sent at least once.
 """
 
 import base64
@@ -81,12 +83,12 @@ def get_content(notice: PrivacyNotice) -> Content:
 
 
 def close_notice(notice: PrivacyNotice, content: Content, **values: str) -> bool:
-    """Close a privacy notice after the partner has been informed.
+    """Mark a privacy notice as closed after the partner has been informed.
 
     Return False if the notice was already closed. Any extra fields in `values` are saved on the notice.
 
-    The closed notice covers only the exports listed in `content`. Failed exports are never listed there.
-    If the status of a failed export is later corrected to `Completed`, the partner gets a new notice.
+    The notice applies only to the exports listed in `content`, which never lists failed exports. If the
+    status of a failed export is later corrected to `Completed`, the partner gets a new notice.
     """
     # The partner deletes these rows, so deltas must resend them if the request is lifted or a key is reused (I12).
     resend_keys(notice.destination_id, (value for each in content.identifiers for value in each.values()))
@@ -95,7 +97,10 @@ def close_notice(notice: PrivacyNotice, content: Content, **values: str) -> bool
 
 
 def send_next_notice() -> bool:
-    """Try to send the most overdue privacy notice, and record the result. Return False if no notice is due."""
+    """Try to send the next privacy notice that is due, and record the result.
+
+    The notice with the earliest due time is sent first. Return False if no notice is due.
+    """
     unsent = PrivacyNotice.objects.filter(closed_at=None)
     due = unsent.filter(due_at__lte=ClockTimestamp())
     if rewind := find_open_rewind():

@@ -66,7 +66,8 @@ def _process_next_request() -> bool:
 def _process(request: PrivacyRequest) -> bool:
     """Process a privacy request as far as possible, and return whether processing is complete.
 
-    First, create the notices to partners. Then, if the person requested erasure, run the next erasure step.
+    First, create the privacy notices that will be sent to partners. Then, for an erasure request, run the
+    next erasure step.
     """
     # Checked before planning: an export that is authorized in between is then seen by one of the two queries.
     may_be_in_flight = ExportAttemptEvent.objects.filter(
@@ -84,9 +85,9 @@ def _process(request: PrivacyRequest) -> bool:
 
 
 def _plan_notices(request: PrivacyRequest) -> None:
-    """Create a privacy notice for each partner that may have received the person's data.
+    """Create a privacy notice for each partner that may have received data about the request's data subject.
 
-    An export is ignored if an earlier notice already covers it.
+    Exports that are already listed in a notice for this privacy request are ignored.
     """
     covered = {export_id for notice in request.notices.all() for export_id in notice.export_ids}
     uncovered: dict[UUID, list[UUID]] = defaultdict(list)
@@ -102,13 +103,13 @@ def _plan_notices(request: PrivacyRequest) -> None:
 
 
 def _find_possible_recipients(request: PrivacyRequest) -> set[UUID]:
-    """Return the partners that might have received the data subject's data without a record of it.
+    """Return the partners that might have received a person's data in an unrecorded delivery.
 
     A database restore or failover can lose the record of a file that was already delivered. The file's
     contents are then unknown. Partners that already have a notice for this privacy request are omitted.
 
     An operator must decide whether to notify each partner in the result. An automatic notice could reveal
-    the data subject's identity to a partner that never received that person's data (invariant I11).
+    the person's identity to a partner that never received that person's data (invariant I11).
     """
     # This includes requests that match no contact, because the contact may have been lost too.
     gaps = find_disclosure_gaps(request.tenant_id)

@@ -36,15 +36,16 @@ def record_request(request: PrivacyRequest, subject: Subject, confirmed: Collect
 
     Args:
         request: An unsaved request with its ID, tenant, kind, reference and author.
-        subject: The person's ID and address. Both are suppressed, even if they match no contact.
-        confirmed: The internal numbers of the matching contacts that were confirmed to be this person.
-            A contact that has the person's ID needs no confirmation.
+        subject: The person's external ID and email address. Both are suppressed, even if they match no
+            contact.
+        confirmed: The primary keys of the matching contacts that were confirmed to be this person.
+            A contact that has the person's external ID needs no confirmation.
 
     Returns:
         False if the same request was already recorded.
 
     Raises:
-        SubjectError: The subject is invalid, or a confirmed contact does not match it.
+        SubjectError: `subject` is invalid, or a confirmed contact does not match it.
         RequestIdReusedError: The request's ID was already used for a different request.
         OperationalError: An erasure timed out waiting to lock the contacts. The request was not recorded.
     """
@@ -80,9 +81,9 @@ def escalate_to_erasure(objection: PrivacyRequest, actor: str) -> PrivacyRequest
 
 
 def get_erasure_id(objection: PrivacyRequest) -> UUID:
-    """Return the ID to use for the erasure request if `objection` is escalated to an erasure.
+    """Return the ID of the erasure request that is created when `objection` is escalated.
 
-    The same objection always gives the same ID.
+    The same objection always produces the same ID.
     """
     return derive_id(objection.id, RequestKind.ERASURE)
 
@@ -148,9 +149,9 @@ def dismiss_notices(request: PrivacyRequest, destination: Destination, actor: st
 def dismiss_removal(request: PrivacyRequest, destination: Destination, actor: str, reason: str) -> None:
     """Allow a person's erasure to finish without waiting for the given partner.
 
-    Normally, an erasure waits until a delta file has removed the person from the partner's list. Until
-    then, the person's identifier stays in the delta baseline (our record of which contacts the partner
-    has). After this call, the erasure can delete that identifier without waiting.
+    Normally, an erasure waits until a delta file has removed the person from the partner's list. Meanwhile,
+    the person's identifier stays in the delta baseline, which records the contacts that the partner has.
+    This function allows the erasure to delete that identifier without waiting for the delta file.
     """
     with transaction.atomic():
         in_force = PrivacyRequest.objects.filter(id=request.id, lifted_at=None)

@@ -1,4 +1,4 @@
-"""Finds and erases a person's data in saved filter conditions and lists of contact IDs."""
+"""Finds and erases a person's data in saved filter conditions and in saved lists of contact IDs."""
 
 from collections.abc import Collection
 from functools import cache
@@ -21,9 +21,11 @@ _CATEGORY_TYPES: Final = (FieldType.BOOLEAN, FieldType.COUNTRY)
 class PersonalValues:
     """The values that identify a person and must be removed from saved filters.
 
-    The person's IDs and email addresses are identifying, except for placeholder addresses that many
-    contacts share. An ID or address in `hashes` is always identifying. A value of any other field is
-    identifying only if it does not appear in another person's contact.
+    These values are:
+
+    - Every ID or email address whose hash is in `hashes`.
+    - The person's other email addresses, except for placeholder addresses that many contacts share.
+    - The values in the person's other fields, but only those that no other person's contact contains.
 
     Create the instance while the contact store is locked, and before deleting the person's contacts.
 
@@ -48,7 +50,7 @@ class PersonalValues:
         self._is_shared = cache(self._query_is_shared)
 
     def remove_from(self, conditions: list[dict[str, Any]]) -> int:
-        """Remove the person's data from a list of filter conditions, and return the number of removed values.
+        """Remove the erased person's data from filter conditions, and return how many values were removed.
 
         The conditions are JSON objects and are modified in place. A condition that loses all its values becomes
         invalid. That condition is kept anyway, because dropping it would make the filter select more contacts.

@@ -19,17 +19,17 @@ from exports.errors import ExportError
 from exports.models import Contact, PrivacyRequest
 
 MAX_MATCHES: Final = 100
-"""The maximum number of contacts that can share one person's email address.
+"""The maximum number of contacts that can share an email address for it to count as personal.
 
-An address that is shared by more contacts is treated as a placeholder, such as noemail@example.com.
+Above this limit, the address is treated as a placeholder, such as noemail@example.com.
 """
 
 
 class SubjectError(ExportError):
     """Raised if a privacy request does not identify exactly one person.
 
-    The cause can be the contact ID, the email address, or the contacts that the user confirmed as
-    matches.
+    For example, the email address is invalid or is shared by too many contacts. The error is also raised
+    if the user confirms a contact that does not match the requested contact ID or email address.
     """
 
 
@@ -114,8 +114,8 @@ def is_placeholder(address: bytes) -> bool:
 def find_named_contacts(request: PrivacyRequest) -> list[Contact]:
     """Return the contacts whose external IDs are suppressed by a privacy request.
 
-    These include the contacts that were confirmed to be the person who made the request. They also include
-    any contact that was imported later with the external ID given in the request.
+    The result includes the contacts that were confirmed as matches for the requester. It also includes
+    any contact that was imported later and has the external ID given in the request.
     """
     named = Contact.all_objects.filter(tenant_id=request.tenant_id, id_hash__in=request.suppressions.values("hash"))
     return sorted(named, key=lambda contact: contact.id)
@@ -124,7 +124,8 @@ def find_named_contacts(request: PrivacyRequest) -> list[Contact]:
 def find_requests(tenant_id: UUID, hashes: list[bytes]) -> QuerySet[PrivacyRequest]:
     """Return the privacy requests for any of the given contact IDs or email addresses, newest first.
 
-    The IDs and addresses are given as keyed hashes. Lifted requests are included.
+    `hashes` contains the keyed hashes of the IDs and addresses. The result includes requests that have
+    been lifted and no longer apply.
     """
     covering = PrivacyRequest.objects.filter(tenant_id=tenant_id, suppressions__hash__in=hashes)
     return covering.distinct().order_by("-created_at")

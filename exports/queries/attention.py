@@ -1,4 +1,4 @@
-"""Queries for exports that need a decision, are delayed or are stuck."""
+"""Database queries that find stuck exports, delayed exports and exports that need a decision."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -27,16 +27,15 @@ from exports.states import EventKind, HoldCause, Status
 
 MAX_EXPORTS = 5_000
 MAX_RECENT_EVIDENCE = 5_000
-"""The maximum number of recent evidence records to search for contradictions.
+"""The maximum number of recent evidence records that are checked for contradictions.
 
-A contradiction is delivery evidence that disagrees with an export's recorded outcome. Routine evidence does
-not count toward this limit.
+A contradiction is delivery evidence that disagrees with an export's recorded outcome. Routine evidence
+does not count toward this limit.
 """
 MAX_RECENT_DECISIONS = 1_000
-"""The maximum number of recent manual decisions to compare with the delivery evidence.
+"""The maximum number of recent manual decisions to check for contradictions with the delivery evidence.
 
-The comparison finds decisions that the evidence contradicts. The limit applies separately to
-reconciliations and to corrections.
+A manual decision is a reconciliation or a correction. The limit applies to each kind separately.
 """
 MAX_WAITING = 50
 """The maximum number of queued exports to count per destination. Counting stops at this number."""
@@ -133,10 +132,10 @@ class Waiting:
 
 
 def find_waiting(scope: TenantScope) -> list[Waiting]:
-    """Return the destinations that have waiting exports, longest wait first.
+    """Return a summary for each destination that has waiting exports, longest wait first.
 
-    An export does not count as waiting if it has a hold of its own, as opposed to a hold shared with other
-    exports.
+    An export is not counted if it is held individually. Holds that apply to a group of exports, such as a
+    whole destination, do not affect the count.
     """
     own_hold = Hold.objects.filter(job_id=OuterRef("id"), version=OuterRef("version"), ended_at=None)
     delay = Hold.objects.filter(job_id=OuterRef("id"), cause=HoldCause.DELAYED)

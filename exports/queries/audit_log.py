@@ -1,7 +1,7 @@
-"""The audit log, which merges all tables that record who did what into one chronological list.
+"""The audit log: one chronological list of who did what, merged from several tables.
 
-If an action has its own history table, the log reads that table. A history row is written by the same SQL statement
-that performs the action, so the log cannot miss the action.
+Some actions have their own history table, which supplies their log entries. A single SQL statement
+performs such an action and writes its history row, so the action always appears in the log.
 """
 
 from collections.abc import Iterator
@@ -55,8 +55,8 @@ _DECISIONS = {EventKind.RECONCILED: "Reconciled export", EventKind.CORRECTED: "C
 class LogLine:
     """One entry of the audit log.
 
-    `subject` names the affected object, such as a partner. `export_id` is set if the action concerned an export.
-    `decision` is the event of a reconciliation or correction.
+    `subject` names the affected object, such as a partner. `export_id` is set if the action concerned an
+    export. If the action was a reconciliation or correction, `decision` is its `ExportAttemptEvent`.
     """
 
     at: datetime
@@ -72,11 +72,12 @@ def read_audit_log(scope: TenantScope, condition: Q, *, actor: str, category: st
     """Return up to `limit` audit log entries, newest first.
 
     Args:
-        scope: The tenants to include. Only an unrestricted scope includes entries that belong to no tenant.
+        scope: The tenants to include. Entries without a tenant are included only if the scope is
+            unrestricted.
         condition: A filter on the fields of `LogLine`.
         actor: The name of a user or API client, or empty for all.
         category: A `Category` value, or empty for all.
-        limit: The maximum number of entries to return, and of rows to read from each table.
+        limit: The maximum number of entries to return. It also limits the rows read from each table.
     """
     found: list[Any] = []
     for source_category, source in _list_sources():
@@ -96,9 +97,10 @@ def read_audit_log(scope: TenantScope, condition: Q, *, actor: str, category: st
 
 
 def _select(rows: QuerySet[Any], **columns: Any) -> QuerySet[Any]:
-    """Annotate a queryset with the fields of `LogLine`, the tenant as `owner`, and a decision's `event_id`.
+    """Annotate a queryset with the columns that the audit log needs.
 
-    Each value in `columns` is an expression or a field lookup string.
+    These columns are the fields of `LogLine`, plus `owner` (the tenant) and `event_id` (the event that
+    records a user's decision, if any). Each value in `columns` is an expression or a field lookup string.
     """
     defaults = {
         "at": "recorded_at",

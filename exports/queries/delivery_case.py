@@ -55,9 +55,9 @@ def load_cases(jobs: Sequence[ExportJob]) -> dict[UUID, Case | None]:
 
 
 def _load_replacement_files(jobs: Sequence[ExportJob]) -> dict[UUID | None, ExpectedFile]:
-    """Return the files that may have been delivered as replacements for the exports in `jobs`.
+    """Map the ID of each replaced export in `jobs` to the file of its replacement.
 
-    In the result, each key is the ID of an original export, and the value is the replacement file.
+    Only files that may have been delivered are included.
     """
     replaceable = [job.id for job in jobs if job.status != Status.DELIVERING]
     replacements = ExportJob.objects.filter(replaces_job_id__in=replaceable).exclude(status=Status.FAILED)
@@ -65,9 +65,9 @@ def _load_replacement_files(jobs: Sequence[ExportJob]) -> dict[UUID | None, Expe
 
 
 def find_same_name_exports(job: ExportJob, contract: Contract) -> QuerySet[ExportJob]:
-    """Return the other exports that were authorized to deliver a file with the same name as `job`'s file.
+    """Return the other exports that were authorized to deliver under the same file name as `job`.
 
-    The search covers every destination that has ever used the same host, account and folder as `contract`.
+    The search covers every destination that has ever used the host, account and folder in `contract`.
     """
     sharing = DestinationContract.objects.filter(
         terms__host__iexact=contract.host, terms__user=contract.user, terms__folder=contract.folder
@@ -77,10 +77,12 @@ def find_same_name_exports(job: ExportJob, contract: Contract) -> QuerySet[Expor
 
 
 def build_case(job: ExportJob, contract: Contract, file: ExpectedFile, evidence: tuple[Evidence, ...] = ()) -> Case:
-    """Collect the facts about the delivery of `file` into a `Case`, the input of the proof rules.
+    """Build a `Case` that contains the facts about the delivery of `file`.
 
-    If `job` is a replacement, the `Case` has two more facts: the original export's file, and whether the
-    partner acknowledged that file.
+    The proof rules use the `Case` to determine the outcome of the delivery.
+
+    If `job` is a replacement, the `Case` also records the original export's file and whether the partner
+    acknowledged that file.
     """
     if file.rows is None and any(control.content is ControlContent.ROW_COUNT for control in contract.control_files):
         file = replace(file, rows=AuthorizedFile.objects.get(pk=str(job.attempt_id)).rows)

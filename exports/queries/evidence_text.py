@@ -1,4 +1,7 @@
-"""Describes delivery evidence and failure causes for the console, the API and notifications."""
+"""Descriptions of delivery evidence and of the causes of failures.
+
+They are shown in the console, in API responses and in notifications.
+"""
 
 from enum import StrEnum
 from typing import assert_never
@@ -137,8 +140,8 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
 def _describe_exhaustion(job: ExportJob, history: History) -> str:
     """Return the message for an export that failed because it used up all its attempts.
 
-    Normally, the message states that the worker was lost. If a worker stopped any of the attempts on
-    purpose, for example because of a hold, the message does not include a cause.
+    By default, the message attributes the failure to lost workers. If any attempt was stopped deliberately
+    by its worker, for example because of a hold, the message gives no cause.
     """
     if any(event.kind == EventKind.REQUEUED_BY_RECOVERY and event.detail == RETURNED for event in history.events):
         return _("None of its {} attempts reached delivery. Nothing was sent.").format(job.attempt_count)
@@ -163,8 +166,8 @@ def summarize_failure(history: History) -> str:
 def describe_contradiction(history: History) -> str:
     """Describe the delivery evidence that contradicts the export's recorded outcome.
 
-    Only evidence that was added after the outcome counts. If several records contradict the outcome, describe the
-    first. If none does, return an empty string.
+    Evidence is ignored unless it was added after the outcome was recorded. If several pieces of evidence
+    contradict the outcome, describe the first one. If there is no contradiction, return an empty string.
     """
     transition = history.last_transition
     for event in history.events:
@@ -217,23 +220,35 @@ def is_user_decision(event: ExportAttemptEvent) -> bool:
 
 
 def get_decision_reference(event: ExportAttemptEvent) -> str:
-    """Return the evidence reference that a user entered when reconciling or correcting an export's outcome."""
+    """Return the reference to the evidence that a user cited when reconciling or correcting an outcome."""
     return make_printable(event.evidence_ref or "")
 
 
 def explain_outcome(event: ExportAttemptEvent) -> str:
-    """Return the reason for the outcome that an event records, with the reference and remark of a user's decision."""
+    """Return the explanation of an event's outcome.
+
+    If a user reconciled or corrected the export, the text also includes any reference that the user cited
+    (such as a ticket number) and any remark about the evidence or self-approval.
+    """
     reference = "" if event.evidence_ref is None else f"{event.evidence_ref}; "
     return f"{reference}{event.explanation}{_format_remark(event)}"
 
 
 def format_detail(event: ExportAttemptEvent) -> str:
-    """Return an event's `detail`, followed by the remark of a user's decision."""
+    """Return an event's `detail` as text for display.
+
+    If the event records a user's decision, append a note in brackets. The note contains what the evidence
+    proved and any justification, or marks a correction as self-approved.
+    """
     return f"{event.detail or ''}{_format_remark(event)}"
 
 
 def _format_remark(event: ExportAttemptEvent) -> str:
-    """Return a suffix that states what the evidence proved, or that a correction was self-approved."""
+    """Return a bracketed remark to append to an event's description, or an empty string.
+
+    If a user approved their own correction of an export's outcome, the remark shows this. Otherwise, it
+    shows what the delivery evidence proved.
+    """
     if event.is_self_approved:
         return " [self-approved by the person who reconciled it]"
     match event.evidence_conclusion:
@@ -249,7 +264,7 @@ def _format_remark(event: ExportAttemptEvent) -> str:
 
 
 class EvidenceSide(StrEnum):
-    """What an evidence record suggests about a file: that it was delivered, that it was not, or nothing definite."""
+    """Whether an evidence record suggests that a file was delivered, suggests the opposite, or is unclear."""
 
     FOR = "for"
     AGAINST = "against"
@@ -294,10 +309,10 @@ def _classify_stat(stat: evidence.StatResult, expected: ExpectedFile | None) -> 
 def contradicts(job: ExportJob, event: ExportAttemptEvent, record: evidence.Evidence) -> bool:
     """Return whether newly added delivery evidence contradicts the export's recorded outcome.
 
-    The evidence may belong to an attempt other than the export's latest one. In that case, it contradicts
-    the outcome if it suggests that the older attempt delivered a file.
+    Evidence about an earlier attempt counts as a contradiction if it suggests that this earlier attempt
+    delivered a file.
 
-    It is not a contradiction if a delivered file later disappears, because partners remove files after
+    A delivered file that later disappears is not a contradiction, because partners remove files after
     downloading them.
     """
     side = classify_evidence(record, read_expected_file(job))

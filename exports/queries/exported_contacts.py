@@ -9,10 +9,10 @@ from exports.models import ExportedContacts, ExportJob
 
 
 def list_contact_numbers(job: ExportJob, *, start: int, limit: int) -> list[int]:
-    """Return the internal numbers of the contacts in an export's file, in ascending order.
+    """Return the numbers (`Contact.id`) of the contacts in an export's file, in ascending order.
 
-    The list has at most `limit` entries, beginning at the contact number `start` (inclusive). It is empty if the
-    export's delivery has not been authorized.
+    The list contains at most `limit` numbers, all greater than or equal to `start`. The list is empty
+    if the export's delivery has not been authorized.
     """
     if job.delivery_authorized_at is None or job.attempt_id is None:
         return []

@@ -17,7 +17,7 @@ from exports.states import Status
 NEWEST_FIRST = Keyset(("created_at", "id"))
 """The sort order of export lists. A database index supports this order."""
 MAX_MATCHES = 100
-"""The maximum number of rows per query when searching for exports by ID, delivery key or file name."""
+"""The row limit for each query that looks up exports by ID, delivery key or file name."""
 
 access_log = logging.getLogger("exports.access")
 
@@ -76,7 +76,7 @@ def search_exports(rows: QuerySet[ExportJob], text: str, scope: TenantScope) -> 
 
 
 def filter_by_delivery_key(rows: QuerySet[ExportJob], key: str, scope: TenantScope) -> QuerySet[ExportJob]:
-    """Filter by delivery key, matching the original export and its replacements."""
+    """Return the exports that have the given delivery key, including replacements."""
     ids = _find_originals({key}, scope)
     return rows.filter(id__in=ids | _find_replacements(ids))
 
@@ -110,8 +110,8 @@ def expand_actor_name(name: str) -> list[str]:
 def match_creators(name: str) -> list[str]:
     """Return the `created_by` values that refer to a user or API client called `name`.
 
-    For example, "ann" matches `user:ann`. A value is returned only if at least one export has it, so there
-    is usually only one. Filtering on a single value lets PostgreSQL read the exports in index order.
+    For example, "ann" matches `user:ann`. Values that appear on no export are omitted, so the list usually
+    contains a single value. Filtering on a single value lets PostgreSQL read the exports in index order.
     """
     first, *others = (
         ExportJob.objects.filter(created_by=each)
@@ -123,7 +123,10 @@ def match_creators(name: str) -> list[str]:
 
 
 def _extract_keys(text: str) -> set[str]:
-    """Return the parts of a search term that could be delivery keys, both as typed and in lowercase."""
+    """Return the possible delivery keys in a search term.
+
+    The result contains each key as it was typed and in lowercase.
+    """
     file_name = _FINAL_NAME.fullmatch(text.strip())
     searched_id = _UUID.search(text)
     keys = {match.group(group) for match, group in ((file_name, "key"), (searched_id, 0)) if match}
@@ -136,10 +139,10 @@ def _find_originals(keys: set[str], scope: TenantScope) -> set[UUID]:
 
 
 def _find_by_file_name(name: str, scope: TenantScope) -> set[UUID]:
-    """Return the IDs of the exports with this file name.
+    """Return the IDs of the exports that have the file name `name`.
 
-    An export is not returned if its file name contains its delivery key, because the database index on
-    file names omits such exports.
+    Exports that have their delivery key in the file name are omitted, because the database index on file
+    names does not cover them.
     """
     has_no_key = Func(
         "delivery_key",

@@ -136,9 +136,9 @@ class History:
 
     @property
     def replacement(self) -> ExportJob | None:
-        """The replacement export that is in progress or may have been delivered. None if there is no such export.
+        """The replacement export that is in progress or may have been delivered, or None if there is none.
 
-        Only replacements that share this export's delivery key are considered.
+        The replacement must have the same delivery key as this export.
         """
         return next((job for job in self.related if job.replaces_job_id and job.status not in UNDELIVERED), None)
 
@@ -161,7 +161,7 @@ class History:
 
     @property
     def selection(self) -> Selection | None:
-        """The extra contact selection that applies to this export only, if any."""
+        """The additional contact filter that was requested for this export only, or None."""
         return self.request.selection if self.request else None
 
     @cached_property

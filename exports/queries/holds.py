@@ -1,4 +1,7 @@
-"""Finds out why an export is still queued: a recorded hold or a policy decision (invariant I5)."""
+"""Determines why an export is still queued (invariant I5).
+
+The cause is either a hold that is stored in the database, or a decision of the export policy.
+"""
 
 import logging
 from collections.abc import Iterable
@@ -109,10 +112,7 @@ def _to_active_hold(hold: Hold) -> ActiveHold:
 
 
 def _find_missing_contracts(jobs: list[ExportJob]) -> dict[UUID, ActiveHold]:
-    """Find the exports that must wait because their destination has no usable contract.
-
-    Return a hold for each of them, keyed by export ID.
-    """
+    """Return an `ActiveHold` for each export whose destination has no usable contract, keyed by export ID."""
     decisions = ((job.id, policy.evaluate_contract(job.destination.active_contract_id)) for job in jobs)
     return {
         job_id: _from_policy(Scope.DESTINATION, each)
@@ -126,10 +126,10 @@ def _from_policy(scope: Scope, decision: policy.PolicyHold) -> ActiveHold:
 
 
 def find_hold(job: ExportJob) -> tuple[ActiveHold | None, tuple[str, ...]]:
-    """Return the reasons why an export cannot run, as a pair `(active hold, rejection reasons)`.
+    """Return the reasons why an export cannot run, as a pair `(hold, rejection_reasons)`.
 
-    The hold is None if the export is not on hold. There are rejection reasons only if the export policy would
-    reject the export.
+    `hold` is the active hold, or None if the export is not on hold. `rejection_reasons` is empty unless
+    the export policy would reject the export.
     """
     held = find_holds([job]).get(job.id)
     if job.status != Status.QUEUED:
@@ -143,10 +143,10 @@ def find_hold(job: ExportJob) -> tuple[ActiveHold | None, tuple[str, ...]]:
 
 
 def _evaluate_policy(job: ExportJob) -> policy.Decision | None:
-    """Evaluate the export policy for `job`, and return the decision on whether the export may start.
+    """Evaluate the export policy, which determines whether `job` may start, and return the decision.
 
-    If the built-in policy is in use, evaluate only the rules that can reject an export. Those rules need
-    no database query.
+    For the built-in policy, evaluate only the rules that can reject an export, and return None if no rule
+    rejects it. Those rules need no database query.
     """
     try:
         configured = policy.get_policy()

@@ -1,7 +1,7 @@
 """Keyset pagination. Rows are never counted, and later pages are as fast to load as the first.
 
-A page is requested with a signed cursor that identifies the row next to it. Concurrent inserts therefore
-cannot cause repeated or skipped rows.
+Each page is requested with a signed cursor. The cursor identifies the row just before or just after
+that page, so concurrent inserts cannot cause rows to be repeated or skipped.
 """
 
 from __future__ import annotations
@@ -46,9 +46,9 @@ class Keyset:
 
     The ordering has one or two columns, sorted in the same direction. The last column must be unique.
 
-    `partitions` is optional. It splits the rows into groups, with one condition per group. Each row must
-    match exactly one condition. The database index is sorted only within each group, so the groups are
-    queried separately and the results are merged.
+    `partitions` is an optional tuple of conditions that split the rows into groups, for example by
+    status. Each row must match exactly one condition. Use it when an index provides the ordering only
+    within each group. Each group is then queried separately, and the results are merged.
     """
 
     columns: tuple[str, ...]

@@ -1,7 +1,8 @@
-"""The delivery receipt that the console and the API share.
+"""Builds an export's delivery receipt for both the console and the API.
 
-A receipt is built from the export's own records and the contract version of its attempt, so later contract changes do
-not affect it. It contains no contact data, except values that a user entered in a filter condition.
+A receipt is based on the export's own records and on the contract version that the export attempt
+used. Later contract changes therefore do not affect it. A receipt contains no contact data, except
+values that a user entered in a filter condition.
 """
 
 from collections.abc import Callable
@@ -84,7 +85,7 @@ class ReceiptRecordSerializer(_Serializer):
 class ReceiptSerializer(_Serializer):
     """A delivery receipt, which records what was sent, where and when, with the evidence and approvals.
 
-    The receipt confirms delivery only if its status is `Completed`.
+    The receipt confirms delivery only if the export's status is `Completed`.
     """
 
     export_id = serializers.UUIDField(source="job.id")
@@ -112,8 +113,8 @@ class ReceiptSerializer(_Serializer):
 def build_receipt(history: History, format_outcome: EventFormatter = format_detail) -> dict[str, Any] | None:
     """Return an export's delivery receipt, or None if delivery was never authorized.
 
-    The receipt has the structure of `ReceiptSerializer`, with times as UTC datetimes. `format_outcome` describes
-    each reconciliation and correction.
+    The receipt has the structure of `ReceiptSerializer`, with times as UTC datetimes. The function
+    `format_outcome` is called to produce the description of each reconciliation and correction.
     """
     job = history.job
     if job.delivery_authorized_at is None:

@@ -52,8 +52,8 @@ def list_possible_versions(destination: Destination, rewind: DatabaseRewind) -> 
     A rewind, such as a restore from backup, loses all records from `rewind.lost_from` onward. The result
     therefore includes:
 
-    - every version that has been active since that time;
-    - every version that was used to run an export that is still unfinished;
+    - every version that has been active at any time since `rewind.lost_from`;
+    - every version under which an unfinished export was claimed;
     - the proposed version, because its approval may have been lost.
     """
     versions = load_versions(destination)
@@ -73,8 +73,8 @@ def list_possible_versions(destination: Destination, rewind: DatabaseRewind) -> 
 def list_missed_runs(schedule: Schedule, rewind: DatabaseRewind) -> list[datetime]:
     """Return the times of the schedule's missed runs, oldest first.
 
-    A run is missed if it was due but the database has no record of it. The search ends at the time when `rewind`
-    (a database restore or failover) was detected.
+    A run is missed if it was due but the database has no record of it. `rewind` is a database restore or
+    failover. Runs that became due after it was detected are not included.
     """
     first = schedule.next_run_at
     if first is None or first > rewind.detected_at:
@@ -86,9 +86,10 @@ def list_missed_runs(schedule: Schedule, rewind: DatabaseRewind) -> list[datetim
 
 @dataclass(frozen=True)
 class PartnerState:
-    """One partner's state during the review of a database rewind, such as a restore from backup.
+    """The information about one partner that a user reviews after a database rewind.
 
-    It holds the partner's current contract and the result of scanning the partner's server.
+    It includes the partner's current contract and the result of scanning the partner's server. A restore
+    from backup is one example of a rewind.
     """
 
     destination: Destination
@@ -100,16 +101,17 @@ class PartnerState:
     def is_scan_pending(self) -> bool:
         """Whether this partner's server still needs to be scanned after a database rewind.
 
-        The scan lists the files on the server, so that a user can review them. It is pending until it has finished.
+        The scan lists the files on the server, so that a user can review them. A scan in progress still counts
+        as pending.
         """
         return self.is_scanned and (self.scan is None or self.scan.finished_at is None)
 
     @cached_property
     def files(self) -> dict[str, ParsedName]:
-        """Maps each file name on the partner's server to the delivery key, date and number in that name.
+        """The files on the partner's server, as a dict that maps each file name to a `ParsedName`.
 
-        Contract versions may have different file name patterns. If several patterns match a name, the name is
-        parsed with the newest pattern.
+        A `ParsedName` contains the delivery key, date and number that were parsed from the name. Each contract
+        version may have a different file name pattern. If a name matches several patterns, the newest is used.
         """
         if self.scan is None or not self.scan.files:
             return {}
@@ -144,17 +146,17 @@ class ReviewItem:
     def file(self) -> str | None:
         """The name of this export's file on the partner's server, or None if no file was found.
 
-        This also works for a missed scheduled run, whose export has no row in the database.
+        The file can be found even for a missed scheduled run, which has no export row in the database.
         """
         key = self.job.delivery_key if self.job else derive_delivery_key(self.export_id)
         return self.partner.scan.find_file(key) if self.partner.scan else None
 
     @property
     def is_absent(self) -> bool:
-        """Whether the partner's server is known to have no file for this review item.
+        """Whether the partner's server is known to have no file for this item.
 
-        A review item is an export, or a run that a schedule missed. The result can be True only after a
-        complete scan of the server.
+        An item is either an export or a missed run of a schedule. The result is always False until the server
+        has been scanned completely.
         """
         scan = self.partner.scan
         is_complete = scan is not None and scan.finished_at is not None and not scan.error
@@ -166,8 +168,9 @@ class NumberSequence:
     """The sequence numbers used so far in a partner's file names.
 
     If `is_daily` is true, numbering restarts every day, and this object covers only the date in `day`.
-    `highest_found` is the highest number in a file name on the partner's server, or 0 if the server has no
-    numbered file.
+
+    `highest_found` is the highest sequence number among the files on the partner's server. It is 0 if the
+    server has no numbered files.
     """
 
     destination: Destination
@@ -187,7 +190,7 @@ class NumberSequence:
 
 
 class Review:
-    """The state of the review that follows a database rewind, across all tenants.
+    """The state of the review that follows a database rewind. One review covers all tenants.
 
     Each attribute is read from the database only once.
     """
@@ -226,9 +229,9 @@ class Review:
 
     @cached_property
     def sequences(self) -> list[NumberSequence]:
-        """The sequence numbers used so far in each partner's file names.
+        """The sequences that number partners' files, each with the highest number used so far.
 
-        Only sequences that may still be used for new file names are included.
+        A sequence is included only if it may still be used for new file names.
         """
         return [sequence for partner in self.partners.values() for sequence in self._find_sequences(partner)]
 
@@ -272,10 +275,10 @@ class Review:
             yield NumberSequence(partner.destination, contract, day, is_daily, recorded, max(found, default=0))
 
     def _find_past_days(self, partner: PartnerState, contract: Contract) -> set[date]:
-        """Return the past dates for which a partner's file names might repeat a daily sequence number.
+        """Return the past dates whose daily sequence numbers might be reused in a partner's file names.
 
-        After a database rewind, such as a restore from backup, the record of which numbers were used is lost.
-        Past dates matter because a delayed export keeps its original date in its file name.
+        A database rewind, such as a restore from backup, loses the record of which numbers were used. Past
+        dates matter because a delayed export keeps its original date in its file name.
         """
         zone = ZoneInfo(contract.time_zone)
         first = timezone.localdate(self.rewind.lost_from, zone)

@@ -1,8 +1,8 @@
 """Queries about database rewinds. A rewind is a restore or failover that lost committed data.
 
-One query finds the rewind that is waiting for review. Another finds gaps in the records. A gap is a
-period in which files may have been sent, but the database has lost the record of which contacts they
-contained (invariant I14).
+One query finds the rewind that is waiting for review. Another finds gaps, which are the periods whose
+records were lost. Files may have been sent during a gap. The database has no record of which contacts
+were in those files (invariant I14).
 """
 
 from dataclasses import dataclass
@@ -21,8 +21,9 @@ def find_open_rewind() -> DatabaseRewind | None:
 class DisclosureGap:
     """A period whose delivery records may be incomplete because of a database restore or failover.
 
-    After a restore or failover, the partners' servers are scanned for files. `scans` lists the scans that
-    found at least one file. It covers only the tenant that was passed to `find_disclosure_gaps()`.
+    After a restore or failover, each partner's server is scanned for files. The `scans` attribute
+    contains each scan that found at least one file. Only partners of the tenant passed to
+    `find_disclosure_gaps()` are included.
     """
 
     start: datetime
@@ -33,7 +34,7 @@ class DisclosureGap:
 def find_disclosure_gaps(tenant_id: UUID) -> list[DisclosureGap]:
     """Return the periods in which contacts may have been exported without a record, newest first.
 
-    Each period is the time that was lost in a database rewind, such as a restore from backup. The contents
+    A database rewind, such as a restore from backup, loses the records of one such period. The contents
     of the files sent during that period are unknown, so those files may include any contact.
     """
     with_files = RewindScan.objects.filter(destination__tenant_id=tenant_id).exclude(files=[])

@@ -1,4 +1,4 @@
-"""Loads the export details that are stored outside the `ExportJob` table."""
+"""Loads details about exports from tables other than `ExportJob`."""
 
 from collections.abc import Sequence
 from typing import Final
@@ -39,7 +39,7 @@ def attach_summaries(jobs: Sequence[ExportJob]) -> None:
 
 
 class SelectionSerializer(serializers.Serializer[Selection]):
-    """A one-off selection, which limits this export to a subset of the contract's contacts."""
+    """A one-off selection, which limits this export to some of the contacts that the contract allows."""
 
     conditions = serializers.ListField(child=serializers.DictField())
     listed_count = serializers.SerializerMethodField(help_text="Contacts in the ID list; null without a list.")

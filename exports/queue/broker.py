@@ -36,12 +36,12 @@ The delay is chosen at random. It prevents a busy loop during a database outage.
 
 
 def acknowledge_or_redeliver(work: Callable[[Callable[[], None]], None], wait: Callable[[float], object]) -> None:
-    """Call `work` to process the current Celery message. Requeue the message unless `work` acknowledges it.
+    """Process the current Celery message, and requeue it if it was not acknowledged.
 
     Args:
-        work: A function that processes the message. It is passed a callback that acknowledges the message.
-        wait: A function that sleeps for the given number of seconds. It is called before the message is
-            requeued.
+        work: The function that processes the message. Its argument is a callback, which it must call to
+            acknowledge the message.
+        wait: The function used to pause before the message is requeued. It takes a number of seconds.
 
     Raises:
         Reject: The message was not acknowledged, and Celery must requeue it.

@@ -23,7 +23,10 @@ RUN_ID_KEY = "exports:broker-run-id"
 
 
 def wake_after_broker_loss() -> None:
-    """Wake queued exports if the broker was flushed, restarted or replaced since the last call."""
+    """Send wake-up messages for queued exports if the broker may have lost messages.
+
+    This applies if the broker was flushed, restarted or replaced since the last call.
+    """
     with broker.open_producer() as producer:
         client = get_redis_client(producer.channel)
         run_id = _get_run_id(client)

@@ -1,13 +1,13 @@
 """The dispatcher, which publishes wake-up messages from the outbox table to the broker (invariant I5).
 
-It publishes a batch of messages, then marks their outbox rows as published. If publishing fails, no row is
-marked and the whole batch is published again. Duplicate messages are harmless.
+It publishes a batch of messages, then marks their outbox rows as published. If publishing fails, no
+row is marked and the whole batch is published again. Duplicate messages are harmless.
 
-A row is pending whenever its `published_at` is empty. The dispatcher therefore finds a row even if its
-transaction committed late. Concurrent dispatchers skip each other's locked rows.
+The dispatcher selects rows whose `published_at` is null. It therefore finds a row even if that row was
+committed after newer rows were published. Concurrent dispatchers skip each other's locked rows.
 
-Tenants take turns, and the broker's queue is kept short. One tenant's backlog therefore cannot starve the
-others.
+The dispatcher serves tenants in round-robin order and keeps the broker's queue short. One tenant's
+backlog therefore cannot starve other tenants.
 """
 
 import logging
@@ -51,7 +51,7 @@ class DispatchResult:
     published: int
     is_throttled: bool = False
     last_tenant: UUID = NO_TENANT
-    """The last tenant whose messages were published. The next batch starts with the following tenant."""
+    """The last tenant whose messages were published. The next batch starts after this tenant."""
 
 
 def run_once(limit: int, after_tenant: UUID = NO_TENANT) -> DispatchResult:

@@ -88,8 +88,9 @@ class WorkerActivity:
     def collect(self) -> set[str]:
         """Return the names of the components, such as queues, that have been active since the last call.
 
-        A queue normally counts as active when a task arrives from it. However, no task can arrive while all worker
-        threads are busy. During that time, a queue also counts as active if one of its tasks is running.
+        A queue normally counts as active when the worker starts one of its tasks. However, no task can start
+        while all worker threads are busy. During that time, a queue also counts as active if one of its tasks
+        is still running.
         """
         with self._lock:
             active = self._seen

@@ -51,7 +51,7 @@ IN_FLIGHT_WINDOW: Final = timedelta(seconds=30)
 During this time, the export counts toward its partner's concurrency limit.
 """
 MAX_BATCH_SIZE: Final = 500
-"""The maximum number of exports to wake at a time for a destination that has no concurrency limit.
+"""The maximum number of wake-up messages per batch for a destination with no concurrency limit.
 
 A destination has no concurrency limit if it is disabled or has no valid contract.
 """
@@ -81,8 +81,8 @@ def hold_destination(
 ) -> None:
     """Put a destination's exports on hold.
 
-    If the destination already has an open hold with the same cause, no new hold is created. The existing
-    hold is extended, and its `reason` and `has_new_host_key` are updated.
+    If the destination already has an open hold with the same cause, no new hold is created. Instead, the
+    existing hold's expiry time is extended, and its `reason` and `has_new_host_key` are updated.
     """
     Hold.objects.open_hold(
         destination_id=destination_id,
@@ -95,7 +95,7 @@ def hold_destination(
 
 
 def record_connection_error(destination_id: UUID, contract: Contract, error: Exception) -> None:
-    """Update the reason shown on a destination's open `Unreachable` hold.
+    """Update the reason shown on a destination's current `Unreachable` hold.
 
     The connection error can change during an outage, so the reason is replaced with the latest error.
     """
@@ -107,9 +107,10 @@ def record_connection_error(destination_id: UUID, contract: Contract, error: Exc
 
 
 def hold_full(destination_id: UUID, created_by: str) -> None:
-    """Open a `Full` hold on a destination that has reached its concurrency limit.
+    """Put a destination on hold because it has reached its concurrency limit.
 
-    While the hold is open, the next waiting export gets a wake-up message whenever an export attempt ends.
+    The cause of the hold is `Full`. During the hold, each time an export attempt ends, a wake-up message is
+    sent for the next waiting export.
     """
     reason = "The limit of concurrent exports is reached."
     hold_destination(destination_id, HoldCause.FULL, reason, created_by)
@@ -155,7 +156,10 @@ def hold_uncollected(job: ExportJob, name: str, created_by: str) -> None:
 
 
 def end_refused_hold(destination_id: UUID, ended_by: str) -> None:
-    """End a destination's `Refused` hold once a retry of the refused delivery has succeeded."""
+    """End the `Refused` hold on a destination.
+
+    This function is called after a previously refused delivery succeeds.
+    """
     held = Hold.objects.filter(destination_id=destination_id, cause=HoldCause.REFUSED, ended_at=None)
     held.update(ended_at=ClockTimestamp(), ended_by=ended_by, ended_reason="The partner accepts files again.")
 
@@ -172,14 +176,20 @@ def wake_next(destination_id: UUID) -> None:
 
 @dataclass(frozen=True, slots=True)
 class WakeResult:
-    """The result of one `run_once()` call: how many exports it woke and how many holds it released."""
+    """The result of one `run_once()` call.
+
+    `woken` is the number of exports that got a wake-up message. `released` is the number of released holds.
+    """
 
     woken: int = 0
     released: int = 0
 
 
 def run() -> WakeResult:
-    """End expired holds, and wake the exports that are no longer on hold. Log the result if anything changed."""
+    """End any holds that have expired, and wake the exports that are no longer on hold.
+
+    Log the result if anything changed.
+    """
     result = run_once()
     if result != WakeResult():
         logger.info("woken_after_hold", extra=asdict(result))
@@ -187,13 +197,13 @@ def run() -> WakeResult:
 
 
 def run_once() -> WakeResult:
-    """End expired holds, and send wake-up messages for the exports that are no longer on hold.
+    """End any holds that have expired, and send wake-up messages for exports that are no longer on hold.
 
-    For each partner, at most one export is woken per free slot under the concurrency limit. If more exports are
-    waiting, the partner gets a `Full` hold.
+    The number of exports that get a message is limited to the free slots under each partner's concurrency
+    limit. If more exports are waiting, the partner gets a `Full` hold.
 
-    Marking a hold as released is the last step. If the process crashes before that step, the next run repeats the
-    work.
+    Each hold is marked as released only in the last step. If the process crashes before that step, the next
+    run repeats the work.
     """
     _extend_refused()
     holds = Hold.objects.all()
@@ -229,7 +239,7 @@ def wake_all() -> int:
 def request_wake_ups(destination_id: UUID) -> None:
     """Flag a destination, so that the maintenance worker sends wake-up messages for its queued exports.
 
-    The API's database role lacks the privileges to wake exports itself.
+    The API cannot create these messages directly, because its database role lacks the privileges.
     """
     Destination.objects.filter(id=destination_id).update(wake_requested_at=ClockTimestamp())
 
@@ -251,9 +261,9 @@ def _wake_requested() -> int:
 def _wake_destination(destination: Destination, before: datetime) -> int:
     """Send wake-up messages for a destination's queued exports, and return the number of messages.
 
-    `before` is a cutoff time. An export is woken only if its last wake-up message is older than the cutoff.
-    The number of messages is capped by the destination's concurrency limit. If any exports are left
-    waiting, the destination is put on a `Full` hold.
+    An export is woken only if its last wake-up message is older than the `before` timestamp. The
+    destination's concurrency limit caps the number of messages. If any eligible exports are left waiting,
+    the destination is put on a `Full` hold.
     """
     woken = _wake(destination.id, _count_free_slots(destination, before), before, None)
     if _find_wakeable(Q(woken_at__lt=before)).filter(id=destination.id).exists():
@@ -262,7 +272,7 @@ def _wake_destination(destination: Destination, before: datetime) -> int:
 
 
 def _extend_refused() -> None:
-    """Extend each `Refused` hold for as long as a worker is retrying the delivery.
+    """Extend a partner's `Refused` hold if a worker is still retrying a delivery to that partner.
 
     A partner gets this hold when its server rejects an upload. Without the extension, the hold could
     expire during a long upload.
@@ -280,8 +290,8 @@ def _extend_refused() -> None:
 def _find_wakeable(*conditions: Q) -> QuerySet[Destination]:
     """Return the partners that have at least one queued export that is ready to run.
 
-    An export is ready if it matches `conditions` and is not on hold. This check ignores `Full` holds,
-    which enforce the partner's concurrency limit.
+    An export is ready if it matches `conditions` and is not on hold. Holds that enforce the partner's
+    concurrency limit (cause `Full`) are ignored.
     """
     queued = ExportJob.objects.filter(*conditions, status=Status.QUEUED, destination_id=OuterRef("id"))
     # Excluding held destinations first avoids scanning their backlog.
@@ -290,9 +300,9 @@ def _find_wakeable(*conditions: Q) -> QuerySet[Destination]:
 
 
 def _find_waiting(hold: Hold, before: datetime | None) -> QuerySet[Destination]:
-    """Return the destinations that `hold` covers and that have an export in need of a wake-up message.
+    """Return the destinations covered by `hold` where at least one export needs a wake-up message.
 
-    If `before` is given, consider only exports whose last wake-up message is older than that time.
+    If `before` is given, consider only exports whose last wake-up message was sent before that time.
     """
     export_filter = Q() if before is None else Q(woken_at__lt=before)
     destination_filter = Q() if hold.tenant_id is None else Q(tenant_id=hold.tenant_id)
@@ -321,7 +331,7 @@ def _count_free_slots(destination: Destination, since: datetime) -> int:
 
 
 def _wake(destination_id: UUID, batch: int, woken_before: datetime | str, job_id: UUID | None) -> int:
-    """Add wake-up messages to the outbox for a partner's waiting exports. At most `batch` exports are woken.
+    """Add wake-up messages to the outbox for up to `batch` waiting exports to one destination.
 
     The exports that have gone longest without a wake-up message come first.
     """
@@ -339,9 +349,10 @@ def _wake(destination_id: UUID, batch: int, woken_before: datetime | str, job_id
 
 
 def _release(hold: Hold) -> int:
-    """Mark a hold as released if it has already ended or if no export is waiting because of it.
+    """Set `released_at` on a hold, and return the number of updated rows (0 or 1).
 
-    Return the number of updated rows (0 or 1).
+    A hold that has ended is always released. A hold that is still active is ended and released only if no
+    export is waiting because of it.
     """
     unreleased = Hold.objects.filter(id=hold.id, released_at=None)
     if hold.ended_at is not None:

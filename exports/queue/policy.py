@@ -88,7 +88,10 @@ class BuiltInPolicy:
     """
 
     def evaluate(self, job: ExportJob) -> Decision:
-        """Reject the export for a permanent problem, hold it for a temporary problem, and otherwise allow it."""
+        """Decide whether to reject, hold or allow the export.
+
+        The export is rejected if it has a permanent problem, and held if it has a temporary problem.
+        """
         if reasons := tuple(
             find_rejection_reasons(is_active=job.tenant_is_active, is_enabled=job.destination_is_enabled)
         ):
@@ -106,8 +109,8 @@ def find_rejection_reasons(*, is_active: bool | None, is_enabled: bool | None) -
     """Yield the reasons to reject an export.
 
     Args:
-        is_active: Whether the tenant is active, or None if it does not exist.
-        is_enabled: Whether the destination is enabled, or None if it does not exist.
+        is_active: Whether the tenant is active. None means that the tenant does not exist.
+        is_enabled: Whether the destination is enabled. None means that the destination does not exist.
     """
     if not is_active:
         yield BuiltInReason.TENANT_NOT_ACTIVE
@@ -150,9 +153,9 @@ def decide(job: ExportJob, selection: Selection | None) -> Decision:
 
 
 def _find_conflict(job: ExportJob, selection: Selection | None, contract: Contract) -> str:
-    """Return the reason why an export cannot be sent safely under a contract.
+    """Check whether an export can be sent safely under a contract.
 
-    Return an empty string if the export is safe to send.
+    Return a description of the conflict, or an empty string if the export is safe to send.
     """
     if selection is not None:
         try:

@@ -16,12 +16,10 @@ UNREADABLE: Final = "The contract under which this file was first sent is no lon
 
 
 def find_replacement_conflict(job: ExportJob, contract: Contract) -> str:
-    """Check whether the export can be replaced under `contract`.
+    """Return the reason why the export cannot be replaced under `contract`, or "" if it can be replaced.
 
-    Partners recognize a duplicate by its file name. A replacement must therefore deliver the same kind of file as
-    the original, to the same folder.
-
-    Return the reason if the export cannot be replaced. Otherwise, return an empty string.
+    Partners recognize a duplicate by its file name. A replacement must therefore deliver the same kind of
+    file as the original, to the same folder.
     """
     if contract.is_sequential:
         return SEQUENTIAL

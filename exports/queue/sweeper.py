@@ -32,11 +32,12 @@ The sweeper does not warn if the outbox has a backlog or if the export policy ha
 hold. In those cases, the delay has a known cause.
 """
 MAX_POLICY_CHECKS = 100
-"""The maximum number of exports per batch that the sweeper checks against the export policy.
+"""The maximum number of exports that the sweeper checks against the export policy in one batch.
 
-If the sweeper has had to wake an export many times, its wake-up messages are probably being lost. The
-sweeper checks whether the policy keeps the export on hold, and logs a warning if it does not. Exports
-with the lowest `sweep_count` are checked first, so that newly stuck exports are reported.
+If the sweeper has had to wake an export many times, either the export is on hold or its wake-up
+messages are probably being lost. The sweeper checks the policy and logs a warning if the export is not
+on hold. Exports with the lowest `sweep_count` are checked first, so that newly stuck exports are
+reported.
 """
 
 

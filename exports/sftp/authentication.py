@@ -1,8 +1,8 @@
 """SSH authentication with a stored credential: an SSH key, a certificate, a password, or a combination.
 
-Keys from an SSH agent or a home directory are never offered, for two reasons. First, servers limit the number of
-authentication attempts, and each extra key would use one. Second, deliveries would depend on the worker's
-operating system account.
+Keys from an SSH agent or a home directory are never offered, for two reasons. First, each extra key
+would count toward the server's limit on authentication attempts. Second, the success of a delivery
+would depend on which operating system account runs the worker.
 """
 
 from collections.abc import Callable, Iterator, Sequence

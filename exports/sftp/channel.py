@@ -60,7 +60,7 @@ class SftpChannel:
         self.error: ConnectionLostError | None = None
         self.extensions: dict[str, bytes] = {}
         self.is_sequential = False
-        """Whether the server is known to process requests strictly in order."""
+        """True if the server is known to handle SFTP requests strictly in order."""
         self._channel: Final = channel
         self._timeout_seconds: Final = timeout_seconds
         self._unsent: list[bytes] = []
@@ -153,7 +153,7 @@ class SftpChannel:
         return self.error
 
     def flush(self) -> None:
-        """Send the buffered requests, or raise ConnectionLostError."""
+        """Send the buffered requests. Raise ConnectionLostError if the connection fails."""
         # The view avoids copying the remainder of a large write for each SSH packet.
         remainder = memoryview(b"".join(self._unsent))
         self._unsent.clear()

@@ -42,10 +42,12 @@ OPEN_READ: Final = 0x01
 OPEN_WRITE_NEW: Final = 0x02 | 0x08 | 0x20
 """The SFTP open flags for creating a file that must not exist yet: `WRITE`, `CREAT` and `EXCL`."""
 OPEN_WRITE_UNUSED: Final = OPEN_WRITE_NEW | 0x10
-"""The SFTP flags for creating a file under a name that is known to be unused.
+"""The SFTP flags for creating a file whose name is known to be unused.
 
-The flags are `OPEN_WRITE_NEW` plus `TRUNC`, because servers that use the Node.js ssh2 library require `TRUNC`.
-Never use these flags if the file might exist. A server that ignores `EXCL` would truncate the file.
+This is `OPEN_WRITE_NEW` plus `TRUNC`. Servers built on ssh2, a Node.js library, require `TRUNC`.
+
+Never use `OPEN_WRITE_UNUSED` if the file might exist, because a server that ignores `EXCL` would
+truncate the file.
 """
 OPEN_WRITE_REPLACE: Final = 0x02 | 0x08 | 0x10
 """The SFTP open flags for overwriting an existing file: `WRITE`, `CREAT` and `TRUNC`."""

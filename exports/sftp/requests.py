@@ -1,7 +1,7 @@
 """Sends individual SFTP requests.
 
-If the server responds with an error status, the request raises StatusError. If there is no valid response, it
-raises ConnectionLostError.
+StatusError is raised if the server responds with an error status. ConnectionLostError is raised if
+there is no valid response.
 """
 
 import hashlib
@@ -42,9 +42,9 @@ _MAX_LISTED_NAMES: Final = 20_000
 
 _READ_BYTES: Final = 32_256
 _MIN_WRITE_LIMIT: Final = 1_024
-"""The smallest write size limit that is accepted from an SFTP server, in bytes.
+"""The lowest plausible value for an SFTP server's maximum write size, in bytes.
 
-A smaller limit is ignored: zero means unlimited, and any other value that small is implausible.
+If a server reports a lower value, the value is ignored. This includes zero, which means unlimited.
 """
 _SHA256_BYTES: Final = 32
 
@@ -173,7 +173,10 @@ class Requests:
         return bytes(content)
 
     def list_names(self, folder: str) -> dict[bytes, Attributes] | None:
-        """Return a folder's entries by name, or None if there are too many."""
+        """Return a dictionary that maps each name in a folder to its attributes.
+
+        Return None if the folder has more than `_MAX_LISTED_NAMES` entries.
+        """
         handle = self._begin_open(PacketType.OPENDIR, string(folder))()
         # Count entries, not distinct names: a server could repeat one name forever.
         found = list(itertools.islice(self._entries(handle), _MAX_LISTED_NAMES + 1))

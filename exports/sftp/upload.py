@@ -28,7 +28,7 @@ A request of this size fits in eight SSH packets and is just under OpenSSH's lim
 """
 
 MIN_LIMIT_QUERY_BYTES: Final = 1024 * 1024
-"""The file size at which an upload starts by requesting the server's limit on bytes per write.
+"""Before uploading a file of at least this size, query the server's limit on bytes per write.
 
 Larger writes are faster, but for a smaller file the extra request costs more time than it saves.
 """

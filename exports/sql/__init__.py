@@ -1,21 +1,25 @@
 """Raw SQL execution and the registry of protocol statements.
 
-Every write to an export is one conditional statement in its own .sql file (invariant I1), with a header that documents
-its guard and locks. Application code calls these statements through the managers in `exports.managers`.
+Every write to an export is one conditional statement in its own .sql file (invariant I1). The file's
+header documents the statement's guard and locks. Application code calls these statements through the
+managers in `exports.managers`.
 
 Planner hints
 -------------
-A session caches the plans of prepared statements and trigger functions. The queue can grow from nothing to thousands of
-rows before ANALYZE runs again, so a plan that was chosen for an empty queue must also suit a full one. Adding indexes
-would not help: the right ones exist, but stale statistics make a wrong plan look cheaper. Two hints prevent such plans:
+A database session caches the query plans of prepared statements and trigger functions. The queue can
+grow from zero to thousands of rows before ANALYZE runs again, so a plan that was chosen for an empty
+queue must also suit a full one. Adding indexes would not help: the right ones exist, but stale
+statistics make a slow plan look cheaper. Two hints prevent such plans:
 
-- Statements that find a row by ID compare `status || ''`, which no index matches. With a plain `status`, the planner
-  prefers a partial index such as the index of queued exports, expects that index to be empty, and scans the queue for
-  every claim. Likewise, the query for a partner's latest completed export would sort the partner's whole history.
-- The worker, acknowledger and dispatcher roles set `enable_seqscan = off`. A sequential scan is the cheapest plan for
-  a small table, and would stay in use as the table grows. Bulk operations on contacts choose their own setting.
+- Statements that find a row by ID use `status || ''` instead of `status`, so that the status
+  condition cannot use an index. Otherwise, the planner would choose a partial index that it expects
+  to be empty, such as the index of queued exports. Every claim would then scan the whole queue.
+  Likewise, the query for a partner's latest completed export would sort the partner's whole history.
+- The worker, acknowledger and dispatcher roles set `enable_seqscan = off`. A sequential scan is the
+  cheapest plan for a small table, and would stay in use as the table grows. Bulk operations on
+  contacts set `enable_seqscan` themselves.
 
-tests/integration/budgets/ verifies the plans with and without these hints.
+The tests in tests/integration/budgets/ verify the plans with and without these hints.
 """
 
 import re

@@ -50,7 +50,7 @@ def cancellation_outcome(outcome: str) -> str:
 
 @register.filter
 def number(value: float | str | None) -> str:
-    """Format a number with thousands separators, and a missing value as a dash."""
+    """Format a number with thousands separators. Return a dash if the value is missing."""
     return f"{value:,}" if isinstance(value, int | float) else value or NO_VALUE
 
 
@@ -85,7 +85,10 @@ def status_badge(status: Badge | str) -> dict[str, Any]:
 
 @register.inclusion_tag("components/status_bars.html")
 def status_bars(statuses: list[str]) -> dict[str, Any]:
-    """Render one bar per export status. `statuses` is ordered newest first; the newest bar is on the right."""
+    """Render one bar for each export status, with the newest on the right.
+
+    The `statuses` argument must list the newest status first.
+    """
     summary = ", ".join(f"{BADGES[status].label}: {count}" for status, count in Counter(statuses).most_common())
     return {"badges": [BADGES[status] for status in reversed(statuses)], "summary": summary}
 

@@ -145,7 +145,10 @@ class Attempt:
         )
 
     def hold_unreachable(self, error: Exception) -> None:
-        """Put the partner's exports on hold until a periodic poll finds that the partner's server works again."""
+        """Put the partner's exports on hold because the partner's server is unreachable.
+
+        The server is then polled periodically. The hold ends when the server works again.
+        """
         has_new_host_key = isinstance(error, ConnectError) and error.kind is ConnectFailure.HOST_KEY
         self.hold(HoldCause.UNREACHABLE, str(error), has_new_host_key=has_new_host_key)
 
@@ -163,8 +166,8 @@ class Attempt:
     def _write_hold(self, write: Callable[[], object]) -> None:
         """Call the function `write`, which either changes a hold or adds a wake-up message.
 
-        Database errors are logged instead of raised. After an error, another export attempt or a periodic job
-        makes the same change later.
+        If a database error occurs, it is logged instead of raised. Another export attempt or a periodic job
+        will perform the write later.
         """
         try:
             self.write_idempotent(write)

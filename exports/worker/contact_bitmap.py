@@ -1,4 +1,4 @@
-"""Records which contacts each exported file contained, as a bitmap (invariant I14)."""
+"""Stores a bitmap of the contacts that each exported file contained (invariant I14)."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -9,9 +9,9 @@ from exports.files.contact_set import ContactSet
 from exports.sql import execute
 
 MAX_PARTS: Final = 100
-"""The maximum number of bitmap parts that one SQL statement stores.
+"""The maximum number of bitmap parts that are saved in one SQL statement.
 
-The bitmap records which contacts a file contains. It is split into parts of 8 KiB.
+The bitmap records which contacts are in a file. It is split into parts of 8 KiB.
 """
 # An asynchronous commit is safe: the authorization's commit flushes it before any data is sent.
 _RECORD: Final = """
@@ -28,13 +28,12 @@ SELECT exports_contains_suppressed(%(tenant_id)s::uuid, %(revision)s::bigint, %(
 
 @dataclass(frozen=True, slots=True)
 class BitmapPiece:
-    """One piece of the bitmap that records which contacts are in a file.
+    """A batch of parts of a contact bitmap, small enough to save in one SQL statement.
 
-    The bitmap is divided into numbered parts. The parts are saved in batches, and each batch is called
-    a piece.
+    A contact bitmap records which contacts are in a file. It is divided into numbered parts.
 
     Attributes:
-        parts: The numbers of the parts in this piece.
+        parts: The numbers of the parts in this batch.
         members: The bits of those parts, concatenated.
     """
 
@@ -56,8 +55,9 @@ def split_bitmap(contacts: ContactSet) -> Iterator[BitmapPiece]:
 def record_piece(tenant_id: UUID, attempt_id: UUID, revision: int, piece: BitmapPiece) -> bool:
     """Store one piece of the bitmap that records which contacts a file contains.
 
-    Return True if a privacy request has suppressed any of those contacts since the file was built. `revision` is
-    the revision of the contact store at the time of the build. This function is idempotent.
+    Return True if any contact in this piece has been suppressed by a privacy request since the file was
+    built. `revision` is the revision of the contact store at the time of the build. This function is
+    idempotent.
     """
     values = {"tenant_id": tenant_id, "attempt_id": attempt_id, "parts": piece.parts, "members": piece.members}
     return bool(execute(_RECORD, values | {"revision": revision})[0][0])

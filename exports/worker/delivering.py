@@ -2,8 +2,8 @@
 
 Once the delivery is authorized, stop requests have no effect.
 
-An attempt can still lose its lease after the authorization. If the lease is lost before the files are
-published, the delivery ends. If the lease is lost later, the delivery continues.
+An attempt can still lose its lease after the authorization. If this happens before publishing begins,
+the delivery is aborted. If it happens later, the delivery continues.
 """
 
 import logging

@@ -1,10 +1,10 @@
-"""Fencing, which prevents export attempts from publishing their files out of order (invariants I8 and I12).
+"""Fencing, which prevents export attempts from publishing files out of order (invariants I8 and I12).
 
-A worker can freeze between recording `AboutToPublish` and renaming its temporary file. The worker then loses its
-lease, but it may resume much later.
+During an attempt, a worker can freeze after it records `AboutToPublish` but before it renames its
+temporary file. The worker then loses its lease, but it may resume much later and try the rename.
 
-A later attempt therefore removes that worker's temporary files, which leaves nothing to rename. If the files cannot
-be removed, the later attempt waits until the earlier attempt's deadline has passed.
+A later attempt therefore removes the frozen attempt's temporary files, so that nothing is left to
+rename. If the files cannot be removed, it waits until the frozen attempt's deadline has passed.
 """
 
 import time
@@ -57,7 +57,7 @@ SELECT EXISTS (
 
 @dataclass(frozen=True, slots=True)
 class _EarlierAttempt:
-    """The contract and leftover files of an earlier export attempt.
+    """An earlier export attempt, represented by its contract and the files that it left behind.
 
     Fencing must prevent that attempt from publishing its files.
     """
@@ -67,7 +67,7 @@ class _EarlierAttempt:
 
 
 def begin_fencing(attempt: Attempt) -> list[EarlierFile]:
-    """Start fencing, so that no earlier export attempt can publish a file after `attempt` does.
+    """Start fencing, so that no earlier export attempt can publish a file once `attempt` has published one.
 
     Which attempts are fenced depends on the export:
 
@@ -76,11 +76,12 @@ def begin_fencing(attempt: Attempt) -> list[EarlierFile]:
       the same partner.
     - After a contract stops being sequential, the next export fences the last sequential attempt.
 
-    If a fenced attempt left a file in a different SFTP account, this function tries to remove that file.
+    A fenced attempt may have used a different SFTP account than `attempt`. In that case, this function
+    tries to remove the files that were left in the old account.
 
     Returns:
-        The files that the fenced attempts left on the partner's server. The caller must either remove each
-        file or wait until the delivery deadline of the fenced attempt has passed.
+        The files that the fenced attempts left on the partner's server. For each file, the caller must
+        either remove it or wait until the delivery deadline of its attempt has passed.
     """
     earlier: list[_EarlierAttempt] = []
     if attempt.contract.is_sequential or attempt.read(partial(_was_sequential, attempt.contract_id)):
@@ -92,9 +93,10 @@ def begin_fencing(attempt: Attempt) -> list[EarlierFile]:
 
 @lru_cache(maxsize=1_024)
 def _was_sequential(contract_id: UUID) -> bool:
-    """Return whether any contract version before the given one required files to arrive in order.
+    """Return whether the contract was sequential in any version earlier than `contract_id`.
 
-    The result is cached, because contract versions are immutable.
+    Under a sequential contract, files must arrive in order. The result is cached, because contract
+    versions are immutable.
     """
     return bool(execute(_WAS_SEQUENTIAL, {"contract_id": contract_id}, prepare=False)[0][0])
 
@@ -105,11 +107,11 @@ def _find_attempts_for_key(attempt: Attempt) -> list[_EarlierAttempt]:
 
 
 def _mark_predecessors(attempt: Attempt) -> list[_EarlierAttempt]:
-    """Fence the partner's earlier export attempts, and return those attempts with their temporary files.
+    """Fence earlier export attempts to this partner, and return them with their temporary files.
 
-    A fenced attempt may no longer publish files. However, while this function fences an attempt, another
-    process may be publishing the attempt's missing control file. This race is safe because of the order
-    of the steps:
+    A fenced attempt is no longer allowed to publish files. However, if an earlier attempt left a control
+    file undelivered, another process may be publishing that file while this function runs. This race is
+    safe because of the order of the steps:
 
     - This function records the fence, and then reads the names of the temporary files.
     - The other process records the name of its temporary file, and then checks for a fence.

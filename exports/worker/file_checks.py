@@ -1,4 +1,4 @@
-"""Runs the safety checks on a built file, ignoring findings that a user has already accepted."""
+"""Runs the safety checks on an export file, ignoring findings that a user has already accepted."""
 
 from django.db.models import Exists, OuterRef, QuerySet
 from django.utils import timezone
@@ -35,10 +35,10 @@ def find_unaccepted_findings(job: ExportJob, contract: Contract, file: ExportFil
 
 
 def _load_accepted_findings(job: ExportJob) -> list[Finding]:
-    """Return the safety check findings that a user has already accepted for this version of the export.
+    """Return the findings from safety checks that a user has already accepted.
 
-    The result also includes `INVALID_VALUES` findings that were accepted for earlier exports to the same
-    partner.
+    The result includes all findings that were accepted for the current version of `job`. It also
+    includes `INVALID_VALUES` findings that were accepted for earlier exports to the same partner.
     """
     holds = Hold.objects.filter(cause=HoldCause.GUARD, job_id__isnull=False, ended_at__isnull=False)
     own = _parse_findings(holds.filter(job_id=job.id, version=job.version))

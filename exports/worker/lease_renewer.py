@@ -3,8 +3,8 @@
 All renewals share one thread and one database connection. A renewal that raises an exception is
 retried.
 
-If a renewal updates no row, the recovery job has taken over the attempt. The worker then stops the
-attempt, but only if the delivery is still being prepared. An upload is never interrupted.
+If a renewal updates no row, the lease is lost: the recovery job has taken over the attempt. If the
+worker is still preparing the delivery, it stops the attempt. It never interrupts an upload.
 """
 
 import logging
@@ -28,9 +28,10 @@ from exports.states import WriteResult
 logger = logging.getLogger(__name__)
 
 LOCK_TIMEOUT_MS = 500
-"""How long a lease renewal waits for a row lock. The limit keeps one locked row from delaying other renewals.
+"""The maximum time to wait for a row lock when renewing a lease.
 
-A cancellation or the recovery job locks a row for only milliseconds.
+This limit prevents one locked row from delaying the renewal of other leases. Cancellations and the
+recovery job keep a row locked for only a few milliseconds.
 """
 RETRIES_PER_INTERVAL = 4
 """How many times a failed lease renewal is retried within one renewal interval."""
@@ -46,7 +47,7 @@ class RenewalFailure(StrEnum):
 
     NO_RESPONSE = "no_response"
     ON_DEMAND = "on_demand"
-    """An export attempt requested an immediate renewal of its lease, but the database did not respond."""
+    """The database did not respond when an export attempt tried to renew its lease on demand."""
     LOST = "lost"
     """The worker lost its lease, because the recovery process took over an attempt that was still running."""
 
@@ -60,8 +61,8 @@ class HeldLease:
 
     The lease begins when the worker claims the export, and ends when the worker records the outcome.
 
-    `current_until` is a `time.monotonic()` value. The lease is certain to be valid until then, because
-    the actual expiry time in the database is never earlier.
+    The lease is guaranteed to be valid until the `time.monotonic()` value stored in `current_until`. The
+    actual expiry time in the database is never earlier than that.
     """
 
     def __init__(self, job_id: UUID, attempt_id: UUID, on_lost: Callable[[], None], claimed_at: float) -> None:
@@ -101,7 +102,10 @@ class HeldLease:
         return written
 
     def renew_now(self) -> bool:
-        """Renew the lease with a few retries. Return False if the lease is lost or the database is unreachable."""
+        """Renew the lease now, and retry a few times if a database error occurs.
+
+        Return False if the lease is lost or the database is unreachable.
+        """
         for retry in range(MAX_ON_DEMAND_TRIES):
             try:
                 return self.renew() is WriteResult.APPLIED
@@ -178,7 +182,7 @@ class LeaseRenewer:
                 self._renew(lease)
 
     def _wait_for_due(self) -> list[HeldLease]:
-        """Wait until a renewal is due, and return the due leases, earliest first."""
+        """Wait until a lease is due for renewal, and return all leases that are due, earliest first."""
         with self._changed:
             self._wakes_at = min((lease.due_at for lease in self._prune()), default=math.inf)
             if self._wakes_at == math.inf:

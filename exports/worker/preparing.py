@@ -87,13 +87,13 @@ def prepare(attempt: Attempt) -> Prepared | None:
 
 
 def _hold_if_name_taken(attempt: Attempt) -> bool:
-    """Put the export on hold if its file name is still in use on the partner's server.
+    """Put the export on hold if the partner's server still has a file with the same name.
 
-    Return whether the export was put on hold. A name stays in use until the partner downloads and
-    removes the previous file.
+    Return whether the export was put on hold. The export must then wait until the partner downloads and
+    removes that file.
 
-    This check runs early to avoid needless work. If the export must wait, the worker does not build the
-    file, and does not fence earlier attempts. (Fencing blocks an attempt from publishing.)
+    This check runs early to avoid two needless steps: building the file, and fencing earlier attempts
+    (blocking them from publishing).
     """
     if not attempt.contract.waits_for_collection:
         return False
@@ -211,10 +211,10 @@ def _authorize(attempt: Attempt, file: ExportFile) -> bool:
 
 
 def _authorize_once(attempt: Attempt, file: ExportFile) -> Authorization:
-    """Record which contacts the file contains, and try once to authorize the delivery.
+    """Record which contacts are in `file`, and try once to authorize the delivery.
 
-    The contacts are stored as a bitmap, which may be split into pieces. The earlier pieces are written first.
-    The last piece is written by the same SQL statement that authorizes the delivery.
+    The contacts are stored as a bitmap, which may be split into pieces. All pieces except the last are
+    written first. A single SQL statement then writes the last piece and authorizes the delivery.
     """
     *earlier, last = split_bitmap(file.contacts)
     for piece in earlier:

@@ -1,4 +1,4 @@
-"""The state shared by all export attempts in a worker process, and the graceful shutdown of that process."""
+"""Manages a worker process's graceful shutdown and the state that all its export attempts share."""
 
 import threading
 import time
@@ -15,12 +15,12 @@ from exports.worker.stop_watcher import StopWatcher
 class Drain:
     """Tracks the graceful shutdown of a worker after SIGTERM.
 
-    The worker immediately stops claiming exports. Running exports may keep building and uploading their files for
-    EXPORT_DRAIN_SECONDS. When that time is up:
+    The worker immediately stops claiming exports. Exports that are already running may continue to build
+    and upload their files for EXPORT_DRAIN_SECONDS. When that time is up:
 
-    - If an export's delivery is not yet authorized, the worker releases the export. This attempt does not count
-      toward the export's attempt limit.
-    - If the delivery is authorized but has not begun to publish its files, the worker aborts the delivery.
+    - If an export's delivery is not yet authorized, the worker releases the export. The interrupted
+      attempt does not count toward the export's attempt limit.
+    - If the delivery is authorized but publishing has not begun, the worker aborts the delivery.
     """
 
     def __init__(self) -> None:
@@ -53,8 +53,8 @@ class Drain:
 
         This method is idempotent and safe to call in a signal handler.
 
-        Other threads may be waiting for the shutdown to begin. Waking them requires a lock, which the thread
-        interrupted by the signal may already have acquired. They are therefore woken from a new thread.
+        Other threads may be waiting for the shutdown to begin, and waking them requires a lock. A signal can
+        interrupt a thread that already holds that lock. This method therefore starts a new thread to wake them.
         """
         if self._began_at is None:
             self._began_at = time.monotonic()

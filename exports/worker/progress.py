@@ -106,7 +106,10 @@ def delete_progress(attempt_ids: Collection[UUID]) -> None:
 
 
 def delete_stale_progress() -> int:
-    """Delete `AttemptProgress` rows not updated within MAX_AGE, and return the number deleted."""
+    """Delete the `AttemptProgress` rows whose last update is older than MAX_AGE.
+
+    Return the number of deleted rows.
+    """
     old = AttemptProgress.objects.filter(updated_at__lt=ClockTimestamp() - MAX_AGE)
     removed, _ = old.delete()
     return removed

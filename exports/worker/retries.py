@@ -13,7 +13,7 @@ logger = logging.getLogger(__name__)
 MAX_RETRY_THREADS = 64
 """The maximum number of retry threads per worker process. Each thread holds an SSH connection and a spool file."""
 FINISH_TIMEOUT_SECONDS = 60.0
-"""The extra time that deliveries get to record their outcomes after a shutdown's grace period ends."""
+"""The extra time allowed for recording delivery outcomes after the shutdown grace period has ended."""
 
 
 class RetryThreads:
@@ -33,9 +33,10 @@ class RetryThreads:
             retry()
 
     def join(self, *, deadline: float) -> None:
-        """Wait for all threads until the `time.monotonic()` deadline `deadline`.
+        """Wait until all threads have finished or `deadline` (a `time.monotonic()` value) is reached.
 
-        A thread that outlasts the deadline ends when the process exits, and recovery resolves the thread's attempt.
+        A thread that is still running at the deadline ends when the process exits. The recovery task then
+        resolves that thread's export attempt.
         """
         for thread in list(self._threads):
             thread.join(max(0.0, deadline - time.monotonic()))

@@ -1,4 +1,8 @@
-"""Handles a wake-up message: evaluates the policy, claims the export and runs the attempt."""
+"""Handles an export's wake-up message.
+
+The worker checks whether the policy allows the export to start. If so, it claims the export and runs an
+export attempt.
+"""
 
 import logging
 import time
@@ -91,9 +95,9 @@ def _claim_and_run(
 
 
 def _reject(job: ExportJob, rejection: Reject) -> None:
-    """Record that the export policy rejected the export.
+    """Mark an export as `Rejected`, and record the reasons from the export policy.
 
-    Nothing is recorded if the export changed after the policy evaluated it.
+    Nothing is recorded if the export has changed since the policy check.
     """
     failpoint("reject.before")
     written = ExportJob.objects.reject(job_id=job.id, checked_version=job.version, reasons=rejection.reasons)

@@ -73,8 +73,8 @@ def clean_local_spool() -> CleanUpResult:
 def run_once(limit: int) -> CleanUpResult:
     """Remove up to `limit` leftover files from the spool directory.
 
-    A file is left over if the export attempt that built it has ended. File system and database errors are not
-    caught.
+    A leftover file belongs to an export attempt that has ended. Recently modified files are kept. Errors
+    from the file system or the database propagate to the caller.
     """
     removed = failed = kept = 0
     with open_spool() as directory:

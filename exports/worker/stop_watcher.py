@@ -139,9 +139,10 @@ class StopWatcher:
     def _mark_reported(
         self, watched: _Attempts, snapshots: Mapping[tuple[UUID, UUID], progress.ProgressSnapshot]
     ) -> None:
-        """Remember that these progress snapshots have been saved to the database.
+        """Mark `snapshots` as saved to the database.
 
-        If an export attempt ended while its snapshot was being saved, schedule that snapshot for deletion.
+        An export attempt may end while its progress snapshot is being saved. In that case, schedule the saved
+        snapshot for deletion.
         """
         with self._changed:
             for (_, attempt_id), snapshot in snapshots.items():

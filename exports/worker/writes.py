@@ -30,7 +30,10 @@ logger = logging.getLogger(__name__)
 Result = TypeVar("Result")
 
 CLAIM_TIMEOUT_SECONDS = 10.0
-"""How long a claim is retried after transient errors. After that, the broker redelivers the message."""
+"""How long a worker retries claiming an export after transient errors.
+
+After this time, the broker redelivers the wake-up message.
+"""
 
 
 class FinalWriteResult(StrEnum):
@@ -52,7 +55,7 @@ metrics.terminal_writes.labels(Status.FAILED, FailureReason.BUILD_FAILED, FinalW
 class AttemptWrites:
     """Performs the database writes of one export attempt.
 
-    `get_deadline` returns the monotonic time until which a write is retried.
+    `get_deadline` returns the deadline for retrying a write, as a `time.monotonic()` value.
     """
 
     def __init__(self, job_id: UUID, attempt_id: UUID, worker_id: str, get_deadline: Callable[[], float]) -> None:
@@ -61,10 +64,10 @@ class AttemptWrites:
         self.worker_id = worker_id
         self._get_deadline = get_deadline
         self.before_last_write: Callable[[], None] = lambda: None
-        """A callback that runs just before the export attempt's last database write.
+        """A callback that runs just before the database write that ends the export attempt.
 
-        The last write ends the attempt. If the lease renewer then tries to renew the lease, the database
-        refuses. The callback prevents that refusal from being reported as a lost lease.
+        Once the attempt has ended, its lease cannot be renewed. The callback prevents a renewal that fails for
+        this reason from being reported as a lost lease.
         """
 
     def claim(self, job: ExportJob, contract_id: UUID, max_running: int) -> Claim:
@@ -104,13 +107,13 @@ class AttemptWrites:
     def authorize(
         self, file: ExportFile, final_name: str, last_piece: BitmapPiece, *, lease_until: float
     ) -> Authorization:
-        """Authorize the delivery, after which the export cannot be stopped.
+        """Authorize the delivery. Once it is authorized, the export cannot be stopped.
 
         Args:
-            file: The built file.
-            final_name: The file's name at the partner.
+            file: The export file to deliver.
+            final_name: The name that the file will have on the partner's server.
             last_piece: The last piece of the bitmap that records which contacts the file contains.
-            lease_until: The monotonic time until which transient errors are retried.
+            lease_until: The deadline for retrying after transient errors, as a `time.monotonic()` value.
         """
 
         def write() -> Authorization:
@@ -137,8 +140,8 @@ class AttemptWrites:
     def _reread_authorization(self) -> Authorization:
         """Read the export's row to find out whether the delivery was authorized.
 
-        Return `LEASE_LAPSED` if the delivery was not authorized and nothing in the row prevents authorization.
-        The caller then renews the lease and tries again.
+        If the delivery is still unauthorized and the row shows no reason for this, return `LEASE_LAPSED`.
+        The caller then renews the lease and retries the authorization.
         """
         row = self._read_job()
         if row is None or row.attempt_id != self.attempt_id:
@@ -315,10 +318,10 @@ class AttemptWrites:
     def _retry_until_definite(
         self, write: Callable[[], Result], reread: Callable[[], Result], *, unknown: Result, indefinite: set[Result]
     ) -> Result:
-        """Retry a database write until its result is definite or the deadline passes.
+        """Retry a database write until its result is known or the deadline passes.
 
-        If a response is lost, the write may still have been applied. Before each retry, this method therefore calls
-        `reread` to check the database.
+        A write may have been applied even if the database's response is lost. Before each retry, this method
+        therefore calls `reread` to check whether the write was applied.
         """
         deadline = self._get_deadline()
         run = partial(write_or_reread, unknown=unknown, deadline=deadline)

@@ -67,7 +67,10 @@ class EvidenceForm(ActionForm):
         return str(self.help)
 
     def make_record(self, observed_by: str) -> UserEvidence:
-        """Build an evidence record from the validated form data. `observed_by` identifies the observer."""
+        """Build an evidence record from the validated form data.
+
+        `observed_by` identifies the user who submitted the form.
+        """
         raise NotImplementedError
 
     def get_common_values(self, observed_by: str) -> dict[str, Any]:
@@ -108,7 +111,7 @@ class StatementForm(EvidenceForm):
     field_order = ["attempt_id", "statement", "size", "sha256", "reference", "observed_at", "note"]
 
     def explain(self, case: AttemptCase) -> str:
-        """Return help text about what the partner must confirm to prove the delivery."""
+        """Return the form's help text, which describes the proof of delivery that is needed from the partner."""
         return str(self.help) if case.proven_status is Status.COMPLETED else case.missing_proof
 
     def make_record(self, observed_by: str) -> UserEvidence:

@@ -36,9 +36,10 @@ from reconciliation.partner_list import ListedFile, PartnerListError, read_partn
 LIST = "admin:exports_exportjob_changelist"
 MAX_UPLOAD_BYTES = 20 * 1024 * 1024
 MAX_EXAMPLES = 5
-"""The maximum number of exports shown as examples of each reason on the bulk reconciliation page.
+"""The maximum number of exports in each list of examples on the bulk reconciliation page.
 
-The limit applies separately within each group of exports.
+The page groups exports by proposed outcome, and then by the reason for the proposal. Each reason in
+each group has its own list.
 """
 GROUPS = {
     Group.DELIVERED: gettext_lazy("Proved delivered"),
@@ -50,7 +51,7 @@ GROUPS = {
 
 
 class ListForm(ActionForm):
-    """The form for entering the partner's report of which files it received."""
+    """The form in which a user enters the files that the partner has confirmed receiving."""
 
     answer = radio_choice(
         gettext_lazy("What does the partner say?"),
@@ -87,7 +88,7 @@ class ListForm(ActionForm):
         return self.cleaned_data
 
     def read(self, names: list[str]) -> dict[str, set[ListedFile]]:
-        """Parse the partner's list of received files, and return its entries for the files in `names`.
+        """Parse the partner's list of received files, and return the entries whose file name is in `names`.
 
         Raise PartnerListError if the list is invalid.
         """
@@ -105,7 +106,8 @@ class ListForm(ActionForm):
 class DecisionForm(ActionForm):
     """The form that confirms a bulk reconciliation.
 
-    The user can choose to include exports even if the evidence does not prove their outcome.
+    Exports whose outcome is proved by the evidence are always included. The user can also include the
+    exports in the `NAMED` and `MISSING` groups, whose outcome is not proved.
     """
 
     named = forms.BooleanField(required=False)

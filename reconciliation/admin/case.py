@@ -83,9 +83,14 @@ class AttemptCase:
     def missing_proof(self) -> str:
         """A message that explains what the partner must confirm to prove the delivery.
 
-        There are three cases: the file's size or SHA-256 is enough, only the SHA-256 is enough, or neither
-        proves the delivery. The case is determined by running the proof rules on each possible confirmation,
-        so the message always agrees with those rules.
+        There are three possible messages:
+
+        1. The partner must confirm either the file's size or its SHA-256.
+        2. The partner must confirm the file's SHA-256.
+        3. No confirmation from the partner can prove the delivery.
+
+        This property chooses the message by running the proof rules on each possible confirmation, so the
+        message always agrees with those rules.
         """
         case = delivery_case.load_case(self.job)
         if case is not None and _would_prove(case, size=case.files[0].size):
@@ -161,10 +166,7 @@ def describe_consequences(
 
 
 def _describe_duplicate(other: ExportJob) -> SafeString | None:
-    """Describe what happens to a replacement if the export that it replaces is recorded as delivered.
-
-    `other` is the replacement.
-    """
+    """Describe what happens to the replacement `other` if the original export is recorded as delivered."""
     texts = {
         Status.QUEUED: _("is waiting. It will not be sent."),
         Status.RUNNING: _("is being prepared. It will not be sent."),

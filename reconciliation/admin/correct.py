@@ -1,4 +1,4 @@
-"""The page on which reconciliation staff correct a wrongly recorded outcome (invariant I6)."""
+"""The page for correcting a wrongly recorded outcome during reconciliation (invariant I6)."""
 
 from typing import Any
 

@@ -32,7 +32,10 @@ TITLE = gettext_lazy("Reconcile")
 
 
 class ReconcileForm(CaseForm):
-    """The form for choosing an outcome. It requires a reference and a reason unless the evidence proves the outcome."""
+    """The form for choosing an export's outcome.
+
+    Unless the evidence proves the chosen outcome, the user must give a reason and cite a ticket or email.
+    """
 
     resolution = radio_choice(gettext_lazy("Did the file arrive?"), CHOICES)
     evidence_ref = conditional(short_text(gettext_lazy("Reference")))

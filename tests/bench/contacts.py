@@ -27,7 +27,7 @@ def get_tenant(count: int) -> Tenant:
 
 
 def load_contacts(bench: Bench, count: int) -> Tenant:
-    """Return a tenant with `count` contacts, importing them unless they are cached."""
+    """Return a tenant with `count` contacts. Import the contacts first if the tenant has none yet."""
     tenant = get_tenant(count)
     if not tenant.contacts.exists():
         bench.report(f"importing {count:,} contacts")

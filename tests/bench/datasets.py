@@ -61,7 +61,10 @@ def _copy(superuser_connection: psycopg.Connection, template: str, name: str) ->
 
 @contextmanager
 def _as_owner_without_triggers(bench: Bench, database: str) -> Iterator[psycopg.Connection]:
-    """Yield a database connection with triggers and foreign key checks disabled. It acts as the table owner."""
+    """Yield a database connection that uses the table owner's role.
+
+    Triggers and foreign key checks are disabled on this connection.
+    """
     with bench.session(database=database) as session:
         session.execute("SET session_replication_role = replica")
         session.execute("SET synchronous_commit = off")

@@ -52,7 +52,7 @@ def run_dispatcher(bench: Bench) -> AbstractContextManager[Process]:
 
 @contextmanager
 def run_web(bench: Bench, tenant: Tenant) -> Iterator["Api"]:
-    """Run the web process, and yield an API client that may cancel the tenant's exports."""
+    """Run the web process, and yield an API client with permission to cancel the tenant's exports."""
     token = ApiTestClientFactory.create(tenants=[tenant], scopes=["cancel"]).token
     with listen_on_free_port([find_free_port()]) as listener:
         command = ["-m", "gunicorn", "config.wsgi", "--bind", f"fd://{listener.fileno()}", "--worker-class", "gthread"]

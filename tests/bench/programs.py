@@ -1,4 +1,4 @@
-"""Runs the external programs that the benchmarks compare the application with."""
+"""Runs the external programs that serve as baselines in the benchmarks."""
 
 import os
 import shutil

@@ -1,4 +1,4 @@
-"""Benchmark figures and their targets, formatted as a table and as JSON."""
+"""The results and targets of the benchmarks, formatted as a table and as JSON."""
 
 import json
 import os
@@ -69,7 +69,10 @@ class PartResult:
 
 
 def format_table(results: list[PartResult]) -> str:
-    """Return a text table of all figures, followed by each part's load average and duration."""
+    """Format the benchmark results as a text table.
+
+    The load average and duration of each part of the benchmark appear below the table.
+    """
     rows = [HEADERS, *(row for result in results for row in result.get_rows())]
     widths = [max(len(row[column]) for row in rows) for column in range(len(HEADERS) - 1)]
     lines = ["  ".join(cell.ljust(width) for cell, width in zip(row, [*widths, 0], strict=True)) for row in rows]
@@ -124,9 +127,10 @@ def compare(
     at_least: float | None = None,
     at_most: float | None = None,
 ) -> Figure:
-    """Return a benchmark figure that compares two durations.
+    """Return a benchmark result (`Figure`) for the ratio of two durations.
 
-    Each item of `rounds` is a (numerator, denominator) pair in seconds. The figure is the median of their ratios.
+    Each item of `rounds` is a (numerator, denominator) pair in seconds. The result is the median ratio
+    across all rounds.
     """
     ratios = [numerator / denominator for numerator, denominator in rounds]
     durations = " / ".join(f"{median(seconds):.2f} s" for seconds in zip(*rounds, strict=True))

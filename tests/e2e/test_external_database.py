@@ -73,7 +73,7 @@ def find_in_memory(process: psutil.Process, values: dict[str, str]) -> set[str]:
 
 @pytest.fixture(scope="module")
 def servers() -> Iterator[Stack]:
-    """Run a PostgreSQL server that is restricted like a managed service.
+    """Run a PostgreSQL server with the restrictions that are typical of a managed database service.
 
     Every role except the superuser must use TLS and can connect only to the database `crm`.
     """
@@ -147,7 +147,7 @@ def test_export_is_delivered_with_an_external_database(installation: Installatio
     assert 'exports_last_task_timestamp_seconds{queue="exports"}' in counters
 
 
-def test_every_session_uses_the_database_url_options(installation: Installation) -> None:
+def test_options_in_database_url_apply_to_every_session(installation: Installation) -> None:
     query = "SELECT DISTINCT ssl, application_name FROM pg_stat_activity JOIN pg_stat_ssl USING (pid)"
     with psycopg.connect(installation.servers.postgres.url()) as provider:
         sessions = provider.execute(f"{query} WHERE usename ^@ 'exports_' AND state = 'idle'").fetchall()

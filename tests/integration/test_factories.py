@@ -10,7 +10,7 @@ from tests.support.queries import get_terms, get_transitions
 pytestmark = [pytest.mark.django_db(transaction=True, databases=ALIASES), pytest.mark.usefixtures("check_invariants")]
 
 
-def test_audit_accepts_exports_in_every_status() -> None:
+def test_factory_creates_a_valid_export_for_every_status() -> None:
     assert [ExportFactory.create(status=status).status for status in Status] == list(Status)
 
 

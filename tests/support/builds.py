@@ -20,10 +20,10 @@ from tests.support.waiting import wait_until
 
 
 def build_file(tenant: Tenant, *, stop: StopSignal | None = None, **changes: Any) -> ExportFile:
-    """Build an export file under the worker's database role.
+    """Build an export file, using the worker's database role.
 
-    `job_id`, `attempt_id`, `contract_id`, `name`, `progress`, `conditions` and `numbers` are passed to `build()`. All
-    other keyword arguments set contract terms.
+    The keyword arguments `job_id`, `attempt_id`, `contract_id`, `name`, `progress`, `conditions` and
+    `numbers` are passed to `build()`. The rest of `changes` is passed to `make_contract()`.
     """
     build_arguments = {
         name: changes.pop(name)
@@ -83,7 +83,7 @@ class RunningBuild:
         assert self.streaming.wait(20)
 
     def end(self) -> ExportFile | BaseException | None:
-        """Wait for the build to finish, and return its file or exception."""
+        """Wait for the build to finish. Return the export file, or the exception if the build raised one."""
         self._thread.join(20)
         assert not self._thread.is_alive()
         return self._result

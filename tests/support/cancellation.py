@@ -39,7 +39,7 @@ def assert_recorded(result: CancellationResult) -> CancellationRequest:
 def get_record_parameters(
     cancellation: CancellationInput, outcome: CancellationOutcome, found: ExportJob
 ) -> dict[str, Any]:
-    """Return the parameters of the SQL statement that records a cancellation request and its outcome."""
+    """Return the SQL parameters for saving a cancellation request and its outcome."""
     return {
         "tenant_id": cancellation.tenant_id,
         "request_id": cancellation.request_id,

@@ -3,7 +3,10 @@
 import hashlib
 
 ALIASES = ["default", "api", "worker", "dispatcher", "acknowledger", "reconciliation", "auditor"]
-"""Database aliases for the `django_db` marker: the owner (`default`) and the runtime roles."""
+"""Database aliases for the `django_db` marker.
+
+`default` connects as the database owner. The other aliases connect as the runtime roles.
+"""
 
 ACTOR = "user:tests"
 WORKER_ID = "worker:test"
@@ -15,7 +18,7 @@ EXPORTS_URL = "/api/v1/exports/"
 CONTACT_COUNT = 20
 COLUMNS = ("external_id", "email", "given_name", "family_name", "phone", "company", "country", "notes")
 CONTENT = b"id,email\n1,a@example.org\n"
-"""Sample content of an exported file. By default, `ExportFactory` records its size and hash."""
+"""Sample content of an exported file. `ExportFactory` uses this content's size and hash by default."""
 SHA256 = hashlib.sha256(CONTENT).digest()
 
 CLOSED_PORT = 9

@@ -30,7 +30,7 @@ def read_values(tenant: Tenant, key: str, *, normalized: bool = False) -> dict[s
 
 
 def run_imports() -> None:
-    """Run the periodic import tasks once, under the database role that they have in production."""
+    """Run the periodic import tasks once, using the same database role as in production."""
     with role("api"):
         background.schedule_imports()
         background.run_queued_imports()

@@ -35,7 +35,7 @@ def make_contract(**fields: Any) -> Contract:
 
 
 def try_to_propose(destination: Destination, by: str = ANN, **changes: Any) -> DestinationContract | None:
-    """Propose a destination's next contract version. Return the new version, or None if the proposal is refused.
+    """Propose a new contract version for `destination`. Return it, or None if the proposal is refused.
 
     By default, the new version specifies a different delivery folder.
     """

@@ -1,4 +1,7 @@
-"""Test helpers that reconcile, correct and replace exports. Each of these three actions uses a different user."""
+"""Test helpers that reconcile, correct and replace exports.
+
+By default, a different user performs each of these three actions.
+"""
 
 import uuid
 from dataclasses import replace
@@ -90,7 +93,10 @@ def correct_to_delivered(job: ExportJob) -> DecisionResult:
 
 
 def build_replacement_request(job: ExportJob, **changes: Any) -> ReplacementRequest:
-    """Build a valid request from the user `APPROVER` to replace an export. `changes` overrides the request's fields."""
+    """Build a valid `ReplacementRequest` for an export, with `APPROVER` as the requesting user.
+
+    Keyword arguments override the request's fields.
+    """
     defaults = ReplacementRequest(
         tenant_id=job.tenant_id,
         replaced_job_id=job.id,
@@ -108,6 +114,6 @@ def request_replacement(job: ExportJob, **changes: Any) -> ReplacementResult:
 
 
 def complete_original_of(job: ExportJob) -> None:
-    """Given a replacement export, reconcile the export that it replaces as `Completed`."""
+    """Reconcile an original export as `Completed`, given its replacement `job`."""
     assert job.replaces_job_id is not None
     assert reconcile(get_export(job.replaces_job_id)) is DecisionResult.RECORDED

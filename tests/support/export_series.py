@@ -21,8 +21,8 @@ from tests.support.worker import LocalWorker, paused_at
 class ExportSeries:
     """A test helper that sends a series of exports to one destination.
 
-    The helper creates the destination in a tenant that has two contacts. `terms` sets the fields of the
-    destination's contract.
+    The helper creates the destination in a tenant that has two contacts. Extra keyword arguments become
+    the terms of the destination's contract.
     """
 
     def __init__(self, account: PartnerAccount, local_worker: LocalWorker, **terms: Any) -> None:
@@ -46,7 +46,10 @@ class ExportSeries:
         )
 
     def run(self, job: ExportJob | None = None) -> ExportJob:
-        """Run the worker on an export, and return the reloaded export. If `job` is omitted, create an export first."""
+        """Process the export `job` with the local worker, and return the export reloaded from the database.
+
+        If `job` is omitted, create an export first.
+        """
         job = job or ExportFactory.create(destination=self.recipient.destination)
         assert self.local_worker.run(job)
         return reload(job)

@@ -1,4 +1,4 @@
-"""Record process heartbeats, and measure Prometheus counters."""
+"""Test helpers for recording heartbeats and measuring changes in Prometheus counters."""
 
 from exports.metrics import REGISTRY
 from tests.support.factories import HeartbeatFactory

@@ -28,7 +28,7 @@ OFFICER = "user:dora"
 def suppress(tenant: Tenant, kind: RequestKind = RequestKind.OBJECTION, **subject: str) -> PrivacyRequest:
     """Record a privacy request for a person, identified by `external_id` or `email`.
 
-    All matching contacts are assumed to be that person.
+    The request covers every contact that matches the identifier.
     """
     request = PrivacyRequest(tenant=tenant, kind=kind, created_by=OFFICER)
     with role("api"):

@@ -84,6 +84,6 @@ def evaluate_policy(job: ExportJob) -> Decision:
 
 
 def find_hold(job: ExportJob) -> str | None:
-    """Return the reason for the policy hold on `job`, or None if the export policy allows it to start."""
+    """Return the reason why the export policy keeps `job` on hold, or None if there is no such hold."""
     decision = evaluate_policy(job)
     return decision.reason if isinstance(decision, PolicyHold) else None

@@ -1,4 +1,4 @@
-"""Run recovery under the worker's database role."""
+"""Test helpers that run the recovery job under the worker's database role."""
 
 from types import SimpleNamespace
 from uuid import UUID

@@ -29,7 +29,10 @@ def simulate_lost_commits() -> None:
 
 
 def rewind_database() -> DatabaseRewind:
-    """Simulate a database restore that loses an hour of commits, and return the rewind that the application detects."""
+    """Simulate a database restore that loses an hour of commits.
+
+    Then run the check that detects database rewinds, and return the resulting `DatabaseRewind`.
+    """
     simulate_lost_commits()
     run_as("worker", check_for_rewind)
     return DatabaseRewind.objects.get(hold__ended_at=None)

@@ -1,8 +1,10 @@
-"""Run application code under the database role that it has in production.
+"""Run application code under the same database role as in production.
 
-The application uses Django's default connection. In tests, that connection belongs to the schema owner, so
-`role()` swaps in the connection of another database alias. A new thread inherits the role of the thread
-that starts it. Callbacks at failpoints are test code, so they still run as the schema owner.
+The application uses Django's default connection. In tests, that connection belongs to the schema owner.
+`role()` therefore replaces it with the connection of another database alias.
+
+A new thread inherits the role of its parent thread. Failpoint callbacks are test code, so they still
+run as the schema owner.
 """
 
 from __future__ import annotations

@@ -1,4 +1,7 @@
-"""Contact rows with CSV and Unicode edge cases, and an independent CSV writer for the expected output."""
+"""Sample contacts with CSV and Unicode edge cases.
+
+This module also contains an independent CSV writer, which produces the expected output.
+"""
 
 import io
 import random

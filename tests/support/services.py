@@ -1,4 +1,7 @@
-"""Starts the application's real processes individually against the test database."""
+"""Starts the application's real processes for tests.
+
+Each process is started separately and uses the test database.
+"""
 
 import os
 import signal
@@ -17,7 +20,10 @@ _SERVICES = {
     "beat": ("worker", (*_CELERY, "beat", "--pidfile="), "beat_started"),
     "dispatcher": ("dispatcher", ("manage.py", "dispatch_outbox"), ""),
 }
-"""Maps each service name to a tuple: (database role, command arguments, text that is logged when it is ready)."""
+"""Maps each service name to a tuple: (database role, command arguments, startup message).
+
+The service logs the startup message when it is ready.
+"""
 
 
 class Services:

@@ -38,7 +38,7 @@ INCONCLUSIVE_EVIDENCE = Document(
 def claim_arguments(
     job: ExportJob, destination: Destination, *, version: int | None = None, max_running: int = 1_000
 ) -> dict[str, Any]:
-    """Return the keyword arguments of the claim statement, with a new attempt ID."""
+    """Return keyword arguments for the `claim` SQL statement, including a new attempt ID."""
     return {
         "job_id": job.id,
         "checked_version": version or job.version,
@@ -155,9 +155,9 @@ def about_to_publish(job: ExportJob, before: Found = Found.ABSENT) -> AboutToPub
 
 
 def published(job: ExportJob, reply: Reply = Reply.ACCEPTED, after: StatResult | None = None) -> Published:
-    """Build the evidence that a worker records after renaming the uploaded file.
+    """Return a `Published` evidence record, as a worker would write after renaming the uploaded file.
 
-    With the default arguments, the evidence proves that the file was delivered.
+    With the default arguments, the record proves that the file was delivered.
     """
     after = after or StatResult(found=Found.PRESENT, size=job.expected_file_bytes, sha256=get_file_hash(job))
     file = PublishedFile(final=str(job.expected_file_name), response=ServerResponse(reply=reply), after=after)

@@ -165,7 +165,7 @@ def corrected_to_completed(destination: Destination) -> ExportJob:
 
 
 def corrected_to_failed(destination: Destination) -> ExportJob:
-    """Create a completed export that was corrected to `Failed`."""
+    """Create a completed export, then correct its outcome to `Failed`."""
     return correct(completed(destination), Status.FAILED)
 
 

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
 WAIT_TIMEOUT_SECONDS = 20.0
-"""The default timeout. Most conditions become true within milliseconds on an idle machine."""
+"""The default time to wait for a condition. On an idle machine, most waits take only milliseconds."""
 _POLL_SECONDS = 0.005
 
 

@@ -58,7 +58,7 @@ def test_oversized_secret_is_rejected() -> None:
         encrypt(Secret(password="x" * 70_000), [NEW])
 
 
-def test_encrypting_and_decrypting_log_nothing(caplog: pytest.LogCaptureFixture) -> None:
+def test_encryption_and_decryption_do_not_log_anything(caplog: pytest.LogCaptureFixture) -> None:
     with caplog.at_level(logging.DEBUG):
         decrypt(encrypt(SECRET, [NEW]), [NEW])
     assert caplog.records == []

@@ -1,4 +1,7 @@
-"""Fictitious contacts with addresses and consent. The same tenant always gets the same contacts."""
+"""Generates fictitious contacts that have addresses and consent fields.
+
+The same tenant always gets the same contacts.
+"""
 
 import random
 import unicodedata

@@ -142,7 +142,7 @@ def wait_for_notifications(mail_server: MailServer, receiver: WebhookReceiver, r
 
 
 def make_plan(stack: Stack) -> dict[str, Any]:
-    """Return the input of `manage.py seed_demo`, using this stack's addresses and passwords."""
+    """Return the input data for `manage.py seed_demo`, with addresses and passwords taken from `stack`."""
 
     def make_destination(tenant: str, name: str, stat_delay_seconds: float = 0, **more: Any) -> dict[str, Any]:
         account = stack.partner.add_account(name.split(maxsplit=1)[0].lower(), stat_delay_seconds)
@@ -229,7 +229,10 @@ def make_newsletter_terms() -> dict[str, Any]:
 
 
 def make_ad_platform_terms() -> dict[str, Any]:
-    """Return the demo ad platform's contract terms: encrypted delta files with custom headers and dated names."""
+    """Return the contract terms for the demo's advertising partner.
+
+    The partner receives encrypted delta files with custom column headers. Each file name includes a date.
+    """
     return {
         "columns": [
             {"field": "external_id", "header": "ID"},
@@ -255,7 +258,7 @@ def seed(stack: Stack, environment: Mapping[str, str], plan: Mapping[str, Any]) 
 
 
 def start_processes(stack: Stack, environment: Mapping[str, str]) -> str:
-    """Start all application processes and return the console's URL once it is ready."""
+    """Start all application processes, wait until the console is ready, and return its URL."""
     stack.report("starting console, workers, beat and dispatcher")
     with listen_on_free_port(CONSOLE_PORTS) as listener:
         port = listener.getsockname()[1]

@@ -31,7 +31,7 @@ POLL_SECONDS: Final = 0.1
 class Scenario:
     """A guided demo scenario that starts an export to `partner`.
 
-    Once the export has reached `status`, the console opens `page` and displays `hint`.
+    When the export reaches `status`, the user is redirected to `page`, where `hint` appears as a message.
     """
 
     label: str
@@ -93,8 +93,8 @@ SCENARIOS: Final = {
 def list_scenarios(request: HttpRequest) -> dict[str, Any]:
     """Add the list of demo scenarios to the template context.
 
-    Building the list queries the database, which error pages must not do. The list is therefore built only when
-    a template uses it.
+    The list is built only when a template uses it. It requires a database query, and error pages must not
+    query the database.
     """
     return {
         "scenarios": lambda: [(name, each, request.user.has_perm(each.permission)) for name, each in SCENARIOS.items()]

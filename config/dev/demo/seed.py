@@ -48,7 +48,7 @@ _REASON = "Set up for the demo."
 _TOKEN_LIFETIME = timedelta(days=1)  # Each start of the demo issues new tokens.
 
 SAMPLE_COLUMNS = ("external_id", "email", "given_name", "family_name", "phone", "company", "country", "notes")
-"""The columns that a sample destination gets if the JSON plan passed to `seed()` lists none for it."""
+"""The default columns for a sample destination. The JSON plan passed to `seed()` can override them."""
 
 
 def seed(plan: Mapping[str, Any]) -> dict[str, Any]:
@@ -75,7 +75,7 @@ def seed(plan: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def seed_schedule(destination_id: str) -> str:
-    """Create a daily schedule that is due now, and return the ID of its first export."""
+    """Create a daily schedule that is due now. Return the ID that the first scheduled export will have."""
     now = timezone.now()
     times = {"cron_line": f"{now.minute} {now.hour} * * *", "time_zone": "UTC", "next_run_at": now}
     schedule, _ = Schedule.objects.update_or_create(
@@ -87,7 +87,7 @@ def seed_schedule(destination_id: str) -> str:
 
 
 def seed_contacts(tenant: Tenant, count: int) -> None:
-    """Add the consent fields. If the tenant has no contacts yet, import `count` contacts."""
+    """Add any missing `CONSENT_FIELDS` to a tenant, and import `count` contacts if it has no contacts yet."""
     for key, label in CONSENT_FIELDS.items():
         if key not in get_fields(tenant.id):
             add_field(tenant.id, key, label, FieldType.BOOLEAN)

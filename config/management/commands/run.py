@@ -12,7 +12,10 @@ from config.management.base import DevCommand
 
 
 class Command(DevCommand):
-    """Run a persistent installation on the embedded PostgreSQL and Redis servers, until SIGINT or SIGTERM."""
+    """Run the application with embedded PostgreSQL and Redis servers, until SIGINT or SIGTERM.
+
+    The data is kept between runs.
+    """
 
     help = __doc__ or ""
 

@@ -26,8 +26,8 @@ class Command(BaseCommand):
     def handle(self, *_: Any, names: list[str], **__: Any) -> None:
         """Run the application's processes until SIGINT or SIGTERM.
 
-        If only one process is named, the command starts it with `execve` instead of as a child. That way, there is
-        no parent process that keeps the master secret in memory.
+        If `names` contains exactly one process, that process replaces this command through `execve`. No parent
+        process then remains to keep the master secret in memory.
         """
         if not set(names) <= PROCESSES.keys() or len(set(names)) < len(names):
             raise CommandError(f"Choose from these processes, each at most once: {', '.join(PROCESSES)}.")

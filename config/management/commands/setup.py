@@ -12,7 +12,10 @@ from exports.conf import get_settings
 
 
 class Command(BaseCommand):
-    """Create or upgrade the roles, database, tables and grants. Safe to run before every start."""
+    """Create or upgrade the database and its roles, tables and privileges.
+
+    It is safe to run this command each time the application starts.
+    """
 
     help = __doc__ or ""
     requires_system_checks = ()

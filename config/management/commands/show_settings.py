@@ -19,7 +19,7 @@ class Command(BaseCommand):
     requires_system_checks = ()
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Define the command-line arguments: the process name."""
+        """Add the `process` argument."""
         parser.add_argument("process", choices=PROCESSES)
 
     def handle(self, *_: Any, process: str, **__: Any) -> None:

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
 NEW_FIELD: Final = "new:"
-"""The prefix of the form choices that import a column as a new contact field.
+"""The prefix that marks a form choice as "import this column as a new contact field".
 
 The prefix is followed by the type of the new field, as in `new:email`.
 """

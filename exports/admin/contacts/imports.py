@@ -94,7 +94,7 @@ class ImportListView(ConsoleView):
     title = gettext_lazy("Imports")
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the syncs and one page of imports to the context."""
+        """Add the configured database syncs and one page of the import history to the context."""
         scope = selected_scope(self.request)
         records = scope.narrow(ContactImport.objects.select_related("tenant").defer("sample", "problems", "settings"))
         page = paginate(self.request, records, Keyset(("created_at", "id")))

@@ -29,9 +29,10 @@ from exports.models import DatabaseEngine, DatabaseSync, ImportMode, ImportStatu
 
 DEFAULT_PORTS: Final = {DatabaseEngine.POSTGRESQL: 5432, DatabaseEngine.MYSQL: 3306}
 PASSWORD_REMOVED: Final = "password_removed"  # noqa: S105 - the name of a form field
-"""The name of a form field that is added when the database password is removed from submitted data.
+"""The name of a marker field that means the CRM database's password was removed from the POST data.
 
-The view removes the password if the user must authenticate again before the form is processed.
+If the user must authenticate again before the form is processed, the view removes the password and
+adds this field.
 """
 SERVER_FIELDS: Final = ("engine", "host", "port", "database", "username", "tls_mode", "ca_certificate")
 """The form fields that identify a sync's database server.
@@ -167,7 +168,7 @@ class SyncFormView(SyncMixin, ConsoleFormView):
         return self.sync.name if self.kwargs else _("Connect a database to {}").format(self.tenant)
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Pass the database sync that is being edited, if any, to the form as `instance`."""
+        """Set the form's `instance` to the database sync being edited, or to None for a new sync."""
         return {**super().get_form_kwargs(), "instance": self.sync if self.kwargs else None}
 
     def form_valid(self, form: SyncForm) -> HttpResponse:
@@ -190,9 +191,9 @@ class RunSyncView(SyncMixin, View):
     """The view that runs a database sync on demand."""
 
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
-        """Queue a run of the database sync.
+        """Add the database sync to the queue, so that it runs once.
 
-        If the POST data contains `review`, the run pauses for the user to review the column mapping.
+        If the POST data contains `review`, the sync pauses until the user has reviewed the column mapping.
         """
         record = start_sync(self.sync, actor_name(request.user), needs_review="review" in request.POST)
         return redirect("admin:import", record.id)

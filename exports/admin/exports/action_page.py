@@ -83,8 +83,8 @@ def _list_allowed_actions(request: HttpRequest) -> list[ExportAction]:
 def find_actions(request: HttpRequest, job: ExportJob, names: Container[str] | None = None) -> dict[str, ExportAction]:
     """Return the actions that the user can currently take on an export, keyed by name and sorted by `ORDER`.
 
-    If `names` is given, only those actions are checked. List pages use this option, because each check can cost
-    one query per row.
+    If `names` is given, only those actions are checked. Pass `names` when listing exports, because each
+    check can cost one query per row.
     """
     actions = [action for action in _list_allowed_actions(request) if names is None or action.name in names]
     offered = {action.name: action for action in actions if action.is_offered(job)}

@@ -263,7 +263,10 @@ def _render_progress(request: HttpRequest, action: BulkAction) -> TemplateRespon
 
 
 class Result(NamedTuple):
-    """The outcome of a bulk action for one export. `outcome` is None until the export is processed."""
+    """The result of a bulk action for one export.
+
+    The `outcome` attribute is None until the export is processed.
+    """
 
     job_id: UUID
     tenant_slug: str

@@ -1,4 +1,4 @@
-"""Pages for submitting a request to cancel an export and viewing its recorded outcome (invariant I9)."""
+"""Pages for requesting an export's cancellation and viewing the request's outcome (invariant I9)."""
 
 from typing import Any, assert_never
 from uuid import UUID

@@ -48,9 +48,10 @@ TITLE = gettext_lazy("Change the partner")
 
 
 class TermsForm(ActionForm):
-    """The form that changes an export's partner.
+    """The form for assigning an export to a different partner.
 
-    A hidden field holds the version of the export that the user saw, so that a concurrent change can be detected.
+    A hidden field holds the export's version number from when the page was loaded. It is used to detect
+    concurrent changes.
     """
 
     expected_version = forms.IntegerField(
@@ -69,7 +70,7 @@ class TermsForm(ActionForm):
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def terms_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
-    """Serve the page that changes an export's partner, including the confirmation step."""
+    """Show and process the form that moves an export to another partner, including its confirmation step."""
     enabled = Destination.objects.filter(tenant_id=job.tenant_id, is_enabled=True).order_by("name")
     # A replay names the export's current partner, so a POST must accept that partner too.
     partners = enabled if request.method == "POST" else enabled.exclude(id=job.destination_id)
@@ -135,7 +136,7 @@ def _change(request: HttpRequest, job: ExportJob, form: TermsForm) -> HttpRespon
 
 
 def _render_conflict(request: HttpRequest, job: ExportJob, form: TermsForm, current: ExportJob) -> HttpResponseBase:
-    """Explain how the export changed after the user opened the form."""
+    """Render a page that describes what happened to the export since the user opened the form."""
     fresh = ExportJob.objects.select_related("tenant", "destination").get(id=job.id)
     changes = TermsChange.objects.select_related("to_destination").filter(job_id=current.id, version=current.version)
     if current.version != form.cleaned_data["expected_version"] and (change := changes.first()):

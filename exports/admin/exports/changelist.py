@@ -38,7 +38,7 @@ from exports.states import Status
 
 COUNTED_TABS: Final = ("in_progress", Status.OUTCOME_UNKNOWN, "failed")
 UNCOUNTED_FILTERS: Final = frozenset({"q", "destination", "created_by", "attention"})
-"""The filters that hide the counts on the status tabs of the export list.
+"""If any of these filters is active, the status tabs of the export list show no counts.
 
 No database index covers both the status and one of these filters. Counting would therefore get slower
 as the table grows.
@@ -103,7 +103,10 @@ class ExportListView(ConsoleView):
 
 
 def _count_statuses(exports: QuerySet[ExportJob]) -> Counter[str]:
-    """Count the exports in each status of `COUNTED_TABS`, up to `MAX_TAB_COUNT`."""
+    """Count the exports by status, for the tabs in `COUNTED_TABS`.
+
+    Each count is capped at `MAX_TAB_COUNT`.
+    """
     newest = exports.order_by(*NEWEST_FIRST.ordering()).values_list("status", flat=True)
     first, *others = (newest.filter(status=status)[:MAX_TAB_COUNT] for key in COUNTED_TABS for status in TABS[key][1])
     return Counter(first.union(*others, all=True))

@@ -43,7 +43,7 @@ from exports.queries.receipts import NO_RECEIPT, build_receipt
 from exports.states import TERMINAL, HoldCause, Status
 
 MAX_DUMP_LENGTH = 65_536
-"""The maximum length of each table's JSON dump under "Technical details"."""
+"""The maximum number of JSON characters shown per database table in the "Technical details" section."""
 MAX_CURSOR_DIGITS = 14
 
 

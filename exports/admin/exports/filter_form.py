@@ -31,9 +31,10 @@ TABS: Final[Mapping[str, tuple[Promise, tuple[Status, ...]]]] = {
     Status.COMPLETED: (_("Delivered"), (Status.COMPLETED,)),
     "cancelled": (_("Cancelled"), (Status.CANCELED, Status.STOPPED)),
 }
-"""The tabs of the export list, as (label, statuses), keyed by the value of the `status` query parameter.
+"""The tabs of the export list.
 
-Besides these keys, the parameter accepts the name of any single status.
+Each key is a value of the `status` query parameter, and maps to a (label, statuses) tuple. The
+parameter also accepts the name of any single status.
 """
 STATUS_LABELS: Final = {key: badge.label for key, badge in BADGES.items()} | {key: tab[0] for key, tab in TABS.items()}
 
@@ -90,7 +91,7 @@ class ExportFilterForm(DateRangeForm):
 
     @property
     def statuses(self) -> tuple[Status, ...]:
-        """The selected statuses; empty for all."""
+        """The statuses to filter by. An empty tuple means that exports are not filtered by status."""
         value = self.cleaned_data.get("status", "")
         return TABS[value][1] if value in TABS else (Status(value),)
 

@@ -117,8 +117,8 @@ class ReplaceForm(ActionForm):
     def get_answers(self) -> Answers | None:
         """Return the answers to this form's questions about the risk of a duplicate delivery.
 
-        Some answers come from the original export's records, and the user supplies the rest. Return None if
-        the records prove that no file was sent.
+        Some answers are filled in from the stored data about the original export. The user supplies the rest.
+        Return None if the stored data proves that no file was sent.
         """
         if self.is_unsent:
             return None
@@ -138,8 +138,8 @@ class ReplaceForm(ActionForm):
     def proposal(self) -> dict[str, Any]:
         """The form's data as JSON, to be stored on each `BulkActionItem` of a bulk replacement.
 
-        The data contains the user's answers about the risk of a duplicate delivery. It also identifies the
-        `OverwriteAgreement` that the user selected, if any.
+        The data contains the user's answers to the form's questions about the risk of a duplicate delivery.
+        If the user selected an `OverwriteAgreement`, the data also identifies that agreement.
         """
         answers = self.get_answers()
         return {"answers": asdict(answers) if answers else None, "agreement": self.cleaned_data["agreement"] or None}
@@ -174,8 +174,8 @@ def _find_known_answers(original: History) -> dict[str, Answer]:
 def build_bulk_form(data: QueryDict | None, action: BulkAction) -> ReplaceForm:
     """Return a single form for replacing all the exports in a bulk action.
 
-    If all the exports have the same partner, the user can select one of that partner's agreements to
-    have a file overwritten. Otherwise, the form lists no agreements.
+    If all the exports have the same partner, the user can select one of that partner's overwrite
+    agreements. Otherwise, the form lists no agreements.
     """
     jobs = ExportJob.objects.filter(id__in=action.items.values("job_id")).order_by()
     partners = list(jobs.values("tenant_id", "destination_id").distinct()[:2])

@@ -99,7 +99,10 @@ def _describe(event: ExportAttemptEvent, history: History) -> Entry:
 
 @dataclass(frozen=True, slots=True)
 class Stage:
-    """One segment of the progress bar. `tone` is empty for a stage that was not reached."""
+    """One segment of an export's progress bar.
+
+    `tone` is the segment's color. It is empty if the export has not reached this stage.
+    """
 
     label: str
     note: str = ""

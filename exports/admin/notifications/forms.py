@@ -18,7 +18,7 @@ from exports.states import FeedKind
 MANAGE_WEBHOOKS: Final = "exports.change_client"
 """The permission to manage webhooks and chat channels. A user's own email notifications do not require it."""
 ROUTINE_KINDS: Final = (FeedKind.COMPLETED, FeedKind.CANCELED, FeedKind.STOPPED, FeedKind.PROPOSED)
-"""The events that do not indicate a problem. The form preselects all other events."""
+"""The kinds of event that do not indicate a problem. `SubscriptionForm` preselects all other kinds."""
 
 
 class SubscriptionForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type checker only

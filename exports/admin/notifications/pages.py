@@ -1,4 +1,4 @@
-"""Pages for managing a user's email notifications and a tenant's webhooks and chat channels."""
+"""Pages for managing notifications: email for users, and webhooks and chat channels for tenants."""
 
 from datetime import datetime, timedelta
 from functools import cached_property
@@ -151,7 +151,7 @@ class IssueSecretView(BaseWebhookView):
         return super().get_context_data(effects=effects, **kwargs)
 
     def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature
-        """Issue the webhook's signing secret and show it once."""
+        """Generate a new signing secret for the webhook, and show the secret once."""
         secret = issue_secret(self.webhook)
         audit(self.request, "Issued signing secret", self.webhook)
         return render_page(
@@ -175,8 +175,8 @@ class RedeliverView(BaseWebhookView):
     def event(self) -> FeedEvent:
         """The event identified by the URL.
 
-        Raises Http404 if the event belongs to another tenant, or if sending to this webhook has not yet
-        reached the event.
+        Raises Http404 if the event belongs to another tenant, or if it is newer than both the webhook's cursor
+        and the last event attempted for this webhook.
         """
         # Sending an event ahead of its turn would move the cursor past the unsent events before it.
         last_tried = max([self.webhook.cursor, *(attempt["number"] for attempt in self.webhook.recent_attempts)])

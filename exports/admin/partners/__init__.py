@@ -1,1 +1,1 @@
-"""Pages for partners, their contracts, connection tests and approvals."""
+"""Pages for partners, contracts, connection tests and approvals."""

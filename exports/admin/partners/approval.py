@@ -124,7 +124,10 @@ class VersionView(PartnerMixin, ConsoleFormView):
 
     @property
     def needs_other_approver(self) -> bool:
-        """Whether another user must approve this contract version because the current user is one of its authors."""
+        """Whether someone other than the current user must approve this contract version.
+
+        This is true if the user is one of the version's authors and the tenant does not allow self-approval.
+        """
         is_author = actor_name(self.request.user) in self.versions.authors
         return is_author and not self.destination.tenant.allows_self_approval
 
@@ -187,7 +190,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
         return response
 
     def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        """Perform the action of the clicked button, after checking the user's permission."""
+        """Check the user's permission, then perform the action named in the `do` parameter."""
         version = self.version
         match request.POST.get("do"):
             case "test":
@@ -226,7 +229,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
         return self.render_to_response(self.get_context_data(form=form, notice=notice), status=409)
 
     def _adapt_to_server(self) -> HttpResponse:
-        """Propose a new contract version with the settings that the connection test suggests."""
+        """Propose a new contract version that includes the changes suggested by the connection test."""
         version = self.version
         contract = find_contract(version.id)
         if contract is not None and self.is_proposed:

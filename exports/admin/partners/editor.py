@@ -47,7 +47,7 @@ STEPS: Final = {
     "contract_file": "File and delivery",
     "contract_review": "Test and approve",
 }
-"""Maps the suffix of each editor step's URL name to the step's title."""
+"""The title of each step in the editor, keyed by the suffix of its URL name."""
 _FORMS: Final[dict[str, type[StepForm]]] = {
     "contract": ConnectionForm,
     "contract_selection": SelectionStepForm,
@@ -134,17 +134,18 @@ class StepView(EditorMixin, ConsoleView):
     """
 
     def get_form(self, terms: dict[str, Any], data: QueryDict | None = None, **kwargs: Any) -> StepForm:
-        """Return the step's form."""
+        """Return the form for the current step of the contract editor."""
         return _FORMS[self.step](data, terms=terms, contact_fields=self.contact_fields, **kwargs)
 
     def get(self, *_: Any, **__: Any) -> HttpResponse:
-        """Show the draft."""
+        """Show this step's form, filled in from the draft contract."""
         return self.render_form(self.get_form(self.draft.terms), self.draft.terms)
 
     def post(self, request: HttpRequest, **_: Any) -> HttpResponse:
-        """Handle the submitted step of the contract editor.
+        """Handle the form for the current step of the contract editor.
 
-        Depending on the button that the user clicked, show a preview, edit a list of rows, or save the draft.
+        Depending on which button the user clicked, show a preview, edit the rows of a formset, or save the
+        draft.
         """
         reject_null_characters(request.POST)
         form = self.get_form(self.draft.terms, request.POST)
@@ -264,8 +265,8 @@ class SelectionStep(StepView):
     def save(self, form: SelectionStepForm) -> bool:
         """Save the filter conditions and the columns in the draft contract.
 
-        If the user chose a preset or pasted a header row, take the columns from there and return True.
-        Otherwise, return False.
+        If the user chose a preset or pasted a header row, use the columns of that preset or row, and return
+        True. Otherwise, return False.
         """
         filled: dict[str, Any] = {}
         if preset := load_presets().get(form.cleaned_data.get("preset", "")):
@@ -309,7 +310,7 @@ class ReviewStep(EditorMixin, ConsoleFormView):
     form_class = ProposalForm
 
     def get_initial(self) -> dict[str, Any]:
-        """Return the form's initial values. They include a hash of the displayed contract draft."""
+        """Return the form's initial values, including a hash that identifies the draft being reviewed."""
         return {"fingerprint": self.draft.fingerprint, "reason": "" if self.versions.latest else "New partner."}
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
@@ -337,7 +338,10 @@ class ReviewStep(EditorMixin, ConsoleFormView):
         }
 
     def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        """Redirect to the editor step named in `goto`, if any, or else propose the draft for approval."""
+        """Propose the draft for approval, unless the `goto` parameter names a page to redirect to.
+
+        If the draft has no changes, redirect to the contract version that it is based on.
+        """
         if (target := request.POST.get("goto", "")) in (*STEPS, "change"):
             return redirect(destination_url(self.destination, target))
         if self.versions.base and not self.draft.record.changes:  # for example, after a double click
@@ -368,9 +372,10 @@ class DiscardDraftView(EditorMixin, View):
     """Deletes the user's draft."""
 
     def get(self, *_: Any, **__: Any) -> HttpResponse:
-        """Redirect to the partner's page without discarding the draft.
+        """Redirect to the partner's page and keep the user's draft contract.
 
-        If the user has had to sign in again, the sign-in page redirects back to this view with a GET request.
+        A user may have to sign in again when submitting the discard form. After sign-in, the browser returns
+        to this view with a GET request instead of a POST.
         """
         return redirect(destination_url(self.destination))
 

@@ -35,13 +35,13 @@ class SecretTextarea(forms.Textarea):
     """A text area that never renders its value."""
 
     def format_value(self, value: object) -> None:
-        """Omit the widget's value, so that the secret never appears in the HTML."""
+        """Return None, so that the secret never appears in the widget's HTML."""
 
 
 def make_input(name: str) -> forms.Field:
-    """Return the form field for a contract term.
+    """Return the form field that edits the contract term called `name`.
 
-    Text and number fields accept any text, so that a draft contract can keep an invalid value.
+    Text and number fields accept any text, so that a user can save a draft contract with an invalid value.
     """
     info = Contract.model_fields[name]
     options: dict[str, Any] = {"label": get_label(name), "help_text": info.description, "required": False}
@@ -66,14 +66,18 @@ class StepForm(forms.Form):
     """
 
     groups: ClassVar[dict[type[Terms], str]]
-    """Maps each group of contract terms in this form to a section title.
+    """Maps each group of contract terms (a `Terms` subclass) to the title of a form section.
 
-    Each section is collapsed, and contains the fields of its group that are not in `main_terms`.
+    The section is initially collapsed. It contains the fields for that group, except those listed in
+    `main_terms`.
     """
     main_terms: ClassVar[tuple[str, ...]] = ()
-    """The contract terms that the form always shows. Its other terms are in collapsed sections."""
+    """The contract terms that are always visible in the form. The other terms are in collapsed sections."""
     custom_terms: ClassVar[tuple[str, ...]] = ()
-    """The contract terms for which no form field is generated. The subclass defines these fields itself."""
+    """The contract terms that are excluded from automatic form field generation.
+
+    A subclass that lists a term here must define the form field for that term.
+    """
 
     def __init__(self, data: QueryDict | None, *, terms: dict[str, Any], contact_fields: Fields) -> None:
         super().__init__(data, initial=terms)
@@ -98,7 +102,10 @@ class StepForm(forms.Form):
 
     @property
     def sections(self) -> Iterator[tuple[str, list[forms.BoundField], bool]]:
-        """A (title, form fields, has errors) tuple for each collapsible section. Sections with errors are expanded."""
+        """The form's collapsible sections, as `(title, fields, has_errors)` tuples.
+
+        A section is expanded if it has errors.
+        """
         collapsed = set(self.plain_terms) - set(self.main_terms)
         for group, title in self.groups.items():
             inputs = [self[name] for name in group.model_fields if name in collapsed]
@@ -208,7 +215,10 @@ class ConnectionForm(StepForm):
 
 
 class SelectionStepForm(StepForm):
-    """The form for conditions and columns. The columns can be filled in from a preset or a pasted header row."""
+    """The form for a contract's filter conditions and exported columns.
+
+    The user can fill in the columns by choosing a preset or by pasting a header row.
+    """
 
     groups = {SelectionTerms: "Deltas and safety checks"}
 

@@ -18,8 +18,8 @@ from exports.files.conditions import Fields
 _WITHOUT_FIELD: Final = {":constant": ColumnFormat.CONSTANT, ":change": ColumnFormat.CHANGE}
 """The extra choices in the field picker, for columns that do not come from a contact field.
 
-Each entry maps the value of a choice to a column format. Each value has a colon as its prefix, so it
-cannot collide with the key of a contact field.
+Maps each choice to a column format. The dictionary keys start with a colon, so they cannot collide
+with the key of a contact field.
 """
 
 
@@ -55,8 +55,8 @@ class ColumnForm(RowForm):
     def to_row(self) -> Row:
         """Return the form's data as the definition of one column of the export file.
 
-        Instead of a contact field, the user may choose a constant or a change marker. That choice is returned as
-        `format`, and `field` is left empty.
+        If the user chose a constant or a change marker in the field picker, the result has that choice in
+        `format`, and `field` is empty.
         """
         row = super().to_row()
         if row["field"] in _WITHOUT_FIELD:
@@ -70,7 +70,10 @@ class ColumnForm(RowForm):
 
 
 class ControlFileForm(RowForm):
-    """The form for one control file, which is published after the data file to mark it as complete."""
+    """The form for one control file.
+
+    A control file is published after the data file, and indicates that the data file is complete.
+    """
 
     model = ControlFile
     prefix_name = "control_files"

@@ -158,7 +158,7 @@ class DestinationAdmin(ConsoleAdmin):
 
     @admin.display(description="server")
     def server(self, destination: Destination) -> str | None:
-        """Show the SFTP account and server of the partner's active contract."""
+        """Show the SFTP address in the partner's active contract as "user@host:port"."""
         terms = destination.active_contract.terms if destination.active_contract else {}
         return f"{terms['user']}@{terms['host']}:{terms['port']}" if terms else None
 

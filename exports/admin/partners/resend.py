@@ -1,4 +1,4 @@
-"""The page that makes a partner's next delta file include all contacts, changed or not."""
+"""The page for resending all contacts, changed or not, in a partner's next delta file."""
 
 from typing import Any
 
@@ -16,7 +16,7 @@ from exports.files.baseline import resend_all
 
 
 class ResendForm(ActionForm):
-    """The form that asks for the reason for resending all contacts."""
+    """The form in which a user enters a reason for resending all contacts."""
 
     reason = long_text("Reason", help_text="Saved permanently in the audit log.")
 

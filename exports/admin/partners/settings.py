@@ -54,7 +54,7 @@ class AddPartnerView(ConsoleFormView):
     submit_label = "Continue"
 
     def get_title(self) -> str:
-        """Return a title that names the tenant whose contacts the partner will receive."""
+        """Return the page title, which includes the name of the tenant that the partner is being added to."""
         return f"Add a partner of {self.tenant.name}"
 
     def get_breadcrumbs(self) -> Breadcrumbs:
@@ -85,7 +85,7 @@ class AddPartnerView(ConsoleFormView):
 
 
 class SettingsForm(ActionForm):
-    """The form that renames, disables or enables a partner, and asks for the reason."""
+    """The form for renaming, disabling or enabling a partner. The user must give a reason for the change."""
 
     name = forms.CharField(label="Name", max_length=MAX_NAME_LENGTH)
     state = radio_choice("State", [(ENABLED, "Enabled"), (DISABLED, "Disabled: new and queued exports are rejected")])

@@ -113,7 +113,11 @@ class RequestView(RequestMixin, ConsoleView):
         )
 
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
-        """Return the person's disclosure records as a download, or retry the failed privacy notices."""
+        """Handle the download and retry buttons on a privacy request's page.
+
+        A download returns the disclosure records of the person concerned. A retry schedules the failed privacy
+        notices to be sent again.
+        """
         shown = self.privacy_request
         if "download" in request.POST:
             audit(request, "Downloaded disclosure records", shown)
@@ -124,7 +128,7 @@ class RequestView(RequestMixin, ConsoleView):
 
 
 class ReasonForm(forms.Form):
-    """The form that asks for the reason for an action on a privacy request."""
+    """The form in which a user enters a reason for acting on a privacy request."""
 
     reason = forms.CharField(
         label=gettext_lazy("Reason"),
@@ -134,7 +138,10 @@ class ReasonForm(forms.Form):
 
 
 class ActionView(RequestMixin, ConsoleFormView):
-    """The base class for pages that confirm an action on a privacy request. `effect` explains the action."""
+    """The base class for pages on which a user confirms an action on a privacy request.
+
+    The `effect` attribute is the text that describes what the action will do.
+    """
 
     permission_required = "exports.change_privacyrequest"
     template_name = "admin/exports/privacy/action.html"
@@ -148,7 +155,7 @@ class ActionView(RequestMixin, ConsoleFormView):
 
 
 class LiftView(ActionView):
-    """The page that ends a person's suppression, so that the person can be exported again."""
+    """The page for lifting a suppression, so that the person's data can be exported again."""
 
     title = submit_label = gettext_lazy("Lift suppression")
     effect = gettext_lazy(
@@ -215,7 +222,7 @@ class DismissNoticeView(DismissView):
     )
 
     def form_valid(self, form: ReasonForm) -> HttpResponse:
-        """Dismiss the privacy request's notices that have not yet been sent to this partner."""
+        """Dismiss this partner's unsent notices about the privacy request."""
         actor = actor_name(self.request.user)
         requests.dismiss_notices(self.privacy_request, self.destination, actor, form.cleaned_data["reason"])
         return super().form_valid(form)
@@ -224,17 +231,17 @@ class DismissNoticeView(DismissView):
 class DismissRemovalView(DismissView):
     """The page for completing an erasure without waiting for a partner.
 
-    Normally, an erasure waits until the partner has received a delta file that removes the person from its
-    contact list.
+    Normally, an erasure waits until the partner has received a delta file that removes the person from the
+    partner's contact list.
     """
 
     submit_label = gettext_lazy("Dismiss removal row")
     effect = gettext_lazy("The person's key is deleted, so no delta will remove the person from this partner's list.")
 
     def form_valid(self, form: ReasonForm) -> HttpResponse:
-        """Stop waiting for the delta file that would remove the person from this partner's contact list.
+        """Allow an erasure request to finish without waiting for this partner's delta file.
 
-        The erasure can then finish without that file.
+        Normally, the request waits for a delta file that removes the erased contact from the partner's list.
         """
         actor = actor_name(self.request.user)
         requests.dismiss_removal(self.privacy_request, self.destination, actor, form.cleaned_data["reason"])

@@ -33,10 +33,10 @@ class SearchForm(forms.Form):
 
 
 class ContactNumbersField(forms.TypedMultipleChoiceField):
-    """A form field for a list of contact numbers. The numbers are validated later, by `record_request()`.
+    """A form field for a list of contact numbers (primary keys), which `record_request()` validates later.
 
-    The field accepts a number even if no such contact exists. This lets a user resubmit an erasure form after the
-    contacts have been erased.
+    The field accepts a number even if no such contact exists. This lets a user resubmit an erasure form
+    after the contacts have been erased.
     """
 
     def validate(self, value: list[str]) -> None:
@@ -75,7 +75,10 @@ class ConfirmationForm(forms.Form):
 
 
 class SearchView(ConsoleFormView):
-    """The page that finds a person's contacts for a privacy request, and asks the user to confirm the matches."""
+    """The page for finding the contacts that match the person in a privacy request.
+
+    The user then confirms the matches.
+    """
 
     permission_required = "exports.view_privacyrequest"
     template_name = "admin/exports/privacy/search.html"

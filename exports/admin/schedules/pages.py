@@ -126,7 +126,7 @@ class ScheduleAdmin(ConsoleAdmin):
     empty_text = gettext_lazy("No schedules yet. Add one to export to a partner automatically.")
 
     def get_urls(self) -> list[URLPattern]:
-        """Return the URL patterns, with the schedule pages in place of the admin's add and change forms."""
+        """Return the URL patterns. Custom views replace the admin's default add and change views."""
         return [
             path("add/", self.admin_site.admin_view(AddScheduleView.as_view()), name="exports_schedule_add"),
             path(
@@ -151,7 +151,7 @@ class ScheduleAdmin(ConsoleAdmin):
 
     @admin.display(description=gettext_lazy("schedule"))
     def times(self, schedule: Schedule) -> str:
-        """Show when the schedule runs."""
+        """Return a description of the times at which the schedule runs."""
         return str(schedule)
 
     @admin.display(description=gettext_lazy("partner"))
@@ -161,7 +161,7 @@ class ScheduleAdmin(ConsoleAdmin):
 
     @admin.display(description=gettext_lazy("contacts"))
     def contacts(self, schedule: Schedule) -> str:
-        """Show whether the schedule exports all contacts that the partner's contract allows, or only some of them."""
+        """Show whether the scheduled exports include all contacts allowed by the contract, or only a selection."""
         return _("Selected") if schedule.selection_id else _("All in the contract")
 
     @admin.display(description=gettext_lazy("next run"))

@@ -38,8 +38,8 @@ RAW_RECORDS: Final = (
 def find_outages(request: HttpRequest, _scope: TenantScope) -> Iterator[AttentionItem]:
     """Yield a "Needs attention" item for each system component that is down.
 
-    When a process stops, its queues also fail their health checks. So if any process is down, only
-    processes are reported.
+    If any process is down, report only the processes that are down. Other components are omitted, because
+    a stopped process also causes its queues to fail their health checks.
     """
     if not request.user.has_perm("exports.view_exportjob"):
         return
@@ -68,7 +68,7 @@ class HealthView(ConsoleView):
     title = _("Health")
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add each system component's health, the list of processes and links to debugging pages to the context."""
+        """Add the component statuses, the process list and the debugging links to the context."""
         components, processes = read_heartbeats()
         return super().get_context_data(
             components=[

@@ -49,7 +49,7 @@ from exports.states import HoldCause, Status
 
 Links = list[tuple[str, str]]
 MAX_COUNTED = 1_000
-"""The limit at which a page stops counting the exports that a new hold would affect."""
+"""The maximum number of exports to count when showing how many a new hold would affect."""
 FORM_TEMPLATE = "admin/exports/form.html"
 ALL_TENANTS_REQUIRED = gettext_lazy(
     "This affects the exports of all tenants, so it requires membership of every tenant."
@@ -124,8 +124,8 @@ class HoldAdmin(ConsoleAdmin):
 def may_end(request: HttpRequest, hold: Hold) -> bool:
     """Return whether the user may end a hold.
 
-    Only some kinds of hold can be ended manually. An operator may end a hold that was caused by a failed
-    safety check. The remaining kinds require an administrator.
+    Only holds with a cause in `MANUALLY_ENDED_CAUSES` can be ended manually. If the cause is a failed
+    safety check, an operator may end the hold. The other causes in that set require an administrator.
     """
     cause = HoldCause(hold.cause)
     if hold.ended_at is not None or cause not in MANUALLY_ENDED_CAUSES:
@@ -141,10 +141,10 @@ def _may_view(request: HttpRequest, hold: Hold) -> bool:
 
 
 def end_links(request: HttpRequest, holds: Iterable[Hold]) -> Links:
-    """Return the links that let the user end the given holds, at most one link per hold.
+    """Return links for ending the given holds, at most one link per hold.
 
-    If a hold was caused by a changed SSH host key and the user may propose contracts, its link leads to
-    the "Review new host key" page. Any other hold gets a link only if the user may end that hold.
+    Link to the "Review new host key" page if the hold was caused by a changed SSH host key and the user may
+    propose contracts. Otherwise, link to the page that ends the hold, but only if the user may end it.
     """
     links = []
     for hold in holds:
@@ -157,7 +157,10 @@ def end_links(request: HttpRequest, holds: Iterable[Hold]) -> Links:
 
 
 def hold_links(request: HttpRequest, *, tenant_id: UUID, destination_id: UUID | None) -> Links:
-    """Return the pause and resume links for a destination or tenant, according to the user's permissions."""
+    """Return the links that pause a destination or tenant, or that end its holds.
+
+    A link is included only if the user has permission to use it.
+    """
     scope = {"destination_id": destination_id} if destination_id else {"destination_id": None, "tenant_id": tenant_id}
     holds = list(Hold.objects.filter(**scope, job_id=None, ended_at=None).select_related("tenant", "destination"))
     links = end_links(request, holds)
@@ -289,7 +292,7 @@ def _count_exports(request: HttpRequest, target: _HoldTarget, status: Status) ->
 
 
 class EndForm(ActionForm):
-    """The form that asks for the reason for ending a hold."""
+    """The form in which a user enters a reason for ending a hold."""
 
     reason = long_text(gettext_lazy("Reason"), help_text=gettext_lazy("Saved permanently in the audit log."))
 

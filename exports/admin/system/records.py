@@ -45,10 +45,10 @@ class ExportAttemptEventAdmin(ConsoleAdmin):
     def get_search_results(
         self, request: HttpRequest, queryset: QuerySet[ExportAttemptEvent], search_term: str
     ) -> tuple[QuerySet[ExportAttemptEvent], bool]:
-        """Search attempt events by export ID.
+        """Return the attempt events of the export whose ID is `search_term`.
 
-        If there is no search term and the user's access is limited to specific tenants, only the newest
-        `MAX_SCANNED_EVENTS` events are considered.
+        If there is no search term, the events are not filtered by export. In that case, only the newest
+        `MAX_SCANNED_EVENTS` events are considered if the user's access is limited to specific tenants.
         """
         if search_term.strip():
             return queryset.filter(job_id=as_uuid(search_term.strip())), False
@@ -64,7 +64,7 @@ class ExportAttemptEventAdmin(ConsoleAdmin):
 
     @admin.display(description=gettext_lazy("by"))
     def by(self, event: ExportAttemptEvent) -> str:
-        """Show the worker or user that recorded the event."""
+        """Show the worker or user that recorded this attempt event."""
         return make_printable(event.worker_id or event.observed_by or "")
 
     @admin.display(description=gettext_lazy("detail"))
@@ -107,7 +107,7 @@ class OutboxMessageAdmin(ConsoleAdmin):
 
     @admin.display(description=gettext_lazy("export"))
     def export(self, message: OutboxMessage) -> SafeString:
-        """Link to the export."""
+        """Return a link to the outbox message's export."""
         return render_component("export_link", job_id=message.job_id)
 
     @admin.display(description=gettext_lazy("written"))

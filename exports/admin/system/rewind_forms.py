@@ -1,7 +1,7 @@
 """Forms for the review that follows a database rewind, such as a restore from backup.
 
-On the first form, a user decides which unfinished exports and missed scheduled runs to send. The second form finishes
-the review, so that exports can resume.
+The first form lists unfinished exports and scheduled runs that were missed. A user decides which of
+them to send. The second form finishes the review, so that exports can resume.
 """
 
 from collections.abc import Iterator, Sequence
@@ -18,7 +18,10 @@ MAX_SEQUENCE_NUMBER = 999_999_999
 
 
 class Decision(TextChoices):
-    """A user's choice, after a database rewind, of whether to send an unfinished export or a missed run."""
+    """A user's decision to send or not to send an export after a database rewind.
+
+    The decision applies to an unfinished export or to a scheduled run that was missed.
+    """
 
     SEND = "send", gettext_lazy("Send")
     DROP = "drop", gettext_lazy("Do not send")
@@ -27,8 +30,8 @@ class Decision(TextChoices):
 class DecisionsForm(forms.Form):
     """The form for deciding what to send after a database rewind.
 
-    It has one optional field for each unfinished export and for each scheduled run that was missed. The
-    field's name is the export ID.
+    It has one optional field for each unfinished export and for each scheduled run that was missed. Each
+    field is named after the export's ID. For a missed run, this is the ID that its export would have.
     """
 
     others = forms.ChoiceField(
@@ -54,15 +57,18 @@ class DecisionsForm(forms.Form):
             )
 
     def rows(self) -> list[tuple[ReviewItem, forms.BoundField]]:
-        """Return an (item, decision field) pair for each export or missed scheduled run under review."""
+        """Return an (item, decision field) pair for each item under review.
+
+        An item is either an unfinished export or a missed run of a schedule.
+        """
         return [(item, self[str(item.export_id)]) for item in self.items]
 
     def get_decisions(self) -> Iterator[tuple[ReviewItem, Decision]]:
         """Yield the user's decisions from the review of a database rewind, as `(item, decision)` pairs.
 
-        The form field `others` contains a default decision. The default applies to items that were displayed
-        but left blank. A default of "send" applies only if the item's file is known to be absent from the
-        partner's server.
+        Each item is an unfinished export or a missed scheduled run. If an item was displayed and the user left
+        it undecided, the default decision from the `others` field applies. However, a default of "send"
+        applies only if the item's file is known to be absent from the partner's server.
         """
         others = self.cleaned_data["others"]
         for item, field in self.rows():
@@ -73,10 +79,11 @@ class DecisionsForm(forms.Form):
 
 
 class FinishForm(forms.Form):
-    """The form that finishes the review of a database rewind (data loss through a restore or failover).
+    """The form for finishing the review of a database rewind (data loss after a restore or failover).
 
-    The reviewer enters the next sequence numbers for partners' file names. The reviewer also confirms that the lost
-    changes, such as cancellations and privacy requests, have been entered again.
+    For each partner that receives numbered files, the reviewer enters the next sequence number. The
+    reviewer also confirms that changes lost in the rewind, such as cancellations and privacy requests,
+    have been entered again.
     """
 
     cancellations = forms.BooleanField(label=gettext_lazy("Cancellations and pauses are entered again"))
@@ -114,7 +121,7 @@ class FinishForm(forms.Form):
     def confirmations(self) -> list[forms.BoundField]:
         """Return the form fields that the user fills in to confirm the review.
 
-        The list contains every field except the sequence number fields.
+        These are all the fields except those returned by `sequence_rows()`.
         """
         return [field for field in self if field.name not in self._sequences]
 

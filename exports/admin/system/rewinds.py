@@ -38,7 +38,8 @@ def may_review(request: HttpRequest) -> bool:
 def list_open_rewind(request: HttpRequest, _scope: TenantScope) -> Iterator[AttentionItem]:
     """Yield a "Needs attention" item if a database rewind (such as a restore from backup) awaits review.
 
-    Only users with permission to review it get the item. Other users still see the banner about frozen exports.
+    The item is shown only to users who may review rewinds. Other users still see the banner about frozen
+    exports.
     """
     rewind = find_open_rewind()
     if rewind is not None and may_review(request):
@@ -65,9 +66,9 @@ class RewindReviewView(ConsoleView):
         return Review(rewind) if rewind else None
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the review of the database rewind to the context, together with its forms.
+        """Add the pending rewind review, if any, and its forms to the context.
 
-        If `kwargs` contains a submitted form, that form is used instead of the blank one.
+        A submitted form in `kwargs` replaces the corresponding blank form.
         """
         review = self.review
         if review is None:
@@ -83,9 +84,9 @@ class RewindReviewView(ConsoleView):
         return super().get_context_data(**context | kwargs)
 
     def post(self, request: HttpRequest) -> HttpResponse:
-        """Handle the form for one step in the review of a database rewind.
+        """Perform the submitted step of a database rewind review: `scan`, `decide` or `finish`.
 
-        If the form belongs to an earlier rewind, nothing is changed.
+        If the submitted form is for an earlier rewind, nothing is changed.
         """
         review = self.review
         if review is None or request.POST.get("rewind") != str(review.rewind.pk):

@@ -72,9 +72,9 @@ class ClientForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the ty
 
 
 class BaseClientView(ConsoleFormView):
-    """The base class for form pages about one API client.
+    """The base class for views that show a form for a single API client.
 
-    The page returns 404 unless the client and the user have a tenant in common.
+    The view returns 404 unless the API client and the user have a tenant in common.
     """
 
     permission_required = "exports.change_client"
@@ -152,7 +152,7 @@ class ClientView(BaseClientView):
         return form
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the tokens and recent changes to the context."""
+        """Add the API client's tokens and change history to the template context."""
         return super().get_context_data(
             client=self.client,
             may_change=may_change(self.request, self.client),
@@ -222,7 +222,7 @@ class IssueTokenView(BaseClientView):
     def has_permission(self) -> bool:
         """Allow only users who have at least as much access as the API client.
 
-        The page shows a new API token, which carries all of the client's access.
+        This view displays a new API token. Anyone who has the token gains the same access as the client.
         """
         return super().has_permission() and may_change(self.request, self.client)
 
@@ -273,7 +273,7 @@ class IssueTokenView(BaseClientView):
 class RevokeTokenView(BaseClientView):
     """The page that revokes an API client's token.
 
-    The user must be an administrator of at least one tenant that the client can access.
+    The user must be an administrator of at least one of the API client's tenants.
     """
 
     form_class = forms.Form
@@ -287,7 +287,7 @@ class RevokeTokenView(BaseClientView):
         return get_object_or_404(self.client.tokens, prefix=self.kwargs["prefix"])
 
     def get_title(self) -> str:
-        """Return a title with the token's prefix."""
+        """Return the page title, which includes the first characters of the API token."""
         return _("Revoke token {}").format(self.token)
 
     def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature
@@ -325,7 +325,7 @@ class ClientAdmin(ConsoleAdmin):
         return clients
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
-        """Link to the API reference and to the page that adds a client."""
+        """Return links to the API reference and, if the user has permission, the "Add an API client" page."""
         may_add = request.user.has_perm("exports.add_client")
         add = [(_("Add an API client"), reverse("admin:exports_client_add"))] if may_add else []
         return [(_("API reference"), reverse("api:docs")), *add]

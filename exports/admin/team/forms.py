@@ -91,7 +91,7 @@ class EmailForm(forms.Form):
 
 
 class InvitationForm(AccessForm, EmailForm):
-    """The form for inviting a colleague. It has fields for the email address and the access to grant."""
+    """The form for inviting a colleague. It has fields for the colleague's email address, roles and tenants."""
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

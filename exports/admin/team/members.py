@@ -32,7 +32,7 @@ from exports.queries.keyset import Keyset
 RECOVER_ACCOUNTS = "auth.change_user"
 """The permission to reset other users' credentials.
 
-Only owners have this permission, because it could be used to take over an account.
+Anyone with this permission could take over another user's account, so only owners have it.
 """
 
 
@@ -96,7 +96,10 @@ class MemberView(BaseMemberView):
         return super().get_breadcrumbs()[:1]
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Limit the choices to what the current user may grant."""
+        """Pass the member and the current user to the form.
+
+        The form offers only the access that the current user may grant.
+        """
         return super().get_form_kwargs() | {"user": current_user(self.request), "member": self.member}
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
@@ -128,13 +131,13 @@ class RemoveMemberView(BaseMemberView):
     is_dangerous = True
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add a description of what removing the member will do to the template context."""
+        """Extend the template context with a message that describes the effect of removing the member."""
         names = ", ".join(membership.tenant.name for membership in self.member.memberships.all())
         effect = _("{} is removed from {}. An owner can undo this.").format(self.member, names)
         return super().get_context_data(effects=[effect], **kwargs)
 
     def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature
-        """Remove the team member from the current user's tenants."""
+        """Remove the team member from the tenants that they share with the signed-in user."""
         tenants = [membership.tenant for membership in self.member.memberships.all()]
         team.remove_from_tenants(current_user(self.request), self.member, tenants)
         messages.success(self.request, _("Removed {}.").format(self.member))
@@ -150,7 +153,7 @@ class ChangeEmailView(BaseMemberView):
     extra_context = {"effects": [gettext_lazy("First verify that the owner of the address controls this account.")]}
 
     def get_initial(self) -> dict[str, Any]:
-        """Prefill the email address from the member's invitation, unless that address has been confirmed."""
+        """Prefill the form with the invited email address if the member's account is still unconfirmed."""
         unconfirmed = UnconfirmedAccount.objects.filter(user=self.member).first()
         return {"email": unconfirmed.invited_email} if unconfirmed else {}
 
@@ -184,7 +187,10 @@ class RecoverAccountView(BaseMemberView):
     is_dangerous = True
 
     def form_valid(self, form: RecoveryForm) -> HttpResponse:
-        """Reset the chosen credentials, and show the password reset link if one was requested."""
+        """Reset the member's credentials that were selected in the form.
+
+        If the password was selected, show a password reset link.
+        """
         credentials = form.cleaned_data["credentials"]
         with team.lock_team():
             if "two-factor" in credentials:

@@ -105,7 +105,10 @@ class AcceptInvitationView(SignupView):
     form_class = AccountForm
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Check the invitation link before the form is shown or validated, and suggest a username."""
+        """Validate the invitation link, and set the form's initial username.
+
+        The link is validated before the form is displayed or processed.
+        """
         invitation = team.read_invitation_token(self.kwargs["token"]).invitation
         self.extra_context = {"invitation": invitation}
         return super().get_form_kwargs() | {"initial": {"username": invitation.email.partition("@")[0]}}

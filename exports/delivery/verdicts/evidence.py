@@ -101,7 +101,7 @@ class FileToPublish(EvidenceRecord):
     Attributes:
         temporary: The file's temporary name, or an empty string if the file is written directly.
         final: The file's final name.
-        before: The stat result for the final name before publishing.
+        before: The result of checking, before publication, whether a file already has the final name.
     """
 
     temporary: Text
@@ -110,10 +110,11 @@ class FileToPublish(EvidenceRecord):
 
 
 class PublishedFile(EvidenceRecord):
-    """The result of the request that renames an uploaded file to its final file name.
+    """The result of the request that renames an uploaded file to its final name.
 
-    Besides the server's response, it records two checks made afterwards. `after` shows whether the file was
-    found under its final name, and `temporary` shows whether it was found under its temporary name.
+    `response` is the server's response. Two other fields contain the results of checks made after the
+    request. The `after` field shows whether the file was found under its final name. The `temporary` field
+    shows whether it was found under its temporary name.
     """
 
     final: Text
@@ -138,7 +139,7 @@ class AboutToPublish(EvidenceRecord):
 
 
 class Published(EvidenceRecord):
-    """An evidence record that stores the server's responses to publishing a delivery's files.
+    """An evidence record of how the server responded when the worker published a delivery's files.
 
     `seconds` is the time from the first SFTP request to the last check of the files.
     """
@@ -187,9 +188,9 @@ class LaterCheck(EvidenceRecord):
 
 
 class Fenced(EvidenceRecord):
-    """Evidence that a later export has started fencing an earlier export's attempt.
+    """Evidence that a later export has started fencing this delivery attempt.
 
-    Fencing prevents that attempt from publishing its file. Once fencing has started, any change on the
+    Fencing prevents the attempt from publishing its file. Once fencing has started, any change on the
     partner's server may have been caused by the later export.
     """
 
@@ -198,7 +199,10 @@ class Fenced(EvidenceRecord):
 
 
 class Acknowledged(EvidenceRecord):
-    """An evidence record of the partner's acknowledgment or rejection file. `name` is that file's name."""
+    """Evidence that the partner wrote an acknowledgment file or a rejection file.
+
+    `name` is the name of that file.
+    """
 
     kind: Literal["acknowledged"] = "acknowledged"
     binding: Binding
@@ -217,7 +221,7 @@ class ManualRecord(EvidenceRecord):
 
 
 class PartnerStatement(ManualRecord):
-    """Delivery evidence that records what the partner said about whether a file arrived.
+    """Delivery evidence from the partner, who has confirmed or denied receiving a file.
 
     `lacks_control_files` means that the data file arrived without its control files.
     """

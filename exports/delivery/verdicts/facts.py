@@ -63,15 +63,15 @@ class Case:
     original_acknowledged: bool = False
     may_overwrite: bool = False
     namesakes: tuple[ExpectedFile, ...] = ()
-    """The files that other exports sent under the same name as this export's file.
+    """The files of other exports that were sent under the same file name.
 
-    If the contract reuses file names, these files can come from any export. Otherwise, they can come only from a
-    replacement export.
+    If the contract reuses file names, any other export may have sent such a file. Otherwise, only a
+    replacement of this export may have sent one.
     """
 
     @property
     def is_fenced(self) -> bool:
-        """Whether a later export has started fencing this attempt. Fencing keeps an attempt from publishing files."""
+        """Whether a later export has started fencing, which prevents this attempt from publishing its files."""
         return any(isinstance(record, Fenced) for record in self.evidence)
 
     def with_evidence(self, record: Evidence) -> Self:
@@ -80,7 +80,7 @@ class Case:
 
 
 class Before(StrEnum):
-    """What the server held at a file's final path before the file was published."""
+    """What was at a file's final path on the server before the file was published."""
 
     FREE = "free"
     OTHER_FILE = "other_file"
@@ -88,7 +88,7 @@ class Before(StrEnum):
 
 
 class After(StrEnum):
-    """What was found at a file's final path on the server after the worker tried to publish the file.
+    """The state of a file's final path on the server, after the worker tried to publish the file.
 
     `AS_BEFORE` means that an older file is still at that path, unchanged.
     """
@@ -114,7 +114,7 @@ class Temporary(StrEnum):
 class Facts:
     """The facts that determine whether one file was delivered.
 
-    `accepted_is_delivered` and `immediate_pickup` are terms of the partner's contract.
+    The `accepted_is_delivered` and `immediate_pickup` fields are copied from the partner's contract.
     """
 
     announced: bool
@@ -142,9 +142,9 @@ def is_same_file(observed: StatResult, expected: ExpectedFile, *, size_identifie
 
 
 def read_facts(case: Case, expected: ExpectedFile) -> Facts:
-    """Summarize a delivery's evidence records as `Facts` about the expected file.
+    """Summarize a delivery's evidence as `Facts` about the file `expected`.
 
-    This function accepts any combination of records, in any order.
+    This function accepts any combination of evidence records, in any order.
     """
     evidence = list(_discount_after_fence(case))
     announced = [each for each in evidence if isinstance(each, AboutToPublish)]
@@ -180,7 +180,8 @@ def read_facts(case: Case, expected: ExpectedFile) -> Facts:
 def _may_be_from_replacement(case: Case, after: After) -> bool:
     """Return whether the file found on the server could have come from a replacement export.
 
-    The file appears to belong to this attempt, but a replacement's file may have the same size or content.
+    The file appears to belong to the export attempt in `case`. However, a replacement export may have sent
+    a file with the same size or content.
     """
     if case.contract.has_reusable_name:
         return False
@@ -191,11 +192,11 @@ def _may_be_from_replacement(case: Case, after: After) -> bool:
 
 
 def _discount_after_fence(case: Case) -> Iterator[Evidence]:
-    """Yield an export attempt's delivery evidence, but omit any observation that is unreliable because of fencing.
+    """Yield an export attempt's delivery evidence, omitting observations that fencing makes unreliable.
 
-    Fencing means that a later export removes this attempt's temporary files. From then on, a missing temporary
-    file proves nothing. If file names are reusable, a file under the final name proves nothing either, because
-    the later export may have published it.
+    A later export fences this attempt by removing the attempt's temporary files. Once fencing has started,
+    a missing temporary file proves nothing. If file names are reusable, finding a file under the final name
+    also proves nothing, because the later export may have published that file.
     """
     unknown = StatResult(found=Found.NO_RESPONSE)
     is_reusable = case.contract.has_reusable_name
@@ -238,10 +239,10 @@ def _find_later_checks(evidence: Sequence[Evidence], name: str) -> list[StatResu
 def _read_after(
     observed: list[StatResult], planned: list[FileToPublish], expected: ExpectedFile, *, may_be_partial: bool
 ) -> After:
-    """Determine which file, if any, had the final name on the server after publishing.
+    """Determine which file, if any, was found under the final file name after publishing.
 
-    If there are several observations, the most conclusive one is used. If any observation shows the
-    expected file, the file counts as delivered, even if the partner later removes it.
+    The server may have been checked several times. If any check found the expected file, the file counts
+    as delivered, even if the partner later removed it. Otherwise, the last conclusive check is used.
     """
     before = planned[0].before if planned else None
     found = [_compare(each, before, expected, may_be_partial=may_be_partial) for each in observed]
@@ -283,11 +284,11 @@ def _is_unchanged(observed: StatResult, before: StatResult) -> bool:
 
 
 def _read_temporary(results: list[PublishedFile], *, is_direct_and_unsent: bool) -> Temporary:
-    """Return whether the temporary file was still on the server after the worker tried to publish it.
+    """Return the state of the temporary file after the worker tried to publish it: present, gone or unknown.
 
     Under some contracts, the worker uses no temporary file and writes directly to the final file name. If
-    the worker never started writing, return `Temporary.PRESENT`, as for a temporary file that was never
-    renamed.
+    such a write never started, return `Temporary.PRESENT`. This is equivalent to a temporary file that was
+    never renamed.
     """
     if is_direct_and_unsent:
         return Temporary.PRESENT

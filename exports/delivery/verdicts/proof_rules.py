@@ -81,7 +81,10 @@ class Verdict:
 
 @dataclass(frozen=True)
 class Rule:
-    """A rule that decides whether a file was delivered: a condition on the file's `Facts`, and a verdict."""
+    """A rule for deciding whether a file was delivered.
+
+    Each rule has a condition on the file's `Facts`, and the verdict that applies if the condition is met.
+    """
 
     name: str
     applies: Callable[[Facts], bool]
@@ -102,13 +105,13 @@ def _not_delivered(name: str, proof: Proof, reason: str, applies: Callable[[Fact
 
 
 def _is_invisible(facts: Facts) -> bool:
-    """Return whether a published file could not be observed on the server.
+    """Return whether it was impossible to observe a published file on the partner's server.
 
     This is true in two cases:
 
-    - The server hides the file.
-    - The file was written directly under its final name, and is now gone. The partner may have picked it up as
-      soon as the upload ended.
+    - The server or the contract does not allow checking whether the file exists.
+    - The file was written directly under its final name, and is now gone. The partner may have picked it up
+      as soon as the upload ended.
     """
     return facts.after is After.HIDDEN or (facts.directly and facts.after is After.GONE)
 
@@ -116,15 +119,15 @@ def _is_invisible(facts: Facts) -> bool:
 def _is_missing_under_both_names(facts: Facts) -> bool:
     """Return whether a file is missing from the server under both its temporary name and its final name.
 
-    The result can be True only if a check before publishing showed that no file had the final name.
+    Always return False unless the final name was known to be unused before the attempt to publish.
     """
     return facts.before is Before.FREE and facts.after is After.GONE and facts.temporary is Temporary.GONE
 
 
 def _is_final_name_unchanged(facts: Facts) -> bool:
-    """Return whether the final file name is in the same state as before the attempt to publish.
+    """Return whether the file's final path on the server is unchanged after the attempt to publish.
 
-    Either the name was unused and is still unused, or it still belongs to the same file.
+    The path is unchanged if it had no file before and has none now, or if the same file is still there.
     """
     free = facts.before is Before.FREE and facts.after is After.GONE
     return free or facts.after is After.AS_BEFORE
@@ -214,8 +217,8 @@ def apply_rules(facts: Facts) -> Verdict:
 def evaluate(case: Case, evaluator: Evaluator) -> Verdict:
     """Decide from a delivery's evidence whether its files were delivered, and return the verdict.
 
-    `evaluator` is the user or process that makes the decision, such as the recovery job. Each evaluator may
-    reach only certain conclusions. Any other conclusion is replaced with `OutcomeUnknown` (invariant I6).
+    `evaluator` is the user or process that makes the decision, such as the recovery job. If this evaluator
+    is not allowed to record the verdict, the conclusion is replaced with `OutcomeUnknown` (invariant I6).
     """
     verdict = _apply_partner_responses(case, evaluate_files(case))
     if _may_conclude(evaluator, verdict, case):
@@ -236,9 +239,9 @@ def evaluate_files(case: Case) -> Verdict:
 
 
 def find_missing_files(case: Case) -> list[ExpectedFile]:
-    """Return the control files of a delivery that have no proof of arrival.
+    """Return a delivery's control files whose arrival is not proven.
 
-    If the data file itself has no proof of arrival, return an empty list.
+    If the arrival of the data file is not proven either, return an empty list.
     """
     arrived = [apply_rules(read_facts(case, file)).conclusion is Conclusion.COMPLETED for file in case.files]
     return [file for file, has_arrived in zip(case.files, arrived, strict=True) if arrived[0] and not has_arrived]
@@ -278,7 +281,10 @@ def find_obstacle(case: Case, found: Mapping[str, StatResult]) -> NotPublishedRe
 
 
 def _apply_partner_responses(case: Case, observed: Verdict) -> Verdict:
-    """Adjust a verdict to account for the partner's acknowledgment files and statements about receipt.
+    """Adjust a verdict based on the partner's responses.
+
+    A response is either an acknowledgment file or the partner's statement that it did or did not receive
+    the file.
 
     `observed` is the verdict that resulted from checking the server. The partner's responses take
     precedence over that verdict. If the evidence is contradictory, the result is `OutcomeUnknown`.
@@ -308,12 +314,12 @@ def _apply_partner_responses(case: Case, observed: Verdict) -> Verdict:
 
 
 def _evaluate_denial(case: Case, observed: Verdict) -> Verdict:
-    """Return the verdict on a delivery after the partner has stated that no file arrived.
+    """Return the verdict on a delivery after the partner has reported that no file arrived.
 
-    The statement is accepted only if both of these conditions are met:
+    The partner's report is accepted only if both of these conditions are met:
 
-    - No other evidence contradicts the statement.
-    - The delivery's SFTP credential has been revoked.
+    - No other evidence contradicts the report.
+    - The SFTP credential that was used for the delivery has been revoked.
     """
     if observed.conclusion is Conclusion.COMPLETED:
         return replace(UNPROVEN, reason=f"The partner says that it has no file, but: {observed.reason}")
@@ -327,9 +333,9 @@ def _evaluate_denial(case: Case, observed: Verdict) -> Verdict:
 
 
 def _identifies(case: Case, statement: PartnerStatement) -> bool:
-    """Return whether the partner's statement clearly refers to the file from this export attempt.
+    """Return whether `statement`, made by the partner, clearly refers to this export attempt's file.
 
-    The size or hash in the statement must match this file. It must not also match another file that was
+    The size or hash in the statement must match this file, and must not match any other file that was
     sent under the same name.
     """
     described = StatResult(found=Found.PRESENT, size=statement.size, sha256=statement.sha256)
@@ -342,7 +348,8 @@ def _identifies(case: Case, statement: PartnerStatement) -> bool:
 def _may_conclude(evaluator: Evaluator, verdict: Verdict, case: Case) -> bool:
     """Return whether `evaluator` is allowed to record `verdict` as the outcome of a delivery.
 
-    The recovery job must not rely on a server's refusal or on a partner's statement.
+    The recovery job cannot record a verdict whose proof is `REFUSED` (the server refused the delivery) or
+    `STATEMENT` (the partner reported the outcome).
 
     The job that polls for acknowledgments can record only `Completed`, and only if the contract sets
     `acknowledgment_completes`.

@@ -12,7 +12,7 @@ from exports.states import Role
 
 
 class Command(BaseCommand):
-    """Create or repair the database, its roles and their grants. Connects as the administrator."""
+    """Connect as the database administrator, and create or repair the database, roles and grants."""
 
     help = __doc__ or ""
     requires_system_checks = ()

@@ -10,7 +10,10 @@ from exports.models import ContactStore, DatabaseSync, DestinationSecret, Subscr
 
 
 class Command(BaseCommand):
-    """Re-encrypt all stored credentials with the first of CREDENTIAL_KEYS. Safe while the application is running."""
+    """Re-encrypt all stored credentials with the first key in CREDENTIAL_KEYS.
+
+    It is safe to run this command while the application is running.
+    """
 
     help = __doc__ or ""
     requires_system_checks = ()

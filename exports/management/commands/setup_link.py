@@ -1,4 +1,4 @@
-"""Print the link that creates the first user and tenant."""
+"""Print the link to the setup page, where the first user and tenant are created."""
 
 from typing import Any
 

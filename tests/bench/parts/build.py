@@ -59,7 +59,7 @@ def _time_build(tenant_id: UUID, columns: Sequence[object]) -> float:
 
 
 def _time_psql(bench: Bench, tenant_id: UUID) -> float:
-    """Return the seconds that psql takes to copy the tenant's contacts to a file, using the export's query."""
+    """Run the export query in psql, copy the tenant's contacts to a file, and return the duration in seconds."""
     target = bench.directory / "psql.csv"
     query = ContactQuery.load(tenant_id, make_contract(columns=HEADER))
     statement = compose_copy(query.select_ordered(query.cells()), query.contract).as_string().replace("\n", " ")

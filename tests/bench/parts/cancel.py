@@ -33,7 +33,8 @@ SECONDS_TO_STOP = """
 def run(bench: Bench) -> Iterator[Figure]:
     """Benchmark cancellation requests.
 
-    Yield the 99th percentile of the time to stop a running export, then that of the API's response time.
+    Yield two figures: the time to stop a running export, and then the API's response time. Both are 99th
+    percentiles.
     """
     with run_partner() as partner, deployment.run_dispatcher(bench), deployment.run_workers(bench, 1):
         destination = create_destination(partner)

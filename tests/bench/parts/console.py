@@ -46,7 +46,8 @@ HISTORY = Path(__file__).with_name("history.sql")
 USERS = {"a superuser": None, "medium tenant": "tenant-7", "dormant tenant": "tenant-20"}
 """Maps each benchmark user to a tenant slug, or to None for the superuser.
 
-The benchmark signs in as each of these users, because the query plans for their pages differ the most.
+The benchmark signs in as each user. These users were chosen because the same page can have very
+different query plans for each of them.
 """
 
 

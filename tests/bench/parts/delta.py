@@ -60,7 +60,7 @@ def _create_delta_destination(bench: Bench, partner: TestPartner, count: int) ->
 
 
 def _time_delta(bench: Bench, destination: Destination, step: int) -> float:
-    """Change 1% of the contacts, and return the time needed to build the delta.
+    """Change 1% of the contacts, run a delta export, and return its build time in seconds.
 
     Each value of `step` changes different contacts.
     """

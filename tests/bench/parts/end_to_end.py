@@ -26,7 +26,8 @@ DURATION = """
 """SQL that returns the duration of a batch of exports, in seconds.
 
 The duration starts when the first wake-up message is published and ends when the last export event is
-recorded. It excludes process startup, as does the comparison benchmark of a plain Celery task.
+recorded. Process startup is not included. The result is compared with a benchmark of a plain Celery
+task, which also excludes startup.
 """
 
 
@@ -61,8 +62,8 @@ def _time_exports(bench: Bench, destination: Destination) -> float:
 def _time_plain_tasks(bench: Bench, tenant: Tenant, partner: TestPartner) -> float:
     """Run the benchmark's uploads with a minimal Celery task, and return the duration in seconds.
 
-    The task takes the place of the application. For a fair comparison, it runs with the same number of
-    processes and threads.
+    The result is a baseline for comparison with the application. To keep the comparison fair, the task
+    gets as many processes and threads as the application does.
     """
     key = bench.directory / "plain_key"
     key.write_text(partner.secret.private_key)

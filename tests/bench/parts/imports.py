@@ -94,7 +94,7 @@ def _measure_daily_job(bench: Bench, tenant: Tenant, worker: Executor) -> Iterat
 def _time_copy(bench: Bench, path: Path) -> float:
     """Measure how long a plain COPY takes to load the contact file, for comparison with an import.
 
-    The target table has indexes on contact number, ID and email address.
+    The target table has three indexes: on the primary key, the external ID and the email address.
     """
     columns = ", ".join(f"{name} text" for name in HEADER)
     with bench.session() as admin, path.open("rb") as file:

@@ -1,4 +1,7 @@
-"""Measures the time from creating an export until a worker claims it, both when idle and under load."""
+"""Measures the time from an export's creation until a worker claims it.
+
+The time is measured on an idle system and on a busy system.
+"""
 
 import time
 from collections.abc import Iterator
@@ -21,7 +24,10 @@ MAX_BUSY_P99_MS = 60
 
 
 def run(bench: Bench) -> Iterator[Figure]:
-    """Yield percentiles of the time from an export's creation to its claim, measured with the database's clock."""
+    """Yield percentiles of the time from when an export is created until a worker claims it.
+
+    Times are measured with the database's clock.
+    """
     seconds = SECONDS_PER_ROUND * bench.rounds
     with run_partner() as partner, deployment.run_dispatcher(bench), deployment.run_workers(bench):
         destination = create_destination(partner)

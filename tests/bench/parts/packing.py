@@ -1,4 +1,4 @@
-"""Compares the application's speed at compressing and encrypting a large file with that of `gzip | gpg`."""
+"""Benchmarks the compression and encryption of a large file against `gzip | gpg`."""
 
 import random
 import subprocess

@@ -1,6 +1,7 @@
-"""Compares how fast the application and the `sftp` command upload a large file to a local OpenSSH server.
+"""Compares the upload speed of the application with that of the `sftp` command.
 
-The server's directory is in memory if possible, because the application requests an fsync and `sftp` does not.
+Both upload a large file to a local OpenSSH server. The application requests an fsync, but `sftp`
+does not. To keep the comparison fair, the server stores its files in memory if possible.
 """
 
 import time

@@ -24,7 +24,7 @@ def get_url(job: ExportJob, action: str = "change") -> str:
     return f"{LIST}{job.id}/{action}/"
 
 
-def test_submitting_the_form_repeatedly_records_only_one_cancellation(
+def test_cancellation_is_recorded_once_if_the_form_is_resubmitted(
     operator: BrowserTab, destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -212,7 +212,7 @@ def submit_cancellation(tab: BrowserTab, job: ExportJob) -> str:
         ("authorize.after", "Too late to stop: it was released for sending at", "Delivered.", Status.COMPLETED),
     ],
 )
-def test_page_shows_the_final_export_status_automatically_after_a_cancellation_request(  # noqa: PLR0917 - fixtures and parameters
+def test_page_automatically_shows_the_final_status_after_a_cancellation_request(  # noqa: PLR0917 - fixtures and parameters
     open_tab: Callable[..., BrowserTab],
     recipient: Recipient,
     local_worker: LocalWorker,

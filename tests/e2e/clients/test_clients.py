@@ -42,12 +42,15 @@ pytestmark = [
 SHORT_RUN_SEED = 39799
 """The random seed for the short version of the test.
 
-With this seed, the test injects these faults: an emptied broker, two connection resets, one killed process, one
-suspended process and a clock jump.
+With this seed, the test empties the broker, resets connections twice, kills one process, suspends one
+process, and makes the clock jump.
 """
 SEED = int(os.environ.get("EXPORT_TEST_SEED", "16"))
 COUNT = int(os.environ.get("EXPORT_TEST_EXPORTS", "100000"))
-"""The number of exports in the long-running (soak) test. Set EXPORT_TEST_SEED to reproduce a failure."""
+"""The number of exports in the long-running (soak) test.
+
+To reproduce a failure, set EXPORT_TEST_SEED to the random seed of the failed run.
+"""
 
 
 def make_clients(recipient: Recipient, port: int) -> tuple[Client, Client]:

@@ -16,7 +16,10 @@ from config.dev.postgres import get_server_account
 
 @pytest.fixture
 def directory() -> Iterator[Path]:
-    """Return an unused path that all system accounts can access. The path contains a space."""
+    """Return a path that does not exist yet, in a directory that all system accounts can access.
+
+    The path contains a space.
+    """
     path = Path(tempfile.gettempdir()) / f"dev stack {secrets.token_hex(4)}"
     yield path
     _remove(path)

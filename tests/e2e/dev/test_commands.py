@@ -42,7 +42,7 @@ def test_devstack_writes_usable_env_file_and_stops_on_sigint(directory: Path) ->
     assert find_processes(directory) == []
 
 
-def test_management_commands_can_start_and_use_a_local_installation(directory: Path, tmp_path: Path) -> None:
+def test_management_commands_work_with_the_local_development_stack(directory: Path, tmp_path: Path) -> None:
     plan = {
         "contacts_per_tenant": 0,
         "tenants": {"acme": "Acme"},

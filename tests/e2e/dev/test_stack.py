@@ -127,7 +127,7 @@ def test_devstack_reports_a_missing_database_directory(private_directory: Path, 
     assert "is gone" in run.output
 
 
-def test_devstack_starts_postgres_even_if_installed_in_a_private_directory(
+def test_devstack_starts_a_postgres_that_is_installed_in_a_private_directory(
     private_directory: Path, directory: Path, nobody: dict[str, Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     package = find_postgres_programs().parents[1]

@@ -96,8 +96,9 @@ def has_resumed(another: set[UUID], requested: set[UUID], pid: int, before: set[
     """Return whether the worker process `pid` has claimed a new export.
 
     Args:
-        another: The IDs of newly requested exports. This function adds them to the set `requested`.
-        before: The IDs of earlier exports, which are ignored.
+        another: The IDs of exports that have just been requested.
+        requested: The IDs of all exports requested so far. The IDs in `another` are added to this set.
+        before: The IDs of earlier exports, which do not count as new.
     """
     requested |= another
     return bool(claimed_by(pid) - before)

@@ -1,4 +1,4 @@
-"""Fixtures for the account pages, which the tests serve under the web process's database role."""
+"""Fixtures for tests of the account pages. The pages run under the database role of the web process."""
 
 from collections.abc import Iterator
 from typing import Any

@@ -31,7 +31,7 @@ def sign_in(password: str) -> Any:
     return RoleClient().post("/admin/account/login/", {"login": "ada", "password": password})
 
 
-def test_emailed_link_resets_the_password_once(administrator: User, mail_server: MailServer, settings: Any) -> None:
+def test_password_reset_link_works_only_once(administrator: User, mail_server: MailServer, settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, public_url="https://exports.example.org")
     AuthenticatorFactory.create(user=administrator)
     old_session = signed_in(administrator)

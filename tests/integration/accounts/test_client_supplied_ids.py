@@ -24,7 +24,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"
 SEARCH = "/admin/privacy-requests/search/"
 
 
-def test_cannot_use_the_reserved_id_of_a_scheduled_export(destination: Destination, owner: User) -> None:
+def test_new_export_cannot_use_an_id_reserved_for_a_schedule(destination: Destination, owner: User) -> None:
     schedule = ScheduleFactory.create()
     assert schedule.next_run_at is not None
     job_id = str(schedule.export_id(schedule.next_run_at))

@@ -68,7 +68,7 @@ def test_contact_count_is_hidden_if_a_draft_filters_by_email(web_client: RoleCli
 
 
 @pytest.mark.usefixtures("editor_url")
-def test_preview_hides_counts_that_identify_people_if_user_lacks_contact_access(
+def test_preview_hides_identifying_counts_from_users_without_contact_access(
     web_client: RoleClient, administrator: User
 ) -> None:
     probes = [condition("email", ANNA["email"]), condition("city", "Berlin") | {"external_ids": "C-1\nC-2"}]
@@ -84,7 +84,7 @@ def test_preview_hides_counts_that_identify_people_if_user_lacks_contact_access(
 
 
 @pytest.mark.usefixtures("editor_url")
-def test_preview_counts_contacts_for_a_limited_number_of_selections_daily(
+def test_preview_limits_how_many_selections_are_counted_per_day(
     web_client: RoleClient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(match_counts, "MAX_SELECTIONS_PER_DAY", 2)

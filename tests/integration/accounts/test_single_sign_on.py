@@ -1,4 +1,4 @@
-"""Signing in through a real OpenID Connect provider."""
+"""Tests for single sign-on. They use a mock OpenID Connect provider that runs as a local server."""
 
 from collections.abc import Iterator
 from typing import Any

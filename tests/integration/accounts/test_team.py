@@ -52,7 +52,7 @@ def test_administrator_cannot_grant_more_access_than_they_have(administrator: Us
     assert not User.objects.filter(is_superuser=True).exists()
 
 
-def test_administrator_cannot_edit_a_user_with_more_access(administrator: User, owner: User, tenant: Tenant) -> None:
+def test_administrator_cannot_edit_a_more_privileged_user(administrator: User, owner: User, tenant: Tenant) -> None:
     privileged = UserFactory.create(tenants=[tenant])
     privileged.user_permissions.add(Permission.objects.get(codename="correct_exportjob"))
 

@@ -165,7 +165,7 @@ def test_cannot_move_an_export_to_an_ineligible_destination(
     assert (reload(job).destination_id, len(get_wake_up_ids(job))) == (destination.id, 1)
 
 
-def test_replacement_cannot_move_to_another_destination(
+def test_replacement_export_cannot_be_moved_to_another_destination(
     destination: Destination, other_destination: Destination
 ) -> None:
     replacement = ExportFactory.create(
@@ -248,7 +248,7 @@ def test_editing_an_export_succeeds_despite_a_lost_commit_response(
     assert TermsChange.objects.count() == 1
 
 
-def test_editing_returns_a_busy_result_if_the_connection_drops_before_updating(
+def test_edit_returns_busy_if_the_connection_drops_before_the_update(
     destination: Destination, other_destination: Destination, admin_url: str
 ) -> None:
     job = ExportFactory.create(destination=destination)

@@ -72,7 +72,7 @@ def test_cancellation_is_recorded_once_if_submitted_twice_concurrently(
     assert sorted(result.repeated for result in results) == [False, True]
 
 
-def test_concurrent_cancellations_cannot_share_a_request_id_across_exports(
+def test_request_id_cannot_be_used_to_cancel_two_exports_concurrently(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -94,7 +94,7 @@ def test_concurrent_cancellations_cannot_share_a_request_id_across_exports(
     assert reload(job).status == Status.QUEUED
 
 
-def test_concurrent_duplicate_cancellation_returns_the_recorded_outcome(
+def test_cancellation_returns_the_original_outcome_if_it_is_submitted_twice_concurrently(
     destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -182,7 +182,7 @@ def try_claim(job: ExportJob, destination: Destination) -> Claim:
     return ExportJob.objects.db_manager("worker").claim(**claim_arguments(job, destination))
 
 
-def test_worker_could_race_a_cancellation_without_the_row_lock(
+def test_worker_could_claim_an_export_during_cancellation_without_the_row_lock(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
     """This control test shows why a cancellation needs the row lock.
@@ -212,7 +212,7 @@ def test_evidence_can_be_inserted_while_a_cancellation_locks_the_export(
     assert len(appended) == 1
 
 
-def test_for_update_lock_would_block_evidence_inserts(
+def test_evidence_inserts_would_block_if_export_were_locked_for_update(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
     """This negative control shows why exports are not locked with FOR UPDATE.
@@ -267,7 +267,7 @@ def test_cancellation_rolls_back_if_the_locked_export_changes_unexpectedly(
     "failure",
     ["lock timeout", "statement cancelled"],
 )
-def test_cancellation_returns_busy_if_its_query_is_aborted(
+def test_cancellation_is_refused_as_busy_if_a_database_query_is_aborted(
     holder: psycopg.Connection[Any], failure: str, admin_url: str, settings: Any
 ) -> None:
     limit = 2_000 if failure == "lock timeout" else 60_000

@@ -36,7 +36,7 @@ def terminate_connection(alias: str, admin_url: str) -> None:
         admin.execute("SELECT pg_terminate_backend(%s, 5000)", [pid])
 
 
-def test_cancellation_returns_busy_if_the_connection_is_lost_before_commit(admin_url: str) -> None:
+def test_cancellation_returns_a_busy_result_if_the_connection_drops_before_commit(admin_url: str) -> None:
     job = ExportFactory.create()
     cancellation = build_cancellation(job)
     failpoints.arm("cancel.commit.before", lambda: terminate_connection("api", admin_url))
@@ -71,7 +71,7 @@ def test_cancellation_succeeds_if_the_connection_drops_after_commit(
     assert CancellationRequest.objects.count() == 1
 
 
-def test_cancellation_returns_busy_if_the_connection_drops_while_waiting(
+def test_cancellation_returns_busy_if_its_connection_drops_during_a_lock_wait(
     admin_url: str,
 ) -> None:
     job = ExportFactory.create()

@@ -27,7 +27,7 @@ def columns_of(job: ExportJob) -> dict[str, object]:
     return {field.attname: getattr(reload(job), field.attname) for field in type(job)._meta.concrete_fields}
 
 
-def test_queued_export_is_canceled_and_references_the_cancellation_request() -> None:
+def test_queued_export_is_canceled_and_linked_to_the_cancellation_request() -> None:
     job = ExportFactory.create()
     cancellation = build_cancellation(job)
 
@@ -73,7 +73,7 @@ def test_second_cancellation_is_recorded_as_already_canceled() -> None:
     assert CancellationRequest.objects.filter(job_id=job.id).count() == 2
 
 
-def test_cancellation_request_is_saved_with_the_current_export_attempt() -> None:
+def test_cancellation_request_stores_the_id_of_the_current_export_attempt() -> None:
     job = ExportFactory.create(running=True)
 
     request = assert_recorded(submit(build_cancellation(job)))

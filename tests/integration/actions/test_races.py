@@ -1,4 +1,4 @@
-"""Tests for cancellations that race with a worker as it claims the export or authorizes the delivery."""
+"""Tests for canceling an export just as a worker claims it or authorizes its delivery."""
 
 from __future__ import annotations
 
@@ -69,7 +69,7 @@ def test_claim_fails_if_the_export_was_canceled_in_the_meantime(
     assert (reload(job).status, get_event_kinds(job)) == (Status.CANCELED, [])
 
 
-def test_canceled_export_is_started_if_the_claim_omits_its_status_check(destination: Destination) -> None:
+def test_update_without_a_status_check_would_start_a_canceled_export(destination: Destination) -> None:
     """Negative control: an UPDATE that does not check the status would start a cancelled export."""
     job = ExportFactory.create(destination=destination)
     submit(build_cancellation(job))
@@ -138,7 +138,7 @@ def _claimed(job: ExportJob, destination: Destination) -> list[tuple[Any, ...]]:
         return run_statement(connection, "claim", **claim_arguments(job, destination))
 
 
-def test_stop_request_prevents_delivery_authorization(destination: Destination) -> None:
+def test_delivery_is_not_authorized_after_a_stop_request(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
 
     request = assert_recorded(submit(build_cancellation(job)))
@@ -149,7 +149,7 @@ def test_stop_request_prevents_delivery_authorization(destination: Destination) 
     assert (reload(job).status, reload(job).delivery_authorized_at) == (Status.RUNNING, None)
 
 
-def test_delivery_is_not_authorized_if_stop_request_is_committed_first(
+def test_delivery_is_not_authorized_after_a_concurrent_stop_request(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)

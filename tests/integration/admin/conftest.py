@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 @pytest.fixture
 def viewer(tenant: Tenant) -> RoleClient:
-    """Return a test client that is signed in as an export viewer of the `tenant` fixture."""
+    """Return a test client that is signed in with the "Export viewers" role for the `tenant` fixture."""
     return sign_in_as("Export viewers", tenant)
 
 

@@ -77,7 +77,10 @@ INVALID_DATA = {"reason": "x", "confirmed": "yes"}
 
 @dataclass(frozen=True)
 class TenantPages:
-    """One tenant's export, cancellation request and holds, from which the tests build console URLs."""
+    """The objects from which the tests build console URLs for one tenant.
+
+    They include an export, a cancellation request and two holds.
+    """
 
     tenant: Tenant
     job: ExportJob
@@ -177,7 +180,7 @@ def test_export_actions_enforce_role_and_tenant(group: str) -> None:
 
 
 @pytest.mark.parametrize("group", list_roles(STAFF))
-def test_bulk_action_is_accessible_only_to_its_author(group: str) -> None:
+def test_bulk_action_is_accessible_only_to_its_creator(group: str) -> None:
     own = create_tenant_pages()
     has_bulk_actions = group in BULK_ACTION_TYPES.values()
     author = sign_in_as(OPERATORS, own.tenant)

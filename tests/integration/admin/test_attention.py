@@ -113,7 +113,7 @@ def test_export_needs_attention_if_evidence_contradicts_its_outcome(
     assert str(arrived.id) in list_export_ids(staff, ATTENTION)  # now listed as a failure
 
 
-def test_export_needs_no_attention_if_new_evidence_confirms_its_outcome(
+def test_attention_list_omits_an_export_if_new_evidence_confirms_the_outcome(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, completed=True)
@@ -149,7 +149,7 @@ def is_routine(detail: str) -> bool:
         return bool(cursor.fetchone()[0])
 
 
-def test_evidence_is_routine_only_if_it_records_normal_delivery_steps() -> None:
+def test_only_normal_delivery_steps_are_classified_as_routine_evidence() -> None:
     kinds = {each.model_fields["kind"].default for each in get_args(seen.Evidence)}
     routine = {kind for kind in kinds if is_routine(json.dumps({"text": "", "kind": kind}))}
 

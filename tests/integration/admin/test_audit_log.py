@@ -33,7 +33,7 @@ def list_actions(web_client: RoleClient, **query: Any) -> list[str]:
     return [line.what for line in web_client.get(LOG, query).context["page"].rows]
 
 
-def test_audit_log_lists_actions_newest_first_for_accessible_tenants(
+def test_audit_log_lists_newest_actions_first_and_omits_other_tenants(
     approved_destination: Destination, operator: RoleClient
 ) -> None:
     admin = sign_in_as("Export administrators", approved_destination.tenant, username="ada")
@@ -95,7 +95,7 @@ def test_audit_log_includes_exports_from_schedules_and_api_clients(destination: 
     assert list_actions(admin, category="exports") == []
 
 
-def test_audit_log_shows_that_a_client_started_an_export_early(approved_destination: Destination) -> None:
+def test_audit_log_shows_that_an_api_client_used_send_now(approved_destination: Destination) -> None:
     api_client = ApiTestClientFactory.create(tenants=[approved_destination.tenant])
     body = {"destination_id": approved_destination.id, "not_before": timezone.now() + timedelta(days=1)}
     job_id = api_client.post(body).json()["id"]

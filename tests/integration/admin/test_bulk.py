@@ -1,4 +1,7 @@
-"""Bulk actions: planning, background processing and per-export outcomes (invariant I9)."""
+"""Tests for how bulk actions are planned and then processed in the background.
+
+Each export in a bulk action gets its own outcome (invariant I9).
+"""
 
 import csv
 import io
@@ -91,7 +94,7 @@ def test_bulk_cancel_records_an_outcome_for_each_matching_export(
     assert {row["reason"] for row in rows} == {"the wrong list"}
 
 
-def test_bulk_cancellation_selects_running_exports_first(
+def test_bulk_cancellation_prioritizes_exports_that_are_running(
     operator: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("exports.admin.exports.bulk.MAX_EXPORTS", 3)
@@ -252,7 +255,9 @@ def test_bulk_action_continues_after_one_item_raises_an_exception(
     assert not ExportJob.objects.exclude(status=Status.CANCELED).exists()
 
 
-def test_bulk_replacement_requires_only_a_reason_for_unsent_exports(destination: Destination, tenant: Tenant) -> None:
+def test_bulk_replacement_without_the_questionnaire_replaces_only_unsent_exports(
+    destination: Destination, tenant: Tenant
+) -> None:
     ruth = sign_in_as("Export replacement approvers", tenant)
     failed = ExportFactory.create(destination=destination, failed=True)
     sending = ExportFactory.create(destination=destination, delivering=True)

@@ -1,4 +1,4 @@
-"""Tests for bulk reconciliation, which resolves unknown outcomes from a list of the files that a partner received."""
+"""Tests for bulk reconciliation, which resolves unknown outcomes using a partner's list of received files."""
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
@@ -29,7 +29,10 @@ def plan(web_client: RoleClient, *jobs: ExportJob) -> str:
 
 
 def submit_list(web_client: RoleClient, path: str, lines: str) -> str:
-    """Submit the partner's list of received files, and return the text of the proposed reconciliation."""
+    """Submit a list of the files that a partner received, and return the text of the resulting page.
+
+    That page shows the proposed reconciliation.
+    """
     sent = web_client.post(path, {"answer": "list", "lines": lines, **TICKET})
     assert (sent.status_code, sent["Location"]) == (302, path)
     return text_of(web_client.get(path))
@@ -100,7 +103,7 @@ def test_bulk_reconciliation_rejects_exports_of_more_than_one_partner(
     assert not BulkActionItem.objects.exclude(proposal={}).exists()
 
 
-def test_bulk_reconciliation_skips_indistinguishable_exports(
+def test_bulk_reconciliation_skips_exports_that_have_identical_files(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     approved_destination = DestinationFactory.create(
@@ -198,7 +201,7 @@ def test_bulk_reconciliation_accepts_a_file_list_of_maximum_length(
     assert ExportJob.objects.filter(status=Status.COMPLETED).count() == count
 
 
-def test_bulk_reconciliation_rejects_an_unrelated_or_oversized_file_list(
+def test_bulk_reconciliation_rejects_oversized_lists_and_lists_matching_no_export(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)

@@ -129,7 +129,7 @@ def test_submitting_the_cancellation_form_twice_records_one_request(
     assert "You have already made this request." in text_of(back)
 
 
-def test_cancellation_is_recorded_separately_if_the_form_is_reopened(
+def test_reopened_form_records_a_second_cancellation_request(
     operator: RoleClient, destination: Destination, tenant: Tenant
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
@@ -142,7 +142,7 @@ def test_cancellation_is_recorded_separately_if_the_form_is_reopened(
     assert CancellationRequest.objects.filter(job_id=job.id).count() == 3
 
 
-def test_cancellation_is_not_saved_and_offers_retry_if_export_is_locked(
+def test_canceling_a_locked_export_changes_nothing_and_offers_a_retry(
     operator: RoleClient, destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -169,7 +169,7 @@ def test_canceling_during_a_database_outage_offers_a_retry(
     with psycopg.connect(admin_url, autocommit=True) as admin:
 
         def disconnect(_point: str) -> None:
-            """Reject new connections for the `api` role, and terminate its database session before it commits."""
+            """Block new connections for the `api` role, then terminate its current session before the commit."""
             pid = connections["api"].connection.info.backend_pid
             admin.execute("ALTER ROLE exports_api CONNECTION LIMIT 0")
             admin.execute("SELECT pg_terminate_backend(%s, 5000)", [pid])

@@ -160,7 +160,7 @@ def test_replacement_api_requires_a_token_issued_to_an_approver(ada: RoleClient,
     assert f"API client {api_client.name}" in text_of(ada.get(f"/admin/exports/exportjob/{replacement['id']}/change/"))
 
 
-def test_administrator_can_revoke_tokens_but_cannot_edit_a_shared_client(ada: RoleClient, tenant: Tenant) -> None:
+def test_administrator_cannot_edit_a_shared_client_but_can_revoke_its_tokens(ada: RoleClient, tenant: Tenant) -> None:
     api_client = ApiTestClientFactory.create(tenants=[tenant, TenantFactory.create()])
 
     assert ada.get(get_url(api_client)).status_code == 200
@@ -170,7 +170,7 @@ def test_administrator_can_revoke_tokens_but_cannot_edit_a_shared_client(ada: Ro
     assert api_client.get().status_code == 401
 
 
-def test_cannot_revoke_another_clients_token(ada: RoleClient, tenant: Tenant) -> None:
+def test_user_cannot_revoke_an_api_token_from_another_tenant(ada: RoleClient, tenant: Tenant) -> None:
     mine = ApiTestClientFactory.create(tenants=[tenant])
     theirs = ApiTestClientFactory.create(tenants=[TenantFactory.create()])
 
@@ -197,7 +197,9 @@ def test_client_page_shows_when_tokens_were_used_and_when_they_expire(ada: RoleC
 
 
 @pytest.mark.parametrize("scope", sorted(set(ClientScope.values) - {"create", "view", "cancel", "terms", "replace"}))
-def test_cannot_grant_contact_scopes_without_having_contact_access(ada: RoleClient, tenant: Tenant, scope: str) -> None:
+def test_user_cannot_grant_api_access_to_contacts_without_having_access(
+    ada: RoleClient, tenant: Tenant, scope: str
+) -> None:
     privileged = ApiTestClientFactory.create(tenants=[tenant], scopes=[scope])
 
     assert submit_form(ada, f"{CLIENTS}add/", name="crm", scopes=[scope]).status_code == 400
@@ -221,7 +223,7 @@ def test_granting_an_api_client_more_access_revokes_its_tokens(
     assert api_client.get().status_code == 401
 
 
-def test_token_is_not_issued_if_client_concurrently_joins_an_inaccessible_tenant(
+def test_token_is_not_issued_if_client_just_gained_an_inaccessible_tenant(
     ada: RoleClient, tenant: Tenant, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     api_client = ApiTestClientFactory.create(tenants=[tenant])

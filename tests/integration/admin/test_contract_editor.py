@@ -1,4 +1,7 @@
-"""Tests for the contract editor without JavaScript: drafts, form rows, previews and credential protection."""
+"""Tests for the contract editor's drafts, form rows, previews and credential protection.
+
+These tests do not run JavaScript.
+"""
 
 import base64
 import re
@@ -471,7 +474,9 @@ def test_approval_page_opens_when_contacts_cannot_be_counted(bob: RoleClient, de
         assert "could not be counted in time; sends ID, Email" in text_of(bob.get(version_url(version)))
 
 
-def test_contract_editor_flags_a_filter_on_a_renamed_field(ann: RoleClient, destination: Destination) -> None:
+def test_contract_editor_shows_an_error_if_a_filtered_field_was_renamed(
+    ann: RoleClient, destination: Destination
+) -> None:
     activate(destination)
     submit_form(ann, url(destination, "selection"), **rows("filters", {"field": "city", "operator": "not_empty"}))
     destination.tenant.contact_fields.filter(key="city").update(key="town")
@@ -480,7 +485,7 @@ def test_contract_editor_flags_a_filter_on_a_renamed_field(ann: RoleClient, dest
         assert "no field city" in text_of(submit_form(ann, url(destination, step), reason="x"))
 
 
-def test_editor_prefills_a_declined_first_version_only_for_its_author(
+def test_contract_form_prefills_a_declined_first_version_only_for_its_author(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
     decline(propose(destination, contract=make_contract(folder="/typo")))

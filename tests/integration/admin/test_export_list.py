@@ -133,7 +133,7 @@ def test_date_range_is_inclusive_and_uses_the_local_time_zone(viewer: RoleClient
     assert "before the start date" in text_of(viewer.get(EXPORTS, {"start": "2020-02-02", "end": "2020-02-01"}))
 
 
-def test_csv_download_is_refused_rather_than_truncated(
+def test_csv_download_is_refused_if_it_exceeds_the_row_limit(
     viewer: RoleClient, tenant: Tenant, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("exports.admin.exports.changelist.MAX_DOWNLOAD_ROWS", 1)

@@ -149,7 +149,7 @@ def test_failure_message_starts_with_the_cause(reason: FailureReason, message: s
     assert failure_detail(job).startswith(message)
 
 
-def test_export_page_does_not_mistake_released_leases_for_worker_crashes(
+def test_export_page_does_not_report_a_released_lease_as_a_crash(
     viewer: RoleClient, approved_destination: Destination, settings: Any
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, max_attempts=1)
@@ -322,7 +322,7 @@ def test_page_shows_the_stages_that_an_export_reached(viewer: RoleClient, destin
         assert [stage.label for stage in shown if stage.tone] == reached
 
 
-def test_export_page_reports_a_worker_crash_not_an_earlier_connection_error(
+def test_export_page_shows_worker_crash_instead_of_earlier_connection_error(
     viewer: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, delivering=True)

@@ -22,8 +22,8 @@ EXPORT = "/admin/exports/exportjob/*/change/"
 def classify_url(url: str) -> set[tuple[str, str]]:
     """Return keys that identify the kind of page at `url`, so that the crawler can skip similar URLs.
 
-    Each key is a pair of a path and a query parameter name. IDs in the path are replaced by `*`. An export's page
-    keeps its ID, because the links on that page depend on the export's status.
+    Each key is a `(path, query parameter name)` pair. IDs in the path are replaced by `*`. The exception
+    is the path of an export's page, because the links on that page depend on the export's status.
     """
     parts = urlsplit(url)
     page = IDS.sub("*", parts.path)
@@ -31,7 +31,10 @@ def classify_url(url: str) -> set[tuple[str, str]]:
 
 
 def follow_all(web_client: RoleClient) -> dict[str, tuple[int, str]]:
-    """Crawl the console from the overview, and return the status and referrer of each broken link."""
+    """Crawl the console from its overview page, and return the broken links.
+
+    The result maps each broken URL to its HTTP status code and the page that links to it.
+    """
     pending = [("/admin/", "")]
     seen = set[tuple[str, str]]()
     failed = dict[str, tuple[int, str]]()

@@ -148,7 +148,7 @@ def test_proposed_contract_is_listed_until_it_is_approved(viewer: RoleClient, de
     assert "needs approval" not in overview(viewer)
 
 
-def test_overview_flags_a_slow_upload_unless_it_reports_progress(
+def test_overview_shows_a_slow_upload_as_stuck_only_without_progress(
     viewer: RoleClient, approved_destination: Destination
 ) -> None:
     attempt = ExportFactory.create(destination=approved_destination, delivering=True)

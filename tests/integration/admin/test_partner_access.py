@@ -70,7 +70,7 @@ def count_rows() -> tuple[int, ...]:
     return tuple(table.objects.count() for table in tables)
 
 
-def test_access_tests_cover_all_partner_urls() -> None:
+def test_every_partner_url_is_covered_by_an_access_test() -> None:
     covered = {*create_records(TenantFactory.create()), *((table, "new") for table in NEW)} - {("client", "issue")}
     covered.add(("destination", "resend"))  # for operators; test_sequential_partners.py checks its permissions
 

@@ -98,7 +98,7 @@ def test_reconciliation_is_recorded_once_with_user_and_reason(
     assert "Delivered. rita confirmed it: ticket 7." in text_of(staff.get(get_url(job, "change")))
 
 
-def test_decisions_are_shown_in_full_if_their_references_contain_separators(
+def test_reconciliations_and_corrections_are_shown_in_full_despite_semicolons(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = create_proven_export(approved_destination)
@@ -124,7 +124,7 @@ def test_decisions_are_shown_in_full_if_their_references_contain_separators(
     assert [each["detail"] for each in events[-2:]] == details
 
 
-def test_reconciling_a_proven_outcome_needs_no_further_input(
+def test_reconciliation_requires_no_reference_or_reason_if_the_outcome_is_proven(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = create_proven_export(approved_destination)
@@ -224,7 +224,7 @@ def test_cannot_change_a_failed_export_to_delivered_without_proof(
     assert status_of(job) == Status.COMPLETED
 
 
-def test_correction_can_set_the_failure_reason_to_original_delivered(
+def test_correction_accepts_original_delivered_as_the_failure_reason(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     replacement = replacement_of(ExportFactory.create(destination=approved_destination, reconciled_to_failed=True))
@@ -301,7 +301,7 @@ def test_reconciliation_and_correction_require_an_attempt_id(
 STATEMENT = {"statement": "received", "reference": "mail of 3 May", "observed_at": "2020-05-03T10:00"}
 
 
-def test_repeated_partner_statement_is_recorded_as_evidence_only_once(
+def test_submitting_a_partner_statement_twice_creates_one_evidence_record(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
@@ -333,7 +333,7 @@ def test_reporting_a_missing_control_file_triggers_a_partner_poll(
 
 
 @pytest.mark.parametrize(("kind", "record"), [("revoked", seen.AccessRevoked), ("document", seen.Document)])
-def test_user_can_record_a_document_or_access_revocation_as_evidence(
+def test_user_can_submit_evidence_of_revoked_access_or_a_document(
     staff: RoleClient, approved_destination: Destination, kind: str, record: type
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, completed_without_proof=True)
@@ -365,7 +365,7 @@ def test_reconciliation_urls_exist_only_if_the_reconciler_role_is_configured(*, 
     assert names.isdisjoint({"reconcile", "correct", "evidence"}) is not has_role
 
 
-def test_reconciliation_writes_as_the_reconciler_role(staff: RoleClient, tenant: Tenant) -> None:
+def test_reconciliation_uses_the_reconciler_database_role(staff: RoleClient, tenant: Tenant) -> None:
     job = ExportFactory.create(destination=DestinationFactory.create(approved=True, tenant=tenant), unknown=True)
     with session("default") as owner:
         owner.execute("REVOKE UPDATE ON export_jobs FROM exports_reconciler")

@@ -1,6 +1,7 @@
 """Tests for the page on which a user replaces an export (invariant I8).
 
-The tests cover the form's questions, refused requests, and a partner's agreement to have a file overwritten.
+The tests cover the questions on the form, requests that are refused, and overwrite agreements. An
+overwrite agreement records that a partner allows a file to be overwritten.
 """
 
 from datetime import timedelta
@@ -87,7 +88,7 @@ def test_replacement_form_warns_of_a_duplicate_after_new_evidence(
     assert replacements_of(attempt) == []
 
 
-def test_replacement_form_answers_worker_and_reconciliation_questions_from_recorded_evidence(
+def test_replacement_form_skips_questions_that_the_evidence_already_answers(
     approver: RoleClient, destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination, publish_timed_out=True)
@@ -175,7 +176,7 @@ def test_replacement_requires_a_justification_if_the_outcome_is_unknown(
     assert submit_form(approver, get_url(job), **REPLACEMENT_ANSWERS, why_nevertheless="no answer").status_code == 302
 
 
-def test_second_replacement_is_rejected_with_link_to_the_first(
+def test_second_replacement_is_rejected_and_the_error_links_to_the_first(
     approver: RoleClient, failed: ExportJob, tenant: Tenant
 ) -> None:
     other = sign_in_as("Export replacement approvers", tenant)
@@ -204,7 +205,9 @@ def test_delivered_export_cannot_be_replaced(approver: RoleClient, destination: 
     assert replacements_of(ended) == []
 
 
-def test_replacing_a_rejected_replacement_links_to_the_original_export(approver: RoleClient, failed: ExportJob) -> None:
+def test_new_replacement_refers_to_original_export_instead_of_rejected_replacement(
+    approver: RoleClient, failed: ExportJob
+) -> None:
     submit_form(approver, get_url(failed), **REPLACEMENT_ANSWERS)
     (first,) = replacements_of(failed)
     ExportJob.objects.db_manager("worker").reject(job_id=first.id, checked_version=1, reasons=("no",))
@@ -298,7 +301,7 @@ def test_replacement_rejects_reused_request_id(
     assert replacements_of(failed) == []
 
 
-def test_two_tenants_can_use_the_same_reference_for_overwrite_agreements(
+def test_overwrite_agreements_can_have_the_same_reference_in_different_tenants(
     approver: RoleClient, failed: ExportJob
 ) -> None:
     OverwriteAgreementFactory.create(

@@ -1,6 +1,6 @@
 """Tests for console actions on partners that must receive their files in order.
 
-The effect of an action is verified in the next file that the partner receives.
+The tests perform an action, and then check the next file that the partner receives.
 """
 
 from typing import Any

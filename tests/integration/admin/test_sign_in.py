@@ -1,4 +1,4 @@
-"""Signing in to the console: throttled attempts, the second factor, and when a session ends."""
+"""Tests for signing in to the console: login throttling, two-factor authentication and session expiry."""
 
 import json
 import time

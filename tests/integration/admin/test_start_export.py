@@ -59,7 +59,7 @@ def test_confirming_a_new_export_twice_creates_only_one(
     assert (job.destination_id, job.created_by) == (approved_destination.id, "user:olga")
 
 
-def test_export_form_creates_a_second_export_if_resubmitted_for_another_partner(
+def test_resubmitting_the_form_for_another_partner_creates_a_second_export(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
     other = DestinationFactory.create(tenant=approved_destination.tenant)
@@ -111,7 +111,7 @@ def test_preview_failure_does_not_block_the_export(operator: RoleClient, approve
     assert shown.status_code == 302
 
 
-def test_partner_choices_exclude_disabled_partners_and_other_tenants(
+def test_partner_choices_include_only_enabled_partners_in_accessible_tenants(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
     disabled = DestinationFactory.create(tenant=approved_destination.tenant, is_enabled=False)

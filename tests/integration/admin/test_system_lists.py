@@ -1,4 +1,4 @@
-"""Tests for the console pages that list attempt events, outbox messages, cancellation requests and delivery keys."""
+"""Tests for the console's lists of attempt events, outbox messages, cancellation requests and deliveries."""
 
 import re
 

@@ -37,7 +37,7 @@ def move(job: ExportJob, target: Destination) -> None:
     assert isinstance(run_as("api", change_terms, edit), Changed)
 
 
-def test_partner_change_is_recorded_only_once_with_user_and_reason(
+def test_partner_change_records_user_and_reason_once_if_submitted_twice(
     operator: RoleClient, destination: Destination, other_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -56,7 +56,7 @@ def test_partner_change_is_recorded_only_once_with_user_and_reason(
     assert OutboxMessage.objects.filter(job_id=job.id).count() == 2
 
 
-def test_partner_choices_exclude_disabled_partners_and_other_tenants(
+def test_partner_choices_include_only_enabled_partners_in_accessible_tenants(
     operator: RoleClient, destination: Destination, other_destination: Destination, tenant: Tenant
 ) -> None:
     DestinationFactory.create(tenant=tenant, is_enabled=False)
@@ -85,7 +85,7 @@ def submit_conflicting(operator: RoleClient, job: ExportJob, review_page: Any) -
 
 
 @pytest.mark.parametrize("same_target", [False, True])
-def test_partner_change_is_refused_if_another_user_moved_the_export(
+def test_partner_change_is_refused_if_another_user_changed_the_partner_first(
     operator: RoleClient, destination: Destination, other_destination: Destination, *, same_target: bool
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -102,7 +102,7 @@ def test_partner_change_is_refused_if_another_user_moved_the_export(
     assert reload(job).destination_id == target.id
 
 
-def test_cannot_change_the_partner_once_the_export_leaves_the_queue(
+def test_partner_change_is_refused_once_the_export_has_left_the_queue(
     operator: RoleClient, destination: Destination, other_destination: Destination
 ) -> None:
     started = ExportFactory.create(destination=destination)
@@ -120,7 +120,7 @@ def test_cannot_change_the_partner_once_the_export_leaves_the_queue(
     assert "Cancelled before it started." in submit_conflicting(operator, ended, pages[1])
 
 
-def test_reassigning_an_export_can_be_retried_if_it_is_locked(
+def test_partner_change_can_be_retried_if_the_export_was_locked(
     operator: RoleClient, destination: Destination, other_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -147,7 +147,7 @@ def test_page_explains_why_the_partner_cannot_be_changed(
     assert "The partner can be changed only while the export is waiting." in text_of(started)
 
 
-def test_page_offers_to_change_the_partner_only_if_another_exists(
+def test_page_offers_a_partner_change_only_if_another_partner_exists(
     operator: RoleClient, destination: Destination
 ) -> None:
     page = f"/admin/exports/exportjob/{ExportFactory.create(destination=destination).id}/change/"

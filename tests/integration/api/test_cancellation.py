@@ -68,7 +68,9 @@ def test_repeated_cancellation_returns_200_with_the_original_response_body(
     assert again.json() == first.json()
 
 
-def test_canceling_a_running_export_records_a_stop_request(destination: Destination, api_client: ApiTestClient) -> None:
+def test_api_requests_a_stop_when_canceling_a_running_export(
+    destination: Destination, api_client: ApiTestClient
+) -> None:
     job = ExportFactory.create(destination=destination, running=True)
 
     assert post_cancellation(api_client, job.id).json()["outcome"] == "StopRequested"
@@ -76,7 +78,7 @@ def test_canceling_a_running_export_records_a_stop_request(destination: Destinat
     assert authorize(job, destination) == "StopRecorded"
 
 
-def test_api_returns_409_if_another_export_used_the_cancellation_id(
+def test_api_returns_409_if_cancellation_id_belongs_to_another_export(
     destination: Destination, api_client: ApiTestClient
 ) -> None:
     request_id = str(uuid.uuid4())

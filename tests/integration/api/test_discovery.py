@@ -25,7 +25,7 @@ def list_destinations(api_client: ApiTestClient, **query: str) -> Any:
     return RoleClient().get("/api/v1/destinations/", query, headers=api_client.headers)
 
 
-def test_destination_list_is_limited_to_client_tenants(tenant: Tenant) -> None:
+def test_destination_list_includes_only_tenants_that_the_client_can_access(tenant: Tenant) -> None:
     second = TenantFactory.create()
     hidden = DestinationFactory.create()
     approved = DestinationFactory.create(approved=True, tenant=tenant)

@@ -193,7 +193,7 @@ def test_query_count_is_equal_for_missing_and_inaccessible_exports(
     assert counts[0] == counts[1]
 
 
-def test_request_is_logged_if_the_export_belongs_to_another_tenant(
+def test_api_logs_an_attempt_to_read_an_export_of_another_tenant(
     destination: Destination, caplog: pytest.LogCaptureFixture
 ) -> None:
     inaccessible = ExportFactory.create(destination=destination)

@@ -33,7 +33,7 @@ def post_in_its_own_thread(api_client: ApiTestClient, body: dict[str, str], read
 
 
 @pytest.mark.parametrize("_round", range(5))
-def test_concurrent_requests_create_one_export_if_they_share_an_id(
+def test_only_one_export_is_created_for_concurrent_identical_requests(
     api_client: ApiTestClient, destination: Destination, _round: int
 ) -> None:
     body = {"id": str(uuid.uuid4()), "destination_id": str(destination.id)}
@@ -48,7 +48,7 @@ def test_concurrent_requests_create_one_export_if_they_share_an_id(
     assert ExportJob.objects.count() == OutboxMessage.objects.count() == 1
 
 
-def test_creating_an_export_returns_the_new_destination_after_a_concurrent_change(
+def test_create_response_includes_a_destination_that_was_changed_concurrently(
     api_client: ApiTestClient, destination: Destination
 ) -> None:
     other_destination = DestinationFactory.create(tenant=destination.tenant)

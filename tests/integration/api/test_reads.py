@@ -244,7 +244,7 @@ def test_export_events_are_listed_oldest_first(
     ]
 
 
-def test_cancellation_list_includes_outcomes(
+def test_listing_cancellation_requests_returns_their_outcomes(
     api_client: ApiTestClient, destination: Destination, tenant: Tenant
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -313,7 +313,9 @@ def test_filtering_by_delivery_key_includes_replacements(api_client: ApiTestClie
 
 
 @pytest.mark.usefixtures("_short_pages")
-def test_all_api_reads_use_indexes(api_client: ApiTestClient, destination: Destination) -> None:
+def test_reading_exports_through_the_api_causes_no_full_table_scans(
+    api_client: ApiTestClient, destination: Destination
+) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     for _ in range(3):
         cancel(ExportFactory.create(destination=destination))

@@ -103,7 +103,7 @@ def test_repeated_request_returns_same_replacement(api_client: ApiTestClient, fa
     assert count_replacements() == 1
 
 
-def test_replacing_a_rejected_replacement_links_to_the_original_export(
+def test_new_replacement_refers_to_original_export_instead_of_rejected_replacement(
     api_client: ApiTestClient, failed: ExportJob
 ) -> None:
     first = post_replacement(api_client, failed).json()["id"]
@@ -157,9 +157,7 @@ def test_replacing_another_tenants_export_returns_404(
     assert responses[0].content == responses[1].content
 
 
-def test_error_includes_the_status_if_the_export_is_not_replaceable(
-    api_client: ApiTestClient, destination: Destination
-) -> None:
+def test_not_replaceable_error_includes_the_export_status(api_client: ApiTestClient, destination: Destination) -> None:
     body = assert_error(
         post_replacement(api_client, ExportFactory.create(destination=destination, completed=True)),
         409,
@@ -194,7 +192,9 @@ def test_risky_replacement_requires_justification(api_client: ApiTestClient, des
     assert post_replacement(api_client, job, answers=JUSTIFIED_ANSWERS).status_code == 201
 
 
-def test_replacement_cannot_cite_an_unknown_overwrite_agreement(api_client: ApiTestClient, failed: ExportJob) -> None:
+def test_replacement_is_rejected_if_the_overwrite_agreement_does_not_exist(
+    api_client: ApiTestClient, failed: ExportJob
+) -> None:
     body = assert_error(post_replacement(api_client, failed, overwrite_agreement_ref="letter 12"), 400, "Invalid")
     assert list(body["fields"]) == ["overwrite_agreement_ref"]
 

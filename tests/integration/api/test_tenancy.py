@@ -1,4 +1,7 @@
-"""Every export endpoint enforces authentication, scopes and tenant isolation."""
+"""Tests for access control in the export API.
+
+Every export endpoint requires authentication, checks the caller's scopes and keeps tenants isolated.
+"""
 
 import uuid
 from typing import Any

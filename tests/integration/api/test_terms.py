@@ -93,7 +93,7 @@ def test_editing_a_running_export_returns_409(
     assert (response.status_code, response.json()["export"]["status"]) == (409, "Running")
 
 
-def test_editing_returns_the_same_error_for_inaccessible_and_unknown_destinations(
+def test_export_update_returns_same_error_for_inaccessible_and_unknown_destinations(
     destination: Destination, api_client: ApiTestClient
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -119,7 +119,7 @@ def test_editing_another_tenants_export_returns_404(other_destination: Destinati
     "body",
     [{"destination_id": "x"}, {"expected_version": 0}, {"expected_version": 2**31}, {"expected_version": None}],
 )
-def test_editing_returns_400_if_a_field_is_invalid(
+def test_editing_an_export_returns_400_if_a_field_is_invalid(
     destination: Destination, other_destination: Destination, api_client: ApiTestClient, body: dict[str, Any]
 ) -> None:
     response = edit(api_client, ExportFactory.create(destination=destination), other_destination, **body)
@@ -127,7 +127,7 @@ def test_editing_returns_400_if_a_field_is_invalid(
     assert (response.status_code, set(response.json()["fields"])) == (400, set(body))
 
 
-def test_editing_an_export_requires_the_api_scope_named_terms(
+def test_editing_an_export_returns_403_without_the_terms_scope(
     destination: Destination, other_destination: Destination
 ) -> None:
     viewer = ApiTestClientFactory.create(tenants=[destination.tenant], scopes=("view", "cancel"))

@@ -51,9 +51,9 @@ def update_request(outcome: str, changes: str) -> str:
 
 
 def keep_only_request(outcome: str, changes: str) -> str:
-    """Return SQL that updates the export under test, using `changes` as the SET clause.
+    """Return SQL that deletes some of the test export's cancellation requests and updates the export.
 
-    The SQL also deletes the export's cancellation requests, except those with the given `outcome`.
+    Only the requests with the given `outcome` are kept. `changes` is the SET clause of the update.
     """
     others = f"DELETE FROM cancellation_requests WHERE job_id = %(job)s AND outcome <> '{outcome}'"
     return f"WITH others AS ({others}) {row(changes)}"

@@ -75,7 +75,7 @@ def _explain(superuser: psycopg.Connection, statement: str) -> str:
 
 
 def test_previous_file_is_found_without_sorting_the_export_history(superuser: psycopg.Connection) -> None:
-    """The plan is chosen while few exports are completed, and stays in use as their number grows."""
+    """PostgreSQL may cache a query plan while the export history is small, and reuse it as the history grows."""
     superuser.execute("""
         UPDATE export_jobs SET status = 'Queued', attempt_id = NULL, claimed_by = NULL, expected_file_name = NULL,
             expected_file_bytes = NULL, expected_file_sha256 = NULL, delivery_authorized_at = NULL

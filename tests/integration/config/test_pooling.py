@@ -1,4 +1,7 @@
-"""Processes work behind PgBouncer in session mode, and refuse to start in any other mode."""
+"""Tests for running the application's processes behind PgBouncer.
+
+The processes work if PgBouncer is in session mode. In any other mode, they refuse to start.
+"""
 
 import os
 import tempfile
@@ -51,7 +54,7 @@ def get_role_urls() -> list[str]:
 ROLE_BY_PREFIX = {"migration": "owner"}
 """Maps the lowercase prefix of a `<PREFIX>_DATABASE_URL` variable to the matching `EXPORT_ROLE` value.
 
-A prefix is listed only if it differs from that value.
+Prefixes that are the same as the role name are omitted.
 """
 COMMANDS = {
     "worker": ("-m", "celery", "-A", "config", "worker"),
@@ -65,7 +68,7 @@ COMMANDS = {
     ("role", "mode"),
     [("worker", "transaction"), ("dispatcher", "statement"), ("api", "transaction"), ("migration", "transaction")],
 )
-def test_process_refuses_to_run_with_transaction_or_statement_pooling(
+def test_process_refuses_to_run_behind_a_pooler_that_shares_sessions(
     mode: str, role: str, stack: Stack, spool: Path, pooler_directory: Path
 ) -> None:
     with pgbouncer(pooler_directory, stack.postgres.port, get_role_urls(), mode) as port:

@@ -30,7 +30,7 @@ pytestmark = [
 ]
 
 
-def test_confirmed_bulk_actions_are_run_by_the_bulk_process(stack: Stack, spool: Path, recipient: Recipient) -> None:
+def test_bulk_worker_runs_a_confirmed_bulk_action(stack: Stack, spool: Path, recipient: Recipient) -> None:
     jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(3)]
     omar = UserFactory.create(username="omar")
     action = run_as(

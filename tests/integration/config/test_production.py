@@ -1,4 +1,4 @@
-"""Security headers and cookie flags under the production settings."""
+"""Tests for the security headers and cookie flags under the production settings."""
 
 import json
 import os

@@ -82,7 +82,9 @@ def admin(admin_url: str) -> Iterator[psycopg.Connection[Any]]:
         connection.execute("ALTER ROLE exports_dispatcher LOGIN NOSUPERUSER")
 
 
-def test_startup_checks_run_when_database_becomes_reachable(admin: psycopg.Connection[Any], tmp_path: Path) -> None:
+def test_startup_checks_are_deferred_until_the_database_is_reachable(
+    admin: psycopg.Connection[Any], tmp_path: Path
+) -> None:
     admin.execute("ALTER ROLE exports_dispatcher NOLOGIN SUPERUSER")
     command = [sys.executable, "manage.py", "serve", "dispatcher"]
     with run_service(command, os.environ | PRODUCTION, tmp_path / "log") as dispatcher:

@@ -1,4 +1,4 @@
-"""Uploading, mapping and confirming imports, managing fields, and finding contacts in the console."""
+"""Tests for the console pages that import contacts, manage contact fields and find contacts."""
 
 from datetime import date
 
@@ -205,7 +205,7 @@ def test_contact_list_is_paginated(manager: RoleClient, tenant: Tenant) -> None:
     assert [str(row[0]) for row in manager.get("/admin/contacts/", {"at": cursor}).context["rows"]] == ["ü_/~ 50"]
 
 
-def test_contact_pages_log_who_viewed_them_but_no_field_values(
+def test_viewing_contacts_logs_the_user_but_no_field_values(
     manager: RoleClient, tenant: Tenant, caplog: pytest.LogCaptureFixture
 ) -> None:
     contact = ContactFactory.create(tenant=tenant, email="zoe@example.org", country="Germany", birthday="soon")

@@ -63,7 +63,7 @@ def test_import_is_idempotent(api_client: ApiTestClient, tenant: Tenant) -> None
     assert call(api_client, "GET imports/").json()["results"] == [result]
 
 
-def test_only_full_imports_clear_omitted_json_fields(api_client: ApiTestClient, tenant: Tenant) -> None:
+def test_json_import_clears_omitted_fields_only_in_full_mode(api_client: ApiTestClient, tenant: Tenant) -> None:
     first = '{"id": 1, "consent": true}\n{"id": 2, "consent": true}\nnot json\n{"id": 3, "consent": []}\n'
     second = '{"id": 1}\n{"id": 2, "consent": null}\n'
     result = import_body(api_client, first, "unknown_columns=add", JSON_LINES)

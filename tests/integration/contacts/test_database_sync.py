@@ -186,7 +186,7 @@ def test_database_sync_errors_include_the_cause_but_no_contact_data(
     assert "EXPORT_SYNC_ALLOWED_NETWORKS" in fail()
 
 
-def test_database_sync_cannot_be_downgraded_from_tls(manager: RoleClient, crm: CrmDatabase) -> None:
+def test_contact_sync_fails_if_tls_is_stripped_from_the_connection(manager: RoleClient, crm: CrmDatabase) -> None:
     class StripTls(TrafficHandler):
         def from_server(self, data: bytes) -> None:
             if crm.engine == "postgresql":
@@ -228,7 +228,9 @@ def test_mysql_server_cannot_request_a_local_file_during_a_contact_sync(
     assert ContactImport.objects.get().status == "Failed"
 
 
-def test_database_sync_requires_the_password_again_if_its_server_changes(manager: RoleClient, tenant: Tenant) -> None:
+def test_database_sync_requires_the_password_again_if_connection_settings_change(
+    manager: RoleClient, tenant: Tenant
+) -> None:
     url = f"/admin/imports/syncs/{SyncFactory.create(tenant=tenant).id}/"
 
     for name, value in {"host": "other.example", "port": "1", "engine": "mysql", "tls_mode": "off"}.items():

@@ -122,7 +122,7 @@ def test_huge_csv_is_rejected_without_exhausting_memory(
     assert message in text_of(response)
 
 
-def test_import_scans_json_lines_in_bounded_memory(tenant: Tenant) -> None:
+def test_importing_json_lines_uses_bounded_memory(tenant: Tenant) -> None:
     api_client = ApiTestClientFactory.create(tenants=[tenant], scopes=[ClientScope.IMPORT])
     body = "".join(json.dumps({f"key_{number}": [[]] * 50_000}) + "\n" for number in range(30))
     assert (

@@ -244,6 +244,6 @@ def test_import_skips_a_footer_with_a_title_and_company_name(tenant: Tenant, lay
 @pytest.mark.parametrize(
     "rows", ["1,x\n2,\nTotal: 2,\n", '1,"x\ny"\n2,\nTotal: 2,\n', "1,x\n\n2,\n,\n", "1,x\n,call him back\n2,\n"]
 )
-def test_import_does_not_mistake_a_bare_id_for_a_footer(tenant: Tenant, rows: str) -> None:
+def test_row_with_only_an_id_is_not_mistaken_for_a_footer(tenant: Tenant, rows: str) -> None:
     import_text(tenant, f"id,notes\n{rows}")
     assert read_values(tenant, "notes").keys() == {"1", "2"}

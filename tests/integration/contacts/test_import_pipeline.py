@@ -1,4 +1,4 @@
-"""Tests that a contact import is atomic and stores exactly the data in the file.
+"""Tests for contact imports, which must be atomic and store exactly the data in the file.
 
 An import deletes contacts only if the deletion is safe or a user has confirmed it.
 """
@@ -80,7 +80,7 @@ def import_observed(tenant: Tenant, content: str, observe: Progress) -> ContactI
         return import_file(tenant.id, io.BytesIO(content.encode()), created_by="user:ann", on_progress=on_progress)
 
 
-def test_merge_import_leaves_omitted_contacts_and_fields_unchanged(tenant: Tenant) -> None:
+def test_merge_import_preserves_contacts_and_fields_missing_from_the_file(tenant: Tenant) -> None:
     ContactFactory.create(tenant=tenant, external_id="1", email="old@example.org", city="Bonn")
     ContactFactory.create(tenant=tenant, external_id="3")
     other = ContactFactory.create(external_id="1", email="other@example.org")
@@ -264,7 +264,7 @@ def test_second_import_keeps_waiting_after_a_lock_timeout(tenant: Tenant) -> Non
     assert (second.result().added, second.result().changed) == (0, 1)
 
 
-def test_running_import_fails_if_a_contact_is_erased(tenant: Tenant) -> None:
+def test_erasing_a_contact_makes_a_running_import_fail(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12"))
     is_saving = threading.Event()
 
@@ -286,7 +286,7 @@ def test_running_import_fails_if_a_contact_is_erased(tenant: Tenant) -> None:
 
 
 @pytest.mark.parametrize("rows", [("old", "new"), ("new", "old")])
-def test_import_rejects_a_conflicting_duplicate_of_an_unchanged_row(tenant: Tenant, rows: tuple[str, str]) -> None:
+def test_import_rejects_a_duplicate_id_even_if_one_row_is_unchanged(tenant: Tenant, rows: tuple[str, str]) -> None:
     import_text(tenant, "id,notes\n1,old\n")
 
     with patch("exports.contacts.pipeline.BATCH_SIZE", 1), pytest.raises(CommandError, match="Line 3 repeats the ID"):
@@ -356,7 +356,7 @@ def test_import_command_shows_a_progress_bar_only_on_a_terminal(
     assert "3 rows: 100%|" in capsys.readouterr().err
 
 
-def test_phone_number_is_reparsed_even_if_the_country_is_the_default(
+def test_phone_number_is_reparsed_if_the_new_country_is_the_default_country(
     tenant: Tenant,
 ) -> None:
     import_text(tenant, "id,phone\n1,030 1234567\n", "--default-country=DE")

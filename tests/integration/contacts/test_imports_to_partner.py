@@ -153,7 +153,7 @@ def test_export_never_contains_a_partially_applied_import(partner: PartnerAccoun
 
 
 @pytest.mark.parametrize("action", ["object", "erase", "opt_out", "delete"])
-def test_api_ignores_case_if_contact_ids_are_email_addresses(
+def test_api_is_case_insensitive_when_contact_ids_are_email_addresses(
     partner: PartnerAccount, local_worker: LocalWorker, action: str
 ) -> None:
     consenting = {"field": "notes", "operator": "empty"}

@@ -94,7 +94,7 @@ def test_approving_the_first_contract_enqueues_waiting_exports(destination: Dest
     assert Destination.objects.get(id=destination.id).wake_requested_at is None
 
 
-def test_user_cannot_approve_a_contract_while_their_own_proposal_is_pending(
+def test_author_of_a_pending_contract_version_cannot_approve_any_version(
     destination: Destination,
 ) -> None:
     first = propose(destination, ANN)
@@ -109,7 +109,7 @@ def test_user_cannot_approve_a_contract_while_their_own_proposal_is_pending(
 
 
 @pytest.mark.parametrize("decide", [approve, decline])
-def test_author_can_approve_later_versions_once_theirs_is_no_longer_pending(
+def test_author_can_approve_later_versions_after_own_is_approved_or_declined(
     destination: Destination, decide: Any
 ) -> None:
     decide(propose(destination, ANN), CID)
@@ -188,7 +188,7 @@ def test_cannot_propose_a_contract_from_the_wrong_base_version(destination: Dest
     assert DestinationContract.objects.count() == 1
 
 
-def test_repeated_proposal_creates_one_version(destination: Destination) -> None:
+def test_proposing_the_same_contract_twice_creates_one_version(destination: Destination) -> None:
     contract = make_contract()
 
     results = [try_to_propose(destination, contract=contract, expected_version=0) for _ in range(2)]
@@ -284,7 +284,7 @@ def test_database_rejects_self_approval_and_invalid_decisions(destination: Desti
         ContractDecision.objects.create(contract=propose(destination, ANN), **self_approval | overrides)
 
 
-def test_database_rejects_activating_unapproved_or_older_contract_version(destination: Destination) -> None:
+def test_database_refuses_to_activate_an_unapproved_or_older_contract_version(destination: Destination) -> None:
     elsewhere = propose(DestinationFactory.create(tenant=destination.tenant))
     approve(elsewhere)
     first = propose(destination)

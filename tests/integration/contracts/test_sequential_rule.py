@@ -1,4 +1,4 @@
-"""Tests that SQL and Python use the same rule for whether a destination must receive files in order."""
+"""Tests that the SQL and Python code agree on which destinations must receive files in order."""
 
 from typing import Any
 

@@ -65,7 +65,7 @@ SINGLE_COLUMN_UPDATES: dict[tuple[Status, str, str], str] = {
 STATUS_CHANGES = [transition for transition in TRANSITIONS if transition[0] is not None]
 
 
-def test_column_tests_cover_every_export_table_column_except_status() -> None:
+def test_sample_values_cover_every_export_column_except_status() -> None:
     assert OTHER_VALUE.keys() | {"status"} == {field.column for field in ExportJob._meta.concrete_fields}
 
 
@@ -120,13 +120,15 @@ TERMS: list[tuple[str, dict[str, Any], str]] = [
 
 
 @pytest.mark.parametrize(("changes", "result"), [case[1:] for case in TERMS], ids=[case[0] for case in TERMS])
-def test_database_requires_a_new_version_when_export_terms_change(sandbox: Sandbox, changes: Row, result: str) -> None:
+def test_database_requires_a_version_increment_when_an_export_is_edited(
+    sandbox: Sandbox, changes: Row, result: str
+) -> None:
     row = job(Status.QUEUED)
     sandbox.seed(row)
     assert sandbox.update(Role.API, row, changes) == result
 
 
-def test_database_refuses_to_move_a_replacement_to_another_destination(sandbox: Sandbox) -> None:
+def test_database_rejects_changing_the_destination_of_a_replacement_export(sandbox: Sandbox) -> None:
     original = job(Status.OUTCOME_UNKNOWN)
     row = replacement(original, Status.QUEUED)
     sandbox.seed(original, row)

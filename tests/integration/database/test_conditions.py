@@ -71,7 +71,10 @@ REASONS: dict[tuple[Status, Status], set[FailureReason]] = {
     (Status.OUTCOME_UNKNOWN, Status.FAILED): {FailureReason.NOT_DELIVERED},
     (Status.COMPLETED, Status.FAILED): {FailureReason.NOT_DELIVERED, FailureReason.ORIGINAL_DELIVERED},
 }
-"""Maps each (old status, new status) pair to the valid failure reasons for a replacement export."""
+"""The failure reasons that are valid when a replacement export changes status.
+
+Each key is an `(old status, new status)` pair.
+"""
 
 
 def _role(source: Status, target: Status) -> Role:
@@ -119,7 +122,7 @@ def test_completed_export_cannot_have_a_failure_reason(sandbox: Sandbox) -> None
     assert sandbox.update(Role.RECONCILER, row, {"status": Status.COMPLETED}) == CHECK_VIOLATED
 
 
-def test_export_can_fail_as_attempts_exhausted_after_its_lease_expires(sandbox: Sandbox) -> None:
+def test_export_with_no_attempts_left_can_fail_after_its_lease_expires(sandbox: Sandbox) -> None:
     row = job(Status.RUNNING, lease_expires_at=ago() + EXPIRED)
     sandbox.seed(row)
     changes = changes_for(Status.RUNNING, Status.FAILED) | {"failure_reason": FailureReason.ATTEMPTS_EXHAUSTED}

@@ -52,7 +52,7 @@ def insert_request(row: Row) -> tuple[str, list[Any]]:
 
 
 @pytest.mark.parametrize("role", NON_OWNER_ROLES)
-def test_new_export_requires_the_api_role_and_queued_status(sandbox: Sandbox, role: str) -> None:
+def test_export_is_created_only_by_the_api_role_and_as_queued(sandbox: Sandbox, role: str) -> None:
     sandbox.grant_all()
     results = {status: sandbox.attempt(role, *insert_job(job(status))) for status in Status}
     allowed = {Status.QUEUED} if role == Role.API else set()
@@ -73,7 +73,7 @@ def test_api_role_cannot_set_attempt_columns_on_a_new_export(sandbox: Sandbox, c
 
 
 @pytest.mark.parametrize("status", Status)
-def test_table_owner_can_create_export_in_any_status(sandbox: Sandbox, status: Status) -> None:
+def test_table_owner_can_create_an_export_with_any_status(sandbox: Sandbox, status: Status) -> None:
     assert sandbox.attempt(Role.OWNER, *insert_job(job(status)), check_deferred=True) == OK
 
 
@@ -87,7 +87,7 @@ def test_export_cannot_be_committed_without_a_request_record(sandbox: Sandbox) -
     assert sandbox.attempt(Role.API, *insert_job(row), insert_wake_up(row), check_deferred=True) == MISSING_PROOF
 
 
-def test_can_commit_an_export_with_its_creation_request_and_outbox_message(sandbox: Sandbox) -> None:
+def test_export_can_be_committed_with_its_request_record_and_outbox_message(sandbox: Sandbox) -> None:
     row = job(Status.QUEUED)
     assert (
         sandbox.attempt(Role.API, *insert_job(row), insert_request(row), insert_wake_up(row), check_deferred=True) == OK

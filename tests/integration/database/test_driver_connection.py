@@ -1,4 +1,7 @@
-"""Tests that an undocumented Django attribute still behaves as `exports.compat.driver_connection` expects."""
+"""Tests for `exports.compat.driver_connection`, which relies on an undocumented Django attribute.
+
+They check that the attribute still behaves as expected.
+"""
 
 import pytest
 from django.db import connections
@@ -8,7 +11,7 @@ from exports.sql import execute
 
 
 @pytest.mark.django_db(transaction=True)
-def test_driver_connection_shares_its_database_session_with_django() -> None:
+def test_psycopg_connection_shares_its_database_session_with_django() -> None:
     connection = connections["default"]
     connection.close()
     assert get_driver_connection(connection) is None

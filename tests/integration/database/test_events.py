@@ -72,7 +72,9 @@ def test_unknown_event_kind_violates_check_constraint(sandbox: Sandbox) -> None:
         ("DeliveryEvidence", {"explanation": "seen"}),
     ],
 )
-def test_outcome_columns_must_match_the_event_kind(sandbox: Sandbox, kind: str, columns: dict[str, Any]) -> None:
+def test_event_is_rejected_if_its_columns_do_not_match_its_kind(
+    sandbox: Sandbox, kind: str, columns: dict[str, Any]
+) -> None:
     row = job(Status.RUNNING)
     sandbox.seed(row)
     assert sandbox.attempt(Role.OWNER, insert_event(row, kind, **columns)) == CHECK_VIOLATED
@@ -116,7 +118,7 @@ def test_database_rejects_a_cancellation_unless_a_matching_request_is_recorded(
     assert results == {what: OK if what == "the request" else MISSING_PROOF for what in recorded}
 
 
-def test_rejection_requires_a_reason_recorded_with_the_current_export_version(sandbox: Sandbox) -> None:
+def test_rejecting_an_export_requires_a_reason_for_its_current_version(sandbox: Sandbox) -> None:
     row = job(Status.QUEUED, version=3)
     sandbox.seed(row)
     reasons = "INSERT INTO export_rejections (job_id, version, reasons) VALUES (%s, %s, '[]')"
@@ -126,7 +128,7 @@ def test_rejection_requires_a_reason_recorded_with_the_current_export_version(sa
     assert sandbox.update(Role.WORKER, row, changes, [(reasons, [row["id"], 3])], check_deferred=True) == OK
 
 
-def test_export_edit_must_write_a_history_row_and_an_outbox_message(sandbox: Sandbox) -> None:
+def test_editing_an_export_requires_a_history_row_and_an_outbox_message(sandbox: Sandbox) -> None:
     row = job(Status.QUEUED)
     sandbox.seed(row)
     changes = {"version": 2, "destination_id": uuid.uuid4(), "woken_at": ago()}

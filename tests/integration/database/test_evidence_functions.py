@@ -17,7 +17,7 @@ from tests.support.database.guards import Sandbox
         (None, None, None),
     ],
 )
-def test_sql_functions_classify_delivery_evidence_by_its_json_fields(
+def test_sql_functions_identify_rejections_and_routine_evidence(
     sandbox: Sandbox, detail: str | None, *, is_rejection: bool | None, is_routine: bool | None
 ) -> None:
     assert sandbox.value("SELECT exports_is_rejection(%s)", detail) is is_rejection

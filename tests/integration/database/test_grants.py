@@ -116,7 +116,7 @@ def test_auditor_can_read_all_tables_but_no_credentials(sandbox: Sandbox) -> Non
         assert sandbox.attempt(Role.AUDITOR, f"SELECT {column} FROM {table}") == DENIED
 
 
-def test_grants_cover_every_table() -> None:
+def test_database_privileges_are_defined_for_every_table() -> None:
     tables = {model._meta.db_table for model in apps.get_models(include_auto_created=True) if model._meta.managed}
     assert tables | {"django_migrations"} == TABLES
 
@@ -139,7 +139,7 @@ WRONG = {
 
 
 @pytest.mark.parametrize("statement", WRONG)
-def test_wrong_grant_is_reported_and_repaired(sandbox: Sandbox, statement: str) -> None:
+def test_missing_or_excess_privilege_is_reported_and_repaired(sandbox: Sandbox, statement: str) -> None:
     assert find_differences(sandbox.connection) == []
     command = statement.format(database=sandbox.value("SELECT current_database()"))
     sandbox.connection.execute(command)
@@ -199,7 +199,7 @@ PROCESSES = [Role.API, Role.WORKER, Role.DISPATCHER, Role.ACKNOWLEDGER]
 
 
 @pytest.mark.parametrize("role", PROCESSES)
-def test_database_role_can_write_only_its_own_heartbeats(sandbox: Sandbox, role: Role) -> None:
+def test_each_database_role_can_write_only_its_own_heartbeats(sandbox: Sandbox, role: Role) -> None:
     for other in PROCESSES:
         sandbox.connection.execute(UPSERT_HEARTBEAT, [f"of {other}", other])
     for other in PROCESSES:

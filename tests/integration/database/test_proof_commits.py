@@ -48,7 +48,7 @@ def test_status_change_fails_if_its_event_is_from_an_earlier_transaction(connect
     assert get_status(connect_as, row) == Status.DELIVERING
 
 
-def test_status_change_rejects_an_event_from_a_concurrent_transaction(connect_as: Connect) -> None:
+def test_status_change_fails_if_another_transaction_wrote_the_required_event(connect_as: Connect) -> None:
     row = commit_job(connect_as, job(Status.DELIVERING))
     worker = connect_as(Role.WORKER)
     another = connect_as(Role.WORKER)
@@ -80,7 +80,7 @@ def test_status_change_commits_with_its_event_at_every_isolation_level(
     assert get_status(connect_as, row) == Status.COMPLETED
 
 
-def test_cancellation_is_rolled_back_if_no_cancellation_request_is_recorded(connect_as: Connect) -> None:
+def test_cancellation_cannot_commit_without_a_cancellation_request_row(connect_as: Connect) -> None:
     row = commit_job(connect_as, job(Status.QUEUED))
     api = connect_as(Role.API)
     names = {"tenant_id": row["tenant_id"], "job_id": row["id"], "request_id": uuid.uuid4()}
@@ -92,7 +92,7 @@ def test_cancellation_is_rolled_back_if_no_cancellation_request_is_recorded(conn
     assert get_status(connect_as, row) == Status.QUEUED
 
 
-def test_status_change_requires_an_event_even_with_immediate_constraints(connect_as: Connect) -> None:
+def test_status_change_requires_an_event_even_if_constraints_are_checked_immediately(connect_as: Connect) -> None:
     row = commit_job(connect_as, job(Status.DELIVERING))
     worker = connect_as(Role.WORKER)
     worker.execute("BEGIN")

@@ -1,4 +1,7 @@
-"""Provisioning of roles, database and grants, on a dedicated PostgreSQL server."""
+"""Tests for provisioning the roles, the database and the grants.
+
+The tests run on a dedicated PostgreSQL server.
+"""
 
 import io
 import os
@@ -130,7 +133,7 @@ TIMEOUTS = {
 }
 
 
-def test_database_sessions_start_with_the_timeouts_of_their_role(provisioned: ConnectionUrls) -> None:
+def test_each_database_role_has_default_session_timeouts(provisioned: ConnectionUrls) -> None:
     for role, url in provisioned.role_urls.items():
         with connect(url) as session:
             query = "SELECT name, setting, unit FROM pg_settings WHERE source = 'user'"
@@ -200,7 +203,7 @@ def test_provisioning_resets_database_passwords_to_match_the_configured_urls(pro
     assert value(provisioned.role_urls[Role.API], "SELECT 1") == 1
 
 
-def test_provisioning_keeps_the_password_of_a_role_without_a_url(provisioned: ConnectionUrls) -> None:
+def test_provisioning_keeps_the_role_password_if_no_url_is_configured(provisioned: ConnectionUrls) -> None:
     fewer = replace(
         provisioned, role_urls={role: url for role, url in provisioned.role_urls.items() if role is not Role.RECONCILER}
     )
@@ -347,7 +350,9 @@ def test_error_lists_the_required_settings_if_the_database_url_is_missing(
         replace(urls, **missing)
 
 
-def test_check_mode_fails_if_it_finds_differences(provisioned: ConnectionUrls, settings: Any) -> None:
+def test_provision_roles_fails_in_check_mode_if_a_role_is_misconfigured(
+    provisioned: ConnectionUrls, settings: Any
+) -> None:
     settings.ADMIN_DATABASE_URL = provisioned.admin_url
     settings.ROLE_DATABASE_URLS = {role.removeprefix("exports_"): url for role, url in provisioned.role_urls.items()}
     execute_as_admin(provisioned, "ALTER ROLE exports_api CREATEDB")

@@ -81,7 +81,7 @@ def test_no_runtime_role_can_make_a_forbidden_status_transition(sandbox: Sandbox
 
 
 @pytest.mark.parametrize("source", Status)
-def test_table_owner_can_make_any_status_change(sandbox: Sandbox, source: Status) -> None:
+def test_database_owner_role_can_make_any_status_change(sandbox: Sandbox, source: Status) -> None:
     for target in Status:
         row = row_before(source, target)
         sandbox.seed(row)
@@ -105,7 +105,7 @@ def test_status_change_commits_only_if_its_event_is_recorded(
 
 
 @pytest.mark.parametrize("transition", REQUIRED_EVENTS)
-def test_database_rejects_a_status_change_with_the_wrong_event(
+def test_database_rejects_a_status_change_logged_as_the_wrong_event_kind(
     sandbox: Sandbox, transition: tuple[Status, Status]
 ) -> None:
     row = row_before(*transition)

@@ -178,9 +178,9 @@ class StalledServer(paramiko.ServerInterface):
 
 @contextmanager
 def run_stuck_server(at: str) -> Iterator[dict[str, Any]]:
-    """Run an SSH server that stops responding at a given step. `at` is the name of that step.
+    """Run an SSH server that stops responding at the step named by `at`.
 
-    Yield the contract terms for connecting to the server: its port and host keys.
+    Yield the server's port and host keys, as a dictionary of contract terms.
     """
     key = paramiko.ECDSAKey.generate()
     interface = StalledServer(at)
@@ -232,9 +232,11 @@ class InteractiveServer(PasswordServer):
 
 
 def test_password_is_sent_by_keyboard_interactive_authentication(tmp_path: Path) -> None:
-    """The client must request the SSH authentication service only once.
+    """The client must not request the SSH authentication service again when it switches methods.
 
-    The test server (AsyncSSH) disconnects on a second request, as SSH servers written in Go do.
+    The client tries password authentication first, and then falls back to keyboard-interactive
+    authentication. The test server (AsyncSSH) disconnects if the service is requested twice. SSH servers
+    written in Go do the same.
     """
     key = make_key()
     with run_asyncssh(InteractiveServer, server_host_keys=[key], sftp_factory=True) as port:
@@ -272,7 +274,7 @@ class TwoMethodServer(paramiko.ServerInterface):
 
 
 @pytest.mark.parametrize("methods", ["publickey,password", "password,publickey"])
-def test_ssh_client_uses_authentication_methods_in_the_order_the_server_requires(
+def test_ssh_client_follows_the_required_order_of_authentication_methods(
     methods: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The test server requires both a key and a password.

@@ -61,7 +61,7 @@ def test_direct_uploads_are_suggested_if_the_server_forbids_renaming(shared_dire
     assert changes == {"publishing": Publishing.DIRECT, "temporary_folder": ""}
 
 
-def test_testing_a_connection_detects_that_the_server_forbids_deletion(shared_directory: Path) -> None:
+def test_connection_test_detects_that_the_server_forbids_deletion(shared_directory: Path) -> None:
     with run_openssh(shared_directory / "no-remove", "ForceCommand internal-sftp -P remove") as partner:
         report, changes = run_test(partner, may_read=True)
         left = [path.name for path in partner.root.iterdir()]
@@ -83,7 +83,7 @@ async def _change(request: str, _: FlakyFiles, *, after: str, change: Callable[[
         ("rename", {"immediate_pickup": True}),
     ],
 )
-def test_report_shows_that_the_partner_removes_files_immediately(
+def test_connection_test_detects_that_a_partner_removes_files_immediately(
     tmp_path: Path, taken_after: str, changes: dict[str, Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(connection_test, "MAX_VISIBILITY_DELAY_SECONDS", 0.2)
@@ -131,7 +131,7 @@ def test_report_includes_the_server_response_if_the_folder_is_missing(openssh: T
     assert "/nowhere: the server responded “No such file”" in report.problem
 
 
-def test_testing_a_connection_reports_an_unknown_host_key(openssh: TestPartner) -> None:
+def test_connection_test_fails_and_reports_an_unknown_host_key(openssh: TestPartner) -> None:
     report, _ = run_test(openssh, host_keys=(public_line(make_key()),))
     assert failed_steps(report) == [StepName.CONNECT]
     assert report.offered_host_key.split()[:2] == openssh.contract.host_keys[0].split()[:2]

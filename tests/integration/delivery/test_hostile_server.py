@@ -27,9 +27,10 @@ def make_partner(tmp_path: Path) -> Iterator[MakePartner]:
     "quirk", [Quirk.NONE, Quirk.REORDERS, Quirk.REFUSES_ONE_WRITE, Quirk.QUOTA_STATUS, Quirk.OMITS_TYPE]
 )
 def test_content_arrives_intact_despite_server_quirks(make_partner: MakePartner, quirk: Quirk) -> None:
-    """In one test case, the server refuses a single write request in the middle of the upload.
+    """The file must arrive intact even if the server misbehaves.
 
-    The uploaded file still has the correct size, so only the response to that request reveals the missing data.
+    With `REFUSES_ONE_WRITE`, the server refuses one write request in the middle of the upload. The file
+    still ends up with the correct size, so the worker can detect the gap only from the error response.
     """
     export = DeliveryAttempt(make_partner(quirk), content=bytes(range(252)) * (MANY_WRITES // 252))
     export.deliver_completely()
@@ -97,7 +98,7 @@ def test_oversized_sftp_file_handle_is_rejected(make_partner: MakePartner) -> No
     assert created.reply is Reply.NO_RESPONSE
 
 
-def test_endless_directory_listing_is_treated_as_no_response(make_partner: MakePartner) -> None:
+def test_file_check_returns_no_response_if_directory_listing_never_ends(make_partner: MakePartner) -> None:
     with make_partner(Quirk.ENDLESS_NAMES).with_terms(existence_check=ExistenceCheck.LIST).session() as session:
         assert session.inspect(NAME).found is Found.NO_RESPONSE
 

@@ -1,4 +1,4 @@
-"""SFTP and webhooks through real SOCKS5 and HTTP proxies."""
+"""Tests for SFTP and webhook connections through real SOCKS5 and HTTP proxies."""
 
 import base64
 import socket
@@ -23,7 +23,7 @@ from tests.support.sftp.servers import run_openssh
 from tests.support.subscriptions import enable_tls
 
 PROXY_ADDRESS = "127.0.0.9"
-"""The source address of the proxies' outgoing connections."""
+"""The IP address from which the test proxies connect to other servers."""
 
 
 class RecordingHandler(BaseHTTPRequestHandler):

@@ -1,6 +1,7 @@
-"""Tests that a file is published at most once, no matter when the SFTP server fails.
+"""Tests for publishing a file when the SFTP server fails.
 
-The recorded outcome must also be correct.
+No matter when the server fails, the file must be published at most once, and the recorded outcome
+must be correct.
 """
 
 import asyncio
@@ -104,7 +105,9 @@ def test_data_file_is_not_published_if_uploading_a_control_file_fails(
     assert partner.names() == []
 
 
-def test_data_file_is_uploaded_once_despite_control_file_retries(partner: TestPartner, behaviour: Behaviour) -> None:
+def test_data_file_is_not_uploaded_again_when_control_file_is_retried(
+    partner: TestPartner, behaviour: Behaviour
+) -> None:
     seen: list[str] = []
 
     async def refuse_second(request: str, _files: FlakyFiles) -> None:
@@ -174,10 +177,10 @@ def test_worker_waits_for_a_slow_rename_instead_of_repeating_it(
 
 
 def test_delayed_rename_is_not_mistaken_for_a_missing_file(partner: TestPartner, behaviour: Behaviour) -> None:
-    """The worker must report a file as delivered even if its rename completes between two checks.
+    """The worker must report a file as delivered even if the server performs the rename late.
 
-    The worker first finds the file under its temporary name. The delayed rename then completes, before the
-    worker checks the final file name.
+    The connection drops during the rename request. The worker then looks for the file under its temporary
+    name, and finds it. The server completes the rename before the worker looks for the final name.
     """
     stats = itertools.count()
 
@@ -210,7 +213,7 @@ def test_worker_records_its_intent_before_every_rename(partner: TestPartner, beh
     assert len(announced) == behaviour.requests.count("rename") == 2
 
 
-def test_accepted_rename_is_not_repeated_after_a_reconnect(partner: TestPartner, behaviour: Behaviour) -> None:
+def test_confirmed_rename_is_not_repeated_after_reconnecting(partner: TestPartner, behaviour: Behaviour) -> None:
     """The worker must not repeat a confirmed rename, even if the renamed file has disappeared.
 
     Here, the server confirms the rename and then the connection drops. The partner downloads and removes the
@@ -252,7 +255,7 @@ def test_confirmed_rename_is_not_repeated_even_if_the_temporary_file_remains(
 
 
 @pytest.mark.parametrize("offered", [True, False])
-def test_immediate_pickup_allows_retrying_a_rename_only_if_it_is_atomic(
+def test_only_atomic_renames_are_retried_if_the_partner_collects_immediately(
     partner: TestPartner, behaviour: Behaviour, monkeypatch: pytest.MonkeyPatch, *, offered: bool
 ) -> None:
     if not offered:
@@ -302,7 +305,9 @@ def test_partner_is_paused_if_it_picks_up_temporary_files(partner: TestPartner, 
     assert not behaviour.published
 
 
-def test_hold_mentions_the_quota_if_the_server_discards_the_upload(partner: TestPartner, behaviour: Behaviour) -> None:
+def test_hold_reason_mentions_the_quota_if_server_discards_the_upload(
+    partner: TestPartner, behaviour: Behaviour
+) -> None:
     """Some servers handle an exceeded quota by accepting the whole upload and then deleting the file."""
     closes = itertools.count()
 
@@ -318,7 +323,7 @@ def test_hold_mentions_the_quota_if_the_server_discards_the_upload(partner: Test
     assert "Our quota may be exceeded" in export.recorder.holds[0][1]
 
 
-def test_direct_upload_records_its_intent_before_creating_the_remote_file(
+def test_direct_upload_records_intent_to_publish_before_creating_the_remote_file(
     partner: TestPartner, behaviour: Behaviour
 ) -> None:
     opened_before = []

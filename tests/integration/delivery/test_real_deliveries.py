@@ -15,7 +15,7 @@ from tests.support.sftp.partner import DeliveryAttempt, TestPartner
 from tests.support.sftp.servers import run_openssh, run_proftpd
 
 MAX_REQUESTS = 10
-"""The maximum number of SFTP requests for a delivery that does not read the uploaded file back."""
+"""The maximum number of SFTP requests for one delivery, if the upload is not verified by downloading it."""
 OVERWRITE_WITH_MARKER = {
     "file_name": "people.csv",
     "if_name_taken": "overwrite",
@@ -50,7 +50,7 @@ def test_existing_file_is_not_overwritten(partner: TestPartner, *, may_read: boo
     assert not [name for name in partner.names() if name.endswith(".part")]
 
 
-def test_replacement_detects_that_the_original_file_was_delivered(partner: TestPartner) -> None:
+def test_replacement_export_detects_that_the_original_file_was_delivered(partner: TestPartner) -> None:
     original = DeliveryAttempt(partner.with_terms(may_read=True))
     original.deliver_completely()
     assert original.replace().deliver().conclusion is Conclusion.ORIGINAL_DELIVERED
@@ -120,7 +120,7 @@ def test_file_is_not_delivered_if_it_exceeds_the_proftpd_quota(
         assert export.file.name not in partner.names()
 
 
-def test_overwriting_also_replaces_the_marker_and_leaves_no_temporary_folder(partner: TestPartner) -> None:
+def test_overwrite_replaces_the_marker_file_and_leaves_no_temporary_folder(partner: TestPartner) -> None:
     partner.put("people.csv.ready", b"old")
 
     DeliveryAttempt(partner.with_terms(**OVERWRITE_WITH_MARKER), may_overwrite=True).deliver_completely()

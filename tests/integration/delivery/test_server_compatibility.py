@@ -1,4 +1,4 @@
-"""Deliveries and connection tests at SFTP servers with restricted or unusual behavior."""
+"""Tests for deliveries and connection tests when an SFTP server is restricted or behaves unusually."""
 
 import subprocess
 from dataclasses import replace
@@ -63,9 +63,7 @@ def test_existing_file_is_preserved_even_if_server_requires_the_truncate_flag(
 
 
 @pytest.mark.parametrize("existence_check", ["stat", "list", "not_allowed"])
-def test_worker_verifies_delivery_by_downloading_if_the_server_hides_files(
-    tmp_path: Path, existence_check: str
-) -> None:
+def test_worker_downloads_the_file_as_proof_if_the_server_hides_files(tmp_path: Path, existence_check: str) -> None:
     with run_openssh(tmp_path, HIDES_FILES) as partner:
         export = DeliveryAttempt(partner.with_terms(may_read=True, existence_check=existence_check))
         assert export.deliver_completely().proof is Proof.CONTENT
@@ -73,7 +71,7 @@ def test_worker_verifies_delivery_by_downloading_if_the_server_hides_files(
     assert read_folder(partner) == {export.file.name: export.content}
 
 
-def test_file_is_not_sent_if_the_server_prevents_delivery_verification(tmp_path: Path) -> None:
+def test_file_is_not_sent_if_the_server_denies_existence_checks(tmp_path: Path) -> None:
     with run_openssh(tmp_path, HIDES_FILES) as partner:
         with pytest.raises(PartnerRefusedError, match="could not be proved"):
             DeliveryAttempt(partner).deliver()
@@ -86,7 +84,7 @@ def test_file_is_not_sent_if_the_server_prevents_delivery_verification(tmp_path:
 
 @pytest.mark.parametrize("error", [asyncssh.SFTPOpUnsupported, asyncssh.SFTPPermissionDenied])
 @pytest.mark.parametrize("loses_response", [False, True])
-def test_worker_tries_one_plain_rename_if_posix_rename_is_refused(
+def test_worker_tries_standard_rename_once_if_posix_rename_is_refused(
     tmp_path: Path, error: type[Exception], *, loses_response: bool
 ) -> None:
     async def refuse(request: str, files: FlakyFiles) -> None:
@@ -113,7 +111,7 @@ def test_partner_is_put_on_hold_if_its_server_cannot_rename_files(tmp_path: Path
     assert [cause for cause, _ in export.recorder.holds] == [HoldCause.PAUSED]
 
 
-def test_can_test_a_connection_without_writing_to_the_delivery_folder(tmp_path: Path) -> None:
+def test_connection_can_be_tested_without_writing_to_the_delivery_folder(tmp_path: Path) -> None:
     (tmp_path / "live").mkdir()
     (tmp_path / "test").mkdir()
     behaviour = Behaviour()

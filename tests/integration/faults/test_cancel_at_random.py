@@ -90,10 +90,10 @@ class RandomCanceler:
         connections["worker"].close()
 
     def _cancel_if_due(self, moment: str) -> None:
-        """Cancel this thread's export if `moment` is the failpoint that was randomly chosen for it.
+        """Cancel this thread's export if it has reached its randomly chosen failpoint.
 
-        `moment` is the name of the failpoint that the export has just reached. Two cancellation requests are
-        sent in the background.
+        `moment` is the name of the failpoint that the export has just reached. If it is the chosen one, two
+        cancellation requests are sent in the background.
         """
         job: ExportJob = self._local.job
         if self._moments.get(job.id) == moment:
@@ -109,7 +109,7 @@ class RandomCanceler:
 
 
 @pytest.mark.parametrize("count", [60, pytest.param(1_000, marks=pytest.mark.soak)])
-def test_random_cancellations_return_outcomes_consistent_with_the_final_export_status(
+def test_cancellation_outcome_matches_the_final_export_status_under_random_timing(
     count: int, partner: PartnerAccount
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"control_files": (ControlFile(suffix=".done"),)})

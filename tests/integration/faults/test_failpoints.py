@@ -38,7 +38,8 @@ CASES = [(scenario, point) for scenario in SCENARIOS for point in scenario.point
 SINGLE_TRANSACTION = {"create", "reject", "cancel", "edit", "sweep", "wake", "requeue", "exhaust", "stop expired"}
 """The names of the crash scenarios that consist of a single transaction.
 
-These scenarios are tested only with SIGKILL, because they have no clean-up code for an exception to trigger.
+These scenarios are tested only with SIGKILL. Raising an exception would test nothing more, because
+they have no clean-up code.
 """
 
 

@@ -74,7 +74,7 @@ def test_worker_can_still_deliver_between_lease_expiry_and_takeover(point: str, 
 
 
 @pytest.mark.parametrize("point", ["authorize.after", "delivery.before_write", "delivery.after_close"])
-def test_suspended_worker_does_not_publish_once_its_export_is_marked_failed(
+def test_frozen_worker_process_does_not_publish_after_export_is_marked_failed(
     point: str, spool: Path, recipient: Recipient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -90,7 +90,7 @@ def test_suspended_worker_does_not_publish_once_its_export_is_marked_failed(
     assert (recipient.list_files(), list(spool.iterdir())) == ([], [])
 
 
-def test_reconciliation_needs_no_justification_if_the_worker_published_the_file_late(
+def test_reconciliation_needs_no_justification_if_the_worker_publishes_after_recovery(
     recipient: Recipient,
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -143,7 +143,9 @@ def test_suspended_worker_does_not_publish_after_a_replacement_is_delivered(
 
 
 @pytest.mark.parametrize(("publishing", "content"), [("rename", "checksum"), ("direct", "empty")])
-def test_missing_marker_file_is_uploaded_only_once(partner: PartnerAccount, publishing: str, content: str) -> None:
+def test_polling_uploads_a_marker_file_only_once_if_it_is_missing(
+    partner: PartnerAccount, publishing: str, content: str
+) -> None:
     recipient = RecipientFactory.create(
         account=partner, terms={"control_files": [{"suffix": ".done", "content": content}], "publishing": publishing}
     )

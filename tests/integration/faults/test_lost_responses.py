@@ -38,11 +38,11 @@ DELIVERED = ["Claimed", "DeliveryAuthorized", "Finished"]
 
 @pytest.fixture(autouse=True)
 def _short_rereads(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Shorten the time that the worker spends trying to reread a row after a database response is lost."""
+    """Shorten the worker's timeout for rereading a row after a database response is lost."""
     monkeypatch.setattr(lost_response, "REREAD_TIMEOUT_SECONDS", 0.3)
 
 
-def test_worker_continues_if_the_response_to_its_claim_is_lost(
+def test_worker_continues_after_losing_the_database_response_to_its_claim(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -74,7 +74,7 @@ def test_worker_delivers_despite_a_lost_authorization_response(
     assert recipient.has_authorized_file(job)
 
 
-def test_export_runs_once_after_its_first_claim_request_is_dropped(
+def test_export_runs_once_even_if_the_first_claim_is_lost(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

@@ -1,7 +1,7 @@
 """Tests for connection failures during the worker's database writes.
 
-Each database write is tested with each kind of failure. The worker must always report the correct
-result.
+Each database write is tested with each kind of failure. The worker must always report correctly whether
+the write was applied, was not applied, or has an unknown result.
 """
 
 from __future__ import annotations
@@ -32,12 +32,15 @@ if TYPE_CHECKING:
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=[*ALIASES, "proxied_worker"])
 RETRYING_WRITES = [write for write in ATTEMPT_WRITES if write.retries()]
-"""The write operations that the worker retries until a deadline if they do not reach the database."""
+"""The database writes that the worker retries if they do not reach the database.
+
+The retries stop at a deadline.
+"""
 each_write = pytest.mark.parametrize("write", ATTEMPT_WRITES, ids=[write.name for write in ATTEMPT_WRITES])
 
 
 @each_write
-def test_database_write_counts_as_applied_even_if_its_response_is_lost(
+def test_database_write_is_reported_as_applied_despite_a_lost_response(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
     context = write.prepare(recipient, proxied_worker)
@@ -50,7 +53,7 @@ def test_database_write_counts_as_applied_even_if_its_response_is_lost(
 
 
 @each_write
-def test_write_is_retried_or_not_applied_if_its_request_is_lost(
+def test_lost_write_request_is_either_retried_or_changes_nothing(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
     context = write.prepare(recipient, proxied_worker)
@@ -66,7 +69,7 @@ def test_write_is_retried_or_not_applied_if_its_request_is_lost(
 
 
 @each_write
-def test_write_has_an_unknown_result_if_rereading_the_export_fails(
+def test_write_result_is_unknown_if_the_export_cannot_be_reread(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(lost_response, "REREAD_TIMEOUT_SECONDS", 0.3)
@@ -81,7 +84,7 @@ def test_write_has_an_unknown_result_if_rereading_the_export_fails(
 
 
 @pytest.mark.parametrize("write", RETRYING_WRITES, ids=[write.name for write in RETRYING_WRITES])
-def test_final_write_is_applied_once_despite_a_long_database_outage(
+def test_retried_write_is_applied_once_despite_a_long_database_outage(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(lost_response, "REREAD_TIMEOUT_SECONDS", 0.1)
@@ -127,7 +130,7 @@ def test_worker_detects_that_a_write_committed_despite_a_timeout(
 
 
 @each_write
-def test_interrupted_write_is_either_retried_or_reported_as_not_applied(
+def test_interrupted_database_write_is_retried_or_reported_as_not_applied(
     write: AttemptWrite,
     proxied_worker: str,
     recipient: Recipient,

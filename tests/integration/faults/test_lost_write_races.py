@@ -70,9 +70,10 @@ def running_replacement(recipient: Recipient) -> ExportJob:
 
 @dataclass(frozen=True)
 class Case:
-    """A race between a worker and another process, and the result that the worker must report.
+    """A test case for a race between a worker and another process.
 
-    In each race, one of the worker's database writes is lost. Meanwhile, the other process changes the export.
+    In each race, one of the worker's SQL statements is dropped before it reaches the database. Meanwhile,
+    the other process changes the export. `result` is the result that the worker must report.
     """
 
     write: str
@@ -108,7 +109,7 @@ CASES = (
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_worker_detects_a_concurrent_change_when_resending_a_dropped_statement(
+def test_worker_detects_a_concurrent_change_when_retrying_after_a_lost_connection(
     case: Case, proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
     write = WRITES[case.write]

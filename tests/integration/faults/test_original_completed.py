@@ -37,7 +37,7 @@ def assert_refused_with_nothing_sent(job: ExportJob, recipient: Recipient, spool
     assert (recipient.list_files(), list(spool.iterdir())) == ([], [])
 
 
-def test_queued_replacement_fails_if_the_original_is_completed(
+def test_queued_replacement_fails_if_the_original_export_has_already_completed(
     recipient: Recipient, local_worker: LocalWorker, spool: Path
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination, replacement=True)
@@ -49,7 +49,7 @@ def test_queued_replacement_fails_if_the_original_is_completed(
 
 
 @pytest.mark.parametrize("point", ["build.before", "build.after", "connect.after", "authorize.before"])
-def test_replacement_fails_if_the_original_completes_before_authorization(
+def test_replacement_export_fails_if_original_export_completes_before_delivery_is_authorized(
     point: str, recipient: Recipient, local_worker: LocalWorker, spool: Path
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination, replacement=True)
@@ -63,7 +63,7 @@ def test_replacement_fails_if_the_original_completes_before_authorization(
     assert_refused_with_nothing_sent(job, recipient, spool)
 
 
-def test_replacement_export_continues_if_original_export_completes_after_authorization(
+def test_replacement_continues_after_delivery_is_authorized_even_if_the_original_completes(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination, replacement=True)

@@ -49,7 +49,7 @@ class Supervisor:
         self._worker: Process | None = None
 
     def poll(self) -> None:
-        """Restart the worker if necessary, then run recovery and the dispatcher once."""
+        """Restart the worker if necessary, then run the recovery job and the dispatcher once each."""
         if self._worker is None or not self._worker.is_running:
             self.crashes += 1
             log = self._directory / f"worker{self.crashes}.log"
@@ -81,7 +81,7 @@ def run_until_idle(environment: dict[str, str], directory: Path) -> int:
     return supervisor.crashes
 
 
-def test_export_fails_without_affecting_others_if_it_keeps_crashing_workers(
+def test_export_fails_after_repeatedly_crashing_workers_while_other_exports_complete(
     stack: Stack, spool: Path, recipient: Recipient, settings: Any
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, max_attempts=ATTEMPTS)

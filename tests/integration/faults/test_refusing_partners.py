@@ -116,7 +116,7 @@ def test_authentication_failure_does_not_count_as_an_attempt(
         assert [path.name for path in server.root.iterdir()] == [recipient.file_path(job).name]
 
 
-def test_exports_wait_for_a_missing_folder_and_resume_when_it_returns(
+def test_exports_wait_until_a_missing_folder_is_restored(
     tmp_path: Path, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     with run_openssh(tmp_path) as server:
@@ -155,9 +155,9 @@ def create_recipient(server: TestPartner, account: PartnerAccount) -> Recipient:
 
 
 def poll(job: ExportJob, after_seconds: int = 60) -> bool:
-    """Simulate a delay of `after_seconds`, then poll the partner's server.
+    """Simulate waiting for `after_seconds` seconds, then poll the partner's server.
 
-    Return whether all holds have ended.
+    Return True if no export is on hold afterwards.
     """
     passed = timedelta(seconds=after_seconds)
     Hold.objects.update(created_at=F("created_at") - passed, until=F("until") - passed)

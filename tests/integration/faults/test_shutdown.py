@@ -118,7 +118,7 @@ If a worker restart wrongly counted toward the attempt limit, the export would f
 
 
 @pytest.mark.soak
-def test_attempt_limit_excludes_builds_interrupted_by_a_graceful_restart(
+def test_graceful_restart_does_not_count_toward_the_attempt_limit(
     stack: Stack, spool: Path, recipient: Recipient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -152,7 +152,10 @@ def test_attempt_limit_excludes_builds_interrupted_by_a_graceful_restart(
 
 
 def seconds_of_last_build(job: ExportJob) -> float:
-    """Return the seconds from the export's last claim to its delivery authorization, using the database's clock."""
+    """Return the duration of the export's last build, in seconds.
+
+    It is measured on the database's clock, from the last `Claimed` event to the `DeliveryAuthorized` event.
+    """
     events = ExportAttemptEvent.objects.filter(job_id=job.id).order_by("id")
     claimed = events.filter(kind="Claimed").last()
     authorized = events.get(kind="DeliveryAuthorized")

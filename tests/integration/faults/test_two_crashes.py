@@ -29,7 +29,7 @@ RECOVERY = tuple(
 )
 PAIRS = tuple(product(BY_NAME["deliver"].points, (*BY_NAME["deliver"].points, *RECOVERY)))
 RECOVERY_STEPS = 3
-"""The number of steps that the test runs after the first crash.
+"""The number of recovery steps that follow the first crash.
 
 First the recovery job runs, then the export is attempted again, and then the recovery job runs again.
 The second crash can happen in any of these steps.

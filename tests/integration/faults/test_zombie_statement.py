@@ -29,9 +29,9 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.django_db(transaction=True, databases=[*ALIASES, "proxied_worker"])
 
 BLOCKING_WRITES = [write for write in ATTEMPT_WRITES if isinstance(write.statement, str) and write.name != "evidence"]
-"""The worker's SQL statements that block while another session has locked the export's row.
+"""The worker's SQL statements that must wait if another session holds a lock on the export's row.
 
-The statement that inserts delivery evidence does not block, so it is not listed.
+The statement that inserts delivery evidence does not wait, so it is not listed.
 """
 NON_RETRYING_WRITES = [write for write in BLOCKING_WRITES if not write.retries()]
 """The worker's database writes that can wait for a row lock and are not retried automatically."""
@@ -86,7 +86,7 @@ def _without_termination(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.usefixtures("_without_termination")
 @pytest.mark.parametrize("write", NON_RETRYING_WRITES, ids=[write.name for write in NON_RETRYING_WRITES])
-def test_abandoned_database_session_can_still_commit_unless_it_is_terminated(
+def test_abandoned_database_session_commits_its_write_if_not_terminated(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     context = write.prepare(recipient, proxied_worker)

@@ -92,7 +92,7 @@ def test_empty_export_contains_only_the_optional_header_row(tenant: Tenant) -> N
     assert (without.rows, read(without), without.bytes) == (0, b"", 0)
 
 
-def test_file_lists_the_contacts_of_one_tenant_in_id_order(tenant: Tenant) -> None:
+def test_file_contains_only_contacts_of_one_tenant_sorted_by_id(tenant: Tenant) -> None:
     for key in ("b", "c", "a"):
         ContactFactory.create(tenant=tenant, external_id=key, country="DE")
     ContactFactory.create(tenant=TenantFactory.create(slug="other"), external_id="theirs")

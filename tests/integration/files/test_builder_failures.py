@@ -47,7 +47,7 @@ def test_query_error_is_reported_without_contact_data(tenant: Tenant, spool: Pat
     assert not spool.exists() or not list(spool.iterdir())
 
 
-def test_database_error_would_expose_contact_data_without_sanitizing(tenant: Tenant) -> None:
+def test_unsanitized_database_error_would_expose_contact_data(tenant: Tenant) -> None:
     ContactFactory.create(tenant=tenant, external_id="1", email="private@example.org")
 
     with pytest.raises(psycopg.Error, match="private"), connections["worker"].cursor() as cursor:
@@ -62,7 +62,7 @@ def test_unknown_field_error_lists_the_available_fields(tenant: Tenant, fields: 
         build_file(tenant, **fields)
 
 
-def test_build_error_suggests_provisioning_if_a_privilege_is_missing(tenant: Tenant) -> None:
+def test_missing_database_privilege_raises_an_error_that_suggests_provisioning(tenant: Tenant) -> None:
     with connections["default"].cursor() as owner:
         owner.execute("REVOKE SELECT ON contacts FROM exports_worker")
     try:
@@ -102,7 +102,7 @@ def test_build_is_interrupted_if_its_database_session_is_terminated(
     assert list(spool.iterdir()) == []
 
 
-def test_build_error_omits_the_message_of_an_unexpected_exception(tenant: Tenant, spool: Path) -> None:
+def test_file_build_error_omits_the_message_of_an_unexpected_exception(tenant: Tenant, spool: Path) -> None:
     def fail(_rows: int, _size: int) -> None:
         raise RuntimeError("private")
 
@@ -112,7 +112,7 @@ def test_build_error_omits_the_message_of_an_unexpected_exception(tenant: Tenant
     assert list(spool.iterdir()) == []
 
 
-def test_second_build_does_not_overwrite_the_first_file(tenant: Tenant) -> None:
+def test_repeated_build_does_not_overwrite_the_existing_export_file(tenant: Tenant) -> None:
     ids: dict[str, Any] = {"job_id": uuid.uuid4(), "attempt_id": uuid.uuid4()}
     first = build_file(tenant, **ids)
 
@@ -174,7 +174,7 @@ def test_build_creates_no_file_if_the_stop_signal_is_already_set(tenant: Tenant,
     assert not spool.exists()
 
 
-def test_build_discards_its_file_if_stopped_after_the_last_row(tenant: Tenant, spool: Path) -> None:
+def test_stopped_build_discards_its_file_even_after_the_last_row(tenant: Tenant, spool: Path) -> None:
     stop = StopSignal()
 
     with pytest.raises(BuildStoppedError):
@@ -183,7 +183,7 @@ def test_build_discards_its_file_if_stopped_after_the_last_row(tenant: Tenant, s
     assert list(spool.iterdir()) == []
 
 
-def test_progress_increases_to_the_final_row_count_and_size(tenant: Tenant) -> None:
+def test_progress_is_reported_up_to_the_final_row_count_and_size(tenant: Tenant) -> None:
     samples.load(tenant, samples.edge_case_rows(3_000))
     counts: list[tuple[int, int]] = []
 
@@ -222,7 +222,7 @@ def test_build_includes_new_rows_after_waiting_for_a_table_reload(
     assert file.rows == 2
 
 
-def test_sql_copy_misses_rows_after_a_table_reload_without_a_lock(
+def test_plain_copy_statement_misses_rows_after_waiting_for_a_table_reload(
     tenant: Tenant, holder: psycopg.Connection[Any], admin_url: str
 ) -> None:
     refill(holder, tenant)

@@ -1,6 +1,6 @@
 """Tests for column headers, constants and formats.
 
-They also check that arbitrary text is unchanged after it is exported and then parsed as CSV.
+The tests also check that arbitrary text is unchanged after it is exported and then parsed as CSV.
 """
 
 import csv
@@ -25,7 +25,7 @@ from tests.support.factories import ContactFactory
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "worker", "api"])
 
 CODECS = {Encoding.WINDOWS_1252: "cp1252", Encoding.UTF_8_SIG: "utf-8"}
-"""Python codec names that differ from the names in contracts."""
+"""Maps a contract's encoding to the Python codec to use, if the two names differ."""
 
 
 def characters_of(encoding: Encoding) -> st.SearchStrategy[str]:
@@ -73,7 +73,7 @@ def test_arbitrary_text_round_trips_in_every_csv_dialect(
     assert file.rows == len(rows)
 
 
-def test_file_contains_custom_headers_and_constant_columns_and_formatted_values(tenant: Tenant) -> None:
+def test_file_contains_custom_headers_constant_columns_and_formatted_values(tenant: Tenant) -> None:
     ContactFactory.create(
         tenant=tenant,
         external_id="1",

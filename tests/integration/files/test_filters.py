@@ -1,6 +1,6 @@
 """Tests for contacts with invalid values (invariants I11 and I13).
 
-Filters must exclude these contacts, and the contacts must be counted when the export file is built.
+An invalid value must not match a filter. The build of the export file must count the affected contacts.
 """
 
 from datetime import UTC, datetime, timedelta
@@ -50,7 +50,7 @@ def select(tenant: Tenant, *filters: Condition, **narrowing: Any) -> str:
     return "".join(build_text(tenant, columns=["external_id"], header=False, filters=filters, **narrowing).split())
 
 
-def test_filter_operators_match_only_valid_values(tenant: Tenant) -> None:
+def test_filter_operators_select_matching_contacts_and_skip_invalid_contact_values(tenant: Tenant) -> None:
     expected = {
         where("country", "is", "DE"): "a",
         where("country", "is", "austria"): "b",
@@ -100,7 +100,7 @@ def test_relative_date_filter_includes_both_bounds_and_excludes_the_future(tenan
     assert select(tenant, where("birthday", "within_days", "30")) == "qr"
 
 
-def test_within_days_filter_moves_with_the_date_although_the_sql_is_cached(tenant: Tenant) -> None:
+def test_relative_date_filter_uses_the_current_date_despite_cached_sql(tenant: Tenant) -> None:
     now = datetime.now(UTC)
     for key, days_ago in {"q": 30, "r": 0, "s": -1}.items():
         ContactFactory.create(tenant=tenant, external_id=key, birthday=str(now.date() - timedelta(days_ago)))
@@ -113,7 +113,7 @@ def test_within_days_filter_moves_with_the_date_although_the_sql_is_cached(tenan
         assert select(tenant, recent, contract_id=contract_id) == "rs"
 
 
-def test_narrowed_and_complete_builds_of_one_contract_do_not_share_cached_sql(tenant: Tenant) -> None:
+def test_exports_with_and_without_a_selection_do_not_share_cached_sql(tenant: Tenant) -> None:
     contract_id = uuid4()
 
     assert select(tenant, contract_id=contract_id, conditions=[where("country", "is", "AT")]) == "b"
@@ -155,7 +155,7 @@ def test_invalid_values_are_blanked_only_in_formatted_columns(tenant: Tenant) ->
     assert file.counts.blanked == {"phone": 1, "email": 1}
 
 
-def test_builder_reports_how_many_contacts_were_excluded_only_for_invalid_values(tenant: Tenant) -> None:
+def test_builder_counts_contacts_whose_only_exclusion_reason_is_invalid_values(tenant: Tenant) -> None:
     ContactFactory.create(tenant=tenant, country="FR", opt_out="perhaps")
 
     counts = build_file(tenant, filters=[where("country", "is", "DE"), where("opt_out", "is", "no")]).counts

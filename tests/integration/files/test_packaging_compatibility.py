@@ -1,4 +1,4 @@
-"""Tests for zip archives and PGP keys, checked against the programs that partners use."""
+"""Tests that zip archives and PGP encryption are compatible with the programs that partners use."""
 
 import hashlib
 import io
@@ -62,7 +62,7 @@ def test_zip_opens_in_streaming_readers(tmp_path: Path) -> None:
     assert (tmp_path / "people.csv").read_bytes() == CONTENT
 
 
-def test_oversized_zip_fails_and_recommends_gzip(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_build_error_recommends_gzip_if_a_zip_file_is_too_large(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(zipfile, "ZIP64_LIMIT", len(CONTENT) - 1)
     monkeypatch.setattr("exports.files.packing.MAX_ZIP_BYTES", len(CONTENT) - 1)
     with pytest.raises(ExportBuildError, match="Choose gzip"):

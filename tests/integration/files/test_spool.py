@@ -178,7 +178,11 @@ in_database = pytest.mark.django_db(transaction=True, databases=["default", "api
 
 
 def create_leftover(spool: Path, job: ExportJob | None = None, *, age_seconds: float = OLD_SECONDS) -> Path:
-    """Create a spool file of the given age, for the export's current attempt or for an unknown attempt."""
+    """Create a spool file that is `age_seconds` old.
+
+    The file is named after the current attempt of `job`. If `job` is None, the name contains random export
+    and attempt IDs.
+    """
     spool.mkdir(mode=0o700, exist_ok=True)
     job_id, attempt_id = (job.id, job.attempt_id) if job else (uuid.uuid4(), None)
     file = spool / file_name(job_id, attempt_id or uuid.uuid4())
@@ -235,7 +239,7 @@ def test_spool_cleanup_ignores_unrelated_directory_entries(spool: Path, tmp_path
 
 
 @in_database
-def test_spool_cleanup_respects_its_limit_and_continues_in_the_next_run(spool: Path) -> None:
+def test_spool_cleanup_stops_at_the_file_limit_and_resumes_later(spool: Path) -> None:
     for _ in range(5):
         create_leftover(spool)
 
@@ -282,7 +286,7 @@ build(*map(uuid.UUID, sys.argv[1:]), contract, StopSignal())
 
 @contextmanager
 def build_in_subprocess(job: ExportJob, spool: Path) -> Iterator[subprocess.Popen[bytes]]:
-    """Build the export's file in a subprocess with the worker's role."""
+    """Build the export's file in a subprocess that connects to the database as the worker role."""
     values = connections["worker"].settings_dict
     url = f"postgresql://{values['USER']}:{values['PASSWORD']}@{values['HOST']}:{values['PORT']}/{values['NAME']}"
     changes = {

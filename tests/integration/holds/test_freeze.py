@@ -1,6 +1,7 @@
-"""Tests that no delivery can be authorized while all exports are frozen (invariants I4 and I5).
+"""Tests for freezing all exports.
 
-A freeze takes effect as soon as its transaction commits.
+No delivery can be authorized during a freeze (invariants I4 and I5). A freeze takes effect as soon as
+its transaction commits.
 """
 
 from datetime import UTC, datetime
@@ -46,7 +47,7 @@ def test_pausing_a_destination_does_not_stop_a_running_export() -> None:
     assert transitions.authorize(job, destination) is Authorization.AUTHORIZED
 
 
-def test_freeze_also_applies_to_an_authorization_waiting_for_a_lock() -> None:
+def test_delivery_is_refused_if_exports_are_frozen_during_a_lock_wait() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination, running=True)
     with session("api") as holder:

@@ -1,7 +1,7 @@
 """Tests for export attempts that do not count toward the attempt limit.
 
-Such an attempt puts the export back in the queue. This happens if exports are frozen, if a safety check fails,
-or if the partner is unreachable.
+An attempt is not counted if exports are frozen, a safety check fails, or the partner is unreachable.
+In each case, the export returns to the queue.
 """
 
 from pathlib import Path
@@ -50,7 +50,7 @@ def release(hold: Hold) -> None:
     )
 
 
-def test_attempt_is_released_if_exports_are_frozen_during_its_build(
+def test_export_is_requeued_if_a_freeze_starts_during_the_build(
     local_worker: LocalWorker, recipient: Recipient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

@@ -134,7 +134,7 @@ def test_freeing_a_slot_enqueues_nothing_if_no_export_is_waiting() -> None:
     assert were_woken(job) == [False]
 
 
-def test_export_is_enqueued_after_waiting_30_seconds_with_a_free_slot() -> None:
+def test_waiting_export_is_enqueued_after_30_seconds_if_capacity_is_available() -> None:
     destination = DestinationFactory.create(approved=True, terms={"max_running": 1})
     job = ExportFactory.create(destination=destination)
     for _ in range(3):
@@ -158,7 +158,7 @@ def test_disabling_a_destination_rejects_all_of_its_waiting_exports() -> None:
     assert all(isinstance(evaluate_policy(job), Reject) for job in jobs)
 
 
-def test_ending_a_global_hold_wakes_exports_despite_a_backlog_elsewhere() -> None:
+def test_ending_global_hold_wakes_exports_even_if_another_destination_is_backlogged() -> None:
     busy = DestinationFactory.create(approved=True)
     ExportBatchFactory.create(destination=busy, count=1_000)
     alone = create_overdue_export(DestinationFactory.create(approved=True))
@@ -190,7 +190,7 @@ def test_releasing_a_safety_hold_re_enqueues_only_the_affected_export() -> None:
     assert were_woken(guarded, other) == [True, False]
 
 
-def test_locked_export_is_re_enqueued_only_once_it_is_unlocked() -> None:
+def test_locked_export_is_not_enqueued_again_until_it_is_unlocked() -> None:
     destination = DestinationFactory.create(approved=True)
     job = create_overdue_export(destination)
     end(pause(destination))

@@ -1,7 +1,8 @@
 """Tests for the SQL statement that authorizes a delivery.
 
-The statement must first take its locks in the right order, and only then check the lease. As a control, some
-tests show that simpler versions of the statement fail in the same races.
+The statement must first take its locks in the right order, and only then check the lease. Some tests
+are negative controls: they show that simpler versions of the statement fail under the same race
+conditions.
 """
 
 from dataclasses import replace
@@ -82,7 +83,7 @@ def test_delivery_authorization_fails_if_the_lease_expires_during_a_lock_wait(
         ("replacement", "reconcile as Failed (original)", EARLY_CLOCK),
     ],
 )
-def test_reading_the_clock_before_locking_would_miss_an_expired_lease(
+def test_authorization_would_miss_lease_expiry_if_clock_were_read_before_locking(
     harness: Harness, state: str, holder: str, text: str
 ) -> None:
     differences = [
@@ -97,7 +98,7 @@ def test_reading_the_clock_before_locking_would_miss_an_expired_lease(
 FROZEN_LATER = "INSERT INTO holds (id, cause, reason, created_by) VALUES (gen_random_uuid(), 'Frozen', 'stop', 'anna')"
 
 
-def test_authorization_detects_a_freeze_added_while_waiting_for_the_row_lock(
+def test_authorization_detects_a_hold_that_freezes_exports_during_a_lock_wait(
     harness: Harness,
 ) -> None:
     holder = harness.session(0, Role.API)
@@ -145,10 +146,11 @@ class CorrectionRace:
         self.authorize = _composed(self.worker, self.setup, "authorize_delivery (replacement)")
 
     def run(self, first: str, authorization: str, second: str) -> list[str | None]:
-        """Run the SQL statements `first`, `authorization` and `second` in two competing database sessions.
+        """Run three SQL statements in two competing database sessions.
 
-        The reconciler's session begins a transaction and runs `first`. The worker's session then sends `authorization`,
-        which blocks. The reconciler runs `second` and commits, which unblocks the worker.
+        1. The reconciler's session begins a transaction and runs the `first` statement.
+        2. The worker's session sends the `authorization` statement, which blocks.
+        3. The reconciler's session runs the `second` statement and commits. This unblocks the worker.
 
         Return the results of `second` and `authorization`.
         """
@@ -169,7 +171,7 @@ def test_consistent_lock_order_prevents_a_deadlock_between_correction_and_delive
     assert result == "OriginalCompleted"
 
 
-def test_correction_would_deadlock_with_a_reversed_lock_order(harness: Harness) -> None:
+def test_correcting_an_outcome_would_deadlock_if_the_lock_order_were_reversed(harness: Harness) -> None:
     race = CorrectionRace(harness)
     assert DEADLOCK in race.run(race.correct, race.authorize, race.lock)
 
@@ -181,7 +183,7 @@ def test_reversed_lock_order_would_cause_a_deadlock_when_authorizing_a_replaceme
     assert DEADLOCK in race.run(race.lock, REVERSED, race.correct)
 
 
-def test_deliberately_faulty_authorization_sql_reads_the_clock_before_locking() -> None:
+def test_early_clock_variant_reads_the_clock_before_taking_the_lock() -> None:
     assert "read_at AS evaluated_at" in EARLY_CLOCK
     assert EARLY_CLOCK.count("clock_timestamp()") == 1
     assert replace(STATEMENTS["authorize_delivery"], text=EARLY_CLOCK) != STATEMENTS["authorize_delivery"]

@@ -1,4 +1,4 @@
-"""Mutation tests for the SQL conditions that enforce file names, delivery order and start times."""
+"""Mutation tests for the SQL conditions on file names, delivery order and start times."""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -14,14 +14,14 @@ from tests.support.mutants.sql_mutants import make_mutants
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
-def test_every_guard_check_passes_on_the_original_sql() -> None:
+def test_all_checks_pass_if_no_sql_guard_is_mutated() -> None:
     checks = {*STATEMENT_GUARDS.values(), *(check for *_, check in FUNCTION_GUARDS)}
     assert [check.__name__ for check in checks if not check()] == []
 
 
 @pytest.mark.mutants
 @pytest.mark.parametrize("name", STATEMENT_GUARDS)
-def test_mutating_a_sql_statement_guard_fails_its_check(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_checks_detect_each_mutated_guard_in_the_sql_statements(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     statement = STATEMENTS[name.partition(" ")[0]]
     (mutant,) = (each for each in make_mutants(statement.name, statement.text) if str(each) == name)
     monkeypatch.setitem(STATEMENTS, statement.name, replace(statement, text=mutant.text))
@@ -30,7 +30,7 @@ def test_mutating_a_sql_statement_guard_fails_its_check(name: str, monkeypatch: 
 
 @pytest.mark.mutants
 @pytest.mark.parametrize(("function", "guard", "mutation", "check"), FUNCTION_GUARDS)
-def test_checks_detect_each_mutated_guard_in_the_sql_functions(
+def test_mutating_a_guard_in_a_sql_function_fails_its_check(
     function: str, guard: str, mutation: str, check: Callable[[], bool]
 ) -> None:
     with connection.cursor() as cursor:

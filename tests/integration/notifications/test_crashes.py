@@ -73,7 +73,7 @@ class Deployment:
         self.crashes: Counter[str] = Counter()
 
     def supervise(self) -> None:
-        """Kill the processes whose crash time has passed, and restart all crashed processes."""
+        """Kill each process that is due to crash, and then restart all crashed processes."""
         for role, arguments in self.roles.items():
             process, dies_at = self.running.get(role, (None, 0.0))
             if process is not None and process.exitcode is None and time.monotonic() > dies_at:

@@ -98,7 +98,10 @@ def _samples(text: str) -> dict[str, float]:
 
 
 def _constant(value: float | None, times: int) -> str:
-    """Return a series of `times` identical samples in promtool's notation. None stands for missing samples."""
+    """Return a time series in promtool's notation that repeats `value`.
+
+    `times` is the number of samples. If `value` is None, the samples are marked as missing.
+    """
     return f"_x{times}" if value is None else f"{value}+0x{times - 1}"
 
 
@@ -118,7 +121,7 @@ def test_broker_outage_suppresses_dependent_alerts(scrape: Scrape, tmp_path: Pat
     check_firing(tmp_path, [(scrape(), 5)], {"ExportsBrokerDown"})
 
 
-def test_failed_scrapes_fire_an_alert(scrape: Scrape, tmp_path: Path) -> None:
+def test_alert_fires_if_prometheus_cannot_scrape_the_metrics(scrape: Scrape, tmp_path: Path) -> None:
     check_firing(tmp_path, [(scrape(), 5), ("", 15)], {"ExportsNotScraped"})
     down = '# TYPE up gauge\nup{job="contact-exports",instance="127.0.0.1:9103"} 0\n'
     check_firing(tmp_path, [(down + scrape(), 10)], {"ExportsNotScraped"})

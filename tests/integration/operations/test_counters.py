@@ -48,7 +48,7 @@ def test_delivery_increments_the_metrics_of_every_step(
     assert counters.increase("delivered_bytes_total") == size
 
 
-def test_metrics_count_rejected_exports_by_reason(
+def test_rejected_exports_are_counted_by_reason(
     recipient: Recipient, local_worker: LocalWorker, counters: CounterSnapshot
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

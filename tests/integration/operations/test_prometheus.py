@@ -1,4 +1,4 @@
-"""Tests for the gauges at `/metrics`, and the counters on each background process's port."""
+"""Tests for the Prometheus gauges at `/metrics` and the counters that each background process serves."""
 
 import json
 import socket

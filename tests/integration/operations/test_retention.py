@@ -1,4 +1,7 @@
-"""Only the retention database role can delete expired records. The audit still passes after they are deleted."""
+"""Tests for deleting expired records.
+
+Only the retention database role can delete them. Deleting them does not cause an audit to fail.
+"""
 
 import pytest
 from django.db import DatabaseError, connections
@@ -35,8 +38,8 @@ def get_retained(job: ExportJob) -> tuple[bool, set[bool]]:
 
     Returns:
         A pair `(has_list, has_detail)`. `has_list` is True if the list of exported contacts still exists.
-        `has_detail` is a set of booleans. Each evidence record contributes True if it still has its detail
-        text, and False otherwise.
+        `has_detail` is a set of booleans. It contains True if any evidence record still has its `detail`
+        text, and False if any record lacks it.
     """
     events = ExportAttemptEvent.objects.filter(job_id=job.id, kind=EventKind.DELIVERY_EVIDENCE)
     has_list = ExportedContacts.objects.filter(attempt_id=get_attempt_id(job)).exists()
@@ -64,7 +67,7 @@ def test_records_are_kept_for_the_retention_period_in_the_contract() -> None:
     assert set(map(describe_evidence, records)) == {"Deleted after the retention period."}
 
 
-def test_audit_passes_after_expired_delivery_evidence_is_deleted() -> None:
+def test_audit_finds_no_violations_after_retention_deletes_delivery_evidence() -> None:
     destination = DestinationFactory.create(approved=True, terms={"keep_days": 30})
     jobs = [history(destination) for history in valid_histories.HISTORIES]
     for job in jobs:

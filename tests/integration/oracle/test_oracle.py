@@ -1,9 +1,10 @@
-"""Random sequences of operations never violate invariants I8 and I11-I14.
+"""Tests that invariants I8 and I11-I14 hold for random sequences of operations.
 
 Two environment variables configure the long-running test:
 
-- EXPORT_TEST_ORACLE_STEPS sets the number of operations.
-- EXPORT_TEST_SEED sets the first random seed. If it is set, Hypothesis also shrinks a failing sequence.
+- EXPORT_TEST_ORACLE_STEPS is the number of operations.
+- EXPORT_TEST_SEED is the first random seed. If you provide a seed, Hypothesis also reduces a failing
+  sequence to a minimal example.
 """
 
 import os
@@ -23,7 +24,7 @@ def test_invariants_hold_in_a_short_random_run(servers: Servers) -> None:
 
 
 @pytest.mark.soak
-def test_invariants_hold_in_a_long_random_run(servers: Servers) -> None:
+def test_invariants_are_preserved_during_a_long_sequence_of_random_actions(servers: Servers) -> None:
     given_seed = os.environ.get("EXPORT_TEST_SEED")
     seed = int(given_seed or secrets.randbits(32))
     steps = int(os.environ.get("EXPORT_TEST_ORACLE_STEPS", "20000"))

@@ -1,4 +1,7 @@
-"""Tests for the privacy API, through which a CRM submits objections and erasures and fetches disclosure lists."""
+"""Tests for the privacy API.
+
+A CRM uses this API to submit objections and erasure requests, and to fetch disclosure lists.
+"""
 
 import uuid
 from typing import Any

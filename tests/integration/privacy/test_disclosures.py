@@ -1,4 +1,4 @@
-"""Disclosure records match the files that the partner received (invariant I14)."""
+"""Tests that disclosure records match the files that the partner received (invariant I14)."""
 
 from __future__ import annotations
 
@@ -35,9 +35,9 @@ pytestmark = pytest.mark.django_db(
 
 PEOPLE = 100
 FAULT_RATE = 0.08
-"""The probability that an export has a given simulated fault.
+"""The probability of each of three simulated faults.
 
-There are three faults, all equally likely:
+An export has at most one of these faults:
 
 1. The file's name is already taken.
 2. The file is lost, and the export is replaced.
@@ -57,7 +57,10 @@ def load_people(recipient: Recipient, rng: random.Random) -> None:
 def run_exports(
     recipient: Recipient, local_worker: LocalWorker, account: PartnerAccount, rng: random.Random, count: int
 ) -> list[ExportJob]:
-    """Run `count` exports with changing filters and random faults. Return the exports and their replacements."""
+    """Run `count` exports, and return them together with any replacement exports.
+
+    The contract's filters change every ten exports. Faults are injected at random.
+    """
     jobs = []
     for number in range(count):
         moved = [f"P-{rng.randrange(PEOPLE)}" for _ in range(10)]
@@ -138,7 +141,7 @@ def test_disclosure_record_is_kept_while_the_partner_still_has_contact_data(
     assert not FormerIdentifiers.objects.exists()
 
 
-def test_disclosure_record_is_kept_if_files_arrive_out_of_order(
+def test_disclosure_record_is_kept_if_exports_finish_out_of_order(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"keep_days": 30, "max_running": 2})

@@ -149,7 +149,7 @@ def test_database_dump_contains_no_personal_data_after_erasure(
     assert PrivacyRequest.objects.get().status == "Completed"
 
 
-def test_erasure_completes_after_a_privacy_officer_dismisses_the_pending_partner_removal(
+def test_erasure_completes_after_a_privacy_officer_dismisses_an_unsent_removal(
     stack: Stack, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms=DELTAS)

@@ -1,7 +1,7 @@
-"""Tests for the notices that inform a partner of a person's objection or erasure.
+"""Tests for the notices that inform a partner of a person's objection or erasure request.
 
-A notice contains only identifiers that the partner has already received (invariant I11). If a notice cannot
-be sent, an operator gets a task instead.
+A notice contains only identifiers that the partner has already received (invariant I11). If a notice
+cannot be sent, it becomes a manual task for an operator.
 """
 
 import base64
@@ -90,7 +90,7 @@ def test_postal_privacy_notice_requires_a_name_and_street(partner: PartnerAccoun
     assert "Contact the partner" in vague.notices.get().problem
 
 
-def test_partner_gets_a_privacy_notice_if_delivery_is_in_progress(
+def test_partner_gets_a_privacy_notice_while_an_export_is_being_delivered(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"notices_to": "/privacy"})
@@ -101,7 +101,7 @@ def test_partner_gets_a_privacy_notice_if_delivery_is_in_progress(
         assert len(collect_notices(recipient)) == 1
 
 
-def test_correcting_an_export_to_delivered_reprocesses_privacy_requests(
+def test_privacy_requests_are_reprocessed_after_a_failed_export_is_marked_delivered(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"columns": ["email"], "notices_to": "/privacy"})
@@ -251,7 +251,7 @@ def test_privacy_notice_is_sent_again_after_an_outcome_is_corrected(
 
 
 @pytest.mark.parametrize("cause", ["lifted", "address passed on"])
-def test_contact_is_resent_if_still_exportable_after_a_privacy_notice(
+def test_exportable_contact_is_sent_again_after_a_privacy_notice(
     partner: PartnerAccount, local_worker: LocalWorker, cause: str
 ) -> None:
     terms = {"only_changes": True, "key_column": "email", "columns": ["email"], "notices_to": "/privacy"}

@@ -94,7 +94,7 @@ def test_sweeper_skips_an_export_that_was_just_claimed(destination: Destination)
     assert len(get_wake_up_ids(job)) == 1
 
 
-def test_locked_export_is_left_to_the_next_sweep(destination: Destination) -> None:
+def test_sweeper_skips_a_locked_export_until_the_next_sweep(destination: Destination) -> None:
     held = ExportFactory.create(destination=destination)
     free = ExportFactory.create(destination=destination)
     backdate_wake_up(held, free, seconds=31 * MINUTE)
@@ -185,19 +185,21 @@ def test_sweeper_reports_no_lost_message_for_an_export_on_policy_hold(
     assert count_loss_reports(job) == sweeper.MIN_SWEEPS_TO_WARN + 1
 
 
-def test_sweeper_does_not_mistake_a_missing_contract_for_lost_messages(destination: Destination) -> None:
+def test_sweeper_reports_no_lost_messages_if_the_destination_has_no_contract(destination: Destination) -> None:
     Destination.objects.filter(id=destination.id).update(active_contract=None)
 
     assert count_loss_reports(ExportFactory.create(destination=destination)) == 0
 
 
-def test_sweeper_reports_lost_messages_despite_an_export_policy_error(destination: Destination, settings: Any) -> None:
+def test_sweeper_still_reports_lost_messages_if_the_policy_check_raises(
+    destination: Destination, settings: Any
+) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, policy=f"{__name__}.{FailingPolicy.__name__}")
 
     assert count_loss_reports(ExportFactory.create(destination=destination)) == 2
 
 
-def test_sweeper_limits_its_policy_checks_to_the_newest_exports(
+def test_sweeper_checks_the_policy_only_for_the_newest_exports(
     destination: Destination, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
     monkeypatch.setattr(sweeper, "MAX_POLICY_CHECKS", 1)
@@ -240,7 +242,7 @@ def test_concurrent_sweeps_re_enqueue_each_export_once(destination: Destination)
     assert {len(get_wake_up_ids(job)) for job in jobs} == {2}
 
 
-def test_next_sweep_wakes_the_remaining_exports_after_a_lost_connection(
+def test_sweep_resumes_on_the_next_run_after_losing_its_database_connection(
     destination: Destination, admin_url: str
 ) -> None:
     jobs = [ExportFactory.create(destination=destination) for _ in range(4)]

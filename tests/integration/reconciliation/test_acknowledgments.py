@@ -37,7 +37,7 @@ REBUILT = hashlib.sha256(CONTENT + b"2,b@example.org\n")
 
 
 class AcknowledgingServer:
-    """The SFTP folder of a test partner that responds to exports with acknowledgment and rejection files."""
+    """A test partner's SFTP folder, in which tests create acknowledgment and rejection files."""
 
     def __init__(self, account: PartnerAccount) -> None:
         self.folder = account.directory
@@ -124,7 +124,7 @@ def test_missing_marker_counts_as_acknowledgment_only_if_marker_was_published(
     assert poll(with_marker, without_marker) == [Status.COMPLETED, Status.OUTCOME_UNKNOWN]
 
 
-def test_export_is_not_acknowledged_if_its_file_disappears_after_the_deadline(
+def test_file_removal_does_not_count_as_an_acknowledgment_after_the_deadline(
     server: AcknowledgingServer,
 ) -> None:
     job = ExportFactory.create(
@@ -161,7 +161,7 @@ def test_missing_remote_folder_does_not_count_as_an_acknowledgment(server: Ackno
     assert get_responses(job) == []
 
 
-def test_outcome_stays_unknown_after_both_a_rejection_and_an_acknowledgment(
+def test_rejection_leaves_the_outcome_unknown_with_or_without_an_acknowledgment(
     server: AcknowledgingServer,
 ) -> None:
     destination = server.create_destination()
@@ -214,7 +214,7 @@ def test_directory_does_not_count_as_an_acknowledgment_file(server: Acknowledgin
 # An original and its replacement, which share a file name
 
 
-def test_acknowledgment_completes_neither_original_nor_replacement_without_a_hash(
+def test_acknowledgment_without_a_hash_leaves_original_and_replacement_unresolved(
     server: AcknowledgingServer,
 ) -> None:
     destination = server.create_destination()

@@ -143,9 +143,9 @@ def test_concurrent_reconciliations_record_only_the_first_decision() -> None:
 def prepare_decision(action: str) -> tuple[ExportJob, Callable[[], Any]]:
     """Return a new export and a function that changes its outcome to `Failed`.
 
-    `action` is "reconcile" or "correct". The decision is built immediately, and is submitted when the test
-    calls the returned function. It therefore does not include any delivery evidence that is added before
-    that call.
+    `action` is "reconcile" or "correct". The decision to change the outcome is built now, and the
+    returned function submits it later. If a test adds delivery evidence in between, the decision does not
+    include that evidence.
     """
     if action == "reconcile":
         job = ExportFactory.create(unknown=True)
@@ -157,7 +157,7 @@ def prepare_decision(action: str) -> tuple[ExportJob, Callable[[], Any]]:
 
 
 @pytest.mark.parametrize("action", ["reconcile", "correct"])
-def test_cannot_decide_an_outcome_if_new_evidence_has_arrived(action: str) -> None:
+def test_reconciliation_or_correction_is_rejected_if_new_evidence_has_arrived(action: str) -> None:
     job, decide = prepare_decision(action)
     transitions.append_evidence(job, decisions.build_partner_statement(job))
     assert decide() is DecisionResult.NEW_EVIDENCE
@@ -165,7 +165,7 @@ def test_cannot_decide_an_outcome_if_new_evidence_has_arrived(action: str) -> No
 
 
 @pytest.mark.parametrize("action", ["reconcile", "correct"])
-def test_reconciliation_or_correction_is_rejected_if_evidence_is_added_concurrently(action: str) -> None:
+def test_cannot_reconcile_or_correct_if_evidence_is_added_concurrently(action: str) -> None:
     job, decide = prepare_decision(action)
     with session("api") as cancellation:
         cancellation.execute("BEGIN")
@@ -186,7 +186,7 @@ def test_cannot_reconcile_or_correct_an_export_of_another_tenant() -> None:
     assert not add_evidence(other_tenant_id, job.id, get_attempt_id(job), decisions.build_partner_statement(job))
 
 
-def test_user_cannot_correct_own_reconciliation_unless_tenant_allows_self_approval() -> None:
+def test_user_cannot_correct_their_own_reconciliation_unless_self_approval_is_allowed() -> None:
     job = ExportFactory.create(unknown=True)
     decisions.reconcile(job)
     completed = reload(job)

@@ -1,6 +1,7 @@
 """Tests for the periodic polling of partners' servers.
 
-They cover the polling schedule, holds during outages, orphaned files and connection tests.
+They cover the polling schedule, orphaned files, connection tests, and exports that are on hold
+during an outage.
 """
 
 import uuid
@@ -50,7 +51,7 @@ def poll(destination: Destination) -> None:
 
 
 def pass_time(*destinations: Destination, **passed: float) -> None:
-    """Simulate elapsed time by backdating all holds and the last poll of each given destination.
+    """Simulate elapsed time by backdating the last poll of each given destination, and every hold.
 
     The keyword arguments are passed to `timedelta`.
     """
@@ -137,7 +138,7 @@ def test_hold_ends_when_the_server_accepts_files_again(partner: PartnerAccount) 
 
 
 @pytest.mark.parametrize(("user", "expected"), [(None, [20, 50, 50]), ("nobody", [20, 60, 900])])
-def test_unreachable_partner_is_retried_within_a_minute_unless_authentication_fails(
+def test_reconnection_delay_stays_under_a_minute_unless_authentication_fails(
     partner: PartnerAccount, user: str | None, expected: list[int]
 ) -> None:
     destination = (
@@ -155,7 +156,7 @@ def test_unreachable_partner_is_retried_within_a_minute_unless_authentication_fa
     assert delays == expected
 
 
-def test_poll_ends_outage_hold_without_writing_files_in_direct_upload_mode(partner: PartnerAccount) -> None:
+def test_outage_hold_is_ended_without_a_test_file_for_direct_uploads(partner: PartnerAccount) -> None:
     destination = DestinationFactory.create(
         write_only=True, contract__account=partner, terms={"publishing": Publishing.DIRECT}
     )
@@ -201,7 +202,7 @@ def test_partner_poll_removes_only_abandoned_temporary_files(partner: PartnerAcc
     assert len(list(partner.directory.iterdir())) == len(names) + 1
 
 
-def test_orphaned_files_are_removed_if_the_last_poll_was_at_the_same_hour_on_an_earlier_day(
+def test_poll_removes_orphaned_files_exactly_one_day_after_previous_poll(
     partner: PartnerAccount,
 ) -> None:
     destination = DestinationFactory.create(write_only=True, contract__account=partner, terms={"deadline_seconds": 10})
@@ -271,7 +272,7 @@ def test_connection_can_be_tested_without_an_active_contract(reachable: Destinat
     assert find_due() == []
 
 
-def test_testing_a_connection_sends_no_credential_to_an_unapproved_server(reachable: Destination) -> None:
+def test_connection_test_sends_no_credential_to_an_unapproved_server(reachable: Destination) -> None:
     """A connection test must not let a user steal a stored password.
 
     An attacker could propose a contract that points to their own server, and then test the connection.
@@ -284,7 +285,7 @@ def test_testing_a_connection_sends_no_credential_to_an_unapproved_server(reacha
     assert "belongs to another server" in read_problem(test)
 
 
-def test_stored_credential_is_tested_against_a_new_host_after_approval(
+def test_connection_test_uses_the_stored_credential_once_the_host_is_approved(
     reachable: Destination,
 ) -> None:
     moved = get_terms(reachable).model_copy(update={"host": "localhost"})

@@ -188,7 +188,7 @@ def test_recovery_checks_the_server_even_if_the_lease_expired_long_ago(
     assert recover().completed == 1
 
 
-def test_recovery_uses_evidence_that_arrives_while_the_server_is_being_checked(reachable: Destination) -> None:
+def test_recovery_job_uses_evidence_recorded_while_it_checks_the_server(reachable: Destination) -> None:
     job = crash_before_publish(reachable)
     expire_lease(job)
     failpoints.arm("recover.stat.after", lambda: append_evidence(job, published(job)))
@@ -277,7 +277,7 @@ def test_expired_attempt_is_requeued_only_once_by_concurrent_recovery_jobs(desti
     assert {len(get_wake_up_ids(job)) for job in jobs} == {2}
 
 
-def test_recovery_skips_locked_rows_until_its_next_run(destination: Destination) -> None:
+def test_recovery_skips_locked_exports_and_requeues_them_later(destination: Destination) -> None:
     held = ExportFactory.create_batch(3, destination=destination, running=True)
     free = ExportFactory.create(destination=destination, running=True)
     expire_lease(*held, seconds=60)
@@ -292,7 +292,7 @@ def test_recovery_skips_locked_rows_until_its_next_run(destination: Destination)
 
 
 @pytest.mark.parametrize("error", ["statement cancelled", "serialization failure"])
-def test_recovery_skips_one_attempt_after_a_transient_error_and_continues(
+def test_recovery_continues_with_the_next_export_after_a_transient_error(
     destination: Destination, error: str, admin_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     stuck = ExportFactory.create(destination=destination, running=True)

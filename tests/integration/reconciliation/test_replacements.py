@@ -63,7 +63,7 @@ def test_ineligible_export_cannot_be_replaced(traits: dict[str, Any]) -> None:
     assert ExportJob.objects.count() == 1
 
 
-def test_cannot_replace_another_tenants_export() -> None:
+def test_cannot_replace_an_export_of_another_tenant() -> None:
     job = ExportFactory.create(unknown=True)
     assert (
         decisions.request_replacement(job, tenant_id=DestinationFactory.create(approved=True).tenant.id)
@@ -71,7 +71,7 @@ def test_cannot_replace_another_tenants_export() -> None:
     )
 
 
-def test_database_rejects_a_replacement_with_the_wrong_key_tenant_or_original() -> None:
+def test_database_rejects_a_replacement_whose_original_is_mismatched_or_invalid() -> None:
     destination = DestinationFactory.create(approved=True)
     other = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
@@ -116,7 +116,7 @@ def _parameters(original: ExportJob) -> dict[str, Any]:
     }
 
 
-def test_cannot_replace_an_export_again_after_its_replacement_completes() -> None:
+def test_second_replacement_is_refused_if_the_first_replacement_completed() -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
     job = start_replacement(original, destination)
@@ -208,7 +208,7 @@ def test_replacement_requires_a_justification_if_it_risks_a_duplicate() -> None:
     )
 
 
-def test_replacement_may_overwrite_a_file_only_if_the_partner_agreed() -> None:
+def test_replacement_export_may_overwrite_a_file_only_if_the_partner_agreed() -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
     assert decisions.request_replacement(original, overwrite_agreement_ref="A-1") == AgreementNotFound()
@@ -216,7 +216,7 @@ def test_replacement_may_overwrite_a_file_only_if_the_partner_agreed() -> None:
     assert replace_export(original, overwrite_agreement_ref="A-1").overwrite_agreement_ref == "A-1"
 
 
-def test_replacement_request_is_idempotent_only_for_the_same_user() -> None:
+def test_replacement_request_can_be_repeated_only_by_the_same_user() -> None:
     original = ExportFactory.create(unknown=True)
     request = decisions.build_replacement_request(original)
     first = run_as("api", create_replacement, request)
@@ -252,7 +252,7 @@ def _complete_directly(original: ExportJob) -> None:
 
 
 @pytest.mark.parametrize("by", ["reconcile", "acknowledgment rule"])
-def test_reconciling_the_original_as_delivered_blocks_its_replacement(by: str) -> None:
+def test_replacement_is_blocked_if_original_export_is_reconciled_as_delivered(by: str) -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
     job = start_replacement(original, destination)
@@ -267,7 +267,7 @@ def test_reconciling_the_original_as_delivered_blocks_its_replacement(by: str) -
     assert transitions.authorize(job, destination) is Authorization.ORIGINAL_COMPLETED
 
 
-def test_replacement_is_not_authorized_if_the_original_is_corrected_concurrently() -> None:
+def test_replacement_is_not_authorized_if_original_export_is_concurrently_marked_completed() -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, reconciled_to_failed=True)
     job = start_replacement(original, destination)
@@ -309,7 +309,7 @@ def test_correction_waits_for_a_concurrent_delivery_authorization() -> None:
     assert reload(job).status == Status.DELIVERING
 
 
-def test_cannot_mark_a_replacement_as_delivered_while_another_is_active() -> None:
+def test_replacement_cannot_be_marked_delivered_while_another_replacement_is_active() -> None:
     destination = DestinationFactory.create(approved=True, terms={"acknowledgment_name": "{name}.ack"})
     original = ExportFactory.create(destination=destination, reconciled_to_failed=True)
     job = start_replacement(original, destination)

@@ -57,7 +57,7 @@ def authorize_params(job: ExportJob, destination: Destination) -> dict[str, Any]
     }
 
 
-def test_attempt_count_is_recorded_when_a_requeued_export_is_canceled(
+def test_canceling_a_requeued_export_records_the_number_of_attempts(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
@@ -85,7 +85,7 @@ def test_delivery_authorization_is_refused_after_a_concurrent_requeue(destinatio
     assert (reload(job).status, get_event_kinds(job)) == (Status.QUEUED, ["Claimed", "RequeuedByRecovery"])
 
 
-def test_expired_lease_prevents_delivery_even_if_the_takeover_rolls_back(
+def test_expired_lease_prevents_delivery_even_if_concurrent_recovery_rolls_back(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
@@ -103,7 +103,7 @@ def test_expired_lease_prevents_delivery_even_if_the_takeover_rolls_back(
 
 
 @pytest.mark.parametrize("commits", [True, False])
-def test_recovery_does_not_requeue_if_delivery_is_authorized_concurrently(
+def test_export_is_not_requeued_if_delivery_is_authorized_during_recovery(
     destination: Destination, *, commits: bool
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
@@ -266,7 +266,7 @@ def test_recovery_honors_a_stop_request_after_the_lease_expires(destination: Des
     assert get_event_kinds(job) == ["Claimed", "StoppedByRecovery"]
 
 
-def test_export_fails_when_its_last_attempt_expires(destination: Destination) -> None:
+def test_export_fails_when_the_lease_of_its_final_attempt_expires(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     for _ in range(4):
         claim(reload(job), destination)
@@ -294,7 +294,7 @@ def test_export_fails_at_the_attempt_limit_if_every_attempt_crashes(destination:
     assert len(get_wake_up_ids(job)) == 5  # one at creation, and one for each of four requeues
 
 
-def test_released_attempt_does_not_count_toward_the_attempt_limit(destination: Destination) -> None:
+def test_attempt_limit_ignores_an_attempt_that_released_its_lease(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     for _ in range(7):
         attempt_id = claim(reload(job), destination)
@@ -306,7 +306,7 @@ def test_released_attempt_does_not_count_toward_the_attempt_limit(destination: D
     assert (reload(job).status, reload(job).attempt_count) == (Status.QUEUED, 7)
 
 
-def test_export_fails_after_fifty_attempts_even_if_each_released_its_lease(destination: Destination) -> None:
+def test_export_fails_after_fifty_attempts_even_if_every_lease_was_released(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     for _ in range(50):
         attempt_id = claim(reload(job), destination)

@@ -45,7 +45,7 @@ class FullDisk:
     def stall_four_exports(self) -> list[ExportJob]:
         """Occupy all four worker threads with stalled exports, and return the exports.
 
-        The server starts rejecting writes once all four exports are authorized.
+        The SFTP server waits until all four exports have opened a file, and then rejects every write.
         """
         jobs = [ExportFactory.create(destination=self.recipient.destination) for _ in range(4)]
         run_as("dispatcher", dispatcher.run_once, 10)

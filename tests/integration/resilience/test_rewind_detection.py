@@ -90,7 +90,7 @@ def test_database_rewind_is_detected_even_if_redis_was_down(empty_broker: redis.
     assert detect() == ["high_water_mark"]
 
 
-def test_concurrent_checks_record_a_database_rewind_only_once() -> None:
+def test_database_rewind_is_recorded_only_once_despite_concurrent_checks() -> None:
     def check_repeatedly(_: int) -> None:
         for _round in range(10):
             run_as("worker", check_for_rewind)
@@ -147,7 +147,9 @@ def test_web_process_finishes_starting_while_exports_are_frozen(services: Servic
     assert RoleClient().get("/healthz/ready").status_code == 503
 
 
-def test_running_export_is_not_sent_after_a_database_rewind(recipient: Recipient, local_worker: LocalWorker) -> None:
+def test_export_is_not_delivered_if_database_is_rewound_before_authorization(
+    recipient: Recipient, local_worker: LocalWorker
+) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     with paused_at("authorize.before") as stand:
         running = local_worker.start(job)
@@ -188,7 +190,7 @@ def test_schedules_do_not_run_while_exports_are_frozen(recipient: Recipient) -> 
     assert not ExportJob.objects.exists()
 
 
-def test_cannot_unfreeze_exports_without_reviewing_the_database_rewind() -> None:
+def test_exports_stay_frozen_after_a_database_rewind_until_it_is_reviewed() -> None:
     ending = EndHoldRequest(hold_id=rewind_database().hold_id, ended_by="user:ann", reason="in a hurry")
     assert run_as("api", end_hold, ending) == NotEndable()
 

@@ -110,7 +110,7 @@ def test_cancellation_warns_if_the_export_predates_a_database_rewind(
     assert ("nothing was sent" in page) is not predates_rewind
 
 
-def test_reviewer_chooses_which_missed_runs_to_start_after_a_database_rewind(
+def test_rewind_review_starts_only_the_selected_missed_runs(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     schedule = ScheduleFactory.create(destination=recipient.destination)
@@ -134,7 +134,7 @@ def test_reviewer_chooses_which_missed_runs_to_start_after_a_database_rewind(
     assert schedule.runs.filter(outcome=RunOutcome.MISSED).count() == 2
 
 
-def test_export_is_not_sent_twice_if_resubmitted_after_a_rewind(
+def test_export_resubmitted_after_a_database_rewind_is_not_sent_twice(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     during_freeze = uuid4()
@@ -155,7 +155,7 @@ def test_export_is_not_sent_twice_if_resubmitted_after_a_rewind(
     assert [file.read_bytes() for file in recipient.inbox.iterdir()] == [b"", b""]
 
 
-def test_export_cannot_be_sent_if_scan_after_rewind_finds_its_file(
+def test_export_cannot_be_sent_once_the_rewind_review_finds_its_file(
     recipient: Recipient, administrator: RoleClient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -195,7 +195,7 @@ def test_delta_export_includes_all_contacts_after_a_database_rewind(
     assert (recipient.inbox / "delta-005.csv").read_text().count("@example.org") == CONTACT_COUNT
 
 
-def test_reviewer_can_set_where_file_numbering_resumes_for_past_dates(
+def test_reviewer_can_set_the_next_file_number_for_a_past_date(
     partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"file_name": "{yyyy}-{mm}-{dd}_{nnn}.csv"})
@@ -213,7 +213,7 @@ def test_reviewer_can_set_where_file_numbering_resumes_for_past_dates(
     assert recipient.list_files() == [f"{lost_time.date()}_008.csv"]
 
 
-def test_scan_after_rewind_detects_deliveries_from_acknowledgment_rejection_and_control_files(
+def test_rewind_scan_infers_deliveries_from_response_files_and_control_files(
     partner: PartnerAccount,
 ) -> None:
     terms = {
@@ -234,7 +234,7 @@ def test_scan_after_rewind_detects_deliveries_from_acknowledgment_rejection_and_
     assert scan.error == ""
 
 
-def test_rewind_scan_ignores_files_of_superseded_contracts_with_no_exports(
+def test_scan_after_rewind_ignores_files_that_match_unused_superseded_contracts(
     recipient: Recipient, partner: PartnerAccount
 ) -> None:
     running = ExportFactory.create(destination=recipient.destination, running=True)
@@ -249,7 +249,7 @@ def test_rewind_scan_ignores_files_of_superseded_contracts_with_no_exports(
     assert RewindScan.objects.get().files == ["active-1.csv", recipient.file_path(running).name, "proposed-1.csv"]
 
 
-def test_rewind_scan_does_not_connect_to_an_unapproved_server(
+def test_unapproved_server_is_not_scanned_after_a_database_rewind(
     recipient: Recipient,
 ) -> None:
     moved = get_terms(recipient.destination).model_copy(update={"host": "localhost", "file_name": "moved-{n}.csv"})
@@ -265,7 +265,9 @@ def test_rewind_scan_does_not_connect_to_an_unapproved_server(
     assert RewindScan.objects.get().files == ["moved-1.csv"]
 
 
-def test_file_is_a_possible_disclosure_if_found_by_rewind_scan(recipient: Recipient, administrator: RoleClient) -> None:
+def test_unrecorded_file_is_reported_as_possible_disclosure_after_a_database_rewind(
+    recipient: Recipient, administrator: RoleClient
+) -> None:
     name = f"contacts-{uuid4()}.csv"
     (recipient.inbox / name).touch()
     rewind_and_scan()
@@ -287,7 +289,9 @@ def test_file_is_a_possible_disclosure_if_found_by_rewind_scan(recipient: Recipi
         assert [each["file_names"] for each in gap["possible_disclosures"]] == expected
 
 
-def test_rewind_scan_always_reports_files_with_fixed_names(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+def test_server_scan_always_reports_constant_file_names_after_a_database_rewind(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
     job = ExportFactory.create(
         destination=RecipientFactory.create(account=partner, terms={"file_name": "people.csv"}).destination
     )
@@ -296,7 +300,7 @@ def test_rewind_scan_always_reports_files_with_fixed_names(partner: PartnerAccou
     assert (reload(job).status, RewindScan.objects.get().files) == (Status.COMPLETED, ["people.csv"])
 
 
-def test_rewind_review_cannot_finish_until_reachable_servers_are_scanned(
+def test_rewind_review_cannot_be_finished_until_all_reachable_servers_are_scanned(
     partner: PartnerAccount, administrator: RoleClient
 ) -> None:
     RecipientFactory.create(account=partner, terms={"port": 1})
@@ -309,7 +313,7 @@ def test_rewind_review_cannot_finish_until_reachable_servers_are_scanned(
     assert finish_review(administrator).status_code == 302
 
 
-def test_running_exports_prevent_finishing_the_review_of_a_database_rewind(administrator: RoleClient) -> None:
+def test_rewind_review_cannot_be_finished_while_exports_are_running(administrator: RoleClient) -> None:
     job = ExportFactory.create(running=True)
     ExportFactory.create(delivering=True)
     rewind_and_scan()
@@ -320,7 +324,7 @@ def test_running_exports_prevent_finishing_the_review_of_a_database_rewind(admin
     assert "Already authorized" in page
 
 
-def test_second_database_rewind_invalidates_review_decisions_for_the_first(administrator: RoleClient) -> None:
+def test_second_database_rewind_invalidates_earlier_review_decisions(administrator: RoleClient) -> None:
     job = ExportFactory.create()
     first = rewind_database()
     stale_form = fields_of(administrator.get(REVIEW_URL), "decide-form")
@@ -333,7 +337,7 @@ def test_second_database_rewind_invalidates_review_decisions_for_the_first(admin
     assert "1 undecided" in text_of(finish_review(administrator))
 
 
-def test_only_administrators_of_all_tenants_can_review_a_database_rewind() -> None:
+def test_rewind_review_requires_an_administrator_with_access_to_every_tenant() -> None:
     tenants = TenantFactory.create_batch(2)
     form = {"rewind": rewind_database().pk, "step": "finish"}
     for user in (sign_in_as("Export operators", *tenants), sign_in_as("Export administrators", tenants[0])):
@@ -345,7 +349,7 @@ def test_only_administrators_of_all_tenants_can_review_a_database_rewind() -> No
     assert find_open_rewind() is None
 
 
-def test_reviewer_needs_access_even_to_inactive_tenants() -> None:
+def test_rewind_review_requires_access_to_all_tenants_including_inactive_ones() -> None:
     administrator = sign_in_as("Export administrators", TenantFactory.create())
     TenantFactory.create(is_active=False)
     rewind_database()
@@ -353,7 +357,7 @@ def test_reviewer_needs_access_even_to_inactive_tenants() -> None:
     assert administrator.get(REVIEW_URL).status_code == 403
 
 
-def test_earlier_privacy_notices_wait_for_review_after_a_database_rewind(
+def test_privacy_notices_wait_for_review_if_requested_before_a_database_rewind(
     partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     def collect_ids() -> list[str]:
@@ -416,7 +420,7 @@ def test_replacement_needs_justification_if_the_original_predates_a_database_rew
     assert isinstance(decisions.request_replacement(create_failed(), answers=None), Created)
 
 
-def test_erasure_creates_a_manual_notice_for_contacts_lost_in_a_rewind(
+def test_erasure_creates_a_manual_notice_if_a_rewind_lost_the_contact(
     recipient: Recipient,
 ) -> None:
     (recipient.inbox / f"contacts-{uuid4()}.csv").write_text("imported-in-the-lost-period")

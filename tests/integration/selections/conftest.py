@@ -1,4 +1,7 @@
-"""Fixtures that request exports with the web process's database role and deliver them with the real worker."""
+"""Fixtures for tests of contact selections.
+
+Exports are created under the database role of the web process. The real worker delivers them.
+"""
 
 import pytest
 

@@ -35,7 +35,7 @@ def get_field_url(german_partner: GermanPartner, key: str, page: str = "") -> st
 def confirm_change(manager: RoleClient, preview_url: str) -> ContactImport:
     """Preview a change to a contact field, and try to confirm it.
 
-    Field changes are applied by a `ContactImport`, which this function returns.
+    Return the `ContactImport` that is responsible for applying the change.
     """
     run_imports()
     submit_form(manager, preview_url, action="confirm")
@@ -59,7 +59,7 @@ def test_email_field_cannot_change_while_a_suppression_depends_on_it(
     assert confirm_change(manager, submit_form(manager, url, type="text").url).status == ImportStatus.COMPLETED
 
 
-def test_suppression_matches_contact_ids_that_are_email_addresses(german_partner: GermanPartner) -> None:
+def test_suppression_applies_to_email_addresses_used_as_contact_ids(german_partner: GermanPartner) -> None:
     suppress(german_partner.tenant, email="eve@example.org")
     erase(german_partner.tenant, email="fay@example.org")
 
@@ -96,7 +96,7 @@ def test_deleting_a_field_erases_its_values_from_saved_filters(
     )
 
 
-def test_erasure_removes_filter_values_even_if_the_contact_was_deleted(
+def test_erasure_removes_the_data_of_a_deleted_contact_from_filters(
     german_partner: GermanPartner,
 ) -> None:
     DestinationFactory.create(tenant=german_partner.tenant, approved=True, terms={"columns": ["phone"]})
@@ -108,7 +108,7 @@ def test_erasure_removes_filter_values_even_if_the_contact_was_deleted(
     assert Selection.objects.get().conditions[0]["values"] == []
 
 
-def test_field_deletion_fails_if_the_key_now_identifies_another_field(
+def test_field_deletion_fails_if_another_field_has_taken_its_key(
     german_partner: GermanPartner, manager: RoleClient
 ) -> None:
     preview_url = submit_form(manager, get_field_url(german_partner, "city", "delete/")).url
@@ -120,7 +120,7 @@ def test_field_deletion_fails_if_the_key_now_identifies_another_field(
     assert read_values(german_partner.tenant, "city")["ann"] == "ann@example.org"
 
 
-def test_erasure_does_not_remove_a_widely_shared_email_address_from_filters(
+def test_erasure_keeps_a_placeholder_email_address_in_filters(
     german_partner: GermanPartner,
 ) -> None:
     placeholder = {"email": "none@example.org", "country": "DE"}

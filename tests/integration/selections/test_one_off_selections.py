@@ -145,7 +145,9 @@ def test_export_form_requires_its_management_form(
     assert operator.post(START, fields).status_code == 400
 
 
-def test_rerunning_an_export_keeps_its_selection(german_partner: GermanPartner, operator: RoleClient) -> None:
+def test_rerunning_an_export_reuses_the_original_contact_selection(
+    german_partner: GermanPartner, operator: RoleClient
+) -> None:
     german_partner.change_contract(console_cancellation_seconds=0)
     first = german_partner.create(selection={"conditions": [BERLIN], "external_ids": ["ann", "bob"]})
     cancel(first)

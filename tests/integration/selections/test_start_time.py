@@ -155,7 +155,7 @@ def test_file_name_takes_its_date_from_the_requested_start_time(german_partner: 
     assert run_as("api", find_file_time, job, contract).day == 4, "also for an export that no worker has read"
 
 
-def test_idempotent_retry_must_repeat_the_start_time(german_partner: GermanPartner) -> None:
+def test_idempotent_retry_must_use_the_same_start_time(german_partner: GermanPartner) -> None:
     job_id = str(uuid.uuid4())
     later = TOMORROW + timedelta(hours=1)
     bodies = [{"not_before": at.isoformat()} for at in (TOMORROW, TOMORROW, later)]
@@ -170,7 +170,7 @@ def test_ambiguous_or_implausible_start_time_is_rejected(german_partner: GermanP
     assert "This time is in the past." in text_of(submit_form(operator, START, not_before="2020-01-01T09:00"))
 
 
-def test_console_reads_the_start_time_in_the_users_time_zone(operator: RoleClient) -> None:
+def test_console_interprets_the_start_time_in_the_current_time_zone(operator: RoleClient) -> None:
     operator.cookies["timezone"] = "Asia/Tokyo"
     review = submit_form(operator, START, not_before=f"{TOMORROW:%Y-%m-%dT%H:%M}")
 

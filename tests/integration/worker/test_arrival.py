@@ -1,4 +1,4 @@
-"""The delivered file matches the stored contacts byte for byte."""
+"""Tests that the delivered file matches the stored contacts byte for byte."""
 
 from __future__ import annotations
 

@@ -14,7 +14,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 EXPORTS = "/admin/exports/exportjob/"
 
 
-def test_export_list_shows_the_whole_cause_of_a_failed_build_without_the_advice(
+def test_export_list_shows_full_build_error_but_omits_the_suggested_fix(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     filters = [{"field": "country", "operator": "contains", "values": ["D"]}]

@@ -54,7 +54,10 @@ TWO = "000002"
 
 @pytest.fixture
 def series(partner: PartnerAccount, local_worker: LocalWorker) -> ExportSeries:
-    """Return an `ExportSeries` for a partner that receives deltas and already has a first file of two contacts."""
+    """Return an `ExportSeries` for a partner that receives delta files.
+
+    The first file has already been delivered. It contains two contacts.
+    """
     series = ExportSeries(partner, local_worker, **TERMS)
     assert export(series) == ["000000,person0@example.org,new", "000001,person1@example.org,new"]
     return series
@@ -117,7 +120,7 @@ def test_delta_identifies_a_removed_contact_only_by_its_key(series: ExportSeries
     assert series.path(series.deliver()).read_bytes() == b'1\r\n"acme","","+49301234567","-%"\r\n'
 
 
-def test_delta_file_omits_removed_contacts_if_there_is_no_change_column(series: ExportSeries) -> None:
+def test_delta_file_omits_removed_contacts_unless_it_has_a_change_column(series: ExportSeries) -> None:
     series.change_contract(columns=("external_id", "email"))
     delete(series.recipient.tenant, ONE)
 
@@ -171,7 +174,7 @@ def test_next_delta_resends_rows_after_an_unknown_outcome(series: ExportSeries) 
 
 
 @pytest.mark.parametrize("cause", ["rejection", "correction"])
-def test_delta_resends_the_rows_of_an_earlier_rejected_or_failed_delta(series: ExportSeries, cause: str) -> None:
+def test_rows_are_resent_after_their_delta_is_rejected_or_fails(series: ExportSeries, cause: str) -> None:
     series.change_contract(rejection_name="{name}.nak")
     save(series, ZERO, email="new@example.org")
     delete(series.recipient.tenant, ONE)
@@ -188,7 +191,7 @@ def test_delta_resends_the_rows_of_an_earlier_rejected_or_failed_delta(series: E
     assert export(series) == []
 
 
-def test_failed_delta_counts_as_delivered_only_after_being_corrected_to_completed(series: ExportSeries) -> None:
+def test_baseline_ignores_a_failed_delta_until_it_is_corrected_to_completed(series: ExportSeries) -> None:
     save(series, TWO)
     failed = series.run_and_lose_file()
     assert decisions.reconcile(failed, Status.FAILED) is DecisionResult.RECORDED
@@ -225,7 +228,7 @@ def test_delta_is_rebuilt_if_its_key_format_changes_during_the_build(series: Exp
         (BaselineChoice.NEW_LIST, "000000,person0@example.org,new\n"),
     ],
 )
-def test_delta_contains_all_contacts_after_the_folder_changes(
+def test_delta_contains_all_contacts_after_the_folder_is_changed(
     series: ExportSeries, choice: BaselineChoice, expected: str
 ) -> None:
     (live := series.recipient.inbox / "live").mkdir()
@@ -237,7 +240,7 @@ def test_delta_contains_all_contacts_after_the_folder_changes(
     assert [file.read_text() for file in live.iterdir()] == [expected]
 
 
-def test_next_export_resends_all_contacts_if_the_first_resend_failed(series: ExportSeries) -> None:
+def test_next_export_contains_all_contacts_if_a_full_resend_failed(series: ExportSeries) -> None:
     run_as("api", resend_all, series.recipient.destination.id)
     assert decisions.reconcile(series.run_and_lose_file(), Status.FAILED) is DecisionResult.RECORDED
 
@@ -251,7 +254,7 @@ def test_delta_contains_all_contacts_after_a_column_header_is_changed(series: Ex
     assert export(series) == ["000000,person0@example.org,changed", "000001,person1@example.org,changed"]
 
 
-def test_next_delta_includes_changes_that_commit_late(series: ExportSeries) -> None:
+def test_next_delta_includes_changes_that_were_uncommitted_during_the_previous_export(series: ExportSeries) -> None:
     with psycopg.connect(**connection.get_connection_params()) as late:
         late.execute("UPDATE contacts SET originals[1] = 'late@example.org' WHERE external_id = '000000'")
         save(series, ONE, email="soon@example.org")
@@ -292,7 +295,7 @@ def test_delta_baseline_keeps_erased_contacts_until_their_removal_is_acknowledge
     assert export(series) == []
 
 
-def test_erasure_deletes_delta_baseline_rows_if_waiting_for_acknowledgment_is_waived(
+def test_erasure_deletes_delta_baseline_rows_if_partner_acknowledgment_is_waived(
     series: ExportSeries,
 ) -> None:
     assert erase_keys(Contact.objects.get(external_id=ONE).id, series.recipient.destination.id) == []
@@ -332,7 +335,7 @@ def test_deltas_keep_the_partner_in_sync_despite_random_failures(series: ExportS
             assert decisions.reconcile(reload(job), status) is DecisionResult.RECORDED
 
 
-def test_delta_is_sent_again_if_polling_finds_a_rejection_late(
+def test_delta_is_resent_if_a_delayed_poll_finds_a_rejection_file(
     series: ExportSeries,
 ) -> None:
     series.change_contract(rejection_name="{name}.nak", acknowledgment_hours=24)

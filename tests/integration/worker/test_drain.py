@@ -36,13 +36,13 @@ def short_drain(spool: Path, settings: Any) -> Path:
 
 
 def recover_and_get_detail(job: ExportJob) -> str | None:
-    """Run recovery, and return the detail of the RequeuedByRecovery event."""
+    """Run recovery, and return the `detail` field of the export's `RequeuedByRecovery` event."""
     assert run_as("worker", recovery.recover)["returned"] == 1
     event: ExportAttemptEvent = ExportAttemptEvent.objects.get(job_id=job.id, kind="RequeuedByRecovery")
     return event.detail
 
 
-def test_draining_worker_claims_nothing(recipient: Recipient, local_worker: LocalWorker) -> None:
+def test_worker_does_not_claim_an_export_while_draining(recipient: Recipient, local_worker: LocalWorker) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     local_worker.drain.begin()
 
@@ -98,7 +98,7 @@ def test_drain_timeout_cancels_the_build_and_releases_the_lease(
     assert recover_and_get_detail(job) == "returned"
 
 
-def test_released_attempt_does_not_count_toward_the_attempt_limit(
+def test_attempt_limit_ignores_an_attempt_that_released_its_lease(
     short_drain: Path, recipient: Recipient, local_worker: LocalWorker, settings: Any
 ) -> None:
     del short_drain

@@ -1,7 +1,7 @@
 """Tests for fencing when the contract has changed between two export attempts.
 
-Fencing stops the earlier attempt from publishing its file late. The worker must therefore take the folder and
-the deadline from the earlier attempt's contract, not from the current one.
+Fencing prevents the earlier attempt from publishing its file after the later attempt has taken over.
+It must use the folder and the deadline from the earlier attempt's contract, not from the current one.
 """
 
 import time

@@ -144,7 +144,7 @@ def test_destinations_use_distinct_file_names_in_a_shared_folder(series: ExportS
     assert series.recipient.list_files() == ["c_02.csv"]
 
 
-def test_cannot_free_or_reuse_a_delivered_file_name(series: ExportSeries) -> None:
+def test_name_of_a_delivered_file_cannot_be_released_or_reused(series: ExportSeries) -> None:
     series.deliver()
     names = FileName.objects.using("worker")
     assert (names.update(is_consumed=False), names.all().delete()[0]) == (0, 0)

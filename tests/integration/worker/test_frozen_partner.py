@@ -1,6 +1,6 @@
 """Cancellations and worker shutdowns still work when a partner's server stops responding.
 
-These tests cover the period before the delivery is authorized.
+In these tests, the server stops responding before the delivery is authorized.
 """
 
 from __future__ import annotations

@@ -94,7 +94,7 @@ def test_expired_lease_is_renewed_if_not_taken_over(recipient: Recipient, holder
     assert holder.lost == []
 
 
-def test_locking_one_export_does_not_block_other_lease_renewals(recipient: Recipient, holder: LeaseHolder) -> None:
+def test_leases_are_renewed_while_an_unrelated_export_is_locked(recipient: Recipient, holder: LeaseHolder) -> None:
     held = ExportFactory.create(
         destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
     )
@@ -173,7 +173,7 @@ def test_renew_now_returns_whether_the_lease_is_still_held(recipient: Recipient)
         lease.finish()
 
 
-def test_immediate_lease_renewal_gives_up_at_the_retry_limit(
+def test_renew_now_gives_up_at_the_retry_limit(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)
@@ -187,7 +187,7 @@ def test_immediate_lease_renewal_gives_up_at_the_retry_limit(
     assert run_as(proxied_worker, lease.renew) is WriteResult.APPLIED
 
 
-def test_lease_is_not_finished_while_a_renewal_is_in_progress(
+def test_finish_waits_for_a_lease_renewal_in_progress(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
     holder = LeaseHolder(proxied_worker)
@@ -214,7 +214,7 @@ def test_idle_lease_renewer_closes_its_database_connection(recipient: Recipient,
     wait_until(lambda: not any(role_name == "exports_worker" for _, role_name, _ in other_sessions()))
 
 
-def test_short_attempts_share_one_lease_renewal_thread(recipient: Recipient, holder: LeaseHolder) -> None:
+def test_one_thread_renews_the_leases_of_consecutive_short_attempts(recipient: Recipient, holder: LeaseHolder) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
     existing = set(threading.enumerate())
 

@@ -68,7 +68,7 @@ def resolve_write(write: Any, *, seconds: float = 5.0, using: str = "worker") ->
 
 
 @pytest.mark.parametrize("code", sorted(lost_response.TRANSIENT_SQLSTATES))
-def test_write_is_simply_retried_after_a_transient_error(code: str) -> None:
+def test_database_write_is_retried_after_a_transient_error(code: str) -> None:
     write = Write(code, times=2)
     assert resolve_write(write) == APPLIED
     assert write.tries == 3
@@ -88,7 +88,7 @@ def test_permanent_database_error_is_raised_without_a_retry() -> None:
     assert write.tries == 1
 
 
-def test_write_propagates_non_database_errors() -> None:
+def test_resolve_write_does_not_catch_errors_unrelated_to_the_database() -> None:
     def write() -> str:
         raise ZeroDivisionError
 
@@ -112,7 +112,7 @@ def test_lock_timeout_is_classified_as_not_applied(recipient: Recipient, local_w
     assert failures == [Failure.NOT_APPLIED]
 
 
-def test_database_error_is_classified_as_no_response_on_a_closed_connection() -> None:
+def test_database_error_is_treated_as_lost_response_if_connection_is_closed() -> None:
     with pytest.raises(IntegrityError) as refusal:
         run(raising("23505"))
     assert classify_failure(refusal.value, "worker") is Failure.ERROR
@@ -123,7 +123,7 @@ def test_database_error_is_classified_as_no_response_on_a_closed_connection() ->
 
 
 @pytest.mark.parametrize("fault", [Fault.CUT_REPLY, Fault.DROP_REQUEST])
-def test_row_is_reread_after_the_database_connection_is_lost(
+def test_write_result_is_reread_if_the_database_connection_is_lost(
     fault: Fault, proxy: WireProxy, proxied_worker: str
 ) -> None:
     proxy.inject(containing("SELECT 42"), fault)
@@ -140,7 +140,7 @@ def test_row_is_reread_after_the_database_session_is_terminated(
     assert resolve_write(lambda: run("SELECT 1")) == REREAD
 
 
-def test_write_result_is_unknown_if_the_database_stays_unreachable(
+def test_result_of_a_write_is_unknown_if_the_database_stays_unreachable(
     proxy: WireProxy, proxied_worker: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(lost_response, "REREAD_TIMEOUT_SECONDS", 0.3)
@@ -148,7 +148,9 @@ def test_write_result_is_unknown_if_the_database_stays_unreachable(
     assert resolve_write(lambda: run("SELECT 42", proxied_worker), using=proxied_worker) == UNKNOWN
 
 
-def test_read_is_retried_after_an_idle_connection_is_lost(superuser_connection: psycopg.Connection[Any]) -> None:
+def test_database_read_is_retried_after_an_idle_connection_is_lost(
+    superuser_connection: psycopg.Connection[Any],
+) -> None:
     name = TenantFactory.create(slug="acme").name
 
     def read_name() -> str:
@@ -162,7 +164,7 @@ def test_read_is_retried_after_an_idle_connection_is_lost(superuser_connection: 
     assert run_as("worker", retry_idempotent, read_name, deadline=time.monotonic() + 5) == name
 
 
-def test_database_read_raises_an_error_at_its_deadline(proxy: WireProxy, proxied_worker: str) -> None:
+def test_failing_read_raises_a_database_error_once_its_deadline_passes(proxy: WireProxy, proxied_worker: str) -> None:
     proxy.set_accept_mode(AcceptMode.CLOSED)
     with pytest.raises(DatabaseError):
         run_as(
@@ -212,7 +214,7 @@ def test_session_is_considered_ended_if_the_database_server_has_restarted() -> N
     assert is_alive(here.pid)
 
 
-def test_end_session_does_not_terminate_another_session_with_the_same_pid() -> None:
+def test_ending_a_session_does_not_affect_another_with_the_same_pid() -> None:
     run("SELECT 1", "worker")
     run("SELECT 1", "api")
     other = get_session("api")
@@ -221,7 +223,7 @@ def test_end_session_does_not_terminate_another_session_with_the_same_pid() -> N
     assert is_alive(other.pid)
 
 
-def test_last_session_is_remembered_after_the_database_connection_closes() -> None:
+def test_get_session_returns_the_previous_session_after_the_connection_closes() -> None:
     run("SELECT 1", "worker")
     first = get_session("worker")
     connections["worker"].close()

@@ -1,4 +1,4 @@
-"""Tests that delivered files match, byte for byte, the formats that partners specify."""
+"""Tests for partners' file formats. Each delivered file must match the specified format byte for byte."""
 
 import hashlib
 
@@ -59,7 +59,7 @@ def test_columns_are_formatted_and_hashed_by_field_type(local_worker: LocalWorke
     assert (counts.selected, counts.blanked) == (2, {"email": 1, "birthday": 1})
 
 
-def test_file_can_have_custom_booleans_and_header_and_trailer_records(
+def test_file_supports_header_records_trailer_records_and_custom_boolean_values(
     local_worker: LocalWorker, partner: PartnerAccount
 ) -> None:
     recipient = RecipientFactory.create(

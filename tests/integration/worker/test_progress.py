@@ -104,7 +104,9 @@ def get_page_text(recipient: Recipient, job: ExportJob) -> str:
     return " ".join(re.sub(r"<[^>]+>", " ", page).split())
 
 
-def test_short_attempt_writes_no_progress(recipient: Recipient, local_worker: LocalWorker, settings: Any) -> None:
+def test_short_export_attempt_does_not_save_its_progress(
+    recipient: Recipient, local_worker: LocalWorker, settings: Any
+) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, stop_poll_seconds=60.0)
     job = ExportFactory.create(destination=recipient.destination)
     local_worker.run(job)
@@ -163,7 +165,7 @@ def test_progress_is_throttled_and_saved_only_when_changed(recipient: Recipient)
     assert report_at(5).updated_at == changed.updated_at
 
 
-def test_stale_progress_is_deleted_after_a_day(recipient: Recipient, spool: Path) -> None:
+def test_cleanup_deletes_progress_records_not_updated_for_a_day(recipient: Recipient, spool: Path) -> None:
     spool.mkdir(exist_ok=True, mode=0o700)
     old = ExportFactory.create(destination=recipient.destination, running=True)
     young = ExportFactory.create(destination=recipient.destination, running=True)

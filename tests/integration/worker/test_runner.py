@@ -40,7 +40,7 @@ def test_queued_export_is_claimed_and_delivered(recipient: Recipient, local_work
     assert recipient.has_authorized_file(job)
 
 
-def test_worker_acknowledges_the_message_between_claiming_and_building(
+def test_worker_acknowledges_the_message_after_claiming_the_export_but_before_building(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -60,7 +60,7 @@ def test_worker_acknowledges_the_message_between_claiming_and_building(
         running.result()
 
 
-def test_lease_is_timed_from_the_claim_request_not_its_response(
+def test_lease_is_measured_from_when_the_claim_was_sent(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -112,7 +112,7 @@ def test_policy_rejection_is_recorded_with_its_reasons(recipient: Recipient, loc
     assert local_worker.message.acknowledged == 1
 
 
-def test_policy_rejection_is_not_logged_or_counted_after_a_cancellation(
+def test_worker_records_no_rejection_if_the_export_was_just_canceled(
     recipient: Recipient, local_worker: LocalWorker, caplog: pytest.LogCaptureFixture
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

@@ -79,7 +79,7 @@ def test_export_waits_until_its_file_name_is_free(series: ExportSeries) -> None:
     assert find_violations() == []
 
 
-def test_export_is_held_if_same_named_file_appears_before_delivery(series: ExportSeries) -> None:
+def test_export_is_held_if_its_file_name_is_taken_before_delivery(series: ExportSeries) -> None:
     with paused_at("build.after") as pause:
         worker = series.local_worker.start(job := ExportFactory.create(destination=series.recipient.destination))
         pause.wait()
@@ -119,7 +119,7 @@ def test_overwriting_removes_the_old_marker_file_first(series: ExportSeries) -> 
     assert series.recipient.list_files() == ["people.csv", "people.csv.ready"]
 
 
-def test_resumed_worker_does_not_remove_a_newer_marker_file(
+def test_stale_worker_does_not_remove_marker_file_of_a_newer_export(
     series: ExportSeries,
 ) -> None:
     series.change_contract(**OVERWRITE, **MARKER)
@@ -201,7 +201,7 @@ def test_concurrent_deltas_are_published_in_numerical_order(series: ExportSeries
     assert find_violations() == []
 
 
-def test_dates_in_delta_file_names_follow_the_delivery_order(series: ExportSeries) -> None:
+def test_delta_files_are_dated_in_the_order_of_delivery(series: ExportSeries) -> None:
     series.change_contract(**DELTAS | {"file_name": "d_{yyyy}{mm}{dd}_{n}.csv"})
     overtaken = ExportFactory.create(destination=series.recipient.destination)
     ExportJob.objects.update(created_at=F("created_at") - timedelta(days=1))
@@ -296,7 +296,7 @@ def test_fenced_attempt_never_publishes_its_marker_file(series: ExportSeries, mo
     assert sorted(file.name for file in series.recipient.inbox.glob("d_*")) == ["d_1.csv", "d_2.csv", "d_2.csv.ready"]
 
 
-def test_cannot_replace_a_delta_after_switching_to_full_files(
+def test_delta_export_cannot_be_replaced_after_switching_to_full_files(
     series: ExportSeries,
 ) -> None:
     series.change_contract(**DELTAS)
@@ -306,7 +306,7 @@ def test_cannot_replace_a_delta_after_switching_to_full_files(
     assert decisions.request_replacement(lost) == ReplacementRefused(SEQUENTIAL)
 
 
-def test_preexisting_acknowledgment_counts_only_if_it_contains_the_file_hash(series: ExportSeries) -> None:
+def test_preexisting_acknowledgment_is_ignored_unless_it_contains_the_file_hash(series: ExportSeries) -> None:
     series.change_contract(file_name="c_{n}.csv", **ACKNOWLEDGED)
     acknowledgment = series.recipient.inbox / "c_1.csv.ack"
     acknowledgment.write_text("received")
@@ -321,7 +321,7 @@ def test_preexisting_acknowledgment_counts_only_if_it_contains_the_file_hash(ser
 
 
 @pytest.mark.parametrize(("has_hash", "status"), [(False, Status.OUTCOME_UNKNOWN), (True, Status.COMPLETED)])
-def test_acknowledgment_needs_the_hash_if_the_file_name_is_reused(
+def test_acknowledgment_must_contain_the_file_hash_if_the_name_is_reused(
     series: ExportSeries, status: Status, *, has_hash: bool
 ) -> None:
     series.change_contract(**ACKNOWLEDGED)
@@ -345,7 +345,7 @@ def test_acknowledgment_completes_an_export_that_overwrote_an_existing_file(seri
         assert (job.status, reload(job).status) == (status, Status.COMPLETED)
 
 
-def test_acknowledgment_is_ignored_if_it_is_in_another_folder(series: ExportSeries) -> None:
+def test_acknowledgment_is_ignored_outside_the_folder_used_for_delivery(series: ExportSeries) -> None:
     series.change_contract(**ACKNOWLEDGED)
     job = series.run_and_lose_file()
     (series.recipient.inbox / "new").mkdir()

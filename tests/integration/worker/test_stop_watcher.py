@@ -54,7 +54,7 @@ def test_stop_request_does_not_affect_other_exports(recipient: Recipient) -> Non
         watcher.forget(get_attempt_id(job))
 
 
-def test_stop_request_does_not_interrupt_an_earlier_attempt(recipient: Recipient) -> None:
+def test_cancellation_signals_only_the_current_attempt_to_stop(recipient: Recipient) -> None:
     watcher = bind_role("worker", StopWatcher())
     job = ExportFactory.create(destination=recipient.destination, running=True)
     earlier = threading.Event()
@@ -80,7 +80,9 @@ def test_watcher_does_not_signal_an_attempt_that_is_no_longer_watched(recipient:
     assert not forgotten_stop.is_set()
 
 
-def test_stop_watcher_survives_a_database_outage(proxy: WireProxy, proxied_worker: str, recipient: Recipient) -> None:
+def test_watcher_detects_a_stop_request_after_a_database_outage(
+    proxy: WireProxy, proxied_worker: str, recipient: Recipient
+) -> None:
     watcher = bind_role(proxied_worker, StopWatcher())
     job = ExportFactory.create(destination=recipient.destination, running=True)
     proxy.set_accept_mode(AcceptMode.RESET)

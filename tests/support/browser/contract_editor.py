@@ -19,9 +19,9 @@ def set_up_partner(
     conditions: Sequence[tuple[str, str, str]] = (),
     on_step: Callable[[str], object] = lambda _: None,
 ) -> None:
-    """Add a partner and submit its contract in the browser.
+    """Use the browser to add a partner and submit its contract.
 
-    The browser may start on any console page. It ends on the page of the new contract version.
+    Any console page may be open before the call. Afterwards, the browser shows the new contract version.
 
     Args:
         columns: The labels of the fields to export.

@@ -1,4 +1,4 @@
-"""Serves the application to a real browser, from a thread that uses the web process's database role."""
+"""A live server for browser tests. It runs in a thread and uses the database role of the web process."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`make pictures`: starts a fresh demo and takes the README's screenshots."""
+"""Start a fresh demo and take the screenshots for the README. `make pictures` runs this module."""
 
 from typing import Final
 

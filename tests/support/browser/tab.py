@@ -92,7 +92,7 @@ class BrowserTab:
         return self.page
 
     def check_accessibility(self, name: str, scheme: Scheme = "light") -> None:
-        """Check the page's accessibility with axe in the given color scheme.
+        """Switch the page to the given color scheme, and run the axe accessibility checker on it.
 
         Each finding is prefixed with `name` and added to `violations`.
         """

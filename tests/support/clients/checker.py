@@ -1,8 +1,8 @@
-"""Checks a test run's HTTP responses against each other, the database and the delivered files.
+"""Checks that a test run's HTTP responses agree with each other, the database and the delivered files.
 
-Each response narrows down which state an export was in at the time of the request. The checker searches for
-a valid sequence of states that explains all responses in order. The sequence must end with the export's
-state in the database.
+Each response limits the states that an export could have been in at the time of the request. The
+checker searches for a valid sequence of states that is consistent with all the responses, in order.
+The last state in the sequence must match the export's state in the database.
 """
 
 from __future__ import annotations
@@ -20,9 +20,9 @@ REFUSED = "Refused"
 CREATED = "Created"
 CHANGED = "Changed"
 READ = "Read"
-"""The possible results of an HTTP request made by a test client.
+"""`READ` and the constants above it are the possible results of a test client's HTTP request.
 
-For a cancellation request, the `CancellationOutcome` values are also possible results.
+The result of a cancellation request can also be a `CancellationOutcome` value.
 """
 MISSING = "Missing"
 STOPPING = "Stopping"
@@ -51,7 +51,7 @@ def _find_reachable(*, may_claim: bool) -> dict[str, set[str]]:
 
 REACHABLE = _find_reachable(may_claim=True)
 REACHABLE_IN_ATTEMPT = _find_reachable(may_claim=False)
-"""For each state of an export, the states that it can reach without starting a new attempt."""
+"""Maps each export state to the states that an export can reach from there without a new attempt."""
 
 AFTER_CANCEL: Mapping[str, frozenset[str]] = {
     CancellationOutcome.CANCELED_WHILE_QUEUED: frozenset({Status.CANCELED}),

@@ -29,14 +29,20 @@ from tests.support.clients.checker import (
 TIMEOUT_SECONDS = 5.0
 
 RETRY_DELAYS = (0.0, 0.2, 0.4, 0.8, 1.6, 3.2)
-"""The delay before each attempt at an HTTP request. The total is long enough for a crashed web process to restart."""
+"""How many seconds to wait before each attempt to send an HTTP request.
+
+Together, the delays give a crashed web process enough time to restart.
+"""
 ParsedResponse = tuple[str, Observation]
 NOT_FOUND: ParsedResponse = REFUSED, Observation(frozenset({MISSING}))
 
 
 @dataclass(frozen=True, slots=True)
 class Operation:
-    """A client operation on one export. The `request` field is an idempotency key, which every retry reuses."""
+    """An API call that a test client makes for one export.
+
+    `request` is the idempotency key. It stays the same when the call is retried.
+    """
 
     action: str
     job: str
@@ -51,7 +57,7 @@ class NoResponseError(Exception):
 
 @dataclass(frozen=True)
 class Endpoint:
-    """A web process's port and the headers to send. Each request opens a new connection."""
+    """An HTTP client for one web process. Each request opens a new connection to `port` and sends `headers`."""
 
     port: int
     headers: dict[str, str]
@@ -78,7 +84,7 @@ The function returns the parsed response. If no response arrives, it raises `NoR
 
 
 def send_with_retries(client: Client, operation: Operation, history: list[Response]) -> None:
-    """Send an operation, and retry a limited number of times if no response arrives.
+    """Send the HTTP request for `operation`, and retry a limited number of times if no response arrives.
 
     The result of each HTTP request is appended to `history`.
     """
@@ -140,11 +146,11 @@ OUTCOMES = {
     "It had already ended": CancellationOutcome.ALREADY_ENDED,
     "Too late to stop": CancellationOutcome.TOO_LATE,
 }
-"""Maps the console's cancellation messages to outcomes."""
+"""Maps each message that the console shows after a cancellation request to a `CancellationOutcome`."""
 
 
 def call_console(endpoint: Endpoint, operation: Operation) -> ParsedResponse:
-    """Perform an operation by submitting the console's form."""
+    """Perform `operation` through the console's web pages, and return the parsed response."""
     if operation.action == "read":
         _, _, text = endpoint.send(f"{PAGES}{operation.job}/change/")
         found = re.search(r"export_jobs .*?<pre[^>]*>(.*?)</pre>", text, re.DOTALL)

@@ -103,7 +103,7 @@ class Page:
 
 
 def list_pages(tenant: Tenant) -> list[Page]:
-    """Return all console pages, using the tenant's records for detail pages."""
+    """Return all console pages. The detail pages show records that belong to `tenant`."""
     many = f"{LIST}many/?kind=cancel&matching=yes"
     return [
         *(Page(f"list {query}", f"{LIST}?{query}") for query in _queries(tenant)),

@@ -1,4 +1,4 @@
-"""Captures queries and detects full scans in their plans, independently of the table size."""
+"""Captures queries and detects full scans in their plans. Detection does not depend on table size."""
 
 from __future__ import annotations
 
@@ -76,10 +76,10 @@ def _make_recorder(found: list[CapturedQuery], alias: str) -> Any:
 
 
 def find_full_scans(queries: list[CapturedQuery], tables: frozenset[str] = GROWS_WITH_EXPORTS) -> set[str]:
-    """Return a description of each query that needs a full scan of one of `tables`.
+    """Return a description of each query that needs a full scan of any table in `tables`.
 
-    The queries are planned with sequential scans disabled, so a plan contains such a scan only if no index applies.
-    Repeated queries are checked once.
+    The queries are planned with sequential scans disabled, so PostgreSQL chooses a full scan only if it has
+    no suitable index. Duplicate queries are checked only once.
     """
     full_indexes = _list_full_indexes()
     distinct = {(query.alias, query.text): query for query in reversed(queries)}

@@ -16,7 +16,10 @@ def find_code_blocks(page: Path, language: str) -> list[str]:
 
 
 def get_example(page_name: str, text: str, language: str = "python") -> str:
-    """Return the code block that contains `text` on a documentation page. Exactly one block must match."""
+    """Search a documentation page for the code block that contains `text`, and return that block.
+
+    Exactly one block must match.
+    """
     (example,) = [body for body in find_code_blocks(DOCS / page_name, language) if text in body]
     return example
 

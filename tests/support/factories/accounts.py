@@ -1,4 +1,4 @@
-"""Factories for tenants, console users, their sessions and API clients."""
+"""Factories for tenants, API clients, console users and user sessions."""
 
 import secrets
 from collections.abc import Sequence

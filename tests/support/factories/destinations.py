@@ -78,7 +78,10 @@ class DestinationFactory(DjangoModelFactory[Destination]):
 
 
 class DestinationSecretFactory(DjangoModelFactory[DestinationSecret]):
-    """Stores the credential `secret`, encrypted with the first of `keys`. By default, the configured keys are used."""
+    """Creates an encrypted credential for a destination.
+
+    `secret` is encrypted with the first key in `keys`, which defaults to the `credential_keys` setting.
+    """
 
     class Meta:
         model = DestinationSecret
@@ -148,7 +151,10 @@ def _get_default_terms(account: PartnerAccount | None) -> dict[str, Any]:
 
 
 class ContractDecisionFactory(DjangoModelFactory[ContractDecision]):
-    """Records a second user's approval of a contract version, without activating the version."""
+    """Records the approval of a contract version, without activating the version.
+
+    By default, the approver is not the user who proposed the version.
+    """
 
     class Meta:
         model = ContractDecision
@@ -161,7 +167,7 @@ class ContractDecisionFactory(DjangoModelFactory[ContractDecision]):
 
 
 class ContractDraftFactory(DjangoModelFactory[ContractDraft]):
-    """Creates a user's unsubmitted `changes` to the latest version of a destination's contract."""
+    """Creates a user's unsubmitted draft, based on the latest version of a destination's contract."""
 
     class Meta:
         model = ContractDraft
@@ -197,7 +203,7 @@ class OverwriteAgreementFactory(DjangoModelFactory[OverwriteAgreement]):
 
 
 class ScheduleFactory(DjangoModelFactory[Schedule]):
-    """Creates a yearly export schedule whose run for this year is due and can still be started."""
+    """Creates a yearly export schedule. This year's run is due and can still be started."""
 
     class Meta:
         model = Schedule
@@ -217,7 +223,7 @@ class Recipient:
     destination: Destination
     contract: DestinationContract
     inbox: Path
-    """The local directory of the SFTP account."""
+    """The local directory in which the SFTP server stores the files that this destination receives."""
 
     def file_path(self, job: ExportJob) -> Path:
         """Return the path of the export's delivered file, assuming the default file name pattern."""
@@ -228,7 +234,7 @@ class Recipient:
         return sorted(entry.name for entry in self.inbox.iterdir())
 
     def has_authorized_file(self, job: ExportJob) -> bool:
-        """Return whether the delivered file matches the hash recorded at delivery authorization."""
+        """Return whether the delivered file has the hash that was recorded when the delivery was authorized."""
         expected = reload(job).expected_file_sha256
         content = self.file_path(job).read_bytes()
         return expected is not None and hashlib.sha256(content).digest() == bytes(expected)

@@ -1,4 +1,4 @@
-"""Inserts a large table of exports for query plan tests."""
+"""Inserts a large number of exports into the database, for tests of query plans."""
 
 import uuid
 from typing import LiteralString

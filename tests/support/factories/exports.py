@@ -1,4 +1,8 @@
-"""Factories for exports. Each export gets a real history, written by the production statements and database roles."""
+"""Factories for exports.
+
+The factories run the same SQL statements as production, under the same database roles. Each export
+therefore has a real history.
+"""
 
 import uuid
 from dataclasses import dataclass, fields
@@ -87,7 +91,7 @@ class ExportFactory(Factory[ExportJob]):
 
 
 class AttemptProgressFactory(DjangoModelFactory[AttemptProgress]):
-    """Records the progress of the current attempt of `job`."""
+    """Creates a progress record for the current attempt of `job`."""
 
     class Meta:
         model = AttemptProgress
@@ -97,7 +101,7 @@ class AttemptProgressFactory(DjangoModelFactory[AttemptProgress]):
 
 
 class ExportedContactsFactory(DjangoModelFactory[ExportedContacts]):
-    """Records that the file of `job` contains the contact whose primary key is `contact_id`."""
+    """Creates a row that lists one contact (primary key `contact_id`) as included in the export `job`."""
 
     class Meta:
         model = ExportedContacts

@@ -12,7 +12,10 @@ from tests.support.factories.accounts import unique_name
 
 
 class HeartbeatFactory(DjangoModelFactory[ProcessHeartbeat]):
-    """Records a heartbeat dated `seconds_ago`, replacing any earlier heartbeat with the same `process_id`."""
+    """Records a heartbeat that is `seconds_ago` seconds old.
+
+    It replaces any earlier heartbeat with the same `process_id`.
+    """
 
     class Meta:
         model = ProcessHeartbeat

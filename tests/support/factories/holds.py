@@ -11,9 +11,12 @@ from exports.states import HoldCause
 class HoldFactory(DjangoModelFactory[Hold]):
     """Creates a hold (a recorded reason why exports wait). By default, the hold pauses all exports.
 
-    Pass `destination` or `tenant` to pause only the exports of that partner or tenant. Pass `frozen=True`
-    to set `cause` to `Frozen` instead of `Paused`. Pass `ended=True` to create a hold that has already
-    ended. In that case, the factory creates no wake-up messages for the affected exports.
+    Pass `destination` or `tenant` to pause only the exports of that partner or tenant.
+
+    Pass `frozen=True` to set `cause` to `Frozen` instead of `Paused`.
+
+    Pass `ended=True` to create a hold that has already ended. This does not create wake-up messages for
+    the affected exports.
     """
 
     class Meta:

@@ -71,7 +71,10 @@ class FeedEventFactory(DjangoModelFactory[FeedEvent]):
 
 
 class RefusedEventFactory(DjangoModelFactory[RefusedEvent]):
-    """Records that a webhook receiver rejected an event. The event is retried only if `due_at` is given."""
+    """Creates a record of an event that a webhook receiver rejected.
+
+    The event is retried only if `due_at` is given.
+    """
 
     class Meta:
         model = RefusedEvent

@@ -1,7 +1,6 @@
-"""Test cases for the worker's database writes.
+"""The cases used to test the worker's database writes.
 
-Each case lists the expected results when the request to the database is lost, and when the response
-is lost.
+Each case lists the expected results of two faults: a lost request to the database, and a lost response.
 """
 
 from __future__ import annotations
@@ -33,9 +32,9 @@ FILE = ExportFile(Path("/nowhere"), rows=1, bytes=10, sha256=b"\1" * 32)
 
 @dataclass(frozen=True)
 class WriteContext:
-    """The test data for exercising one of the worker's database writes.
+    """The objects needed to test one database write that the worker performs.
 
-    It consists of a partner, an export, and the `AttemptWrites` object that updates the export.
+    These objects are a partner, an export, and the `AttemptWrites` instance that updates the export.
     """
 
     recipient: Recipient
@@ -76,7 +75,7 @@ class AttemptWrite:
     event: str | None
 
     def prepare(self, recipient: Recipient, using: str) -> WriteContext:
-        """Create an export in the state that this write operation requires, and return a `WriteContext`.
+        """Create an export in the state required to test this database write, and return a `WriteContext`.
 
         `using` is the alias of the Django database connection that will perform the write.
         """
@@ -88,7 +87,7 @@ class AttemptWrite:
         return WriteContext(recipient, job, writes)
 
     def retries(self) -> bool:
-        """Return whether the worker retries this write if the first try never reaches the database."""
+        """Return whether the worker retries this write operation if its request never reaches the database."""
         return bool(self.after_lost_request == self.applied)
 
 

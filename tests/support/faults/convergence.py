@@ -1,4 +1,4 @@
-"""Simulate a deployment's recovery after a crash, and check the invariants afterwards."""
+"""Simulate how the system recovers from a crash, then check the invariants."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ NOTHING_SENT = {Status.QUEUED, Status.CANCELED, Status.REJECTED, Status.STOPPED,
 
 
 def converge(scenario: Scenario, job_id: uuid.UUID) -> ExportJob:
-    """Run recovery, workers and client retries until the export reaches its final status."""
+    """Run recovery and workers, and retry client requests, until the export reaches its final status."""
     job: ExportJob | None = None
     for _ in range(MAX_STEPS):
         job = ExportJob.objects.filter(id=job_id).first()
@@ -65,7 +65,11 @@ def retries_after_crash(scenario: Scenario) -> bool:
 
 
 def assert_invariants(recipient: Recipient, job: ExportJob) -> None:
-    """Audit the database, and check that the partner's files and the spool match the export's status."""
+    """Assert that the database and the files are consistent after an export.
+
+    The database must pass the audit. The files on the partner's server must match the export's status.
+    None of the export's files may remain in the spool directory.
+    """
     connections["auditor"].close()
     violations = find_violations()
     assert violations == [], violations
@@ -79,5 +83,5 @@ def assert_invariants(recipient: Recipient, job: ExportJob) -> None:
 
 
 def list_spool_files(job_id: uuid.UUID, spool: Path) -> list[Path]:
-    """Return the export's files that remain in the spool directory."""
+    """Return the files in the spool directory that belong to the export `job_id`."""
     return list(spool.glob(f"{job_id}.*"))

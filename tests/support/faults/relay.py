@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 LOOPBACK = "127.0.0.1"
 BUFFER_SIZE = 65_536
 RESET = struct.pack("ii", 1, 0)
-"""SO_LINGER with a zero timeout, which makes close() send a TCP reset."""
+"""The SO_LINGER value for a zero timeout. With this value, close() sends a TCP reset."""
 
 
 class AcceptMode(Enum):
@@ -31,7 +31,7 @@ class AcceptMode(Enum):
     SILENT = auto()
     """Accept the connection and never respond."""
     CLOSED = auto()
-    """Refuse the connection."""
+    """The relay refuses new connections."""
 
 
 class Link:
@@ -58,7 +58,7 @@ class Link:
         _reset(self.client)
 
     def cut(self) -> None:
-        """Reset both sockets."""
+        """Reset the client's socket and the server's socket."""
         _reset(self.client)
         _reset(self.server)
 

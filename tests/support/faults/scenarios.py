@@ -94,7 +94,7 @@ def _cancel(job_id: uuid.UUID, using: str) -> None:
 
 
 def _wake_and_stop(job_id: uuid.UUID, using: str) -> None:
-    """Run an export, and request that it be stopped just before the worker starts to build the file."""
+    """Run an export. Just before the worker starts to build the file, record a stop request."""
     failpoints.arm("build.before", lambda: _request_stop(job_id, using))
     try:
         wake(job_id, using)

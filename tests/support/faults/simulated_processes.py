@@ -26,7 +26,10 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
 CANCEL_EVERY = 3
-"""The simulated web process requests the cancellation of every nth export, regardless of its status."""
+"""How often the simulated web process tries to cancel an export. For example, 3 means every third export.
+
+The process does not check the export's status first.
+"""
 
 
 def run_web(ids: list[uuid.UUID], destination_ids: list[uuid.UUID]) -> None:

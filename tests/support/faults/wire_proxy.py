@@ -36,7 +36,7 @@ class Fault(Enum):
     DROP_REQUEST = auto()
     """The request never reaches the server; the connection is reset."""
     CUT_REPLY = auto()
-    """The statement completes, but the response is dropped and the connection is reset."""
+    """The SQL statement completes, but the proxy drops the response and resets the connection."""
     HOLD_REPLY = auto()
     """The SQL statement completes, but the proxy delays the response until `release()` is called."""
     LOSE_CLIENT = auto()
@@ -53,15 +53,15 @@ def _no_op() -> None:
 class InjectedFault:
     """A network fault that the proxy injects once.
 
-    The fault triggers at a matching SQL statement. `countdown` selects which one: 1 for the first match, 2 for
-    the second, and so on.
+    An SQL statement triggers the fault if `matches` returns True for it and it is the nth such statement,
+    where n is `countdown`. By default, the first match triggers the fault.
     """
 
     matches: Callable[[str], bool]
     fault: Fault
     countdown: int = 1
     then: Callable[[], None] = _no_op
-    """A callback that runs when the proxy injects the fault, before the fault reaches the database client."""
+    """A function that the proxy calls when it injects the fault, before the database client is affected."""
     triggered: threading.Event = field(default_factory=threading.Event)
     released: threading.Event = field(default_factory=threading.Event)
 
@@ -111,13 +111,13 @@ class WireProxy(Relay):
         nth: int = 1,
         then: Callable[[], None] = _no_op,
     ) -> InjectedFault:
-        """Schedule a fault for a future statement.
+        """Schedule a fault for a future SQL statement.
 
         Args:
             matches: The name of a registered statement, or a predicate on the SQL text.
             fault: The fault to inject.
-            nth: Which matching statement triggers the fault, counting from 1.
-            then: A callback that runs when the fault triggers, before the client notices.
+            nth: The number of the matching statement that triggers the fault. The first match is 1.
+            then: A callback. It runs when the fault is triggered, before the fault reaches the client.
         """
         matches = statement(matches) if isinstance(matches, str) else matches
         injected = InjectedFault(matches, fault, nth, then)

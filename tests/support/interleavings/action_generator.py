@@ -27,7 +27,7 @@ _OTHER_TENANT_PREFIX = "another tenant's "
 
 
 def generate_actions(setup: Setup) -> list[Action]:
-    """Return all transactions that should be tested against the initial database state `setup`.
+    """Return all the transactions to test, given the initial database state in `setup`.
 
     The transactions have unique names and a fixed order.
     """
@@ -120,7 +120,10 @@ def _attempt_actions(prefix: str, call: Call, evidence: int, *, is_edge: bool) -
 
 
 def _invalid_actions(call: Call) -> Iterator[Action]:
-    """Yield test transactions with invalid arguments. The SQL statements are expected to refuse them."""
+    """Yield `Action` objects that run SQL statements with invalid arguments.
+
+    The statements are expected to refuse these arguments.
+    """
     stopped = replace(call, to=Status.STOPPED)
     for program in ("finish_delivery", "resolve", "reconcile"):
         yield Action(f"{program} as Stopped", program, stopped, is_edge=True)

@@ -152,7 +152,10 @@ class StatementCall:
     text: str | None = None
 
     def code(self, result: Result) -> str:
-        """Convert the database's response to a short result code that can be compared with the model's prediction."""
+        """Convert the database's response to a short result code.
+
+        Tests compare this code with the one predicted by the reference model.
+        """
         if result.sqlstate is not None:
             return TAKEN if result.sqlstate == UNIQUE_VIOLATION else f"error {result.sqlstate}: {result.error}"
         return _RESULT_CODES.get(self.statement, _applied)(result.rows, self.call)
@@ -214,7 +217,10 @@ Each value is a tuple: (database role, generator function, names of the SQL stat
 
 
 def statements_of(program: str) -> tuple[str, ...]:
-    """Return the names of the SQL statements that the transaction named `program` can run."""
+    """Return the names of the SQL statements that a transaction can run.
+
+    `program` is the name of the transaction.
+    """
     return PROGRAMS[program][2] if program in PROGRAMS else (program,)
 
 
@@ -306,7 +312,7 @@ class Action:
 
 @dataclass
 class Actor:
-    """One participant in an interleaving test, which runs a transaction on its own database session."""
+    """A participant in an interleaving test. Each actor runs a transaction in its own database session."""
 
     name: str
     index: int
@@ -314,7 +320,7 @@ class Actor:
     session: Session
     texts: Mapping[str, str]
     step: StatementCall | None = None
-    """The next or currently running statement."""
+    """The SQL statement that this actor is running or will run next."""
     codes: tuple[str, ...] = ()
     is_blocked: bool = False
     """Whether a statement has been sent and has not returned yet."""

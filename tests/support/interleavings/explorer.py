@@ -43,7 +43,10 @@ class Interleaving:
     setup: Setup
     actions: tuple[Action, ...]
     texts: Mapping[str, str] = field(default_factory=dict)
-    """Replacement SQL, by statement name. Tests substitute broken SQL here to verify that the fault is detected."""
+    """Replacement SQL, keyed by statement name.
+
+    A test can supply deliberately broken SQL to verify that the defect is detected.
+    """
     role: Role | None = None
     """The database role for all sessions. If None, each transaction uses the role that it has in production."""
     with_rollbacks: bool = True
@@ -56,7 +59,10 @@ class Interleaving:
 
 @dataclass
 class ScheduleOutcome:
-    """The result of one interleaving: the steps that ran, and any differences from the model's predictions."""
+    """The result of running one interleaving.
+
+    It lists the steps that ran, and any differences between the real database and the simulated database.
+    """
 
     scenario: Interleaving
     trace: list[str] = field(default_factory=list)
@@ -72,8 +78,8 @@ class ScheduleOutcome:
     was_too_slow: bool = False
     """Whether the test ran too slowly to be conclusive.
 
-    The scenario needs a lease to expire while a session is waiting for a lock. In a slow run, the lease expires
-    before the wait begins.
+    In the intended order, a session starts waiting for a lock, and a lease expires during the wait. In a
+    slow run, the lease expires before the wait begins.
     """
 
     @property
@@ -96,7 +102,7 @@ class WakeOrderError(Exception):
 class ScheduleRun:
     """One run of concurrent transactions in a particular order.
 
-    The transactions are applied to both the database and the in-memory model.
+    The transactions are applied both to the real database and to an in-memory model of it.
     """
 
     def __init__(self, harness: Harness, scenario: Interleaving, choices: Choices, known: set[str]) -> None:
@@ -106,7 +112,7 @@ class ScheduleRun:
         self.outcome = ScheduleOutcome(scenario)
         self._actors = [self._actor(index, action) for index, action in enumerate(scenario.actions)]
         self._endings: list[str] = []
-        """One entry for each committed transaction. An entry contains the action's name and the result codes."""
+        """A summary of each committed transaction: the name of its action and the result codes of its statements."""
         self._expected = Transactions(scenario.setup.rows, [actor.name for actor in self._actors])
 
     def _actor(self, index: int, action: Action) -> Actor:
@@ -115,7 +121,7 @@ class ScheduleRun:
         return Actor("ABCD"[index], index, action, session, scenario.texts)
 
     def play(self) -> ScheduleOutcome:
-        """Run the concurrent transactions in the chosen order, and verify the resulting rows."""
+        """Run the concurrent transactions in the order given by `choices`, and verify the resulting rows."""
         self._bench.load(self.outcome.scenario.setup)
         while any(not actor.ended for actor in self._actors):
             options = self._options()
@@ -294,8 +300,8 @@ def explore(harness: Harness, scenario: Interleaving) -> Iterator[ScheduleOutcom
 def _play(harness: Harness, scenario: Interleaving, choices: Choices, known: set[str]) -> ScheduleOutcome | None:
     """Run the concurrent transactions in the order given by `choices`, and return the outcome.
 
-    PostgreSQL may unblock waiting sessions in a different order than requested. The run is then repeated.
-    Return None if that happens `MAX_REPLAYS` times.
+    If PostgreSQL unblocks the waiting sessions in a different order, run the transactions again. Return
+    None if the order is wrong `MAX_REPLAYS` times.
     """
     other_orders = 0
     for _ in range(MAX_TRIES):

@@ -25,7 +25,7 @@ MAX_ATTEMPTS = 2
 
 ANNA = "user:anna"
 BERT = "user:bert"
-"""`ANNA` and `BERT` are test users. In the initial test data, `ANNA` made every reconciliation."""
+"""`ANNA` and `BERT` are test users. In the initial data, all reconciliations are attributed to `ANNA`."""
 
 ABOUT_TO_PUBLISH = '{"v":1,"kind":"about_to_publish"}'
 """The JSON evidence that a worker records just before it publishes a file."""
@@ -51,7 +51,7 @@ def message_of(job_name: str, number: int) -> str:
 
 
 class Lease(Enum):
-    """The state of a lease. Each value is the SQL expression for `lease_expires_at`."""
+    """The state of an export's lease. Each value is an SQL expression for `lease_expires_at`."""
 
     NONE = "NULL"
     CURRENT = "clock_timestamp() + interval '1 hour'"
@@ -70,10 +70,10 @@ HOLD = "hold"
 
 
 class Hold(Enum):
-    """The holds that can exist when an interleaving test starts. A hold records why exports are waiting.
+    """The kinds of hold that an interleaving test can start with. A hold is a record of why exports wait.
 
-    Each value is a tuple: (cause, destination, tenant, export version). The tuple can have up to three
-    more items: whether the hold has ended, the hold's duration, and the name of the affected export.
+    Each value is a tuple: (cause, destination, tenant, export version). Up to three optional items follow:
+    whether the hold has ended, its duration, and the name of the affected export.
     """
 
     NONE = None
@@ -139,10 +139,7 @@ class Job:
 
     @property
     def blocks_replacement(self) -> bool:
-        """Whether this export prevents a second replacement of its original export.
-
-        Always false if this export is not a replacement.
-        """
+        """Whether this export is a replacement that prevents the original export from being replaced again."""
         free = self.status in INACTIVE_STATUSES and self.reason is not FailureReason.ORIGINAL_DELIVERED
         return self.original is not None and not free
 
@@ -185,12 +182,15 @@ class History:
         return replace(self, job=replace(self.job, **changes))  # type: ignore[arg-type]
 
     def edited(self) -> Self:
-        """Return a copy of this export history in which the export has been moved to another destination."""
+        """Return a copy of this history with one more step: the export moves to another destination."""
         changed = self.changed(version=self.job.version + 1, destination="second")
         return replace(changed, edits=self.edits + 1)
 
     def claimed(self) -> Self:
-        """Return a copy of this history in which a worker has claimed the export for a new attempt."""
+        """Return a copy of this export history with one more step: a worker claims the export.
+
+        The claim starts a new attempt.
+        """
         attempt = f"{self.job.name}.{self.job.claims + 1}"
         event = Event(attempt, EventKind.CLAIMED, version=self.job.version)
         return self._with(
@@ -221,7 +221,7 @@ class History:
         return self.changed(status=Status.REJECTED)
 
     def authorized(self) -> Self:
-        """Return a copy of this export history with a delivery authorization and one evidence record added."""
+        """Return a copy of this export history in which delivery is authorized and evidence is recorded once."""
         return self._ends(EventKind.DELIVERY_AUTHORIZED, status=Status.DELIVERING, authorized=True).observed("worker-0")
 
     def failed(self, reason: FailureReason) -> Self:
@@ -229,7 +229,10 @@ class History:
         return self._ends(EventKind.FAILED, status=Status.FAILED, reason=reason, lease=Lease.NONE)
 
     def stopped(self) -> Self:
-        """Return a copy of this export history with one more event: the worker stops the export on request."""
+        """Return a copy of this export history with a `STOPPED` event appended.
+
+        The event means that the worker stopped the export in response to a stop request.
+        """
         return self._ends(EventKind.STOPPED, status=Status.STOPPED, lease=Lease.NONE)
 
     def exhausted(self) -> Self:
@@ -254,7 +257,7 @@ class History:
         return self._concludes(EventKind.CORRECTED, to, reason=reason, corrected=True)
 
     def about_to_publish(self) -> Self:
-        """Return a copy of this export history with one more step: the worker records `AboutToPublish` evidence."""
+        """Return a copy of this export history with an added `AboutToPublish` evidence record from a worker."""
         return self.observed("worker-0", ABOUT_TO_PUBLISH)
 
     def observed(self, by: str, detail: str = "seen") -> Self:

@@ -136,11 +136,11 @@ class Harness:
         """Read the exports from the database and check the invariants.
 
         Args:
-            ending: A cache key for the current database state. Once a state has satisfied the invariants, it is not
-                checked again.
+            ending: A cache key that identifies the current database contents. The invariant check is skipped
+                if it has already passed for this key.
 
         Returns:
-            A pair: a dictionary that maps each export's name to its state, and a list of violations.
+            A pair. The first item maps each export's name to its `Facts`. The second is a list of violations.
         """
         self._schedule_count += 1
         if self._schedule_count % _VACUUM_EVERY == 0:
@@ -191,7 +191,10 @@ class Harness:
         }
 
     def reset(self) -> None:
-        """Close the database sessions of the concurrent transactions. The next run will reload all test data."""
+        """Close the database sessions that run the concurrent transactions.
+
+        All test data will be reloaded before the next interleaving runs.
+        """
         self._loaded = None
         for session in self._sessions.values():
             session.close()

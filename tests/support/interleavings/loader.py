@@ -1,8 +1,8 @@
 """Generate the SQL that loads the initial database state of an interleaving test.
 
-The SQL also inserts two unrelated exports, called bystanders, which no transaction should change. They catch
-statements that forget to filter by ID. One bystander is in the same state as the export under test, and the
-other has an unknown outcome.
+The SQL also inserts two unrelated exports, called bystanders. No transaction should change them, so a
+changed bystander reveals a statement that does not filter by ID. One bystander is in the same state as
+the export under test, and the other has an unknown outcome.
 """
 
 from collections.abc import Iterable
@@ -71,10 +71,10 @@ def request_of(job: Job, outcome: str) -> str:
 
 
 def generate_load_script(setup: Setup, function: str) -> str:
-    """Return SQL that creates a database function. When called, that function loads the test data of `setup`.
+    """Return SQL that defines a database function for loading the test data of `setup`.
 
-    A function is used so that PostgreSQL can cache the query plans. If its `full_reload` argument is true, the
-    function also reloads the exports that are unrelated to the scenario.
+    Using a database function lets PostgreSQL cache the query plans. If the function is called with
+    `full_reload` set to true, it also reloads the exports that are unrelated to the scenario.
     """
     bystanders = "".join(_inserts(_bystanders(setup)))
     relatives = "".join(_inserts(list(setup.histories)))

@@ -51,7 +51,7 @@ class Transactions:
         return f"{self.committed} {self.open}"
 
     def start(self, name: str, step: StatementCall) -> None:
-        """Start an SQL statement in the model: record which rows it can see and which locks it needs."""
+        """Simulate the start of an SQL statement: record which rows it can see and which locks it needs."""
         mine = self.open[name]
         mine.snapshot = self.committed
         mine.required_locks = MODELS[step.statement].required_locks(self._view(name), step.call)
@@ -59,10 +59,10 @@ class Transactions:
     def waits_for(self, name: str, step: StatementCall, *, certain_only: bool = True) -> set[str]:
         """Return the names of the sessions that block the session `name` in the Python model.
 
-        The session acquires its locks in order, and stops at the first conflict.
+        The session `name` acquires its locks in order, and stops at the first conflict.
 
-        PostgreSQL takes some locks only under certain query plans. If `certain_only` is True, conflicts over those
-        locks are ignored.
+        PostgreSQL takes some locks only with certain query plans. If `certain_only` is True, conflicts that
+        involve those locks are ignored.
         """
         mine = self.open[name]
         for wanted in mine.required_locks:
@@ -95,7 +95,7 @@ class Transactions:
         return code
 
     def end(self, name: str, *, commit: bool) -> None:
-        """Commit or roll back a session's transaction in the model."""
+        """Commit or roll back the simulated transaction of the session called `name`."""
         changes = self.open[name].end()
         if commit:
             self.committed = self.committed | changes

@@ -28,11 +28,12 @@ The dict maps a statement name to a function. That function takes a `Call`, and 
 and unique keys that may be locked.
 """
 _DECIDES = {"cancel": ("cancel_queued", "request_stop")}
-"""Maps each multi-statement transaction to those of its SQL statements that change an export."""
+"""The SQL statements that change an export, listed for each multi-statement transaction."""
 _NON_BLOCKING = "append_evidence"
-"""The name of the transaction that appends evidence. It never blocks other transactions.
+"""The name of the transaction that appends evidence.
 
-A test scenario that pairs it with a different transaction is therefore run without rollbacks.
+This transaction never blocks other transactions. Rollbacks are therefore not tested in scenarios that
+pair it with a different transaction.
 """
 _MAY_BE_REPEATED = frozenset({"cancel", "create_export"})
 """The transactions that a client might send twice with the same ID.
@@ -56,7 +57,7 @@ def all_pairs() -> list[Interleaving]:
 def _find_conflicts(setup: Setup, rows: Rows) -> Iterator[tuple[Action, Action]]:
     """Yield the pairs of transactions that can conflict.
 
-    Two transactions conflict if the first can block the second or change the second's result, or vice versa.
+    Two transactions conflict if either one can block the other or change the result of the other.
     """
     actions = [action for action in generate_actions(setup) if not action.is_edge]
     after = {action.name: _apply(rows, action) for action in actions}

@@ -15,7 +15,7 @@ from tests.support.interleavings.exports import BERT, OURS, Job
 APPLIED = "Applied"
 REFUSED = "Refused"
 TAKEN = "Taken"
-"""The result code for a unique violation."""
+"""The result code of an SQL statement that violates a unique constraint."""
 SEEN = "Seen"
 MISSING = "Missing"
 
@@ -66,13 +66,13 @@ class Call:
     key: str = "key"
     message: str = ""
     anyone: bool = False
-    """The `anyone` argument of the SQL statement `wake_waiting`.
+    """Whether the SQL statement `wake_waiting` may wake any waiting export of the destination.
 
-    If True, any waiting export of the destination may be woken. If False, only the export `target` may be woken.
+    If False, the statement may wake only the export that `target` identifies.
     """
     evidence: str = "seen"
     deadline_seconds: float = 1e9
-    """The maximum time allowed between the authorization of a delivery and the publication of its file.
+    """How many seconds a worker has to publish a file after the delivery is authorized.
 
     The default is large because the exports in the test data were authorized days ago.
     """
@@ -85,9 +85,10 @@ class Call:
 
 @dataclass(frozen=True, slots=True)
 class View:
-    """The database as one SQL statement sees it in the Python model.
+    """A snapshot of the simulated database, as seen by one SQL statement.
 
-    `rows` contains the visible rows. `held` contains the names of the rows that other transactions have locked.
+    `rows` contains the visible rows. `held` contains the names of the rows that are locked by other
+    transactions.
     """
 
     rows: Mapping[str, Any]
@@ -100,7 +101,7 @@ class View:
 
 
 Change = dict[str, Any]
-"""Maps row names to the simulated rows that an SQL statement changes or locks."""
+"""The simulated rows that an SQL statement changes or locks, keyed by row name."""
 
 
 class StatementModel(Protocol):
@@ -117,7 +118,7 @@ class StatementModel(Protocol):
         """
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Return the statement's result code, and the rows that it changes or locks."""
+        """Return the SQL statement's result code and the rows that the statement changes or locks."""
 
 
 @dataclass(frozen=True)
@@ -134,9 +135,9 @@ class Rule:
     caller_chooses_status: bool = False
     """Whether the export's new status is a parameter of the SQL statement."""
     locked_conditions: tuple[Callable[[Job, Call, View], bool], ...] | None = None
-    """The conditions that the SQL statement checks after it has locked the export's row by ID.
+    """The conditions that are checked after the SQL statement has locked the export's row by ID.
 
-    None if the statement has no separate locking step and relies on the lock taken by its UPDATE.
+    The value is None if the statement has no separate locking step, so that only its UPDATE locks the row.
     """
 
     def target(self, job: Job, call: Call) -> Status | None:
@@ -159,14 +160,17 @@ class Rule:
         return self.target(job, call) is not None and all(condition(job, call, view) for condition in self.conditions)
 
     def required_locks(self, view: View, call: Call) -> list[Lock]:
-        """Return the locks that the SQL statement requests, in order, based on the rows visible when it starts."""
+        """Return the locks that the SQL statement requests, in the order in which it requests them.
+
+        `view` contains the rows that are visible when the statement starts.
+        """
         is_match = self.matches(view.job(call.target), call, view)
         is_theirs = call.tenant != OURS  # another tenant's row is never locked
         locks_by_id = self.locked_conditions is not None and not is_theirs
         return [Lock(call.target, Mode.CHANGE, is_match)] if is_match or locks_by_id else []
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Return the statement's result code and the changed rows."""
+        """Return the SQL statement's result code and the rows that the statement changes."""
         job = view.job(call.target)
         if not self.allows(job, call, view):
             return REFUSED, {}
@@ -188,7 +192,7 @@ def evidence_of(view: View, attempt: str) -> int:
 
 
 def publishing_of(attempt: str) -> str:
-    """Return the label that represents an attempt's `AboutToPublish` evidence record in the Python model."""
+    """Return the label that the in-memory model uses for an attempt's `AboutToPublish` record."""
     return f"publishing of {attempt}"
 
 

@@ -52,7 +52,7 @@ class Session:
         self._libpq.send_query(text.encode())
 
     def receive(self) -> Result | None:
-        """Return the result of the last statement sent, or None if that statement is still running."""
+        """Return the result of the most recent SQL statement, or None if it is still running."""
         self._libpq.consume_input()
         while not self._libpq.is_busy():
             result = self._libpq.get_result()

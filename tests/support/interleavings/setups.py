@@ -68,7 +68,8 @@ class Setup:
 def _after_many(history: History, attempts: int) -> History:
     """Return a copy of an export's `history` with more attempts added.
 
-    A worker claims and releases the export `attempts` times, and then claims it once more.
+    `attempts` is the number of times that a worker claims and releases the export. The worker then claims
+    the export once more.
     """
     for _ in range(attempts):
         history = history.claimed().requeued(released=True)

@@ -28,10 +28,10 @@ from tests.support.interleavings.rules import (
 
 
 def slot_of(original: str | None) -> str:
-    """Return the name of the lock that the Python model uses for replacements of an export.
+    """Return the name of the modeled lock for replacing the export `original`.
 
-    `original` is the export being replaced. The lock represents an entry in the unique index
-    `uq_export_jobs_one_replacement`. That index allows only one active replacement per export.
+    The lock represents an entry in the unique index `uq_export_jobs_one_replacement`. That index allows
+    only one active replacement per export.
     """
     return f"the slot of {original}"
 
@@ -44,10 +44,10 @@ class Correct(Rule):
     """
 
     def required_locks(self, view: View, call: Call) -> list[Lock]:
-        """Return the locks needed to correct an export's outcome.
+        """Return the locks that an outcome correction requires.
 
-        The statement always locks the export's row. If a replacement export is corrected to `Completed`, the statement
-        also locks an entry in the unique index of replacements.
+        The statement always locks the export's row. If the export is a replacement and its new outcome is
+        `Completed`, the statement also locks an entry in the unique index of replacements.
         """
         job = view.job(call.target)
         locks = super().required_locks(view, call)
@@ -57,9 +57,10 @@ class Correct(Rule):
         )
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Return the predicted result code and changed rows for a correction of an export's outcome.
+        """Predict the result of correcting an export's outcome.
 
-        An export can be corrected only once. A second correction violates a unique constraint.
+        Return the result code and the changed rows. An export can be corrected only once. A second correction
+        violates a unique constraint.
         """
         code, changes = super().apply(view, call)
         return (TAKEN, {}) if code == APPLIED and view.job(call.target).corrected else (code, changes)
@@ -67,9 +68,9 @@ class Correct(Rule):
 
 @dataclass(frozen=True)
 class Claim:
-    """Predicts the locks and result of the statement in claim.sql.
+    """A model of the statement in claim.sql, used to predict its locks and its result.
 
-    The prediction assumes that the destination runs only one export at a time.
+    The model assumes that the destination runs only one export at a time.
     """
 
     role: Role = Role.WORKER
@@ -101,17 +102,20 @@ def _is_full(view: View, call: Call) -> bool:
 
 @dataclass(frozen=True)
 class Authorize:
-    """Predicts the locks and result of the statement in authorize_delivery.sql."""
+    """A model of the statement in authorize_delivery.sql, used to predict its locks and its result."""
 
     role: Role = Role.WORKER
 
     def required_locks(self, view: View, call: Call) -> list[Lock]:
-        """Return a lock on the export. For a replacement, also return a lock on the original export."""
+        """Return the locks that the statement needs.
+
+        The statement locks the export. If the export is a replacement, the original export is locked too.
+        """
         original = view.job(call.target).original
         return [Lock(call.target, Mode.CHANGE), *([Lock(original, Mode.SHARE)] if original else [])]
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Return the predicted result of the delivery authorization, and the changed rows."""
+        """Predict the result of authorize_delivery.sql, and return it with the rows that would change."""
         job = view.job(call.target)
         result = self._evaluate(job, view, call)
         authorized = replace(job, status=Status.DELIVERING, authorized=True)
@@ -133,17 +137,17 @@ class Authorize:
 class AppendEvidence:
     """Predicts the locks and result of the statement in append_evidence.sql.
 
-    Any attempt of an export may add evidence, even after losing its lease.
+    An export attempt may always add evidence, even after it has lost its lease.
     """
 
     role: Role = Role.WORKER
 
     def required_locks(self, view: View, call: Call) -> list[Lock]:
-        """Return the lock that the foreign key check takes on the export's row."""
+        """Return the lock that PostgreSQL takes on the export's row to check the new record's foreign key."""
         return [Lock(call.target, Mode.KEY_SHARE)] if self._is_known(view, call) else []
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Add an evidence record to the model if `call.attempt` is an attempt of the target export."""
+        """Simulate adding an evidence record. Refuse if `call.attempt` is not an attempt of `call.target`."""
         return (APPLIED, evidence_by(call)) if self._is_known(view, call) else (REFUSED, {})
 
     def _is_known(self, view: View, call: Call) -> bool:
@@ -175,7 +179,7 @@ class RecordPublishing:
 
 
 def evidence_by(call: Call) -> Change:
-    """Return the `Change` that adds the evidence record of `call` to the in-memory model."""
+    """Return a `Change` that adds `call.evidence` to the in-memory model as an evidence record."""
     return {f"evidence of {call.attempt}: {call.evidence}": True}
 
 
@@ -186,14 +190,14 @@ class LockForCancellation:
     role: Role = Role.API
 
     def required_locks(self, _: View, call: Call) -> list[Lock]:
-        """Return the row locks that this statement takes in the model.
+        """Return the row locks that this statement takes in the simulated database.
 
         The statement locks the export's row, but only if the export belongs to the caller's tenant.
         """
         return [Lock(call.target, Mode.CHANGE)] if call.tenant == OURS else []
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Return the export's status in the simulated database, and keep the export's row locked."""
+        """Return the export's status in the simulated database. The export's row stays locked."""
         job = view.job(call.target)
         if call.tenant != OURS:
             return MISSING, {}
@@ -218,7 +222,7 @@ class RecordCancellation:
 
 @dataclass(frozen=True)
 class CreateExport:
-    """Predicts the locks and result of the statement in create_export.sql."""
+    """A model of create_export.sql that predicts which locks the statement takes and what it returns."""
 
     role: Role = Role.API
 
@@ -234,7 +238,7 @@ class CreateExport:
 
 @dataclass(frozen=True)
 class CreateReplacement:
-    """Predicts the locks and result of the statement in create_replacement.sql."""
+    """A model of create_replacement.sql that predicts which locks the statement takes and what it returns."""
 
     role: Role = Role.API
 
@@ -249,9 +253,9 @@ class CreateReplacement:
         return [Lock(call.target, Mode.CHANGE), Lock(slot_of(call.target), Mode.INSERT)]
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Add a replacement export to the model.
+        """Predict the effect of the SQL statement that creates a replacement export.
 
-        The original export must be replaceable, and must not already have an active replacement.
+        The statement succeeds only if the original export is replaceable and has no active replacement.
         """
         if not self._may_be_replaced(view, call):
             return REFUSED, {}
@@ -282,7 +286,7 @@ _INAPPLICABLE_HOLDS = frozenset(
 
 @dataclass(frozen=True)
 class Sweep:
-    """Predicts the locks and result of the statement in sweep.sql."""
+    """A Python model of sweep.sql. It predicts which locks the statement takes and what it returns."""
 
     role: Role = Role.WORKER
 
@@ -315,8 +319,8 @@ class WakeWaiting:
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
         """Simulate creating a wake-up message for a queued export.
 
-        The export is skipped if its row is locked or if it is on hold. The exception is a `Full` hold, which
-        enforces the concurrency limit and does not prevent a wake-up message.
+        The export is skipped if its row is locked or if the export is on hold. However, a `Full` hold does not
+        prevent a wake-up message. That kind of hold enforces the concurrency limit.
         """
         job = view.job(call.target)
         waits = (
@@ -335,9 +339,9 @@ class OpenHold:
     role: Role = Role.WORKER
 
     def required_locks(self, _: View, call: Call) -> list[Lock]:
-        """Return the lock needed to put the destination on hold.
+        """Return the lock that is needed to put `call.destination` on hold.
 
-        When PostgreSQL inserts the hold, it locks the new entry in a unique index.
+        Inserting a hold adds an entry to a unique index, and PostgreSQL locks that entry.
         """
         return [Lock(f"hold of {call.destination}", Mode.INSERT)]
 
@@ -379,7 +383,7 @@ class MarkPublished:
         return [Lock(call.message, Mode.CHANGE)]
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Mark the modeled outbox message as published if it is still unpublished."""
+        """Predict the statement's effect: the outbox message is marked as published, unless it already is."""
         return (REFUSED, {}) if view.rows[call.message] else (APPLIED, {call.message: True})
 
 
@@ -395,7 +399,7 @@ class Read:
         return []
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Return the predicted result of the query: `SEEN` if it finds a row, otherwise `MISSING`."""
+        """Return `SEEN` if this read-only query would find a row, or `MISSING` if it would not."""
         return (SEEN if self.finds(view, call) else MISSING), {}
 
 

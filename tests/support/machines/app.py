@@ -1,4 +1,7 @@
-"""The Celery application, configured to redeliver a dead worker's messages after seconds instead of minutes."""
+"""The Celery application, with a short visibility timeout for tests.
+
+If a worker dies, its messages are redelivered within seconds rather than minutes.
+"""
 
 from config.celery import app
 

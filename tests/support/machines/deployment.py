@@ -41,9 +41,9 @@ class Deployment:
     processes: tuple[Process, ...]
 
     def check_processes(self) -> bool:
-        """Fail the test if any process has exited.
+        """Assert that all processes are still running, and return True.
 
-        Otherwise return True, so that a test can include this call in a condition that it polls.
+        The return value allows a test to use this method in a wait condition.
         """
         for process in self.processes:
             assert process.is_running, f"{process.log.name} exited. Output:\n{process.read_output()[-4000:]}"

@@ -1,6 +1,8 @@
-"""Forward ports from the bridge address to the test servers, which listen only on loopback.
+"""Forward ports so that simulated machines can reach the test servers, which listen only on loopback.
 
 Usage: python -m tests.support.machines.port_forwarder HOST PORT [PORT ...]
+
+HOST is the address of the network bridge that connects the machines.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""A pytest plugin that substitutes a mutated file for the `proof_rules` module.
+"""A pytest plugin that replaces the `proof_rules` module with a mutated copy.
 
-The environment variable EXPORT_TEST_VERDICT_TABLE names the file.
+The path of the copy is read from the environment variable EXPORT_TEST_VERDICT_TABLE.
 """
 
 import importlib.util

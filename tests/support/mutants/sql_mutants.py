@@ -32,7 +32,10 @@ _LAST_RECORD = re.compile(r"INSERT INTO (\w+) \([^)]*\)\nSELECT .*\sFROM (\w+)\s
 
 @dataclass(frozen=True, slots=True)
 class Mutant:
-    """An SQL statement with one condition, lock or INSERT removed, used to verify that the tests detect the defect."""
+    """A copy of an SQL statement that is missing one condition, lock or INSERT.
+
+    Mutants are used to verify that the tests detect such defects.
+    """
 
     statement: str
     without: str

@@ -76,7 +76,7 @@ class Outcome(Enum):
     REJECTED = auto()
     FAILED = auto()
     LOST_BY_PARTNER = auto()
-    """The SFTP server accepts the file, but the partner never processes it.
+    """The outcome in which the SFTP server accepts the file but the partner never processes it.
 
     The export's status is then wrong and must be corrected.
     """
@@ -88,7 +88,7 @@ class Outcome(Enum):
 
     @property
     def status(self) -> str:
-        """The export status that the application must record once the file has been uploaded."""
+        """The status that an export must have after an upload with this outcome."""
         return "OutcomeUnknown" if self in (Outcome.UNKNOWN_ARRIVED, Outcome.UNKNOWN_LOST) else "Completed"
 
 
@@ -122,7 +122,8 @@ class Result:
 class ApplicationDriver:
     """A test driver that operates the real application for one tenant in a randomized test.
 
-    The methods use an index to identify a partner, and a contact ID to identify a person.
+    In method arguments, partners are identified by their position in `destinations`. People are identified
+    by contact ID.
     """
 
     def __init__(self, servers: Servers) -> None:
@@ -187,7 +188,7 @@ class ApplicationDriver:
         return contents
 
     def has_notice(self, job_id: UUID, person: str) -> bool:
-        """Return whether a privacy notice, sent or unsent, refers to both the given person and the given export."""
+        """Return whether a privacy notice exists for this person and export. Unsent notices also count."""
         notices = PrivacyNotice.objects.filter(request__contact_ids__contains=[self.numbers[person]])
         return notices.filter(export_ids__contains=[job_id]).exists()
 

@@ -1,4 +1,4 @@
-"""A reference model of a company's contacts, and of the rows that a contract allows in a file.
+"""A reference model of a company's contacts and of the rows that may be exported under a contract.
 
 The model imports no application code.
 """
@@ -153,9 +153,9 @@ class TenantModel:
     def suppress(self, text: str, confirmed: set[str], *, is_erasure: bool) -> Request:
         """Record a privacy request in the reference model.
 
-        The request identifies a person by `text`, which is a contact ID or an email address. `confirmed`
-        contains the IDs of the contacts that were confirmed to match this person. The request applies to both
-        `text` and `confirmed`.
+        `text` is the contact ID or email address that identifies a person. `confirmed` contains the IDs of
+        the contacts that were confirmed to match this person. The request covers the ID or address in `text`
+        as well as the contacts in `confirmed`.
         """
         addresses = (self.get_addresses(confirmed) | {EMAILS.get(text, "")}) - {""}
         request = Request(confirmed | ({text} & set(IDS)), addresses, is_erasure)

@@ -106,19 +106,21 @@ class Partner:
         self.terms = terms
         self.exports: list[ExportModel] = []
         self.held: dict[str, tuple[str, Row]] = {}
-        """The simulated partner's contact list. Each value is a (person, row) pair.
+        """The simulated partner's contact list, as a dictionary of (person, row) pairs.
 
-        If the partner receives delta files, the dictionary key is the row's identifier. Otherwise, the key
-        is the person.
+        It is keyed by the row's identifier if the partner receives delta files, and by the person otherwise.
         """
         self.notified: set[tuple[str, str]] = set()
         """The contact identifiers that the partner has received in privacy notices, as (column header, value) pairs."""
         self.excused: set[str] = set()
         """The IDs of erased contacts that are allowed to remain in the partner's list.
 
-        A delta file normally removes an erased contact from the list. The contact may remain if the contract
-        did not allow removal rows, or if the recorded status of an export contradicted its actual outcome.
-        Only a privacy notice can then remove the contact.
+        A delta file normally removes an erased contact from the list. The contact may remain in two cases:
+
+        - The contract did not allow removal rows.
+        - An export was recorded as failed although its file arrived, or as completed although it did not.
+
+        In both cases, only a privacy notice can remove the contact.
         """
         self._delivery_keys: dict[str, str] = {}
 
@@ -185,7 +187,7 @@ class Partner:
             self.held[row[self.terms.key] if self.terms.is_delta else person] = person, row
 
     def check_convergence(self, selection: dict[str, Row]) -> None:
-        """Assert that the partner ends up with the contacts in `selection` (invariant I12).
+        """Assert that the partner now has the contacts in `selection` (invariant I12).
 
         Call this after the partner has accepted a file.
         """
@@ -205,8 +207,8 @@ class Partner:
     def read_notice(self, content: bytes, requesters: set[str]) -> None:
         """Check that a privacy notice discloses no unapproved data (invariant I11).
 
-        The notice may name only people who made a privacy request, and may contain only values that the partner has
-        already received.
+        Every person in the notice must have made a privacy request. Every value in the notice must be one that
+        the partner has already received.
         """
         if self.terms.packaging == "pgp":
             assert not content.startswith(b"{"), "I11: files are encrypted, but a notice is not"

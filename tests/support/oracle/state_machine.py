@@ -1,10 +1,11 @@
 """A randomized test that applies each operation to both the application and a reference model.
 
-After each operation, the test checks invariants I8 and I11 to I14. To cover a new feature that affects what partners
-receive, add a method to `Oracle` and an entry to `Oracle._list_operations`.
+After each operation, the test checks invariants I8 and I11 to I14. If a new feature affects what
+partners receive, add a method for it to `Oracle` and an entry to `Oracle._list_operations`.
 
-Each run uses a random subset of the operations and outcomes (swarm testing), because one operation can hide a bug in
-another. For example, resending all contacts repairs a wrong delta baseline.
+Each run uses a random subset of the operations and outcomes (swarm testing). Otherwise, one operation
+could hide the effects of a bug in a different operation. For example, if a bug corrupts the delta
+baseline, resending all contacts overwrites that baseline and hides the bug.
 """
 
 import sys
@@ -110,8 +111,8 @@ class Oracle(RuleBasedStateMachine):
     def start(self, data: st.DataObject) -> None:
         """Set up a randomized test run.
 
-        First choose the outcomes and operations to enable. Then import contacts and create two partners,
-        each with an approved contract.
+        First, choose which delivery faults and optional operations can occur in this run. Then import
+        contacts and create two partners, each with an approved contract.
         """
         self.data = data
         faults = [each for each in FAULTS if self._flip(f"allow {each.name}")]
@@ -204,7 +205,7 @@ class Oracle(RuleBasedStateMachine):
     def suppress(self) -> None:
         """Search for a person, and record an objection or an erasure request for the matching contacts.
 
-        Sometimes one of the matching contacts is left out of the request.
+        A random choice may exclude one of the matching contacts from the request.
         """
         text = self._choose("search", [*IDS, *list(EMAILS)[:4]])
         found = self.product.search(text)
@@ -250,7 +251,7 @@ class Oracle(RuleBasedStateMachine):
         self.partners[index].change_terms(new, is_new_list=is_new_list)
 
     def resend_all(self) -> None:
-        """Request that the next delta file for partner 0 include all contacts, not only the changed ones."""
+        """Make the first partner's next delta file include all contacts, not only the changed ones."""
         self.product.resend_all(0)
 
     def export(self) -> None:
@@ -328,8 +329,8 @@ class Oracle(RuleBasedStateMachine):
     def _check_records(self) -> None:
         """Check that the application's privacy records agree with the files that were sent.
 
-        Pending privacy requests are processed first. Then the notices and the disclosure records are checked for
-        each partner.
+        First process any pending privacy requests. Then check each partner's privacy notices and disclosure
+        records.
         """
         if self.request_ids:
             self.product.process_requests()
@@ -365,11 +366,11 @@ class Oracle(RuleBasedStateMachine):
 
 
 def run_oracle(servers: Servers, *, steps: int, first_seed: int, shrinks: bool = False) -> Counter[str]:
-    """Run at least `steps` random operations, and return how often each operation took effect.
+    """Run at least `steps` random operations, and return counts of the operations and their results.
 
-    The operations are split into independent sequences. Each sequence has its own seed, counting up from `first_seed`,
-    so that a failing sequence can be repeated alone. Separate seeds also keep Hypothesis from generating many nearly
-    identical sequences.
+    The operations are split into independent sequences. Each sequence has its own seed, so that a failing
+    sequence can be repeated alone. The seeds count up from `first_seed`. Separate seeds also keep
+    Hypothesis from generating many nearly identical sequences.
 
     Raises:
         AssertionError: An invariant was violated. The message begins with the invariant's number, and the

@@ -68,9 +68,9 @@ def read_journal(journal: Path) -> list[Event]:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_sessionfinish(session: pytest.Session) -> None:
-    """Check the logged file operations, and fail the run if there are violations.
+    """Check the logged file operations, and fail the test run if they violate any delivery rule.
 
-    An xdist worker passes its violations to the controller instead.
+    In a pytest-xdist worker process, pass the violations to the controller process instead of failing.
     """
     config = session.config
     stack = config.stash.get(STACK, None)

@@ -94,7 +94,10 @@ def proxied_worker(proxy: WireProxy, transactional_db: None) -> Iterator[str]:  
 
 @pytest.fixture
 def proxied_api(proxy: WireProxy, transactional_db: None) -> Iterator[str]:  # noqa: ARG001 - needs the database
-    """Return the alias of a database connection that goes through `proxy` and uses the API role."""
+    """Return the alias of a database connection that goes through `proxy`.
+
+    The connection uses the API's database role.
+    """
     yield from _route_through_proxy(proxy, PROXIED_API)
 
 
@@ -114,7 +117,7 @@ def check_invariants(transactional_db: None) -> Iterator[None]:  # noqa: ARG001 
 
 @pytest.fixture
 def short_timeouts(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    """Shorten the timeouts of the worker's database connection that uses the fault proxy.
+    """Shorten the timeouts of the `proxied_worker` database connection.
 
     Both PostgreSQL's statement timeout and the client's response timeout are set to under a second.
     """
@@ -165,7 +168,7 @@ def empty_broker(stack: Stack) -> Iterator[redis.Redis]:
 
 @pytest.fixture
 def short_leases(settings: Any) -> None:
-    """Shorten the lease, renewal, polling and drain intervals so that a test can wait for them."""
+    """Shorten the lease duration and the renewal, polling and drain intervals to keep tests fast."""
     settings.EXPORTS = replace(
         settings.EXPORTS, lease_seconds=1.5, renew_seconds=0.5, stop_poll_seconds=0.1, drain_seconds=5.0
     )

@@ -34,7 +34,10 @@ class CrmDatabase:
 
 @contextmanager
 def run_postgresql() -> Iterator[CrmDatabase]:
-    """Run this machine's PostgreSQL server with TLS, which the embedded server does not support."""
+    """Run the system-installed PostgreSQL server with TLS enabled.
+
+    The project's embedded PostgreSQL server cannot be used, because it does not support TLS.
+    """
     initdb = next(Path("/usr/lib/postgresql").glob("*/bin/initdb"), None) or skip_or_fail("PostgreSQL is not installed")
     with _make_directory() as (directory, certificate, key):
         if account := get_server_account(directory.path / "postgres"):

@@ -74,7 +74,7 @@ def run_stack(directory: Path, account: dict[str, Any] | None = None) -> Iterato
 
 
 def find_processes(directory: Path) -> list[psutil.Process]:
-    """Return the processes that use this directory, either in their command line or as their working directory."""
+    """Return the processes whose command line or working directory contains the path `directory`."""
     places = [str(directory), str((directory / "postgres").resolve())]
     found = []
     for process in psutil.process_iter(["cmdline", "cwd"]):
@@ -93,7 +93,8 @@ def get_database_url(directory: Path) -> str:
 def _get_account_prefix(account: dict[str, Any] | None) -> list[str]:
     """Return a command prefix that runs a program as the operating system user `account`.
 
-    If Python is installed in a private directory, the account also gets the capability to read all files.
+    If that user cannot access the Python installation, the prefix also grants the Linux capability to
+    read all files.
     """
     if account is None:
         return []

@@ -12,7 +12,10 @@ from pathlib import Path
 
 
 def make_certificate(directory: Path) -> Path:
-    """Write a self-signed certificate for 127.0.0.1 together with its key, and return the PEM file."""
+    """Create a self-signed certificate for 127.0.0.1.
+
+    Write the certificate and its private key to a single PEM file, and return the file's path.
+    """
     command = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout - -subj /CN=test"
     result = subprocess.run(
         [*command.split(), "-addext", "subjectAltName=IP:127.0.0.1"], check=True, capture_output=True, timeout=60

@@ -52,7 +52,8 @@ class TestPartner:
     def put(self, name: str, content: bytes) -> None:
         """Create a file over SFTP.
 
-        Writing directly to the local folder `root` would bypass the directory cache of some servers.
+        The file is not written directly to the local folder `root`, because that would bypass the directory
+        cache of some servers.
         """
         with self.session() as session:
             file = session.create(name)
@@ -122,7 +123,7 @@ class MemoryRecorder:
 
 @dataclass
 class DeliveryAttempt:
-    """A test export that makes one attempt to deliver `content` over SFTP.
+    """A simulated export that makes one attempt to deliver `content` over SFTP.
 
     A new export gets a random delivery key. A replacement reuses the delivery key of the original export.
     """
@@ -147,7 +148,7 @@ class DeliveryAttempt:
         return self.partner.read(self.file.name)
 
     def replace(self, content: bytes | None = None, **changes: Any) -> "DeliveryAttempt":
-        """Return a new test export that replaces this export and shares its delivery key."""
+        """Return a `DeliveryAttempt` for a replacement of this export, with the same delivery key."""
         return DeliveryAttempt(self.partner, content or os.urandom(100_000), self.key, original=self, **changes)
 
     def plan(self) -> PartnerDelivery:
@@ -183,9 +184,9 @@ class DeliveryAttempt:
         return verdict
 
     def deliver_until_held(self) -> Verdict:
-        """Run the delivery until it calls `recorder.hold()`. Then stop the delivery and return its verdict.
+        """Run the delivery until it reports a hold through `recorder.hold()`, and return its `Verdict`.
 
-        The delivery must be stopped because it would otherwise keep retrying until its deadline.
+        The delivery is stopped at that point, because it would otherwise keep retrying until its deadline.
         """
         with closing(self.plan()) as delivery:
             self.recorder.on_hold = delivery.request_shutdown

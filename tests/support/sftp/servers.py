@@ -167,7 +167,11 @@ def run_proftpd(directory: Path, *lines: str, modules: tuple[str, ...] = ()) -> 
 
 @contextmanager
 def run_rclone(directory: Path, *options: str) -> Iterator[TestPartner]:
-    """Run `rclone serve sftp`. This server overwrites files on rename and ignores the flag for exclusive creation."""
+    """Run `rclone serve sftp`.
+
+    On this server, a rename overwrites an existing file. The server also ignores SFTP's exclusive-create
+    flag when it opens a file.
+    """
     program = require_program("rclone")
     key = make_key()
     port = find_free_port()

@@ -1,4 +1,4 @@
-"""Tests for the scheduler's decision to create an export or not when a run is due."""
+"""Tests for how the scheduler decides whether to create an export for a run that is due."""
 
 import pytest
 
@@ -16,7 +16,7 @@ from exports.models import RunOutcome
         (True, True, True, RunOutcome.SKIPPED),
     ],
 )
-def test_scheduler_does_not_start_late_or_blocked_runs(
+def test_scheduler_does_not_start_runs_that_are_late_or_blocked(
     *, is_late: bool, is_blocked: bool, waits: bool, outcome: RunOutcome | None
 ) -> None:
     assert decide(is_late=is_late, is_blocked=is_blocked, waits=waits) is outcome

@@ -1,4 +1,7 @@
-"""Every statement that changes an export's terms also increments its version (invariant I1)."""
+"""Tests that every SQL statement that edits an export also increments its version (invariant I1).
+
+An edit is an update to any column listed in `TERMS`.
+"""
 
 import re
 
@@ -29,11 +32,11 @@ def test_editing_an_export_always_increments_its_version(name: str) -> None:
     assert not writes_terms_without_increment(STATEMENTS[name].text)
 
 
-def test_reconciliation_sql_is_also_checked_for_version_increments() -> None:
+def test_version_increment_check_covers_the_reconciliation_statements() -> None:
     assert {"change_terms", "sweep", "requeue", "correct"} <= STATEMENTS.keys()
 
 
-def test_sql_check_flags_a_statement_that_does_not_increment_the_version() -> None:
+def test_sql_check_flags_an_update_that_leaves_the_export_version_unchanged() -> None:
     """Negative control: the check must detect a `change_terms` statement that does not increment `version`."""
     text = STATEMENTS["change_terms"].text
     assert writes_terms_without_increment(text.replace("version = j.version + 1, ", ""))

@@ -21,9 +21,9 @@ def test_every_queue_has_a_consumer_with_the_right_database_role() -> None:
 
 
 def test_preload_module_reads_no_settings_and_starts_no_threads() -> None:
-    """The test imports the preload module in a plain subprocess, because the fork server hides import errors.
+    """Import `config.preload` in a plain subprocess, because a fork server would hide import errors.
 
-    That subprocess has no Django settings, so any attempt to read a setting raises an exception.
+    The subprocess has no Django settings, so reading a setting raises an exception.
     """
     result = run_python({}, "-c", "import config.preload, threading; print(threading.active_count())")
     assert result.stdout == "1\n", result.stderr

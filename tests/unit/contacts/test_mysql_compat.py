@@ -1,4 +1,4 @@
-"""Tests that a private PyMySQL API still behaves as `exports.compat.mysql` expects."""
+"""Tests for the private PyMySQL API that `exports.compat.mysql` depends on."""
 
 from typing import Any
 from unittest.mock import Mock

@@ -50,5 +50,5 @@ def test_normalizing_a_contact_value_is_idempotent(field_type: FieldType, text: 
     assert canonical is None or normalize(field_type, canonical) == canonical
 
 
-def test_long_text_is_normalized_in_full() -> None:
+def test_normalization_does_not_truncate_long_text() -> None:
     assert normalize("text", "e\u0301\nx" * 1_000 + "語" * 1_234) == "é\nx" * 1_000 + "語" * 1_234

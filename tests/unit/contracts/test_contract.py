@@ -23,7 +23,7 @@ MINIMAL: dict[str, Any] = {
 
 
 def get_errors(**fields: object) -> dict[str, list[str]]:
-    """Return the validation errors of the minimal contract with these fields overridden."""
+    """Validate the `MINIMAL` contract with `fields` overriding its values, and return the errors."""
     with pytest.raises(ValidationError) as caught:
         Contract.model_validate(MINIMAL | fields)
     return list_problems(caught.value)

@@ -1,4 +1,4 @@
-"""Tests for file name patterns, and for the contract terms of partners whose files must arrive in order."""
+"""Tests for file name patterns, and for contracts that require files to arrive in order."""
 
 from datetime import date
 from typing import Any

@@ -10,7 +10,7 @@ from tests.support.interleavings.setups import SETUPS
 from tests.support.interleavings.statement_models import MODELS, READS
 
 
-def test_interleaving_model_covers_every_sql_statement() -> None:
+def test_every_sql_statement_has_a_model_for_the_interleaving_tests() -> None:
     assert MODELS.keys() - READS.keys() == STATEMENTS.keys()
 
 
@@ -24,7 +24,7 @@ def test_interleaving_model_supplies_every_sql_parameter() -> None:
     assert {name: each.parameters - bound for name, each in STATEMENTS.items() if each.parameters - bound} == {}
 
 
-def test_statement_models_use_the_database_roles_declared_for_their_statements() -> None:
+def test_each_sql_statement_is_modeled_with_a_permitted_database_role() -> None:
     wrong = {name for name, each in STATEMENTS.items() if MODELS[name].role.value not in each.roles}
     assert wrong == set()
 
@@ -37,7 +37,7 @@ def test_interleaving_model_agrees_with_the_transition_table() -> None:
     assert transitions == {transition for transition in TRANSITIONS if transition[0] is not None}
 
 
-def test_interleaving_model_uses_only_permitted_database_roles() -> None:
+def test_modeled_status_transitions_use_only_permitted_database_roles() -> None:
     wrong = {
         (name, transition)
         for name, rule in RULES.items()

@@ -28,7 +28,10 @@ WRITES_SQL = re.compile(
     re.IGNORECASE,
 )
 RETENTION = re.compile(r"\$retention\$.*?\$retention\$", re.DOTALL)
-"""A regex for the SQL of the data retention functions. Only they may delete expired history."""
+"""A regex that matches the SQL of the data retention functions.
+
+No other code may delete expired history.
+"""
 DEMO_HISTORY = PROJECT / "config" / "dev" / "demo" / "backdate.sql"
 """The SQL script that builds the demo's history as the schema owner. The production image omits this script."""
 MODELS = {

@@ -1,4 +1,4 @@
-"""Tests for serialization of evidence, and escaping of untrusted text."""
+"""Tests for serializing evidence records and for escaping untrusted text."""
 
 from datetime import UTC, datetime
 from typing import get_args

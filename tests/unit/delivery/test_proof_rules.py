@@ -76,12 +76,12 @@ def expect(facts: Facts) -> Conclusion:
     return Conclusion.COMPLETED if any(proofs) else Conclusion.OUTCOME_UNKNOWN
 
 
-def test_delivery_conclusion_matches_an_independent_model_for_every_input() -> None:
+def test_proof_rules_agree_with_a_reference_implementation_for_every_input() -> None:
     assert [each for each in EVERY_COMBINATION if apply_rules(each).conclusion is not expect(each)] == []
 
 
 @pytest.mark.parametrize("rule", proof_rules.RULES, ids=lambda rule: rule.name)
-def test_every_proof_rule_is_needed_to_evaluate_deliveries_correctly(
+def test_removing_any_proof_rule_causes_a_wrong_conclusion(
     rule: proof_rules.Rule, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(proof_rules, "RULES", tuple(each for each in proof_rules.RULES if each is not rule))
@@ -172,13 +172,13 @@ def test_ambiguous_evidence_proves_delivery_only_if_recorded_before_fencing(
         (Reply.ACCEPTED, OURS, UNKNOWN),
     ],
 )
-def test_identical_overwrite_completes_only_with_accepted_rename_and_matching_hash(
+def test_overwriting_identical_content_requires_a_successful_rename_and_matching_hash(
     reply: Reply, after: StatResult, outcome: Conclusion
 ) -> None:
     assert conclude(plan(OURS_BY_CONTENT), result(reply, after), if_name_taken=IfNameTaken.OVERWRITE) is outcome
 
 
-def test_missing_file_counts_as_picked_up_only_in_the_first_hour() -> None:
+def test_pickup_is_inferred_from_a_missing_file_only_within_one_hour() -> None:
     gone: list[Evidence] = [plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT, seconds=3_600)]
     late: list[Evidence] = [plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT, seconds=3_601)]
 
@@ -186,7 +186,7 @@ def test_missing_file_counts_as_picked_up_only_in_the_first_hour() -> None:
     assert conclude(*late, immediate_pickup=True) is UNKNOWN
 
 
-def test_rename_alone_proves_delivery_only_if_the_contract_allows_it() -> None:
+def test_accepted_rename_is_sufficient_proof_only_if_the_contract_allows_it() -> None:
     hidden: list[Evidence] = [plan(HIDDEN), result(Reply.ACCEPTED, HIDDEN)]
 
     assert conclude(*hidden) is UNKNOWN
@@ -234,7 +234,7 @@ REJECTED = Acknowledged(binding=Binding.ATTEMPT, accepted=False)
         ([plan(), result(Reply.REFUSED, ABSENT, PRESENT), VAGUE], UNKNOWN),
     ],
 )
-def test_partner_response_decides_the_outcome_only_if_the_evidence_is_conclusive(
+def test_partner_response_decides_the_outcome_only_if_conclusive_and_uncontradicted(
     evidence: list[Evidence], outcome: Conclusion
 ) -> None:
     assert conclude(*evidence, evaluator=Evaluator.USER, acknowledgment_name="{name}.ok") is outcome
@@ -263,7 +263,7 @@ def test_partner_response_decides_the_outcome_only_if_the_evidence_is_conclusive
         (Evaluator.USER, [NotPublished(reason=NotPublishedReason.NAME_TAKEN)], {}, UNKNOWN),
     ],
 )
-def test_delivery_verdict_depends_on_who_evaluates_the_evidence(
+def test_same_evidence_gives_different_delivery_verdicts_for_different_evaluators(
     evaluator: Evaluator, evidence: list[Evidence], changes: dict[str, object], outcome: Conclusion
 ) -> None:
     assert conclude(*evidence, evaluator=evaluator, **changes) is outcome
@@ -298,14 +298,14 @@ def test_replacement_is_blocked_if_the_partner_acknowledges_the_original() -> No
     assert find_obstacle(replace(case, evidence=[]), {}) is None
 
 
-def test_partner_confirmation_completes_a_replacement_only_if_unlike_the_original_file() -> None:
+def test_replacement_is_not_completed_by_a_confirmation_that_matches_the_original() -> None:
     case = Case(CONTRACT, (FILE,), [*INCONCLUSIVE, RECEIVED])
 
     assert evaluate(replace(case, original=FILE), Evaluator.USER).conclusion is UNKNOWN
     assert evaluate(replace(case, original=replace(FILE, sha256="dd" * 32)), Evaluator.USER).conclusion is COMPLETED
 
 
-def test_reason_for_a_verdict_omits_details_that_do_not_apply() -> None:
+def test_verdict_uses_the_default_reason_if_no_details_apply() -> None:
     both = Case(CONTRACT, (FILE, MARKER), [plan()])
     interrupted = Case(CONTRACT, (FILE,), [Interrupted(step="writing")])
 
@@ -313,7 +313,7 @@ def test_reason_for_a_verdict_omits_details_that_do_not_apply() -> None:
     assert evaluate(interrupted, Evaluator.ATTEMPT).reason == proof_rules.RULES[0].verdict.reason
 
 
-def test_outcome_is_unknown_if_a_directly_uploaded_file_is_missing() -> None:
+def test_outcome_is_unknown_if_the_file_is_missing_after_direct_upload() -> None:
     contract = CONTRACT.model_copy(update={"publishing": Publishing.DIRECT})
     case = Case(contract, (FILE,), [plan(directly=True), result(Reply.ACCEPTED, ABSENT)])
 

@@ -21,11 +21,11 @@ PATH_SUFFIXES = (".py", ".md", ".sql", ".yml", ".in", ".txt", ".service", "Docke
 
 
 @for_each_page
-def test_generated_tables_are_up_to_date(page: Path) -> None:
+def test_generated_documentation_tables_are_up_to_date(page: Path) -> None:
     assert page.read_text() == update_tables(page.read_text()), "Run: python -m tests.support.docs.generated"
 
 
-def test_each_generated_table_appears_once() -> None:
+def test_documentation_contains_each_generated_table_exactly_once() -> None:
     text = "".join(page.read_text() for page in PAGES)
 
     assert {name: text.count(f"<!-- begin {name} -->") for name in TABLES} == dict.fromkeys(TABLES, 1)

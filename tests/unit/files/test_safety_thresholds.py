@@ -33,7 +33,7 @@ NOW = datetime(2027, 1, 31, tzinfo=UTC)
         ({"imported_at": NOW - timedelta(hours=24)}, {"max_import_age_hours": 24}, []),
     ],
 )
-def test_safety_checks_apply_their_thresholds(
+def test_safety_checks_fail_only_if_a_threshold_is_crossed(
     counts: dict[str, Any], terms: dict[str, Any], expected: list[Check]
 ) -> None:
     built = BuildCounts.model_validate({"selected": 100} | counts)

@@ -1,4 +1,7 @@
-"""Only the factories insert rows through the ORM, so that a new required column is added in one place."""
+"""Checks that test code outside the factories does not insert rows through the ORM.
+
+When a model gains a required column, only its factory then needs to change.
+"""
 
 import ast
 from collections.abc import Iterator
@@ -50,5 +53,5 @@ def test_only_factories_insert_rows_through_the_orm() -> None:
         ("with pytest.raises(IntegrityError): Tenant.objects.create()", []),
     ],
 )
-def test_direct_inserts_are_distinguished_from_other_calls(source: str, lines: list[int]) -> None:
+def test_linter_flags_orm_inserts_and_ignores_other_calls(source: str, lines: list[int]) -> None:
     assert list(find_direct_inserts(ast.parse(source))) == lines

@@ -11,7 +11,7 @@ import pytest
 from exports.worker.retries import RetryThreads
 
 
-def test_shutdown_abandons_a_blocked_retry_thread_at_the_deadline(caplog: pytest.LogCaptureFixture) -> None:
+def test_shutdown_stops_waiting_for_a_stuck_thread_at_the_deadline(caplog: pytest.LogCaptureFixture) -> None:
     released = threading.Event()
 
     def block() -> None:

@@ -11,7 +11,7 @@ if TYPE_CHECKING:
     import pytest
 
 
-def test_stop_signal_keeps_the_original_reason_when_set_again() -> None:
+def test_stop_signal_keeps_the_first_reason_if_it_is_set_twice() -> None:
     stop = StopSignal()
     assert (stop.is_set, stop.reason) == (False, None)
 

@@ -1,6 +1,7 @@
 """Replace time.sleep() with a version based on select().
 
-The built-in version sleeps until a deadline on the monotonic clock, which does not work under libfaketime.
+The built-in version does not work under libfaketime, because it sleeps until a deadline on the
+monotonic clock.
 """
 
 import select
