@@ -102,7 +102,7 @@ PROCESSES = {
     "web": ProcessType(
         "Serves the console and the API.",
         "gunicorn config.wsgi --bind {bind} --worker-class gthread --threads 8 --graceful-timeout 10"
-        " --no-control-socket --logger-class config.gunicorn_log.Logger",
+        " --no-control-socket --config python:config.gunicorn_settings",
         roles=("api", "reconciler"),
         secrets=(*_PARTNER_SECRETS, "SECRET_KEY", "MAIL_URL", "OIDC_CLIENT_SECRET", "EXPORT_METRICS_TOKEN"),
     ),

@@ -142,6 +142,7 @@ def test_export_is_delivered_with_an_external_database(installation: Installatio
     installation.service.wait_for("delivery_ended")
     records = [json.loads(line) for line in installation.service.read_output().splitlines()]
     assert {"export_claimed", "beat_started"} <= {record.get("event") for record in records}
+    assert {record.get("logger") for record in records} & {"gunicorn.error", "gunicorn.access"} == {"gunicorn.error"}
     assert [record for record in records if record.get("event") == "process_restarted"] == []
     counters = installation.get("/metrics", installation.metrics_port).data.decode()
     assert 'exports_last_task_timestamp_seconds{queue="exports"}' in counters
