@@ -7,10 +7,12 @@
 - `rate_limit()` applies `ACCOUNT_RATE_LIMITS` to views outside allauth.
 - `is_mfa_enabled()` checks whether a user has a second factor, in the same way as allauth.
 - `UserSession.end()` ends a tracked session, in the same way as allauth.
+- `ReauthenticationRequired` lets a view remove a password from the form data before allauth stores that data.
 
 The contract tests for these APIs are in:
 
 - tests/integration/admin/test_sign_in.py
+- tests/integration/contacts/test_database_sync.py
 - tests/integration/accounts/test_first_run_setup.py
 - tests/integration/accounts/test_account_recovery.py
 
@@ -23,6 +25,7 @@ from typing import Any
 
 from allauth.account.adapter import DefaultAccountAdapter
 from allauth.account.utils import perform_login
+from allauth.core.exceptions import ReauthenticationRequired
 from allauth.decorators import rate_limit
 from allauth.mfa.adapter import get_adapter as get_mfa_adapter
 from allauth.usersessions.models import UserSession
@@ -30,7 +33,14 @@ from django.contrib.auth.base_user import AbstractBaseUser
 from django.contrib.auth.models import User
 from django.http import HttpRequest
 
-__all__ = ["LockoutAdapter", "end_sessions", "is_mfa_enabled", "perform_login", "rate_limit"]
+__all__ = [
+    "LockoutAdapter",
+    "ReauthenticationRequired",
+    "end_sessions",
+    "is_mfa_enabled",
+    "perform_login",
+    "rate_limit",
+]
 
 
 class LockoutAdapter(DefaultAccountAdapter):

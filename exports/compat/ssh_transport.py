@@ -1,9 +1,10 @@
-"""A paramiko transport that works around four problems by using private APIs.
+"""A paramiko transport that works around five problems by using private APIs.
 
 - paramiko waits forever if the server does not respond to the request for the authentication service.
 - paramiko misses an authentication response that arrives before paramiko starts waiting for it.
 - paramiko supports Curve25519 key exchange only by its pre-standard name, not by the name in RFC 8731.
 - paramiko discards the server's algorithm lists, which are needed to explain a failed negotiation.
+- paramiko's transport has fixed timeouts, which can be changed only through undocumented attributes.
 
 tests/integration/delivery/test_ssh_transport.py checks that the private APIs still behave as expected.
 requirements/base.in sets an upper bound on paramiko's version.
@@ -51,8 +52,12 @@ class Transport(paramiko.ServiceRequestingTransport):  # type: ignore[name-defin
     Servers written in Go do not accept a second request.
     """
 
-    def __init__(self, sock: socket.socket) -> None:
+    def __init__(self, sock: socket.socket, handshake_timeout_seconds: float) -> None:
         super().__init__(sock)
+        self.banner_timeout = handshake_timeout_seconds
+        self.handshake_timeout = handshake_timeout_seconds
+        # paramiko would report this timeout as a refused credential. The caller must limit the total time instead.
+        self.auth_timeout = None
         self._kex_info: dict[str, object] = {**self._kex_info, "curve25519-sha256": KexCurve25519}
         options = self.get_security_options()
         position = options.kex.index("curve25519-sha256@libssh.org")

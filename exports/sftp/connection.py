@@ -150,11 +150,7 @@ class SftpConnection:
         return connection
 
     def _exchange_keys(self, key_types: Sequence[str]) -> None:
-        self._transport = Transport(self._open_socket())
-        self._transport.banner_timeout = self._timeout_seconds
-        self._transport.handshake_timeout = self._timeout_seconds
-        # paramiko would report its own timeout as a refused credential. The overall timeout applies instead.
-        self._transport.auth_timeout = None
+        self._transport = Transport(self._open_socket(), self._timeout_seconds)
         options = self._transport.get_security_options()
         options.ciphers = CIPHERS
         options.digests = [name for name in options.digests if "md5" not in name and not name.endswith("-96")]

@@ -5,7 +5,6 @@ from functools import cached_property
 from typing import Any, Final
 
 from allauth.account.decorators import reauthentication_required
-from allauth.core.exceptions import ReauthenticationRequired
 from django import forms
 from django.db import transaction
 from django.http import HttpRequest, HttpResponse, HttpResponseBase
@@ -21,6 +20,7 @@ from exports.admin.access import audit, tenant_scope
 from exports.admin.contacts.imports import ImportsMixin
 from exports.admin.schedules.forms import find_first_run
 from exports.admin.views import ConsoleFormView
+from exports.compat.allauth import ReauthenticationRequired
 from exports.conf import get_settings
 from exports.contacts.lifecycle import finish_imports, start_sync
 from exports.contracts.checks import list_time_zones

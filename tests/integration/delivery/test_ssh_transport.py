@@ -19,7 +19,8 @@ from tests.support.waiting import WAIT_TIMEOUT_SECONDS, wait_until
 
 
 def start_transport(partner: TestPartner) -> Transport:
-    transport = Transport(socket.create_connection(("127.0.0.1", partner.contract.port), WAIT_TIMEOUT_SECONDS))
+    connection = socket.create_connection(("127.0.0.1", partner.contract.port), WAIT_TIMEOUT_SECONDS)
+    transport = Transport(connection, WAIT_TIMEOUT_SECONDS)
     transport.start_client(timeout=WAIT_TIMEOUT_SECONDS)
     return transport
 
@@ -62,3 +63,13 @@ def test_ssh_transport_records_the_algorithms_that_the_server_offers(openssh: Te
     assert "curve25519-sha256" in algorithms["kex"]
     assert "aes128-ctr" in algorithms["ciphers"]
     assert "hmac-sha2-256" in algorithms["digests"]
+
+
+@pytest.mark.parametrize("banner", [b"", b"SSH-2.0-Silent\r\n"], ids=["before the banner", "after the banner"])
+def test_handshake_times_out_if_the_server_stops_responding(banner: bytes) -> None:
+    client, server = socket.socketpair()
+    with server, closing(Transport(client, handshake_timeout_seconds=0.2)) as transport:
+        server.sendall(banner)
+        # paramiko's own timeouts are 15 seconds. If they applied, this call would return without an error.
+        with pytest.raises((paramiko.SSHException, EOFError)):
+            transport.start_client(timeout=10)
