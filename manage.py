@@ -45,9 +45,8 @@ CHECKED_COMMANDS = {"runserver", "import_contacts"} | {
 def load_application(command: str) -> None:
     """Prepare the application to run a management command.
 
-    If the environment does not configure a database, load the settings that `make run` or `make demo`
-    created. Choose the settings module and the database role. Then run the command's startup checks, if it
-    has any.
+    If no database is configured in the environment, load the settings saved by `make run` or `make demo`.
+    Choose the settings module and the database role. Then run the command's startup checks, if any.
     """
     from config import startup  # noqa: PLC0415 - launchers do not need the memory
 

@@ -19,7 +19,7 @@ class ConsoleAdminConfig(SimpleAdminConfig):
     def ready(self) -> None:
         """Load the console's pages, and connect a `post_migrate` handler that creates the user roles.
 
-        Loading the pages takes a third of the startup time, so processes that serve no pages skip this step.
+        Processes that serve no pages skip loading them, which saves a third of the startup time.
         """
         from exports.access import create_groups  # noqa: PLC0415 - requires loaded apps
 

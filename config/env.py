@@ -1,7 +1,7 @@
-"""Reads and validates the environment.
+"""Reads and validates environment variables.
 
-Infrastructure settings are declared in `Environment`, application settings in `exports.conf.ExportSettings`.
-Any variable can also be given as `NAME_FILE`, the path of a file that contains its value.
+`Environment` declares the infrastructure settings. `exports.conf.ExportSettings` declares the
+application settings. To read any variable from a file, set `<name>_FILE` to the file's path.
 """
 
 import base64

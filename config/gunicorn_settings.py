@@ -1,4 +1,4 @@
-"""Settings for gunicorn, whose master process does not load Django's settings."""
+"""Gunicorn settings. The master process does not load Django's settings."""
 
 from config.env import read_environment
 from config.logs import logging_config

@@ -1,6 +1,6 @@
-"""Finds the local installation that `make run` or `make demo` created.
+"""Finds the local installation created by `make run` or `make demo`.
 
-This lets management commands work without configuration.
+Management commands can then run without configuration.
 """
 
 import os
@@ -14,9 +14,9 @@ from django.core.exceptions import ImproperlyConfigured
 from config.env import BASE_DIR
 
 DIRECTORIES = {"RUN_DIR": "run-data", "DEMO_DIR": "demo-data"}
-"""The environment variables that specify a data directory, each mapped to its default directory.
+"""Maps each environment variable that specifies a data directory to its default value.
 
-`RUN_DIR` takes precedence over `DEMO_DIR`.
+If both variables are set, `RUN_DIR` takes precedence.
 """
 
 

@@ -31,9 +31,9 @@ from exports.periodic import stop_on_signal
 logger = logging.getLogger(__name__)
 
 POLL_SECONDS = 2.0
-"""How often to check whether a child process has exited. A crashing process is restarted at most this often."""
+"""How often to check whether a child process has exited. This is also the minimum time between restarts."""
 EXIT_TIMEOUT_SECONDS = 20.0
-"""The extra seconds that a child process gets to exit, on top of the timeout for a graceful shutdown."""
+"""How long to wait for a child process to exit, in addition to the graceful shutdown timeout."""
 PR_SET_DUMPABLE = 4
 PR_SET_NAME = 15
 

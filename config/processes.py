@@ -1,6 +1,6 @@
-"""The process list: each process's command, database role and secrets.
+"""Defines the command, database role and secrets of each process.
 
-`manage.py serve`, `make run`, `make demo` and the files in deploy/ all start processes from this list.
+`manage.py serve`, `make run`, `make demo` and the files in deploy/ all use these definitions.
 """
 
 import os
@@ -121,10 +121,9 @@ _SYSTEM_PREFIXES = ("LC_", "PYTHON", "SSL_CERT_", "PGSSL")
 
 
 def resolve_variables() -> dict[str, str]:
-    """Return the validated environment variables, including values that are read from files or derived.
+    """Return the validated environment variables, including derived credentials.
 
-    If `<NAME>_FILE` is set, the value of `<NAME>` is read from that file. Credentials that are derived from
-    other settings are added to the result.
+    If `<NAME>_FILE` is set, the value of `<NAME>` is read from that file.
     """
     environment, export_settings = read_environment()
     return {

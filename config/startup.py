@@ -1,8 +1,9 @@
 """Startup checks for every process type.
 
-Django's system checks are not enough, because they do not prevent gunicorn or Celery from starting.
+Django's system checks are not enough, because gunicorn and Celery start even if those checks fail.
 
-A process still starts if the database is unreachable. The database checks then run before the first connection is used.
+If the database is unreachable, the process starts anyway. Any checks that need the database are
+deferred until just before the first connection is used.
 """
 
 import gc

@@ -36,7 +36,7 @@ class ExportSettings:
     stop_poll_seconds: PositiveFloat = 1.0
     """Interval at which a worker checks for stop requests."""
     max_attempts: PositiveInt = 5
-    """The maximum number of attempts at an export before it is marked as failed."""
+    """How many times an export may be attempted before it is marked as failed."""
     drain_seconds: PositiveFloat = 120.0
     """How many seconds an export that is already running may continue after SIGTERM.
 
@@ -48,7 +48,7 @@ class ExportSettings:
     A relative path is resolved against the project directory.
     """
     spool_min_free_bytes: NonNegativeInt = 256 * 1024 * 1024
-    """The minimum free disk space in the spool directory. With less, a worker does not start a build."""
+    """A worker starts a build only if the spool directory has at least this many bytes free."""
     policy: str = "exports.queue.policy.BuiltInPolicy"
     """Dotted path of the class that decides whether an export may start."""
     failpoints: str = ""
@@ -58,7 +58,10 @@ class ExportSettings:
     recover_every_seconds: PositiveFloat = 10.0
     """Interval between recovery runs."""
     resolve_after_seconds: PositiveFloat = 900.0
-    """How long the recovery job waits for an unreachable partner before recording the outcome as unknown."""
+    """How long the recovery job waits for an unreachable SFTP server after an export's lease expires.
+
+    The export's outcome is then recorded as unknown.
+    """
     sweep_after_seconds: PositiveFloat = 1800.0
     """If an export stays queued for this long, the sweeper sends a new wake-up message for it."""
     sweep_batch: PositiveInt = 500

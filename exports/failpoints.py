@@ -57,7 +57,7 @@ def arm_from(specification: str) -> None:
 
 
 def _on_nth(nth: int, action: Callable[[], None]) -> Callable[[], None]:
-    """Return a wrapper function that runs `action` only the nth time the wrapper is called."""
+    """Wrap `action` so that it runs only on the nth call."""
     reached = 0
 
     def count() -> None:

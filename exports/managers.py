@@ -76,8 +76,8 @@ class ExportJobManager(StatementManager[Model]):
     ) -> WriteResult:
         """Create an export, together with its delivery key, its creation request and its first outbox message.
 
-        The export waits for `window_seconds` after it is created, which leaves time to cancel it. It also
-        never starts earlier than `not_before`.
+        The export cannot start until `window_seconds` have passed and `not_before` has been reached. The
+        window leaves time to cancel the export.
 
         Raises:
             IntegrityError: The ID or the delivery key is already in use.
@@ -136,7 +136,10 @@ class ExportJobManager(StatementManager[Model]):
         changed_by: str,
         reason: str | None,
     ) -> int | None:
-        """Move a queued export to another destination. Return its new version, or None if it was not moved."""
+        """Move a queued export to another destination.
+
+        Return the export's new version number, or None if the export was not moved.
+        """
         rows = self._execute(
             "change_terms",
             tenant_id=tenant_id,
@@ -186,7 +189,7 @@ class ExportJobManager(StatementManager[Model]):
         return job
 
     def authorized_for_key(self, original_id: UUID) -> models.QuerySet[Model]:
-        """Return the export `original_id` and its replacements, omitting any never authorized for delivery."""
+        """Return the exports authorized for delivery among the export `original_id` and its replacements."""
         same_key = models.Q(id=original_id) | models.Q(replaces_job_id=original_id)
         return self.filter(same_key, delivery_authorized_at__isnull=False)
 
@@ -399,11 +402,11 @@ class AttemptEventManager(StatementManager[Model]):
     ) -> PublishingResult:
         """Record that an export attempt is about to publish its files.
 
-        The recovery job relies on this record. If an interrupted attempt has no such record, its files did not reach
-        the partner.
+        If an attempt is interrupted and this evidence is missing, the recovery job concludes that no files
+        reached the partner.
 
-        Nothing is recorded if the delivery was authorized more than `deadline_seconds` ago. `detail` is an encoded
-        `AboutToPublish` record.
+        Nothing is recorded if the delivery was authorized more than `deadline_seconds` ago. `detail` is an
+        encoded `AboutToPublish` object.
         """
         [(result,)] = self._execute(
             "record_publishing",
@@ -457,7 +460,7 @@ class CancellationRequestManager(StatementManager[Model]):
 
 
 class HoldManager(StatementManager[Model]):
-    """The model manager for automatic holds on a destination's exports."""
+    """The model manager for holds, which automatically pause a destination's exports."""
 
     def open_hold(
         self,
@@ -486,7 +489,7 @@ class HoldManager(StatementManager[Model]):
 
 
 class WakeUp(NamedTuple):
-    """An outbox message that has not been published yet. `message_id` is also its ID in the broker."""
+    """An unpublished wake-up message in the outbox. The broker uses the same `message_id`."""
 
     message_id: UUID
     job_id: UUID
@@ -499,8 +502,7 @@ class OutboxManager(StatementManager[Model]):
     def take(self, *, batch: int, after_tenant: UUID) -> list[WakeUp]:
         """Return up to `batch` unpublished outbox messages, and lock them until the transaction ends.
 
-        Messages are taken from each tenant in turn, in order of tenant ID. The first tenant is the one that follows
-        `after_tenant`.
+        Messages are taken from each tenant in turn, in order of tenant ID, starting after `after_tenant`.
         """
         rows = self._execute("take_outbox", prepare=False, batch=batch, after_tenant=after_tenant)
         return [WakeUp(*row) for row in rows]

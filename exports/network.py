@@ -63,10 +63,11 @@ def resolve(
 ) -> list[str]:
     """Return the host's allowed IP addresses, in the resolver's order.
 
-    `setting_name` is the name of the setting that defines `allowed_networks`, for use in the error message.
+    An address is allowed if it is public or in `allowed_networks`. `setting_name` appears in the error
+    message as the setting that defines those networks.
 
     Raises:
-        AddressError: The lookup failed, or no address is public or in `allowed_networks`.
+        AddressError: The lookup failed, or none of the addresses is allowed.
     """
     addresses = _look_up(host, port, timeout_seconds)
     allowed = [address for address in addresses if is_allowed(address, allowed_networks)]

@@ -13,8 +13,8 @@ from uuid import UUID, uuid5
 def derive_delivery_key(job_id: UUID) -> str:
     """Return the delivery key for an export that is not a replacement.
 
-    The delivery key depends only on the export's ID. Suppose that a database restore loses an export, and a client
-    requests it again. The export then gets the same delivery key, so the worker recognizes the file on the
+    The delivery key depends only on the export's ID. If an export is lost when the database is restored
+    and a client requests it again, it gets the same key. The worker then recognizes the file on the
     partner's server and sends no duplicate (invariant I8).
     """
     return str(uuid5(job_id, "delivery-key"))
@@ -55,7 +55,7 @@ class EventKind(StrEnum):
 
 
 RETURNED = "returned"
-"""The `detail` text of a `RequeuedByRecovery` event if the worker released its lease voluntarily.
+"""The `detail` of a `RequeuedByRecovery` event, indicating that the worker released its lease voluntarily.
 
 An export attempt that ends this way does not count toward the attempt limit.
 """
@@ -116,9 +116,9 @@ UNDELIVERED = frozenset({Status.CANCELED, Status.REJECTED, Status.STOPPED, Statu
 REPLACEABLE_FAILURES = frozenset(
     {FailureReason.BUILD_FAILED, FailureReason.ATTEMPTS_EXHAUSTED, FailureReason.NOT_DELIVERED}
 )
-"""The reasons for failure that allow an export to be replaced.
+"""A failed export can be replaced only if it failed for one of these reasons.
 
-Each of these reasons proves that no file was published on the partner's server.
+Each reason proves that no file was published on the partner's server.
 """
 
 Transition = tuple[Status | None, Status]
@@ -140,9 +140,9 @@ TRANSITIONS: dict[Transition, frozenset[Role]] = {
     (Status.COMPLETED, Status.FAILED): frozenset({Role.RECONCILER}),
     (Status.FAILED, Status.COMPLETED): frozenset({Role.RECONCILER}),
 }
-"""Maps each allowed change of an export's status to the database roles that may make it.
+"""Maps each allowed (old status, new status) pair to the database roles that may make that change.
 
-An old status of None stands for the creation of an export. All other changes are rejected.
+For a new export, the old status is None. Changes that are not listed here are rejected.
 """
 
 EVENT_WRITERS: dict[EventKind, frozenset[Role]] = {
@@ -183,16 +183,15 @@ class Claim(StrEnum):
     UNKNOWN = "Unknown"
     """The worker cannot determine whether it claimed the export.
 
-    The database's response to the claim was lost, so the worker tried to reread the export's row.
-    Either the read failed, or the export was still queued.
+    The worker tried to claim the export, but the database's response was lost. It then tried to reread
+    the export's row. Either the read failed, or the export was still queued.
     """
 
 
 class Authorization(StrEnum):
-    """The result of a worker's request for authorization to send an export's file.
+    """Whether a worker is authorized to deliver an export's file and, if not, why.
 
-    The SQL statement that authorizes the delivery determines this result while it holds the row locks
-    (invariant I4).
+    The result is determined in SQL while the row locks are held (invariant I4).
     """
 
     AUTHORIZED = "Authorized"
@@ -256,7 +255,10 @@ class HoldCause(StrEnum):
     FROZEN = "Frozen"
     """A user has frozen all exports, so they stay queued."""
     REWOUND = "Rewound"
-    """The database may have lost committed transactions. All exports wait until a user has reviewed the loss."""
+    """A restore or failover may have lost committed transactions.
+
+    All exports wait until a user has reviewed this database rewind.
+    """
     FULL = "Full"
     """The destination has reached its concurrency limit, so its remaining exports must wait."""
     UNREACHABLE = "Unreachable"
@@ -278,7 +280,7 @@ class HoldCause(StrEnum):
 
 
 AUTOMATIC_HOLDS = frozenset({HoldCause.FULL, HoldCause.UNREACHABLE, HoldCause.REFUSED})
-"""The causes of automatic holds. An automatic hold applies to a partner, and starts and ends by itself.
+"""The causes of holds that start and end automatically. Each such hold applies to one partner.
 
 A partner has at most one active hold for each of these causes.
 """

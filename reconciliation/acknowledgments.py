@@ -57,7 +57,7 @@ _HASH: Final = re.compile(rb"(?<![0-9A-Za-z])[0-9A-Fa-f]{64}(?![0-9A-Za-z])")
 
 @dataclass(frozen=True, slots=True)
 class AwaitedResponse:
-    """An expected acknowledgment or rejection file, and the delivery that it belongs to."""
+    """A response file (acknowledgment or rejection) that a partner may send for a delivery."""
 
     job: ExportJob
     case: Case
@@ -126,21 +126,18 @@ def collect_responses(session: SftpSession, responses: list[AwaitedResponse]) ->
 
 
 def _has_response(**fields: object) -> Exists:
-    """Return a query filter for exports with a matching partner response.
-
-    A response is an `Acknowledged` evidence record. It matches if it has the values given in `fields`.
-    """
+    """Return a query filter for exports that have an `Acknowledged` evidence record matching `fields`."""
     events = ExportAttemptEvent.objects.filter(job_id=OuterRef("id"), attempt_id=OuterRef("attempt_id"))
     evidence = events.filter(kind=EventKind.DELIVERY_EVIDENCE).alias(record=EvidenceJSON("detail"))
     return Exists(evidence.filter(Q(record__contains={"kind": "acknowledged", **fields})))
 
 
 def _list_awaited(job: ExportJob, case: Case, now: datetime) -> Iterator[ResponseFile]:
-    """Yield the partner responses (acknowledgments and rejections) that an export is still waiting for.
+    """Yield the acknowledgments and rejections that are still expected from the partner for an export.
 
-    Some partners respond by removing the delivered file from their server. This kind of response is
-    yielded only if the file was published and the acknowledgment deadline has not passed. After the
-    deadline, a removal may just be routine cleanup.
+    Some partners respond by removing the delivered file from their server. A removal is expected only if
+    the file was published and the acknowledgment deadline has not passed. A later removal may just be
+    routine cleanup.
     """
     cutoff = now - timedelta(hours=case.contract.acknowledgment_hours)
     is_in_time = job.delivery_authorized_at is not None and job.delivery_authorized_at > cutoff
@@ -200,10 +197,9 @@ def _read_hashes(session: SftpSession, awaited: AwaitedResponse, stat: StatResul
 
 
 def _is_stale(session: SftpSession, awaited: AwaitedResponse, hashes: set[str]) -> bool:
-    """Return whether an acknowledgment or rejection file already existed before this delivery.
+    """Return whether an acknowledgment or rejection file is left over from before this delivery.
 
-    However, return False if the partner has since rewritten that file and it now contains the hash of
-    the delivered data file.
+    The file is not stale if the partner has since rewritten it with the hash of the delivered data file.
     """
     case = awaited.case
     file = awaited.file
@@ -250,19 +246,13 @@ def _find_binding(awaited: AwaitedResponse, hashes: set[str]) -> Binding:
 
 
 def _find_other_candidates(awaited: AwaitedResponse) -> QuerySet[ExportJob]:
-    """Return the deliveries, other than `awaited.job`, that a partner's response could refer to.
+    """Return the deliveries, other than `awaited.job`, that an acknowledgment or rejection could refer to.
 
-    A response is an acknowledgment or a rejection.
+    If the contract does not reuse file names, these are the deliveries with the same delivery key.
 
-    If the contract does not reuse file names, return the deliveries that have the same delivery key as
-    `awaited.job`.
-
-    If the contract reuses file names, consider the deliveries that have the same file name as
-    `awaited.job` and have not failed:
-
-    - Later deliveries are always included.
-    - Earlier deliveries are included only if they still await a response. They are never included if the
-      partner's way of responding is to remove a file.
+    Otherwise, they are the deliveries that have the same file name and have not failed. A delivery that is
+    older than `awaited.job` is excluded if it already has a response, or if the partner responds by
+    removing a file.
     """
     job = awaited.job
     contract = awaited.case.contract
@@ -277,7 +267,7 @@ def _find_other_candidates(awaited: AwaitedResponse) -> QuerySet[ExportJob]:
 def complete_if_proved(job: ExportJob) -> None:
     """Change an export from `OutcomeUnknown` to `Completed` if the evidence proves delivery.
 
-    The export's contract must allow automatic reconciliation.
+    Do nothing unless the export's contract enables `acknowledgment_completes`.
     """
     case = load_case(job)
     if case is None:

@@ -1,7 +1,7 @@
 """Functions that let staff reconcile an unknown outcome, correct a wrong outcome, and add evidence.
 
-An attempt can be reconciled once and corrected once. Each decision is stored with its evidence and
-reason.
+An export attempt can be reconciled at most once and corrected at most once. Each decision is stored
+with its evidence and reason.
 """
 
 import logging
@@ -29,7 +29,7 @@ from reconciliation.managers import outcomes
 logger = logging.getLogger(__name__)
 
 STATUS_BY_CONCLUSION: Final = {Conclusion.COMPLETED: Status.COMPLETED, Conclusion.NOT_DELIVERED: Status.FAILED}
-"""Maps a conclusion from the evidence (delivered or not delivered) to the export status to record."""
+"""The export status for each conclusion: `Completed` if the file was delivered, `Failed` if it was not."""
 RETRY_TIMEOUT_SECONDS: Final = 5.0
 """How long to keep retrying a write to a locked row. The time is short because a user is waiting."""
 
@@ -55,12 +55,11 @@ class DecisionResult(Enum):
     NOT_AUTHORIZED = auto()
     """Delivery was never authorized, so there is no outcome to correct."""
     SAME_USER = auto()
-    """The user who reconciled an outcome cannot also correct it, unless the tenant allows self-approval."""
+    """A user cannot correct their own reconciliation, unless the tenant allows self-approval."""
     REPLACEMENT_EXISTS = auto()
-    """The user's decision was refused because it conflicts with another replacement export.
+    """The outcome of this replacement export was not changed, because of a conflict.
 
-    The decision concerns a replacement. Another replacement for the same original export is already in
-    progress or was delivered.
+    Another replacement for the same original export is in progress or was delivered.
     """
     NO_RESPONSE = auto()
     """The database did not respond, so the user's decision may or may not be recorded. Retrying is safe."""
@@ -167,7 +166,7 @@ def append_record(job_id: UUID, attempt_id: UUID, record: UserEvidence) -> bool:
 
 
 def find_other_replacement(job: ExportJob) -> ExportJob | None:
-    """Return another export that replaces the same original as `job`, or None.
+    """Return another replacement for the export that `job` replaces, or None.
 
     Only exports that are in progress or may have been delivered are considered.
     """
@@ -181,10 +180,10 @@ def find_export(tenant_id: UUID, job_id: UUID) -> ExportJob | None:
 
 
 def evaluate_for_user(job: ExportJob) -> Verdict | None:
-    """Evaluate an export's delivery evidence, and return the verdict.
+    """Evaluate an export's delivery evidence as `Evaluator.USER`, and return the verdict.
 
-    The evaluation uses the proof rules for `Evaluator.USER`, not those for background processes. Return
-    None if the current attempt has no recorded file, or if its contract is missing or cannot be parsed.
+    Return None if the current attempt has no recorded file, or if the attempt's contract is missing or
+    cannot be parsed.
     """
     case = load_case(job)
     return evaluate(case, Evaluator.USER) if case else None

@@ -1,6 +1,6 @@
-"""Resolves the unknown outcomes of many exports at once, using a partner's list of received files.
+"""Reconciles many exports at once, using a partner's list of received files.
 
-Each export goes through the same proof rules and SQL statement as a single reconciliation.
+The proof rules and the SQL statement are the same as for reconciling one export.
 """
 
 from collections.abc import Mapping, Sequence
@@ -53,10 +53,9 @@ STATUS_BY_GROUP: Final = {
 Exports in the `UNCLEAR` group are skipped.
 """
 PROVED: Final = frozenset({Group.DELIVERED, Group.NOT_DELIVERED})
-"""The groups in which an export's outcome is proved by evidence.
+"""The bulk reconciliation groups whose exports have a proven outcome.
 
-A bulk reconciliation assigns each export to a `Group`. Exports in the `NAMED` and `MISSING` groups lack
-proof, so the user must confirm them explicitly.
+Exports in the `NAMED` and `MISSING` groups lack proof, so the user must confirm them explicitly.
 """
 
 # Results of items that were not reconciled. The result of a reconciled item is its new status.
@@ -129,9 +128,9 @@ def _propose(
 
 
 def _classify(case: Case, entries: set[ListedFile], statement: PartnerStatement | None) -> tuple[Group, str]:
-    """Return the `Group` that an export belongs to in a bulk reconciliation, and an explanation.
+    """Return an export's `Group` in a bulk reconciliation, and the reason for choosing that group.
 
-    `entries` contains the lines in the partner's list of received files that match the export's file name.
+    `entries` contains each line of the partner's list that matches the export's file name.
     """
     if len(entries) > 1:
         return Group.UNCLEAR, "The partner's list names this file twice, with different sizes or content."
@@ -176,7 +175,7 @@ def _make_statement(file: ListedFile, action: BulkAction, reference: str, *, rec
 
 
 def choose_groups(action: BulkAction, groups: Sequence[Group]) -> None:
-    """Limit a bulk reconciliation to the categories in `groups`. Mark exports in other categories as skipped."""
+    """Limit a bulk reconciliation to the exports in the given groups, and mark the rest as skipped."""
     action.items.exclude(proposal__group__in=groups).update(outcome=SKIPPED)
 
 
@@ -223,8 +222,8 @@ def _make_record(group: Group, action: BulkAction, proposal: Proposal) -> Partne
 
     The evidence is normally a `PartnerStatement`, based on the partner's list of received files.
 
-    If the export's outcome is already proved and the list contains no size or hash for the file, return a
-    `Document` instead. It only cites the source of the list, such as a ticket number.
+    If the export's outcome is already proved and the list has no size or hash for the file, return a
+    `Document` instead. The `Document` holds only a reference to the list, such as a ticket number.
     """
     file = ListedFile(proposal["size"], proposal["sha256"])
     if group is Group.NAMED or file != ListedFile():

@@ -1,4 +1,4 @@
-"""The database alias of the reconciliation app."""
+"""Defines the database alias that the reconciliation app uses."""
 
 ALIAS = "reconciliation"
 """The alias of the web process's second database connection, which uses the role `exports_reconciler`.

@@ -27,10 +27,10 @@ from exports.delivery.verdicts.proof_rules import find_missing_files
 def are_control_files_missing(case: Case | None) -> bool:
     """Return whether the partner has reported that a delivery's control files are missing.
 
-    Return False despite such a report in either of these cases:
+    The report is ignored in either of these cases:
 
-    - The control files were checked or published after the partner reported them missing.
-    - A later export has fenced this delivery, so this delivery can no longer publish files.
+    - The control files were checked or published after the report.
+    - A later export has fenced the delivery, which prevents the delivery from publishing files.
     """
     records = case.evidence if case and not case.is_fenced else ()
     relevant = [each for each in records if isinstance(each, PartnerStatement | Published | LaterCheck)]
@@ -48,8 +48,8 @@ def deliver_missing_files(
         session: An SFTP session that uses the same contract version as the export attempt.
         case: The attempt's files and evidence.
         attempt_id: The attempt's ID, which is used in temporary file names.
-        record_intent: A callback that records that a file is about to be published. It returns False if a
-            later export has fenced the attempt, in which case the file is not published.
+        record_intent: A callback that saves `AboutToPublish` evidence for each file. If a later export
+            has fenced the attempt, the callback returns False and the file is not published.
     """
     missing = find_missing_files(case)
     contract = case.contract

@@ -9,14 +9,14 @@ from exports.states import FailureReason, Status, WriteResult
 
 
 class OutcomeManager(StatementManager[ExportJob]):
-    """The model manager for export changes made by the recovery job or by reconciliation staff.
+    """The model manager that the recovery job and reconciliation staff use to update exports.
 
-    Its methods take over an export attempt after the attempt's lease has expired (invariant I3). They
-    also reconcile and correct the outcomes of exports.
+    Its methods take over an export attempt whose lease has expired (invariant I3), and reconcile or correct
+    an export's outcome.
 
-    Some methods have an `evidence_count` argument: the number of evidence records on which the caller
-    based its decision. If the export now has a different number of records, these methods return
-    `REFUSED`. This ensures that no new evidence is overlooked.
+    Some methods have an `evidence_count` argument: the number of evidence records that the caller has read.
+    If the export now has a different number of records, these methods return `REFUSED`, so that new
+    evidence is never overlooked.
     """
 
     def __init__(self) -> None:

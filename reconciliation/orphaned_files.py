@@ -48,11 +48,11 @@ def remove_orphaned_files(session: SftpSession, contract: Contract, destination:
 def _has_ended(attempt_id: UUID, contract: Contract, destination: Destination) -> bool:
     """Return whether an export attempt has ended and its temporary files can be removed.
 
-    Return True only if the attempt belongs to the destination's tenant and its last event is older than the
-    contract's delivery deadline plus `GRACE_SECONDS`.
+    The attempt must belong to the destination's tenant. The time since its last event must exceed the
+    contract's `deadline_seconds` plus `GRACE_SECONDS`.
 
-    Return False while the attempt is running or delivering. Also return False while its outcome is unknown,
-    because its temporary file is needed as delivery evidence.
+    Return False while the attempt is running or delivering. Also return False while its outcome is
+    unknown, because its temporary file is needed as delivery evidence.
     """
     attempt_events = ExportAttemptEvent.objects.filter(attempt_id=attempt_id)
     jobs = attempt_events.filter(kind=EventKind.CLAIMED, job__tenant_id=destination.tenant_id).values("job_id")

@@ -48,7 +48,7 @@ from reconciliation.uncollected import POLL_INTERVAL, find_waiting_exports, rele
 logger = logging.getLogger(__name__)
 
 RESPONSE_POLL_INTERVAL: Final = timedelta(minutes=1)
-"""How often a partner's server is checked for acknowledgment or rejection files, if the contract defines them."""
+"""How often to poll a partner's server if the contract defines acknowledgment or rejection files."""
 IDLE_POLL_INTERVAL: Final = timedelta(hours=1)
 """How often a partner's server is polled if the contract defines no acknowledgment or rejection files."""
 SESSION_DEADLINE_SECONDS: Final = 120.0
@@ -68,13 +68,13 @@ MAX_AUTHENTICATION_RETRY_DELAY: Final = timedelta(minutes=15)
 It is long because many servers block an IP address after repeated failures.
 """
 HOLD_EXTENSION_MARGIN: Final = timedelta(seconds=5)
-"""When an `Unreachable` hold is this close to expiring, the partner is polled and the hold is extended."""
+"""The partner is polled and its `Unreachable` hold is extended when the hold has less than this time left."""
 MAX_DUE_DESTINATIONS: Final = 100
 """The maximum number of partners that are polled in one cycle."""
 
 
 def poll_due_destinations() -> dict[str, int]:
-    """Poll each destination that is due, one after another, and return the number of destinations."""
+    """Poll the destinations that have pending work, one at a time, and return `{"polled": count}`."""
     due = start_poll_cycle()
     for destination_id in due:
         poll_destination(destination_id)
@@ -161,10 +161,9 @@ def _connect(destination: Destination, contract: Contract, outage: Hold | None, 
 
 
 def _poll_former_account(destination: Destination, responses: list[AwaitedResponse]) -> None:
-    """Fetch the partner's acknowledgments and rejections from a former SFTP account.
+    """Fetch the partner's acknowledgments and rejections from an SFTP account that is no longer in use.
 
-    The current contract uses a different account. This function therefore connects with the credential
-    from the latest approved contract that used the former account.
+    Connect with the credential from the latest approved contract that used this account.
     """
     original = responses[0].case.contract
     approved = (find_contract(version.id) for version in load_versions(destination).approved)
@@ -221,8 +220,7 @@ def _find_outages(destination_id: UUID | OuterRef) -> QuerySet[Hold]:
 def _claim(destination: Destination) -> bool:
     """Record that this process is starting to poll a partner's server.
 
-    Return False if another process has started a poll in the meantime. This is detected by a change in the
-    destination's `polled_at`.
+    Return False if another process has started a poll since `destination` was loaded.
     """
     unchanged = Destination.objects.filter(id=destination.id, polled_at=destination.polled_at)
     return bool(unchanged.update(polled_at=ClockTimestamp()))
@@ -231,7 +229,7 @@ def _claim(destination: Destination) -> bool:
 def _extend_hold(outage: Hold, now: datetime, max_delay: timedelta = MAX_RETRY_DELAY) -> bool:
     """Keep an unreachable partner on hold until the next connection attempt.
 
-    Return False if another process has changed or ended the hold since it was loaded.
+    Return False if another process has changed or ended the hold in the meantime.
     """
     assert outage.until is not None  # noqa: S101 - every outage hold has an expiry
     unchanged = Hold.objects.filter(id=outage.id, until=outage.until, ended_at=None)
@@ -242,7 +240,7 @@ def _extend_hold(outage: Hold, now: datetime, max_delay: timedelta = MAX_RETRY_D
 
 
 def _end_outage(session: SftpSession, contract: Contract, outage: Hold) -> bool:
-    """End the hold `outage` if the partner's server is accepting files again.
+    """End the given hold if the partner's server is accepting files again.
 
     Return whether the server is accepting files.
     """

@@ -40,14 +40,14 @@ MAX_ATTEMPTS_PER_RUN = 10_000
 MAX_RUN_SECONDS = 60.0
 """The time limit for a single run of the recovery job.
 
-Each run first lists the attempts whose leases have expired. This list becomes out of date within one
-lease duration. The limit therefore equals the default lease duration.
+The job starts by listing the attempts whose leases have expired. That list becomes out of date
+within one lease duration, so the limit equals the default lease duration.
 """
 LOCK_TIMEOUT_MS = 100
-"""How long the recovery job waits for the lock on an export's row.
+"""How long recovery waits to lock an export's row.
 
-After this time, the job skips the export until its next run. A short wait is enough, because a cancellation
-locks the row only for milliseconds.
+If the wait times out, the export is skipped until recovery runs again. A short wait is enough, because
+a cancellation locks the row only for milliseconds.
 """
 RETURNED_LEASE = datetime.fromtimestamp(0, UTC)
 """A sentinel value for a lease's expiry time. It means that the worker released the lease voluntarily."""
@@ -229,8 +229,7 @@ class _Run:
     def _record_lost_history(self, job: ExportJob, case: Case) -> Case:
         """Add `HistoryLost` evidence if a database rewind was detected after the delivery was authorized.
 
-        The rewind may have erased the record that the file was published. A missing record therefore does not
-        prove that the file was never published.
+        The rewind may have erased evidence, so the file may have been published even if no record shows it.
         """
         record = HistoryLost()
         rewinds = DatabaseRewind.objects.filter(detected_at__gt=job.delivery_authorized_at)
@@ -273,9 +272,9 @@ def _was_checked(case: Case) -> bool:
 
 
 def _is_overdue(job: ExportJob) -> bool:
-    """Return whether the recovery job should stop waiting for the partner's server.
+    """Return whether the export's lease expired at least `resolve_after_seconds` ago.
 
-    The wait ends `resolve_after_seconds` after the export's lease expired.
+    After that time, the recovery job stops waiting for the partner's server.
     """
     cutoff = ClockTimestamp() - timedelta(seconds=get_settings().resolve_after_seconds)
     return ExportJob.objects.filter(id=job.id, lease_expires_at__lte=cutoff).exists()

@@ -1,7 +1,7 @@
-"""Remote file checks, which search partner servers for the files of interrupted export attempts.
+"""Searches partner servers for the files of interrupted export attempts.
 
-The results are recorded as delivery evidence. If a partner has reported a missing control file, the
-check first delivers the control file and then searches the server.
+Each search is called a remote file check. Its results are recorded as delivery evidence. If a partner
+has reported a missing control file, that file is delivered before the search.
 
 The recovery job starts one check per destination. Each check runs in its own thread, so that an
 unresponsive server does not delay the other checks. If a check finishes after the job has ended, its
@@ -48,9 +48,9 @@ _threads_lock = threading.Lock()
 
 
 def check_remote_files(jobs: list[ExportJob], observed_by: str) -> None:
-    """Look for each export's files on the partner's server.
+    """Look for the files of the given exports on the partners' servers.
 
-    Wait up to MAX_WAIT_SECONDS. Any unfinished checks then continue in the background.
+    Return after at most MAX_WAIT_SECONDS. Unfinished checks continue in the background.
 
     Args:
         jobs: Exports whose delivery was authorized.
@@ -115,13 +115,12 @@ def _check_destination(jobs: list[ExportJob], observed_by: str) -> None:
 
 
 def _record_intent(job: ExportJob, record: AboutToPublish, observed_by: str) -> bool:
-    """Save the intent to publish a temporary file, and return whether publishing is still allowed.
+    """Save `record` (the intent to publish a file), and return whether publishing is still allowed.
 
-    Publishing is not allowed if a later export has fenced the current export attempt.
+    Publishing is not allowed if a later export has fenced this attempt.
 
-    This function first saves `record`, and then checks whether the attempt has been fenced. If a later
-    export starts fencing the attempt after this check, that export will find `record` and can remove the
-    temporary file.
+    The record is saved before that check. If a later export starts fencing after the check, it will
+    therefore find the record and can remove the temporary file.
     """
     _append(job, record, observed_by)
     case = load_case(job)

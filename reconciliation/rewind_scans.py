@@ -1,9 +1,9 @@
-"""Searches partners' servers for files that were delivered but are not recorded in the database.
+"""A search for delivered files that are on a partner's server but not recorded in the database.
 
 The record of a delivery can be lost in a database rewind, such as a restore from backup.
 
-The search changes nothing on a partner's server. It runs in the periodic job that polls these servers,
-because the admin console cannot decrypt SFTP credentials.
+The search changes nothing on the server. It runs in the periodic polling job, because the admin
+console cannot decrypt SFTP credentials.
 """
 
 from collections.abc import Iterable
@@ -34,14 +34,17 @@ from exports.states import Status, derive_delivery_key
 
 MAX_SCAN_SECONDS = 60.0
 LEASE = timedelta(minutes=3)
-"""The time allowed for scanning a partner's server. When it expires, another worker may repeat the scan."""
+"""How long a scan of a partner's server is leased to one worker.
+
+After the lease expires, another worker may repeat the scan.
+"""
 
 
 def create_scans() -> None:
     """Schedule a scan of each partner's server after a database rewind, such as a restore from backup.
 
-    A rewind can lose the records of files that were already sent. The scans find those files. A finished
-    scan is repeated only if the partner's contract has changed.
+    A scan finds files that were sent but are no longer recorded in the database. A finished scan is
+    repeated only if the partner's contract has changed.
     """
     if rewind := find_open_rewind():
         missing = find_scanned_destinations().exclude(id__in=rewind.scans.values("destination_id"))
@@ -61,10 +64,9 @@ def find_due_scans() -> QuerySet[RewindScan]:
 
 
 def run_scans(destination_id: UUID) -> None:
-    """Run the pending scans of a partner's server, and record the results.
+    """Search a partner's server for exported files, and record the results on each pending scan.
 
-    A scan searches the server for exported files. Scans are requested after a database rewind, such as a
-    restore from backup.
+    Scans are requested after a database rewind, such as a restore from backup.
     """
     due = find_due_scans().filter(destination_id=destination_id)
     while scan := claim_next(due.select_related("destination", "rewind"), started_at=ClockTimestamp()):
@@ -139,10 +141,9 @@ def _list_locations(contract: Contract) -> list[tuple[str, str]]:
 
 
 def _predict_names(scan: RewindScan, contract: Contract) -> list[str]:
-    """Predict the file names for a partner's unfinished exports and for scheduled runs that were missed.
+    """Predict the file names of a partner's unfinished exports and missed scheduled runs.
 
-    Names can be predicted only if the delivery key is the only variable in the file name pattern. For any
-    other pattern, return an empty list.
+    Return an empty list unless the delivery key is the only variable in the file name pattern.
     """
     if not depends_only_on_key(contract.file_name):
         return []
@@ -154,13 +155,13 @@ def _predict_names(scan: RewindScan, contract: Contract) -> list[str]:
 
 
 def _filter_unrecorded(names: Iterable[str], scan: RewindScan, contract: Contract) -> set[str]:
-    """Return the file names that no completed export accounts for.
+    """Return the file names that do not belong to a completed export.
 
     Names that do not match the contract's file name pattern are ignored.
 
-    Some patterns allow a name to be reused, so an export whose record was lost in the database rewind may
-    have written the same name again. With such a pattern, a completed export accounts for a name only if
-    the name contains a date well before the period whose records were lost.
+    If the pattern allows names to be reused, an export lost in a database rewind may have used the same
+    name as a completed export. Such a name is also returned, unless it contains a date well before the
+    period that was lost.
     """
     days = {name: parsed.day for name in names if (parsed := parse_name(contract.file_name, name))}
     completed = ExportJob.objects.filter(status=Status.COMPLETED, expected_file_name__in=days)

@@ -9,7 +9,7 @@ from reconciliation import polling
 CYCLE_EXPIRY_SECONDS = 2.0
 """How long the `poll_due_destinations` task may wait in the queue before Celery discards it.
 
-A new task is sent at this same interval, so these tasks never pile up.
+This value equals the interval at which the task is queued, so the tasks never pile up.
 """
 POLL_EXPIRY_SECONDS = 10.0
 """How long a polling task may stay in the queue before Celery discards it.

@@ -32,12 +32,12 @@ def find_waiting_exports(destination_id: UUID | OuterRef) -> QuerySet[ExportJob]
 
 
 def release_waiting_exports(session: SftpSession, destination_id: UUID, contract: Contract) -> None:
-    """End the hold on the oldest waiting export whose file name is no longer in use.
+    """End the holds on exports that no longer need to wait for a file name.
 
-    An export is on hold while the partner's server has an earlier file with the same name. Each call
-    lets at most one export proceed, because that export's file will occupy the name again.
+    An export is on hold while the partner's server has an earlier file with the same name. Once the name
+    is free, only the oldest waiting export is released, because its file will occupy the name again.
 
-    This function also ends the hold on any export that no longer needs to wait for its file name.
+    Any export that no longer needs the name is also released.
     """
     jobs = ExportJob.objects.filter(destination_id=destination_id)
     is_busy = jobs.filter(status__in=(Status.RUNNING, Status.DELIVERING)).exists()

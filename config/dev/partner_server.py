@@ -32,7 +32,7 @@ class FileOperation(StrEnum):
     LINKED = "linked"
     RENAMED = "renamed"
     REPLACED = "replaced"
-    """The file was renamed with the `posix-rename` extension, which can overwrite an existing file."""
+    """A rename with the `posix-rename` extension, which can overwrite an existing file."""
     REMOVED = "removed"
 
 
@@ -122,10 +122,7 @@ class JournalingSFTPServer(asyncssh.SFTPServer):
 
 
 class _SlowSFTPServer(JournalingSFTPServer):
-    """An SFTP session that delays some `lstat` responses.
-
-    A response is delayed if the file's name starts with "contacts-" and the file does not exist.
-    """
+    """An SFTP session that delays `lstat` responses for nonexistent files named `contacts-*`."""
 
     def __init__(
         self,
@@ -173,7 +170,10 @@ class _AuthenticatingServer(asyncssh.SSHServer):
 
 
 async def serve(directory: Path, port: int) -> None:
-    """Run the development SFTP server until SIGTERM or SIGINT. Its accounts and files are in `directory`."""
+    """Run the development SFTP server until SIGTERM or SIGINT.
+
+    The server's accounts and files are stored in `directory`.
+    """
     stop_requested = asyncio.Event()
     for number in (signal.SIGTERM, signal.SIGINT):
         asyncio.get_running_loop().add_signal_handler(number, stop_requested.set)

@@ -22,7 +22,7 @@ from config.dev.processes import DevstackError, write_private
 
 DATABASE = "exports"
 ADMIN = "postgres"
-"""The superuser, used only for provisioning and by tests."""
+"""The PostgreSQL superuser. Only provisioning and tests use it."""
 
 NON_DURABLE_OPTIONS = ("fsync=off", "synchronous_commit=off", "full_page_writes=off", "autovacuum=off")
 """PostgreSQL settings that trade durability for speed. An operating system crash may corrupt the data."""

@@ -1,6 +1,7 @@
 """Starts and stops child processes.
 
-Each process is recorded on disk before it runs. If the parent is killed, the next run stops the orphaned processes.
+Each child is recorded on disk before it runs. If the parent process is killed, it stops the
+orphaned children the next time it starts.
 """
 
 import contextlib
@@ -209,7 +210,10 @@ class Processes:
 
 
 def _get_start_time(process: psutil.Process) -> float:
-    """Return a process's start time in seconds. On Linux it is relative to boot, and unaffected by clock changes."""
+    """Return the time at which a process started, in seconds.
+
+    On Linux, the value is measured from boot, so clock changes do not affect it.
+    """
     since = psutil.boot_time() if psutil.LINUX else 0.0
     return round(float(process.create_time() - since), 2)
 

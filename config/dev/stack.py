@@ -99,7 +99,7 @@ class Stack:
         self.manage(environment, "migrate", "--no-input", "--skip-checks")
 
     def prepare(self) -> dict[str, str]:
-        """Provision the database, write the environment variables to DIR/env, and return them."""
+        """Provision the database, write the `env` file, and return the environment variables."""
         environment = self.get_environment() | {"EXPORT_DRAIN_SECONDS": _DRAIN_SECONDS}
         account = self.partner.add_account("partner")
         for name in ("host", "port", "host_key", "username", "password", "directory"):

@@ -31,7 +31,10 @@ logger = logging.getLogger(__name__)
 MAX_EXPORTS = 5_000
 """The maximum number of exports in one bulk action."""
 BUSY = "Busy"
-"""The outcome of a bulk action item whose export was locked for too long. The item can be retried."""
+"""A bulk action item's outcome if the export was locked for too long or the database did not respond.
+
+The item can be retried.
+"""
 ERROR = "Error"
 """The outcome of a bulk action item that raised an exception. The item can be retried."""
 DISMISSED = "Dismissed"
@@ -140,8 +143,8 @@ def plan(
 def confirm(action: BulkAction, reason: str, proposal: dict[str, Any] | None = None) -> None:
     """Confirm and queue a bulk action. Idempotent.
 
-    If `proposal` is given, it is stored on every item of the bulk action and used when that item is
-    processed. For example, a bulk replacement uses it for the approver's duplicate-risk checklist.
+    `proposal` is optional input that is stored on every item for use during processing. For example, in a
+    bulk replacement it contains the approver's answers about the risk of a duplicate delivery.
     """
     unconfirmed = BulkAction.objects.filter(id=action.id, confirmed_at=None)
     with transaction.atomic():

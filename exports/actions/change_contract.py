@@ -72,12 +72,12 @@ def propose_contract(
 
 
 def request_connection_test(version: DestinationContract, requested_by: str) -> bool:
-    """Request a connection test of a contract version, unless a test of that version is already pending.
+    """Request a connection test of a contract version, unless one is already pending.
 
     Return False if the test is not allowed, which happens in two cases:
 
     - The version is neither active nor proposed.
-    - The test would send a stored credential to a different server or account.
+    - The version uses a credential that was stored for a different server or account.
     """
     with transaction.atomic():
         if not _lock_versions(version.destination).may_test(version):
@@ -98,8 +98,7 @@ class ApprovalResult(Enum):
     SAME_USER = auto()
     """The user is an author of this contract version, and therefore may not approve it.
 
-    If this version builds on earlier versions that still await a decision, the authors of those versions
-    also count as authors of this one.
+    The authors include anyone who wrote an earlier, undecided version on which this version is based.
     """
     BASELINE_NOT_CHOSEN = auto()
     """The approver must choose whether to keep or reset the delta baseline, but made no valid choice."""
@@ -172,8 +171,8 @@ def decide_contract(
 def list_baseline_choices(versions: Versions) -> tuple[BaselineChoice, ...]:
     """Return the options for the delta baseline, such as keeping it or resetting it.
 
-    The user who approves the latest contract version chooses one of them. The result is empty if no
-    decision about the baseline is needed.
+    A user chooses an option when approving the latest contract version. The result is empty if no choice
+    is needed.
     """
     old, new = _load_change(versions)
     if new is None or versions.active is None:

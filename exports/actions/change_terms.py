@@ -72,7 +72,7 @@ class ExportNotFound:
 
 @dataclass(frozen=True, slots=True)
 class TermsBusy:
-    """Returned when an attempt to change an export's destination could not be confirmed.
+    """Returned when a change to an export's destination could not be confirmed.
 
     The change may or may not have been saved. The caller should retry with the same `expected_version`.
     """
@@ -86,8 +86,8 @@ TermsResult = Changed | NotChanged | ExportNotFound | TermsBusy
 def change_terms(edit: TermsEdit) -> TermsResult:
     """Change a queued export's destination. Idempotent.
 
-    Return `TermsBusy` if a lock times out, or if a lost connection leaves the result unknown. Any other
-    database error propagates to the caller.
+    Return `TermsBusy` after a transient error, such as a lock timeout, or if the connection is lost and the
+    result is unknown. Other database errors propagate.
     """
     failpoint("terms.before")
     try:

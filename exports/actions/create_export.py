@@ -3,8 +3,8 @@
 A single SQL statement writes the export, its delivery key, its creation request and its first outbox
 message.
 
-Repeating a request with the same ID, actor and terms returns the existing export, even if the export's
-status has changed since.
+If a request is repeated with the same ID, actor and terms, the existing export is returned, whatever
+its current status.
 """
 
 from __future__ import annotations
@@ -107,9 +107,9 @@ def create_export(
             `build_selection()`.
         not_before: The earliest start time. A time in the past is accepted, so that a delayed retry does
             not fail.
-        from_console: Whether the request came from the console. A new export waits before it starts, so
-            that users can cancel it. The contract sets one such cancellation window for console
-            requests and another for all other requests.
+        from_console: Whether the request came from the console. If true, users have the contract's
+            `console_cancellation_seconds` to cancel the export before it starts. Otherwise,
+            `cancellation_seconds` applies.
 
     Raises:
         SelectionError: The selection is not valid for the partner or the tenant's fields. Nothing was
@@ -180,7 +180,7 @@ def _write(request: _Request) -> CreationResult:
 
 
 def _reread(request: _Request) -> CreationResult:
-    """Check whether the export was created. Called when the database's response to the INSERT was lost."""
+    """Check whether an INSERT created the export even though the response was lost."""
     found = _check_replay(request)
     if isinstance(found, Repeated):
         recorded = CreationRequest.objects.get(job_id=request.job_id)
@@ -190,13 +190,12 @@ def _reread(request: _Request) -> CreationResult:
 
 
 def _check_replay(request: _Request) -> CreationResult:
-    """Handle a creation request whose export ID is already in use.
+    """Handle a request to create an export with an ID that is already in use.
 
-    Return `Repeated` if the existing export was created by an identical request. Otherwise return
-    `IdReused`.
+    Return `Repeated` if an identical request created the existing export. Otherwise, return `IdReused`.
 
-    The new request is compared with the stored `CreationRequest`. The export itself is not used for the
-    comparison, because its destination may have changed.
+    The request is compared with the stored `CreationRequest`, because the export's destination may have
+    changed since the export was created.
     """
     recorded = CreationRequest.objects.filter(
         job_id=request.job_id,

@@ -53,10 +53,9 @@ class Answer:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Answers:
-    """A user's answers to the questions that are asked before an export is replaced.
+    """A user's answers about the risk that a replacement export will cause a duplicate delivery.
 
-    The questions assess the risk of a duplicate delivery. If `list_objections()` finds a risk, the user must
-    also give a justification in the `why_nevertheless` field.
+    If `list_objections()` finds a risk, the user must also give a justification in `why_nevertheless`.
     """
 
     original_may_still_upload: Answer
@@ -74,9 +73,9 @@ class ReplacementRequest:
     decided_by: str
     reason: str
     answers: Answers | None
-    """The approver's answers about the risk of a duplicate delivery.
+    """The approver's answers to the questions that assess the risk of a duplicate delivery.
 
-    They are required unless the records prove that nothing was sent.
+    Required unless the records prove that nothing was sent.
     """
     overwrite_agreement_ref: str | None = None
     job_id: UUID | None = None
@@ -119,16 +118,16 @@ class ReplacementExists:
 
 @dataclass(frozen=True, slots=True)
 class JustificationRequired:
-    """Returned when a replacement risks a duplicate delivery and the approver has given no justification."""
+    """Returned when a replacement could cause a duplicate delivery and the approver gave no justification."""
 
     objections: tuple[str, ...]
 
 
 @dataclass(frozen=True, slots=True)
 class AgreementNotFound:
-    """Returned when a replacement request cites an agreement, but the destination has no such agreement.
+    """Returned when the agreement cited for a replacement does not exist for the destination.
 
-    An agreement records the partner's consent to overwriting files.
+    An agreement is the partner's recorded consent to overwriting files.
     """
 
 
@@ -199,8 +198,7 @@ def find_refusal(job: ExportJob) -> str:
 def list_objections(original: ExportJob, answers: Answers) -> tuple[str, ...]:
     """Return one message for each reason why a replacement could cause a duplicate delivery.
 
-    The reasons depend on the status of the original export, and on the answers that the approver gave
-    when requesting the replacement.
+    The reasons depend on the original export's status and on the answers in the replacement request.
     """
     is_unreconciled = original.status == Status.OUTCOME_UNKNOWN
     statements = {
@@ -214,7 +212,7 @@ def list_objections(original: ExportJob, answers: Answers) -> tuple[str, ...]:
 
 @dataclass(frozen=True, slots=True)
 class _PlannedReplacement:
-    """A replacement request, together with the export to replace and the ID of the new export."""
+    """A replacement request, together with the original export and the ID of the new export."""
 
     request: ReplacementRequest
     original: ExportJob
@@ -289,8 +287,8 @@ class _PlannedReplacement:
     def _find_existing_replacement(self) -> UUID | None:
         """Return the ID of an existing replacement that prevents a new one, or None.
 
-        A replacement that ended without a delivery does not prevent a new one. The exception is a replacement
-        that failed because the original export had already been delivered.
+        A replacement that ended without a delivery is ignored, unless it failed because the original
+        export had already been delivered.
         """
         others = ExportJob.objects.filter(tenant_id=self.original.tenant_id, replaces_job_id=self.original.id)
         found_original = others.filter(failure_reason=FailureReason.ORIGINAL_DELIVERED)
@@ -306,10 +304,10 @@ class _PlannedReplacement:
         )
 
     def _check_replay(self) -> ReplacementResult:
-        """Distinguish a repeated request from an ID conflict.
+        """Return the result for a request whose `job_id` belongs to an existing export.
 
-        This method is called when an export with the ID `job_id` already exists. Return `Repeated` if an
-        earlier copy of this request created that export. Otherwise, return `IdReused`.
+        Return `Repeated` if this is a retry of the request that created that export. Otherwise, return
+        `IdReused`.
         """
         recorded = CreationRequest.objects.filter(
             job_id=self.job_id,
@@ -321,10 +319,9 @@ class _PlannedReplacement:
 
 
 def _format_reason(request: ReplacementRequest) -> str:
-    """Format the reason for a replacement, followed by the approver's duplicate-risk checklist.
+    """Return the reason for a replacement export and the approver's answers about duplicate risk, as text.
 
-    Each checklist question gets one line with a yes or no answer. If the approver entered a source for
-    the answer, the source is added in parentheses.
+    Each question gets one line, with "yes" or "no" and any source that the approver cited.
     """
     answers = request.answers
     if answers is None:

@@ -21,7 +21,8 @@ def dismiss_export(job_id: UUID, *, recorded_by: str, reason: str, undo: bool = 
     Concurrent calls may write duplicate records, which is harmless.
 
     Returns:
-        False if the export's status does not allow dismissal, or if there is nothing to change.
+        False if the export's status does not allow dismissal, or if the export is already in the
+        requested state.
     """
     job = ExportJob.objects.get(id=job_id)
     if Status(job.status) not in DISMISSIBLE_STATUSES or is_dismissed(job_id) != undo:

@@ -1,7 +1,7 @@
 """Actions that let a user create or end a hold (invariant I5).
 
-A user can pause a destination, pause a tenant, or freeze all exports. Within seconds after a hold
-ends, wake-up messages are sent for the exports that were on hold.
+A user can pause a destination, pause a tenant, or freeze all exports. When a hold ends, wake-up
+messages for the affected exports are sent within seconds.
 """
 
 from __future__ import annotations
@@ -49,9 +49,9 @@ class PauseRequest:
 
 @dataclass(frozen=True, slots=True)
 class HoldOpened:
-    """Returned when exports were successfully put on hold.
+    """Returned when `open_hold()` succeeds.
 
-    If the pause request is a duplicate, `hold` is the hold that the first request created. That hold may
+    If the request is a duplicate, `hold` is the hold that the first request created. That hold may
     already have ended.
     """
 
@@ -90,7 +90,7 @@ class EndHoldRequest:
 class HoldEnded:
     """Returned when `end_hold()` has ended the hold.
 
-    Within seconds, workers are notified of the exports that were on hold.
+    Within seconds, wake-up messages are sent for the exports that were on hold.
     """
 
     hold: Hold
@@ -109,7 +109,10 @@ class NotEndable:
 
 
 def end_hold(request: EndHoldRequest) -> HoldEnded | AlreadyEnded | NotEndable:
-    """End a hold on exports. Idempotent. The caller must check the user's permission and access to the tenant."""
+    """End a hold. Idempotent.
+
+    The caller must check that the user has the required permission and can access the tenant.
+    """
     holds = Hold.objects.filter(id=request.hold_id, cause__in=MANUALLY_ENDED_CAUSES)
     values = {"ended_by": request.ended_by, "ended_reason": request.reason}
     holds.filter(ended_at=None).update(ended_at=ClockTimestamp(), **values)

@@ -20,8 +20,8 @@ if TYPE_CHECKING:
 class Agreement:
     """A partner's permission to overwrite a file on the partner's server.
 
-    `ref` identifies the agreement in replacement exports. `agreed_by` is the person who gave permission
-    on behalf of the partner. `recorded_by` is the console user who recorded the agreement.
+    Replacement exports refer to the agreement by its `ref`. `agreed_by` is the partner's representative
+    who gave permission. `recorded_by` is the console user who recorded the agreement.
     """
 
     ref: str
@@ -35,9 +35,9 @@ class Agreement:
 
 @dataclass(frozen=True, slots=True)
 class AgreementRecorded:
-    """Returned when an overwrite agreement (a partner's consent to overwrite a file) has been recorded.
+    """Returned when a partner's agreement to have a file overwritten has been saved.
 
-    Repeating the call with the same arguments returns the same result.
+    Calling `record_agreement()` again with the same agreement returns the same result.
     """
 
     ref: str
@@ -45,9 +45,9 @@ class AgreementRecorded:
 
 @dataclass(frozen=True, slots=True)
 class ReferenceReused:
-    """Returned when a new agreement has the same `ref` as a different, existing one. Nothing was saved.
+    """Returned when a different agreement already uses this `ref`. Nothing was saved.
 
-    An agreement records a partner's consent to overwriting a file.
+    An agreement records a partner's consent to have a file overwritten.
     """
 
 

@@ -96,7 +96,7 @@ class BusyCause(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Busy:
-    """The outcome of a cancellation request could not be confirmed.
+    """Returned when the outcome of a cancellation request could not be confirmed.
 
     The caller should retry with the same request ID.
     """

@@ -29,10 +29,10 @@ class ReviewError(ExportError):
 
 
 def send_item(rewind: DatabaseRewind, item: ReviewItem, actor: str) -> None:
-    """Record a user's decision to let an export or a missed scheduled run proceed.
+    """Record a user's decision to send an export or start a missed scheduled run. Idempotent.
 
-    Users make this decision during the review that follows a database rewind. Nothing is sent while
-    exports are frozen. This function is idempotent.
+    Users make this decision while reviewing a database rewind. Nothing is sent until the `Frozen` hold
+    ends.
     """
     if item.schedule is not None:
         _record_missed_run(item.schedule, item, RunOutcome.STARTED)

@@ -16,7 +16,7 @@ from exports.states import TERMINAL, derive_delivery_key
 logger = logging.getLogger(__name__)
 
 MAX_RUN_SECONDS = 20.0
-"""The time limit of one task that processes schedules. Remaining schedules are left to the next task."""
+"""The time limit for each call to `run()`. Any schedules that are still due wait for the next call."""
 
 
 def run() -> None:
@@ -74,11 +74,9 @@ def decide(*, is_late: bool, is_blocked: bool, waits: bool) -> RunOutcome | None
     """Return the outcome of a scheduled run (started, missed or skipped), or None if the run should wait.
 
     Args:
-        is_late: True if the run's delay exceeds the schedule's `window_hours`, or if the next run is
-            already due.
+        is_late: True if the run is more than `window_hours` overdue, or the next run is already due.
         is_blocked: True if the schedule's previous export is still unfinished.
-        waits: True if the schedule is configured to wait for its previous export instead of skipping
-            the run.
+        waits: True if the schedule is configured to delay a blocked run instead of skipping it.
     """
     if is_blocked:
         return None if waits and not is_late else RunOutcome.SKIPPED

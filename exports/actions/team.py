@@ -1,10 +1,10 @@
-"""Manage console users: first-run setup, invitations and changes of access.
+"""Actions for first-run setup, inviting console users and changing their access.
 
-Users can grant only the permissions and tenant access that they have themselves. An owner (a Django superuser)
-has every permission and access to every tenant.
+Users can grant only the permissions and tenant access that they have themselves. An owner (a Django
+superuser) has every permission and access to every tenant.
 
-All changes share one lock. Each change is checked against the acting user's current access and written to the
-audit log.
+A lock ensures that changes are made one at a time. Each change is checked against the acting user's
+current access and written to the audit log.
 """
 
 from collections.abc import Collection, Iterator
@@ -36,10 +36,10 @@ class InvalidLinkError(ExportError):
 
 
 class UnconfirmedAccountError(ExportError):
-    """Raised when a user must have a confirmed email address before they can be given more access.
+    """Raised when a user cannot be given more access because their email address is unconfirmed.
 
-    Until an owner confirms the address, the person who invited the user might control the account. The
-    user therefore cannot be given access that this person is not allowed to grant.
+    Until an owner confirms the address, the inviter might control the account. The account is therefore
+    limited to access that the inviter may grant.
     """
 
 
@@ -117,9 +117,8 @@ def may_grant(user: User, access: Access) -> bool:
 def may_manage(user: User, member: User) -> bool:
     """Return whether `user` may change the roles and tenants of `member`.
 
-    A member's roles apply in all of the member's tenants. A new role takes effect in every existing
-    tenant, and every existing role takes effect in a new tenant. `user` must therefore be allowed to grant
-    all the access that `member` already has.
+    `user` must be allowed to grant all the access that `member` already has. This is because all of a
+    member's roles apply in all of their tenants, including any role or tenant that is added.
     """
     return may_grant(user, Access.of_user(member)) and (user.is_superuser or not member.user_permissions.exists())
 
@@ -201,7 +200,7 @@ def read_invitation_token(token: str) -> InvitationLink:
 
             - The token is forged, expired, revoked or already used.
             - An account already has the invited email address.
-            - The inviter may no longer grant the invitation's roles and tenants.
+            - The inviter is no longer allowed to grant the invitation's roles and tenants.
     """
     try:
         invitation_id, is_emailed = signing.Signer(salt=_INVITATION_SALT).unsign_object(token)
@@ -242,7 +241,7 @@ def accept_invitation(token: str, user: User) -> None:
 def set_email(owner: User, member: User, email: str) -> None:
     """Set a team member's email address and mark the member's account as confirmed.
 
-    The caller must check that `owner` has permission to do this.
+    `owner` is the user who makes the change. The caller must check that user's permissions.
     """
     with lock_team():
         User.objects.filter(id=member.id).update(email=email)
@@ -252,7 +251,7 @@ def set_email(owner: User, member: User, email: str) -> None:
 
 
 def revoke_invitation(user: User, invitation: Invitation) -> None:
-    """Delete an invitation, which invalidates its links.
+    """Delete an invitation so that its links stop working.
 
     The caller must check that `user` administers at least one of the invitation's tenants.
     """
@@ -268,8 +267,8 @@ def change_access(user: User, member: User, access: Access, *, is_active: bool) 
 
     Raises:
         PermissionDenied: `user` is not allowed to make this change.
-        UnconfirmedAccountError: The change would extend the member's access, but the member's email
-            address is unconfirmed and the member's inviter is not allowed to grant that access.
+        UnconfirmedAccountError: The member's email address is unconfirmed, and the change would add access
+            that their inviter is not allowed to grant.
     """
     with lock_team():
         # Reload both users: two owners may be demoting each other.
@@ -306,7 +305,10 @@ def remove_from_tenants(user: User, member: User, tenants: Collection[Tenant]) -
 
 @contextmanager
 def lock_team() -> Iterator[None]:
-    """Open a transaction and take the lock that serializes changes to users. The database's lock timeout applies."""
+    """Open a transaction and take the lock that serializes user account changes.
+
+    The database's lock timeout applies.
+    """
     with transaction.atomic():
         execute("SELECT pg_advisory_xact_lock(hashtextextended('exports.team', 0))")
         yield

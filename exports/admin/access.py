@@ -57,7 +57,10 @@ def public_url(request: HttpRequest, path: str) -> str:
 
 @per_request
 def tenant_scope(request: HttpRequest) -> TenantScope:
-    """Return the tenants that the user may access. Check every client-supplied ID against this scope."""
+    """Return the tenants that the user may access.
+
+    Callers must check every client-supplied ID against these tenants.
+    """
     return find_tenant_scope(request.user)
 
 

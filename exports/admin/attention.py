@@ -1,4 +1,7 @@
-"""Collects everything that needs a user's attention, for the sidebar, the overview and the Needs attention page."""
+"""Collects the items that need a user's attention.
+
+They appear in the sidebar, in the overview and on the "Needs attention" page.
+"""
 
 from collections.abc import Callable, Iterable, Iterator
 from datetime import timedelta
@@ -151,10 +154,10 @@ PROVIDERS: Final[list[Provider]] = [
     list_failed_notices,
     list_import_problems,
 ]
-"""The functions that supply the items of "Needs attention".
+"""The functions that build the "Needs attention" list.
 
-Each function checks the user's permission. The functions run at every page refresh, so their queries must use an index
-and a row limit.
+Each function checks the user's permission. The functions run on every page load, so their queries must
+use an index and a row limit.
 """
 
 
@@ -166,7 +169,7 @@ def _run_providers(request: HttpRequest) -> list[AttentionItem]:
 def count_items(request: HttpRequest) -> int:
     """Return the number of items on the "Needs attention" list.
 
-    The list contains exports and other items. The count includes at most `MAX_UNDECIDED` exports.
+    At most `MAX_UNDECIDED` exports are counted. This limit does not apply to other kinds of items.
     """
     return len(_run_providers(request)) + len(find_undecided(request))
 

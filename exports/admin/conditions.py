@@ -31,7 +31,7 @@ class ConditionForm(RowForm):
         self.add_field_picker()
 
     def from_row(self, row: Row) -> dict[str, Any]:
-        """Convert a filter condition to the form's input values, joining its list of values into one string."""
+        """Return the form data for a filter condition, with the condition's values joined into one string."""
         values = row.get("values", ())
         return row | {"value": join_values(values) if row.get("operator") == Operator.ONE_OF else "".join(values)}
 

@@ -101,7 +101,7 @@ def describe_condition(condition: Condition, fields: Fields) -> str:
 
 
 def describe_format(column: Column) -> str:
-    """Return the label of a column's format. If `column.value` is not empty, append it in quotes."""
+    """Return the label of a column's format, followed by `column.value` in quotes if there is a value."""
     label = FORMAT_LABELS[column.format]
     return f"{label} “{column.value}”" if column.value else label
 

@@ -20,7 +20,7 @@ Choices = list[tuple[str, "StrOrPromise"]]
 
 
 def export_list_links(request: HttpRequest, **filters: object) -> list[tuple[str, str]]:
-    """Return a list with one link to the filtered export list. The result is empty if the user may not view exports."""
+    """Return `[(label, URL)]` for the filtered export list, or `[]` if the user may not view exports."""
     url = f"{reverse('admin:exports_exportjob_changelist')}?{urlencode(filters)}"
     return [(_("View exports"), url)] if request.user.has_perm("exports.view_exportjob") else []
 

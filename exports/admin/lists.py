@@ -96,7 +96,7 @@ class ConsoleAdmin(RecordAdmin):
         return scope.narrow(rows, self.tenant_path)
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:  # noqa: ARG002 - used by subclasses
-        """Return the label and URL of each button above the list."""
+        """Return the label and URL of each button at the top of the list page."""
         return []
 
     def links(self, request: HttpRequest, obj: Any) -> list[tuple[str, str]]:  # noqa: ARG002 - used by subclasses

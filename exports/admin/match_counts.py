@@ -86,7 +86,7 @@ def _is_identifying(condition: Condition, fields: Fields) -> bool:
 
 
 def _fingerprint(query: ContactQuery, conditions: Sequence[Condition]) -> str:
-    """Return a keyed hash that identifies a selection without revealing contact values."""
+    """Return a keyed hash that identifies a contact selection without revealing its filter values."""
     selection = json.dumps([str(query.tenant_id), [each.model_dump(mode="json") for each in conditions], query.numbers])
     return make_keyed_hash(__name__, selection).hex()[:12]
 

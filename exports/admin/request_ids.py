@@ -8,10 +8,9 @@ from django.http import HttpRequest
 from exports.admin.keyed_hashes import make_keyed_hash
 
 REQUEST_NUMBER = "request"
-"""The name of the query parameter that distinguishes a new request from a retry on a console page.
+"""The name of the query parameter that holds a console page's request number.
 
-Its value is a number. If a user submits the page again with the same number, the submission is a retry.
-With a different number, it is a new request.
+Submitting the page again with the same number is a retry. A different number starts a new request.
 """
 MAX_REQUEST_NUMBER_DIGITS = 3
 

@@ -19,9 +19,9 @@ These pages use libraries that parse submitted URLs, such as `next` and a passke
 quadratic time on a host name made of Unicode combining marks, and holds the GIL throughout.
 """
 MAX_FORM_BYTES: Final = 32 * 1024 * 1024
-"""The maximum request size for a form with file uploads, which Django writes to disk.
+"""The maximum request size for a form with file uploads. Django writes the uploads to disk.
 
-For users who may import contacts, the limit is increased by the maximum size of a contact file.
+For users who may import contacts, the limit is this value plus `MAX_FILE_BYTES`.
 """
 
 

@@ -21,7 +21,7 @@ Row = dict[str, Any]
 
 
 class TypedSelect(forms.Select):
-    """A select widget that tags each option with the types of contact field to which the option applies.
+    """A select widget that tags each option with the contact field types that support it.
 
     rows.js uses the tags to hide the options that do not apply to the chosen field.
     """
@@ -138,9 +138,9 @@ class RowFormSet(forms.BaseFormSet):  # type: ignore[type-arg] # generic to the 
         return [self.form.model.model_validate(row) for row in self.rows]
 
     def edit(self, command: str) -> list[Row]:
-        """Return the submitted rows after applying an add, move or remove command.
+        """Apply `command` to the submitted rows, and return the resulting rows.
 
-        A command that is addressed to another formset is ignored.
+        A command adds, moves or removes one row. Commands for other formsets are ignored.
         """
         rows = [form.to_row() for form in self]
         with suppress(IndexError, ValueError):

@@ -136,8 +136,8 @@ class SelectionForm(ActionForm):
     def _get_external_ids(self, partner: Destination) -> set[str] | None:
         """Return the IDs of the contacts to export, or None if the export is not restricted by ID.
 
-        The user may reuse the ID list of an earlier selection. If every contact on that list has since been deleted,
-        the result is an empty set, not None.
+        The user may reuse the list of IDs from an earlier selection. If all of those contacts have since been
+        deleted and no other IDs were entered, the result is an empty set, not None.
         """
         ids = {line.strip() for line in self.cleaned_data["external_ids"].splitlines()} - {""}
         if self.previous is not None and self.cleaned_data.get("keep_list"):

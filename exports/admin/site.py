@@ -76,7 +76,7 @@ REMOVED_URLS: Final = frozenset({"index", "login", "app_list", "autocomplete", "
 
 Django's "View on site" URL is omitted because it loads a row of any table by ID, without a tenant or
 permission check. Passwords are changed on the account pages instead of in the admin. The autocomplete
-URL is omitted because no form uses it and its queries count the rows of whole tables.
+URL is omitted because it is unused and would count every row in a table.
 """
 
 

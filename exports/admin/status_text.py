@@ -119,10 +119,10 @@ def describe_status(history: History, held: ActiveHold | None = None) -> StatusT
 
 
 def describe_page_status(history: History, held: ActiveHold | None) -> StatusText:
-    """Describe an export's status for the export's detail page and action pages.
+    """Return the status text for an export's detail page and action pages.
 
-    The text comes from `describe_status()`. After a database rewind, such as a restore from backup, the record
-    of the export's delivery may have been lost. In that case, the text includes a warning.
+    Add a warning to the result of `describe_status()` if a database rewind (such as a restore from
+    backup) may have erased the record of a delivery.
     """
     status = describe_status(history, held)
     if warning := _describe_lost_delivery(history):
@@ -133,8 +133,7 @@ def describe_page_status(history: History, held: ActiveHold | None) -> StatusTex
 def _describe_lost_delivery(history: History) -> str:
     """Return a warning if this export may have been sent even though no delivery is recorded.
 
-    This can happen after a database rewind, such as a restore from backup, which can erase the record of
-    a delivery.
+    A database rewind, such as a restore from backup, can erase the record of a delivery.
     """
     job = history.job
     if job.status not in (Status.QUEUED, Status.RUNNING, Status.CANCELED, Status.STOPPED):
@@ -293,7 +292,7 @@ REQUEST_ID_REUSED = gettext_lazy("This request ID was already used for another r
 
 
 def describe_cancellation(request: CancellationRequest, history: History) -> Notice:
-    """Return a notice for the user who requested a cancellation, with its recorded outcome (invariant I9)."""
+    """Return a notice that shows a user the recorded outcome of their cancellation request (invariant I9)."""
     warning = _describe_lost_delivery(history)
     match CancellationOutcome(request.outcome):
         case CancellationOutcome.CANCELED_WHILE_QUEUED | CancellationOutcome.STOP_REQUESTED if warning:
@@ -348,9 +347,9 @@ END_HOLD: Mapping[HoldCause, Promise] = {
     HoldCause.UNREACHABLE: gettext_lazy("Try again now"),
     HoldCause.GUARD: gettext_lazy("Release"),
 }
-"""Maps a hold's cause to the label of the button that ends the hold.
+"""The labels of the buttons that end a hold, keyed by cause.
 
-A user can end a hold only if its cause is listed here.
+Users cannot end holds with any other cause.
 """
 
 

@@ -34,7 +34,7 @@ Breadcrumbs = list[tuple[str, str]]
 
 @dataclass(frozen=True, slots=True)
 class Notice:
-    """A message box with a headline, optional notes and links. `tone` is a CSS color class."""
+    """A message box with a headline and, optionally, notes and links. `tone` is a CSS color class."""
 
     tone: str
     sentence: str | SafeString
@@ -78,7 +78,10 @@ def _get_shell_context(request: HttpRequest, title: str, breadcrumbs: Breadcrumb
 def render_page(
     request: HttpRequest, template: str, title: str, breadcrumbs: Breadcrumbs, *, status: int = 200, **context: Any
 ) -> TemplateResponse:
-    """Render a template with the sidebar, title and breadcrumbs. Class-based views use `ConsoleMixin`."""
+    """Render a template with the sidebar, title and breadcrumbs.
+
+    In a class-based view, use `ConsoleMixin` instead.
+    """
     shell = _get_shell_context(request, title, breadcrumbs)
     return TemplateResponse(request, template, shell | context, status=status)
 

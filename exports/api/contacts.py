@@ -30,7 +30,7 @@ logger = logging.getLogger(__name__)
 
 
 class ParseQuery(TenantQuery):
-    """Options for parsing the submitted dates and phone numbers."""
+    """Query parameters that control how dates and phone numbers in the request body are parsed."""
 
     date_order = serializers.ChoiceField([each.value for each in DateOrder], required=False)
     default_country = serializers.CharField(

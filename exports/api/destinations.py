@@ -21,7 +21,7 @@ class DestinationViewSet(ClientViewSet):
 
     @schema.LIST_DESTINATIONS
     def list(self, _request: Request) -> Response:
-        """List destinations (partners) by name. Use a destination's `id` to create an export."""
+        """List destinations (partners), sorted by name. Use a destination's `id` to create an export."""
         rows = self.scope.narrow(Destination.objects.select_related("tenant", "active_contract"))
         if "tenant" in self.query:
             rows = rows.filter(tenant__slug=self.query["tenant"])

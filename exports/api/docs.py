@@ -88,7 +88,10 @@ def _get_reference(schema: Json) -> str:
 
 
 def _format_type(schema: Json, schemas: Json) -> SafeString:
-    """Return a type as HTML: a link to an object, the values of an enumeration, or the name of a primitive."""
+    """Format a schema's type as HTML.
+
+    An object is shown as a link, an enumeration as its values, and a primitive as its name.
+    """
     if name := _get_reference(schema):
         if "enum" not in schemas[name]:
             return format_html('<a href="#object-{0}">{0}</a>', name)

@@ -48,7 +48,7 @@ class TooLargeError(exceptions.APIException):
 def error_response(
     status_code: int, code: str, detail: str, *, retry_after: int | None = None, **fields: Any
 ) -> Response:
-    """Return an error response. `fields` holds the additional fields documented for `code`."""
+    """Return an error response. Pass any extra fields for this error code as keyword arguments."""
     headers = {} if retry_after is None else {"Retry-After": str(retry_after)}
     return Response({"code": code, "detail": detail, **fields}, status=status_code, headers=headers)
 

@@ -77,7 +77,7 @@ class PrivacyRequestViewSet(ClientViewSet):
 
     @schema.operation("find_person", {200: PersonSerializer, **schema.WRITE_ERRORS}, TenantQuery, request=SubjectBody)
     def search(self, _request: Request) -> Response:
-        """Find a person's contact records and the partners that received them.
+        """Find the contacts that match a person, and the partners that received those contacts.
 
         The endpoint uses POST to keep personal data out of URLs.
         """
@@ -128,7 +128,7 @@ class PrivacyRequestViewSet(ClientViewSet):
 
 
 def _choose_contacts(kind: str, matches: list[Match]) -> list[int] | None:
-    """Choose the contacts for a privacy request that an API client submitted without a list of contacts.
+    """Choose the contacts for a privacy request when the API client did not list any.
 
     An objection applies to all matching contacts. An erasure cannot be undone, so it needs an unambiguous
     match. If the match is ambiguous, return None. The client must then list the contacts explicitly.

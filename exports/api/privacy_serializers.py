@@ -35,7 +35,7 @@ class PrivacyRequestBody(SubjectBody):
 
 
 class MatchSerializer(serializers.Serializer[Any]):
-    """A contact that matches a person's ID or email address. The contact's former addresses also count."""
+    """A contact that matches a person by ID, or by a current or former email address."""
 
     number = serializers.IntegerField(source="contact.id")
     external_id = serializers.CharField(source="contact.external_id", allow_null=True, help_text="Null if deleted.")
@@ -43,7 +43,7 @@ class MatchSerializer(serializers.Serializer[Any]):
 
 
 class DisclosedColumnSerializer(serializers.Serializer[Any]):
-    """A column of an export file that contained a person's data."""
+    """One column of a file in which a person's data was exported."""
 
     field = serializers.CharField()
     header = serializers.CharField(source="title")
@@ -67,7 +67,7 @@ class DisclosureSerializer(serializers.Serializer[Any]):
 class PossibleDisclosureSerializer(serializers.Serializer[Any]):
     """Files that were found on a partner's server after a database restore or failover.
 
-    There is no record of their contents, so they may contain the person's data.
+    There is no record of their contents, so they may contain data about the subject of a privacy request.
     """
 
     destination_id = serializers.UUIDField()
@@ -103,7 +103,7 @@ class PersonSerializer(DisclosureListSerializer):
 
 
 class NoticeSerializer(serializers.Serializer[Any]):
-    """A message that informs one partner of a person's objection or erasure."""
+    """A notice to one partner that a person has objected or requested the erasure of their data."""
 
     id = serializers.UUIDField()
     destination_id = serializers.UUIDField()
@@ -132,7 +132,7 @@ class PrivacyRequestSerializer(serializers.Serializer[Any]):
 
 
 class PrivacyRequestDetailSerializer(PrivacyRequestSerializer, DisclosureListSerializer):
-    """A recorded privacy request, with the exports that contained the person's data."""
+    """A privacy request and the exports that contained the data subject's personal data."""
 
     pending_removals = serializers.ListField(
         child=serializers.UUIDField(), help_text="Destinations whose removal row an erasure is waiting for."

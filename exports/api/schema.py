@@ -42,7 +42,7 @@ def response(description: str, body: Any = ErrorSerializer) -> OpenApiResponse:
 
 
 def error_schema(name: str, **fields: serializers.Field[Any, Any, Any, Any]) -> Any:
-    """Return the OpenAPI schema of an error response that has `fields` in addition to `code` and `detail`."""
+    """Return the OpenAPI schema of an error response with `code`, `detail` and the given extra fields."""
     return inline_serializer(name, {"code": serializers.CharField(), "detail": serializers.CharField(), **fields})
 
 

@@ -37,9 +37,9 @@ class ConditionSerializer(StrictSerializer):
 
 
 class SelectionBody(StrictSerializer):
-    """A selection that restricts which contacts an export includes.
+    """The criteria that restrict an export to certain contacts.
 
-    A contact is sent only if it matches both the contract's filter and every part of this selection.
+    A contact is sent only if it matches the contract's filter and all of these criteria.
     """
 
     conditions = serializers.ListField(child=ConditionSerializer(), required=False, max_length=MAX_CONDITIONS)

@@ -116,9 +116,9 @@ class TermsBody(StrictSerializer):
 
 
 class AnswerBody(StrictSerializer):
-    """An answer to one yes-or-no question in a request for a replacement export.
+    """An answer to one of the yes-or-no questions that are required to replace an export.
 
-    `source` is where the approver got the information for the answer.
+    `source` describes what the answer is based on.
     """
 
     yes = serializers.BooleanField()
@@ -302,7 +302,7 @@ class EventSerializer(serializers.ModelSerializer[ExportAttemptEvent]):
     def to_representation(self, instance: ExportAttemptEvent) -> dict[str, Any]:
         """Serialize the event. If it records a user's decision, append a remark to `detail`.
 
-        The remark states what the delivery evidence proved, or that a correction was self-approved.
+        The remark either summarizes the delivery evidence or marks a correction as self-approved.
         """
         return super().to_representation(instance) | {"detail": instance.detail and format_detail(instance)}
 
@@ -382,7 +382,7 @@ class FeedEventSerializer(serializers.Serializer[Any]):
 
 
 class FeedSerializer(serializers.Serializer[Any]):
-    """Up to 100 events, the oldest first."""
+    """A page of the event feed: up to 100 events, oldest first."""
 
     results = FeedEventSerializer(many=True)
 

@@ -1,15 +1,15 @@
 """Wraps the undocumented django-allauth APIs that the console needs.
 
-- allauth limits failed sign-ins per username, so anyone could lock a user out. The only way to use a
-  different rate limit key is to override the adapter's `pre_authenticate()`.
+- Overriding the adapter's `pre_authenticate()` is the only way to change the rate limit key for
+  failed sign-ins. The default key is the username, which would let anyone lock a user out.
 - `perform_login()` signs in a new user and lets allauth track the session. Django's `login()` would
   bypass this tracking.
 - `rate_limit()` applies `ACCOUNT_RATE_LIMITS` to views outside allauth.
-- `is_mfa_enabled()` checks whether a user has a second factor, in the same way as allauth.
-- `UserSession.end()` ends a tracked session, in the same way as allauth.
-- `ReauthenticationRequired` lets a view remove a password from the form data before allauth stores that data.
+- `is_mfa_enabled()` checks whether a user has a second factor.
+- `UserSession.end()` ends a tracked session.
+- `ReauthenticationRequired` lets a view remove a password from form data before allauth stores it.
 
-The contract tests for these APIs are in:
+These tests check that the APIs still behave as expected:
 
 - tests/integration/admin/test_sign_in.py
 - tests/integration/contacts/test_database_sync.py

@@ -39,7 +39,7 @@ class CursorChangeList(ChangeList):
     def load_page(self, request: HttpRequest, rows: QuerySet[Model]) -> list[Model]:
         """Return the requested page of `rows`.
 
-        `rows` has already been filtered and searched, but it is not sorted yet.
+        The filters and search terms have already been applied to `rows`, but it is not sorted yet.
         """
         raise NotImplementedError
 

@@ -4,7 +4,7 @@ Browsers interpret malformed URLs in many ways, so writing our own validation wo
 redirect vulnerability. The project pins Django to one feature release, which limits the risk that the
 function changes.
 
-Contract test: tests/integration/admin/test_navigation.py.
+The function is tested in tests/integration/admin/test_navigation.py.
 """
 
 from django.utils.http import url_has_allowed_host_and_scheme

@@ -49,7 +49,7 @@ class _AuthHandler(AuthOnlyHandler):
 class Transport(paramiko.ServiceRequestingTransport):  # type: ignore[name-defined,misc] # not in the stubs
     """An SSH transport that requests the authentication service only once.
 
-    Servers written in Go do not accept a second request.
+    Go-based SSH servers do not accept a second request.
     """
 
     def __init__(self, sock: socket.socket, handshake_timeout_seconds: float) -> None:
@@ -63,7 +63,7 @@ class Transport(paramiko.ServiceRequestingTransport):  # type: ignore[name-defin
         position = options.kex.index("curve25519-sha256@libssh.org")
         options.kex = (*options.kex[:position], "curve25519-sha256", *options.kex[position:])
         self.server_algorithms: dict[str, list[str]] = {}
-        """The server's algorithms, keyed by the attribute names of paramiko.SecurityOptions."""
+        """The algorithms that the server offers. Keys are attribute names of `paramiko.SecurityOptions`."""
         self._service_accepted = threading.Event()
 
     def ensure_session(self) -> None:

@@ -1,9 +1,9 @@
-"""Renames contact fields, changes their types and deletes them.
+"""Functions for renaming, converting and deleting contact fields.
 
 These changes are refused while a contract uses the field (invariant I11).
 
-Deleting a field or changing its type rewrites the values stored in contacts. Both operations
-therefore run through the import pipeline, which reads the field's current values instead of a file.
+Converting a field to another type or deleting it rewrites the values stored in contacts. This is done
+by the import pipeline, with the field's current values as input instead of a file.
 """
 
 from collections.abc import Iterator
@@ -41,7 +41,7 @@ _OUTDATED: Final = "The field has been renamed or deleted since this change was 
 
 
 def find_partners_using(field: ContactField) -> list[str]:
-    """Return the names of the partners that use a contact field in any version of their contract."""
+    """Return the names of the partners that have any contract version that uses `field`."""
     uses = Q()
     for part in ("columns", "filters"):
         uses |= Q(terms__contains={part: [{"field": field.key}]}) | Q(terms__contains={part: [field.key]})
@@ -73,17 +73,16 @@ def rename_field(field: ContactField, key: str) -> None:
 def request_conversion(
     field: ContactField, field_type: FieldType, settings: ImportSettings, created_by: str
 ) -> ContactImport:
-    """Queue a preview of converting a contact field to `field_type`.
+    """Queue and return a `ContactImport` that previews the conversion of a contact field to `field_type`.
 
-    Return the `ContactImport` that will compute the preview. `settings` specifies how to parse the
-    field's stored values.
+    `settings` specifies how to parse the field's stored values.
     """
     settings = settings.replace(field_types={field.key: field_type})
     return _queue_preview(field, f"Change {field.label} to {field_type}", settings, created_by)
 
 
 def request_deletion(field: ContactField, created_by: str) -> ContactImport:
-    """Queue and return a `ContactImport` that previews the deletion of a contact field.
+    """Queue a preview of deleting a contact field, and return the preview's `ContactImport`.
 
     Raise ContactDataError if the field is in use.
     """
@@ -94,8 +93,8 @@ def request_deletion(field: ContactField, created_by: str) -> ContactImport:
 def read_field(tenant_id: UUID, settings: ImportSettings) -> Table:
     """Return the stored values of a contact field as a `Table`, as if they came from an imported file.
 
-    A field is converted or deleted by passing this table through the import pipeline. The table has one row for each
-    contact that has a value. If the field is being deleted, the values are replaced with empty strings.
+    The import pipeline uses this table to convert or delete the field. There is one row for each contact
+    that has a value. If the field is being deleted, the values are replaced with empty strings.
     """
     field = _get_unused_field(tenant_id, settings)
     contacts = Contact.objects.filter(tenant_id=tenant_id).order_by("external_id")
@@ -118,10 +117,10 @@ def read_field(tenant_id: UUID, settings: ImportSettings) -> Table:
 
 @contextmanager
 def changing_field(tenant_id: UUID, settings: ImportSettings) -> Iterator[None]:
-    """Change a contact field's type, or delete the field.
+    """Return a context manager that changes a contact field's type or deletes the field.
 
-    This function is a context manager. Call `lock_fields` and `lock_store` first, then rewrite the field's
-    stored values inside the `with` block.
+    Call `lock_fields` and `lock_store` before the `with` block. Rewrite the field's stored values inside
+    the block.
 
     Raises:
         ContactDataError: The field is in use, or the change would allow a suppressed contact to be
@@ -183,7 +182,7 @@ def _queue_preview(field: ContactField, name: str, settings: ImportSettings, cre
 
 
 def _remap_columns(field: ContactField, key: str) -> None:
-    """Replace the old key of `field` with `key` in the column mappings saved by earlier imports.
+    """Update the column mappings saved by earlier imports to use `key` as the new key of `field`.
 
     If `key` is empty, later imports will ignore the columns that were mapped to this field.
     """

@@ -16,7 +16,7 @@ HASH_BYTES: Final = 16
 
 
 class Hasher:
-    """Hashes contact IDs and email addresses with one tenant's secret key.
+    """Computes hashes of contact IDs and email addresses, using one tenant's secret key.
 
     An ID and an email address get different hashes, even if their text is identical.
     """

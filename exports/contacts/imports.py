@@ -46,7 +46,7 @@ logger = logging.getLogger(__name__)
 
 
 class _Result(TypedDict):
-    """The values of the `ContactImport` fields that record an import's result."""
+    """The result of an import. Each key is the name of a `ContactImport` field."""
 
     added: int
     changed: int
@@ -243,9 +243,8 @@ def _add_fields(tenant_id: UUID, table: Table, settings: ImportSettings) -> None
 def _find_confirmation_warning(record: ContactImport, result: _Result) -> str | None:
     """Decide whether a contact import must wait for a user's confirmation.
 
-    Returns:
-        None if the import may commit now. Otherwise, the import must wait, and the result is a warning
-        to show to the user, or an empty string if there is no warning.
+    Return None if the import may commit now. If it must wait, return the warning to show to the user,
+    which may be an empty string.
     """
     risk = _describe_risk(result)
     if not record.confirmed_by:

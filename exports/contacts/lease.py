@@ -16,7 +16,7 @@ from exports.models.base import ClockTimestamp
 RENEW_SECONDS: Final = 1.0
 
 Progress = Callable[[int, int], None]
-"""A callback that receives an import's progress: the number of rows and the percentage read so far."""
+"""A callback for an import's progress. Its arguments are the number of rows read and the percent complete."""
 
 
 class ImportStoppedError(ExportError):

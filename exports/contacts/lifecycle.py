@@ -110,7 +110,7 @@ def fail_open_imports(tenant_id: UUID, reason: str) -> None:
 
 
 def finish_imports(imports: QuerySet[ContactImport], status: ImportStatus, **values: Any) -> bool:
-    """Give the unfinished imports in `imports` a final status, and delete their uploaded data.
+    """Mark each unfinished import as finished with the given `status`, and delete its uploaded data.
 
     Return whether any import was updated.
     """

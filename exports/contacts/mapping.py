@@ -184,17 +184,17 @@ def _get_earlier_imports(record: ContactImport) -> QuerySet[ContactImport]:
 
 
 def _find_earlier_settings(record: ContactImport, header: Sequence[str]) -> ImportSettings:
-    """Compare `header` with the columns of recent imports, and return the settings of the best match."""
+    """Return the settings of the recent import whose columns best match `header`."""
     stored = _get_earlier_imports(record).values_list("settings", flat=True)[:MAX_EARLIER_IMPORTS]
     candidates = [each for each in map(ImportSettings.model_validate, stored) if each.id_column in header]
     return max(candidates, key=lambda each: len({*each.columns, each.id_column} & set(header)), default=AUTOMATIC)
 
 
 def describe_missing_columns(record: ContactImport, settings: ImportSettings, header: Sequence[str]) -> str:
-    """Return a warning if this import lacks columns that the previous import used, or else an empty string.
+    """Return a warning if this import lacks columns that the previous import used.
 
-    If a column is missing, the corresponding contact field is not updated. A field such as consent could
-    then become outdated without anyone noticing.
+    Return an empty string otherwise. If a column is missing, its contact field is not updated. A field
+    such as consent could then become outdated without anyone noticing.
 
     The previous import is chosen as follows:
 

@@ -22,7 +22,10 @@ import pycountry
 from exports.states import FieldType as FieldType  # noqa: PLC0414 - part of this module's interface
 
 PARSER_VERSION: Final = (3, version("phonenumbers"), version("pycountry"))
-"""The version of the parsing rules. Increase it when a rule changes, so that the next import parses every row."""
+"""The version of the parsing rules.
+
+Increase it when a rule changes, so that the next import does not skip unchanged rows.
+"""
 
 MAX_EMAIL_LENGTH: Final = 254
 MAX_NUMBER_LENGTH: Final = 50
@@ -107,7 +110,7 @@ def normalize_text(text: str) -> str:
 
 
 def normalize_email(text: str) -> str | None:
-    """Return a single email address in lower case."""
+    """Return `text` as a lowercase email address, or None if it is not exactly one valid address."""
     address = normalize_text(text)
     is_valid = len(address) <= MAX_EMAIL_LENGTH and address.isprintable() and _EMAIL.fullmatch(address)
     return address if is_valid else None

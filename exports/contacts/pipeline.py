@@ -87,8 +87,8 @@ class Report:
     def reject(self, line: int, reason: str) -> None:
         """Count an unreadable row as skipped, and record it as a problem.
 
-        Unlike a deliberately skipped row, an unreadable row can cause data loss. If the row belongs to an
-        existing contact, that contact appears to be missing from the data, and a full import would delete it.
+        An unreadable row can cause data loss. If it belongs to an existing contact, a full import would treat
+        that contact as missing and delete it.
         """
         self.counts["skipped"] += 1
         self.add_problem("unreadable", line, f"Unreadable: {reason}.")
@@ -207,7 +207,7 @@ class Pipeline:
         return self._report
 
     def report_progress(self) -> None:
-        """Report the import's progress to the checkpoint callback.
+        """Pass the import's progress to the `checkpoint` callback.
 
         The callback raises an exception if the import must stop.
         """
@@ -278,7 +278,7 @@ class Pipeline:
         self._report.counts["unchanged"] += len(unchanged)
 
     def _remove_duplicates(self, batch: _Batch) -> None:
-        """Remove each row from `batch` if its external ID appeared earlier in this import."""
+        """Remove from `batch` every row whose external ID appeared earlier in this import."""
         for external_id, number, stored_hash, _ in self._query(_FIND, ids=json.dumps(list(batch))):
             if number in self._finished:
                 line, row_hash, _ = batch.pop(external_id)

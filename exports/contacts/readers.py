@@ -78,9 +78,8 @@ def read_csv(file: IO[bytes], settings: ImportSettings) -> Iterator[Row]:
 def _rate_delimiter(lines: Sequence[str], delimiter: str) -> tuple[int, int]:
     """Score a candidate delimiter by how consistently it splits the lines.
 
-    Parse the lines as CSV, and find the most common number of cells per row. Rows with fewer than two
-    cells are ignored. Return (number of rows with that many cells, number of cells). For example, (40, 5)
-    means that 40 rows have five cells each.
+    Return `(count, width)`, where `width` is the most common number of cells per row and `count` is the
+    number of rows with that width. Rows with fewer than two cells are ignored.
     """
     widths: Counter[int] = Counter()
     with suppress(csv.Error):
@@ -145,7 +144,10 @@ def read_json_lines(file: IO[bytes]) -> Iterator[Row]:
 
 
 def _read_objects(file: IO[bytes]) -> Iterator[tuple[int, dict[str, object]]]:
-    """Yield the line number and JSON object of each line. A malformed line yields an empty object."""
+    """Yield a (line number, JSON object) pair for each nonblank line.
+
+    If a line is malformed, the object is empty.
+    """
     for number, line in enumerate(_read_lines(file, "utf-8-sig"), start=1):
         if line.isspace():
             continue

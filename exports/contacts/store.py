@@ -149,10 +149,12 @@ class ContactWriter:
         self._searchable = [index for index, each in fields.items() if is_searchable(each)]
 
     def save(self, changes: Sequence[Change]) -> list[Saved]:
-        """Save a batch of contact changes and return the results in the same order. The external IDs must be distinct.
+        """Save a batch of contact changes, and return the results in the same order.
+
+        Each change must have a different external ID.
 
         Raises:
-            ContactDataError: A change names an unknown field.
+            ContactDataError: A change contains an unknown field.
         """
         hashes = [self._hasher.hash_id(change.external_id) for change in changes]
         known = {id_hash: _Stored(*rest) for id_hash, *rest in self._execute(_SELECT, hashes=hashes)}
@@ -171,12 +173,12 @@ class ContactWriter:
         return list(results.values())
 
     def _skip_erased(self, rows: list[_ContactRow], results: dict[str, Saved]) -> list[_ContactRow]:
-        """Filter out rows that would re-create the contact of a person whose data was erased.
+        """Return `rows` without those that would re-create an erased contact.
 
-        These rows are marked as ERASED in `results`.
+        Each omitted row is marked as ERASED in `results`.
 
-        A row that updates an existing contact is always kept, even if it contains the email address of a
-        person whose data was erased. In that case, the contact is updated but excluded from exports.
+        Updates to existing contacts are always kept. If an update contains an erased person's email address,
+        the contact is saved but excluded from exports.
         """
         additions = {
             row["external_id"]: [row["id_hash"], *row["email_hashes"]]
@@ -266,7 +268,7 @@ class ContactWriter:
 
 
 def _make_parser(field_type: str, options: ParseOptions) -> Parser:
-    """Return the parser for a field type. The parser caches its results if the type's values often repeat."""
+    """Return the parser for a field type, with a cache if values of that type often repeat."""
     parser = get_parser(field_type, options)
     return lru_cache(MAX_CACHED_VALUES)(parser) if field_type in _REPETITIVE_TYPES else parser
 

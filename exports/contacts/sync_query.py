@@ -1,7 +1,7 @@
-"""Streams the result of a read-only query from a company's PostgreSQL, MySQL or MariaDB server.
+"""Streams the result of a read-only query from an external PostgreSQL, MySQL or MariaDB server.
 
-Users cannot set driver options, and the connection goes to an address that passed the SSRF check. A truncated result
-raises an error, so that it is never imported as if it were complete.
+The driver connects only to an address that passed the SSRF check, and users cannot set driver options.
+A truncated result raises an error, so it is never imported as if it were complete.
 
 This module runs in a child process; see `exports.contacts.sync`.
 """
@@ -30,7 +30,7 @@ from exports.isolation import limit_cpu
 
 CONNECT_TIMEOUT_SECONDS: Final = 10
 READ_TIMEOUT_SECONDS: Final = 600
-"""How long a database sync waits for more rows. A query that sorts may take minutes to return its first row."""
+"""How long a database sync waits for more rows. With ORDER BY, the first row may take minutes to arrive."""
 RESPONSE_MARGIN_SECONDS: Final = 5
 FETCH_ROWS: Final = 2_000
 MAX_CPU_SECONDS: Final = 60
@@ -50,7 +50,7 @@ _SHOWN_MYSQL_ERRORS: Final = frozenset(
 
 @dataclass(frozen=True, slots=True)
 class SyncRequest:
-    """A query, and the connection settings of the server that runs it."""
+    """The SQL query and connection settings for a database sync."""
 
     is_postgresql: bool
     host: str

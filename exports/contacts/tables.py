@@ -63,11 +63,11 @@ class Table:
     def _find_footer(self, rows: Sequence[Row], id_index: int) -> int:
         """Return the index in `rows` at which the file's footer starts, or `len(rows)` if there is no footer.
 
-        A row with only one non-empty cell is ambiguous. It could be a report's title, or a contact that has
-        only an ID. Such a row is treated as part of the footer in two cases:
+        A row with only one non-empty cell could be a report title or a contact that has only an ID. The row
+        is treated as part of the footer in two cases:
 
-        - The row is exactly one cell long, and the next row is part of the footer.
-        - The row follows a blank line, and a later row starts with a word such as "Total".
+        - It has no other cells, not even empty ones, and the next row is part of the footer.
+        - It follows a blank line, and a later row starts with a word such as "Total".
         """
         start = len(rows)
         has_keyword = False
@@ -103,10 +103,7 @@ class Table:
 
 
 def _is_separated(above: Row, below: Row) -> bool:
-    """Return whether there is a gap between two consecutive rows.
-
-    There is a gap if the upper row is blank, or if a blank line lies between the rows.
-    """
+    """Return whether the row `above` is blank or is separated from `below` by a blank line."""
     line, cells = above
     last_line = line + sum(cell.count("\n") for cell in cells)
     return below[0] > last_line + 1 or not _get_filled(cells)
@@ -190,7 +187,7 @@ def _find_header(rows: Sequence[Row], settings: ImportSettings) -> int:
 
 
 def _is_contact(header: Sequence[str], sample: Sequence[list[str]], settings: ImportSettings) -> bool:
-    """Return whether `header` looks like a contact's data instead of column names.
+    """Return whether `header` appears to contain personal data rather than column names.
 
     The header row is saved in the import history, which must not contain personal data.
     """

@@ -18,8 +18,8 @@ MAX_ROWS: Final = 1_048_576
 MAX_CPU_SECONDS: Final = 60
 """The CPU time limit for reading a workbook.
 
-The limit starts when the workbook begins to load. It is reset each time another ROWS_PER_CPU_LIMIT
-non-empty rows have been read.
+The timer starts when the workbook begins to load, and restarts after every ROWS_PER_CPU_LIMIT
+non-empty rows.
 """
 ROWS_PER_CPU_LIMIT: Final = 1_000
 

@@ -133,9 +133,9 @@ def check_acknowledgment_name(value: str) -> str:
 def _check_pattern(value: str, placeholder: str) -> str:
     """Validate a pattern for file names.
 
-    The pattern must contain `placeholder` exactly once, unless `placeholder` is empty. The rest may contain
-    only ASCII letters, digits, dots, hyphens and underscores, and must not contain "..". The maximum length
-    is `_MAX_PATTERN_LENGTH` characters.
+    If `placeholder` is not empty, the pattern must contain it exactly once. All other characters must be
+    ASCII letters, digits, dots, hyphens or underscores. The pattern must not contain ".." or be longer
+    than `_MAX_PATTERN_LENGTH` characters.
     """
     rest = value.replace(placeholder, "x", 1) if placeholder else value
     if placeholder not in value:

@@ -26,7 +26,7 @@ class _FrozenModel(BaseModel):
 
 
 class Step(_FrozenModel):
-    """The result of one step of a connection test. A failed step does not necessarily end the test."""
+    """The result of one step of a connection test. The connection test may continue after a failed step."""
 
     name: StepName
     passed: bool
@@ -52,10 +52,11 @@ class ConnectionReport(_FrozenModel):
 
     Attributes:
         host_key: The fingerprint of the host key that the server used.
-        offered_host_key: The server's public key, if it is not in the contract. A user must verify it.
+        offered_host_key: The server's public key. Set only if the contract does not list this key.
+            A user must verify the key.
         findings: The server's capabilities, or None if the test ended early.
-        problem: The error that ended the test early, with advice.
-        problem_step: The step whose failure is described in `problem`, if any.
+        problem: The error that ended the test early, and advice on fixing it.
+        problem_step: The step at which `problem` occurred, if any.
     """
 
     steps: tuple[Step, ...] = ()
@@ -72,9 +73,9 @@ class ConnectionReport(_FrozenModel):
         return [step for step in self.steps if step.passed or step.name is not self.problem_step]
 
     def suggest_changes(self, contract: Contract) -> dict[str, Any]:
-        """Suggest contract changes based on the results of the connection test.
+        """Return the contract fields that should change, mapped to their suggested values.
 
-        The result maps each field that should change to its suggested value.
+        The suggestions are based on the results of the connection test.
         """
         found = dict(self.findings) if self.findings else {}
         if not found.get("immediate_pickup"):

@@ -24,7 +24,10 @@ Account = tuple[str, int, str]
 
 @dataclass(frozen=True, slots=True)
 class ResponseFile:
-    """A file that the partner creates or removes to acknowledge or reject a delivery."""
+    """A file that signals a partner's acknowledgment or rejection of a delivery.
+
+    The partner creates the file or, if `disappears` is true, removes it.
+    """
 
     folder: str
     name: str
@@ -44,7 +47,7 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
     """
 
     def find_conflicts(self) -> Iterator[tuple[str, str]]:
-        """Yield the conflicts within each group of contract terms, then the conflicts between groups."""
+        """Yield the conflicts between contract terms, including terms from different base classes."""
         yield from super().find_conflicts()
         yield from self._find_name_conflicts()
         written = "".join(column.value + (column.title if self.header else "") for column in self.columns)
@@ -56,10 +59,10 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
         yield from self._find_related_name_conflicts()
 
     def _find_related_name_conflicts(self) -> Iterator[tuple[str, str]]:
-        """Yield conflicts in the names of the control, acknowledgment and rejection files.
+        """Yield naming conflicts for control files, acknowledgment files and rejection files.
 
-        These names must differ from each other and from the name of the data file. Each one must also contain
-        all the placeholders that appear in the data file's name pattern.
+        Their names must differ from each other and from the data file's name. Each name must also contain
+        every placeholder in the data file's name pattern.
         """
         patterns = [("control_files", control.pattern) for control in self.control_files]
         if self.acknowledgment_name and self.acknowledged_by is AcknowledgedBy.APPEARS:
@@ -120,7 +123,7 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
     def account(self) -> Account:
         """The SFTP account's host, port and user.
 
-        In two different accounts, identical paths may refer to different files.
+        The same path may refer to a different file in another account.
         """
         return self.host.lower(), self.port, self.user
 
@@ -130,9 +133,10 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
         return f"{self.user}@{self.host.lower()}:{self.folder}"
 
     def final_name(self, delivery_key: str, file_time: datetime | None = None, number: int = 1) -> str:
-        """Return the file name that the contract's pattern produces.
+        """Return the file name generated from the contract's pattern.
 
-        `file_time` defaults to now and `number` to 1, which is convenient for showing an example name.
+        `file_time` defaults to the current time, and `number` defaults to 1. These defaults are useful for
+        showing an example name.
         """
         local_time = (file_time or datetime.now(UTC)).astimezone(ZoneInfo(self.time_zone))
         return name_patterns.format_name(self.file_name, delivery_key, local_time, number)

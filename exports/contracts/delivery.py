@@ -58,7 +58,7 @@ class AcknowledgedBy(StrEnum):
 
 
 class IfNameTaken(StrEnum):
-    """What to do if the partner's server still has the previous file under the same name."""
+    """What to do if an earlier file with the same name is still on the partner's server."""
 
     WAIT = "wait"
     OVERWRITE = "overwrite"
@@ -95,10 +95,10 @@ class DeliveryTerms(Terms):
     """How files are published and acknowledged. The defaults suit an ordinary OpenSSH server."""
 
     publishing: Publishing = Publishing.RENAME
-    """How a file gets its final name: by renaming a temporary file, or by a direct write to that name.
+    """Whether a file is uploaded under a temporary name and renamed, or written directly to its final name.
 
-    Use a direct write if the server cannot rename files. Also use it if the partner picks up each file as soon
-    as its upload ends.
+    Use a direct write if the server cannot rename files, or if the partner picks up each file as soon as
+    its upload ends.
     """
     temporary_folder: Folder = ""
     """A folder for incomplete uploads. Leave empty to use the delivery folder.
@@ -115,19 +115,16 @@ class DeliveryTerms(Terms):
     immediate_pickup: bool = Field(default=False, title="Immediate pickup")
     """Whether the partner downloads and removes files as soon as they appear on its server."""
     may_read: bool = Field(default=False, title="Read files back")
-    """Download each delivered file to verify its content, instead of checking only its size."""
+    """Whether each delivered file is downloaded to verify its content. If false, only its size is checked."""
     may_remove: bool = Field(default=True, title="Remove temporary files")
     """Whether the server allows this application to remove its own temporary files."""
     accepted_is_delivered: bool = Field(default=False, title="The server's response proves delivery")
-    """Count a file as delivered once the server accepts it.
+    """Treat a file as delivered once the server accepts it.
 
-    Use this option if uploaded files are not visible on the server, so their arrival cannot be checked.
+    Use this option if you cannot check that files arrived because the server hides them after upload.
     """
     size_identifies: bool = Field(default=False, title="Name and size identify a file")
-    """The partner agrees that a file can be identified by its name and size.
-
-    This means that two different files never have both the same name and the same size.
-    """
+    """Whether the partner agrees that two different files never have both the same name and the same size."""
     control_files: tuple[ControlFile, ...] = Field((), max_length=MAX_CONTROL_FILES)
     """Small files that are published after the data file. They are published in the order listed."""
     if_name_taken: IfNameTaken = Field(IfNameTaken.WAIT, title="If a reusable name is taken")
@@ -136,10 +133,10 @@ class DeliveryTerms(Terms):
     Either wait for the partner to remove that file, or overwrite it.
     """
     overwrite_agreement: Line = ""
-    """The person at the partner who agreed to let files be overwritten, and where the agreement is recorded."""
+    """A note of who gave the partner's permission to overwrite files, and where it is recorded."""
 
     acknowledgment_name: ResponseName = Field("", title="Acknowledgment file")
-    """The name of the file with which the partner confirms receipt, such as done/{name} or {stem}.ok.
+    """The name of the file that the partner uses to confirm receipt, such as done/{name} or {stem}.ok.
 
     {name} is the name of the delivered file. {stem} is that name without its extension.
     """
@@ -166,9 +163,9 @@ class DeliveryTerms(Terms):
     """How long a delivery may take, including reconnections."""
 
     keep_days: int = Field(1_095, ge=30, le=36_500, title="Retention (days)")
-    """How many days to keep the delivery evidence and the contact list for each exported file."""
+    """How many days to keep each file's delivery evidence and the record of which contacts it contained."""
     notices_to: Annotated[Line, AfterValidator(checks.check_notices_to)] = Field("", title="Privacy notices")
-    """Where to notify the partner when a person objects or their data is erased (GDPR, Article 19).
+    """Where to notify the partner of a person's objection or erasure request (GDPR, Article 19).
 
     Enter an email address, an https:// webhook URL, or a folder on the partner's server, such as /privacy.
     """
@@ -198,7 +195,7 @@ class DeliveryTerms(Terms):
         return self.if_name_taken is IfNameTaken.OVERWRITE
 
     def find_conflicts(self) -> Iterator[tuple[str, str]]:
-        """Yield conflicts between the delivery terms."""
+        """Yield a (field name, error message) pair for each conflict between these delivery terms."""
         yield from super().find_conflicts()
         yield from self._find_overwrite_conflicts()
         acknowledges = bool(self.acknowledgment_name)

@@ -51,7 +51,7 @@ class Draft:
 
     @property
     def terms(self) -> dict[str, Any]:
-        """The JSON of the whole contract, with the changes applied."""
+        """All terms of the contract as JSON, including the changes made in this draft."""
         return {**self._base, **self.record.changes}
 
     @property
@@ -66,10 +66,10 @@ class Draft:
         return hashlib.sha256(content.encode()).hexdigest()
 
     def save(self, terms: Mapping[str, Any]) -> None:
-        """Save the draft.
+        """Save `terms` as a set of changes to the contract version that the draft is based on.
 
-        A draft is based on a contract version. Only the terms that differ from that version are stored. If a
-        term is missing from `terms`, it is reset to its default.
+        Any term missing from `terms` is reset to its default. If the credential has changed, the terms that
+        identify the server are also stored, even if they are unchanged.
         """
         values = {name: _normalize(name, terms.get(name, default)) for name, default in DEFAULTS.items()}
         changes = {name: value for name, value in values.items() if value != self._base[name]}
@@ -97,8 +97,8 @@ def find_problems(terms: Mapping[str, Any]) -> list[tuple[str, str]]:
 def make_preview_contract(terms: Mapping[str, Any]) -> Contract:
     """Build a partial contract for previewing an export file.
 
-    Only the terms that define the contact selection and the file format are used. Raise ValidationError if they
-    are invalid.
+    Use only the `SelectionTerms` and `FileTerms` values in `terms`. Raise ValidationError if any of these
+    values is invalid.
     """
     return Contract.model_construct(**dict(_parse(SelectionTerms, terms)), **dict(_parse(FileTerms, terms)))
 

@@ -156,7 +156,7 @@ def describe_keys(text: str) -> Iterator[str]:
 
 
 def find_expiry(text: str) -> datetime | None:
-    """Return the latest expiry time among the PGP keys, if that time is near or has passed.
+    """Return the time when the last of the PGP keys expires, if that time is near or has passed.
 
     Return None if at least one key stays valid for longer than EXPIRY_WARNING_PERIOD.
     """

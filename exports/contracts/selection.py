@@ -1,6 +1,7 @@
 """Contract terms that define which contacts and fields a partner receives (invariant I11).
 
-These models validate structure only. `exports.files` validates them against a tenant's fields and their types.
+These models validate only the structure of the terms. `exports.files` checks the terms against a
+tenant's contact fields and field types.
 """
 
 from collections.abc import Iterator
@@ -19,8 +20,8 @@ MAX_COLUMNS: Final = 200
 class Condition(ContractPart):
     """A filter condition. Only contacts that match the condition are exported.
 
-    An invalid value never matches. An empty value matches only in two cases: the operator is `empty`, or
-    `include_empty` is set.
+    A contact never matches if its value for the field is invalid. If the field is empty, the contact
+    matches only if the operator is `empty` or `include_empty` is set.
     """
 
     field: Line = Field(min_length=1)
@@ -91,8 +92,11 @@ class Column(ContractPart):
     value: Line = ""
     """Custom text for the column.
 
-    In a constant column, this text is written to every cell. In a boolean column, the text replaces the
-    words `true/false`. In a change column, it replaces the words `added/changed/removed`.
+    Its use depends on the column's format:
+
+    - Constant: the text is written to every cell.
+    - Boolean: the text replaces `true/false`.
+    - Change marker (in a delta file): the text replaces `added/changed/removed`.
     """
 
     @property
@@ -172,10 +176,10 @@ class SelectionTerms(Terms):
     send_empty: bool = Field(default=False, title="Send empty files")
     """Send a file even if no contacts are selected. By default, such an export is held for review."""
     check_size_change: bool = Field(default=True, title="Hold on a large change in size")
-    """Hold an export if the number of contacts more than doubles or falls by more than half.
+    """Hold an export if the number of contacts falls by more than half or more than doubles.
 
-    The check compares how many contacts the contract selects now with how many it selected for the
-    previous delivery.
+    The number of contacts that the contract selects now is compared with the number that it selected for
+    the previous delivery.
     """
     max_contacts: int | None = Field(None, ge=1, title="Maximum contacts in a file")
     """An export with more contacts than this is held for review. Leave empty for no limit."""

@@ -16,7 +16,7 @@ from exports.states import Approval
 
 @lru_cache(maxsize=1_024)
 def find_contract(version_id: UUID | str | None) -> Contract | None:
-    """Return the terms of a contract version, or None if it does not exist or no longer passes validation.
+    """Return the terms of a contract version, or None if the version is missing or no longer valid.
 
     The result is cached, because versions are immutable.
     """
@@ -61,8 +61,8 @@ class Versions:
     def authors(self) -> tuple[str, ...]:
         """The authors of the proposed contract version, newest first.
 
-        If the version builds on earlier proposals that are still undecided, the result also includes the
-        authors of those proposals.
+        This includes the authors of any earlier proposals that it builds on, if those are still awaiting
+        approval.
         """
         return tuple(dict.fromkeys(version.created_by for version in takewhile(self._is_undecided, self.all)))
 
@@ -78,9 +78,8 @@ class Versions:
     def redirects_credential(self, terms: Mapping[str, Any]) -> bool:
         """Return whether using `terms` would send a stored credential to a different server or account.
 
-        If the active contract version uses the same credential, the host, port, user and host keys in `terms`
-        are compared with that version. Otherwise, they are compared with the earliest version that used the
-        credential.
+        Compare the host, port, user and host keys with those of the active contract version. If the active
+        version does not use this credential, compare them with the earliest version that does.
         """
         credential_id = terms.get("credential_id")
         with_credential = [version for version in self.all if version.terms.get("credential_id") == credential_id]
@@ -93,8 +92,8 @@ class Versions:
     def may_test(self, version: DestinationContract) -> bool:
         """Return whether a connection test is allowed for a contract version.
 
-        The version must be active or proposed. If it uses a stored credential, it must also specify the server
-        and account that the credential was stored for.
+        The version must be active or proposed. It must not send a stored credential to a server or account
+        other than the one that the credential belongs to.
         """
         return version in (self.active, self.proposed) and not self.redirects_credential(version.terms)
 

@@ -13,7 +13,7 @@ Each value is either a space-separated list of column names or the constant `ALL
 """
 
 ALL = ""
-"""A placeholder for all columns of a table, including future ones. It can replace a column list."""
+"""Used instead of a column list to mean all columns of a table, including columns added later."""
 READ: Privileges = {"SELECT": ALL}
 EDIT: Privileges = {"SELECT": ALL, "INSERT": ALL, "UPDATE": ALL, "DELETE": ALL}
 

@@ -1,6 +1,7 @@
-"""Determines whether a database write was applied when the database's response is lost.
+"""Handles database writes whose response is lost.
 
-The row is read again to find out. The result is never inferred from the exception (invariant I6).
+The affected row is read again to determine whether the write was applied. The result is never inferred
+from the exception (invariant I6).
 """
 
 import logging
@@ -95,8 +96,7 @@ def write_or_reread(
 def reread_after_loss(reread: Callable[[], Result], *, unknown: Result, using: str = DEFAULT_DB_ALIAS) -> Result:
     """Terminate the database session whose connection was lost, then call `reread` and return its result.
 
-    Both steps are retried for up to REREAD_TIMEOUT_SECONDS. If they still fail, return the value that was
-    passed as `unknown`.
+    Both steps are retried for up to REREAD_TIMEOUT_SECONDS. After that, return the `unknown` argument.
     """
     old = get_session(using)
     connections[using].close()

@@ -226,9 +226,10 @@ def _ensure_schema(owner: Connection, urls: ConnectionUrls) -> list[str]:
 
 
 def _transfer(admin: Connection, target: sql.Composable) -> bool:
-    """Try to transfer a database or schema to the role that owns the tables. Return True on success.
+    """Try to transfer ownership of `target` (a database or schema) to the role that owns the tables.
 
-    If PostgreSQL denies the transfer, try to grant that role all privileges on the database or schema instead.
+    Return True on success. If PostgreSQL denies the transfer, try to grant the role all privileges on
+    `target` instead, and return False.
     """
     try:
         admin.execute(sql.SQL("ALTER {} OWNER TO {}").format(target, _OWNER))

@@ -73,9 +73,8 @@ def check_on_connect(connection: BaseDatabaseWrapper, **_: object) -> None:
     This function receives Django's `connection_created` signal. If the check raises an exception, the
     connection is closed.
 
-    The check writes to the database, so it always fails on a standby server. As a result, no checked
-    connection to a standby stays open. After the standby is promoted, each process must connect again,
-    and the check runs on the new connection.
+    The check writes to the database, so on a standby server it always fails and the connection is closed.
+    After the standby is promoted, each process must therefore reconnect, which runs the check again.
     """
     role = get_role_name(connection)
     if connection.alias != DEFAULT_DB_ALIAS or role not in CHECKED_ROLES:
@@ -125,9 +124,9 @@ def check_for_rewind() -> bool:
 
 
 def _read_mark() -> Mark | None:
-    """Read the high-water mark from Redis. The mark is the time of the last check for a database rewind.
+    """Read the time of the last check for a database rewind from Redis.
 
-    Return an empty `Mark` if Redis has no valid value. Return None if Redis is unreachable.
+    Return a `Mark`, which is empty if Redis has no valid value. Return None if Redis is unreachable.
     """
     try:
         return Mark.model_validate_json(get_redis_client(_get_channel()).get(MARK_KEY) or "{}")

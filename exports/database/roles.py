@@ -1,4 +1,4 @@
-"""Defines the attributes and session defaults of each database role, and restores them if they change.
+"""Defines each database role's attributes and default session settings, and restores any that change.
 
 No role is a member of another role, so a process cannot gain privileges with SET ROLE.
 """

@@ -29,7 +29,7 @@ FIRST_QUERY_TIMEOUT_SECONDS = 5.0
 TERMINATE_TIMEOUT_MS = 2_000
 """How long to wait for a terminated session to exit. This is much shorter than a lease."""
 POOLER_PROBES = 5
-"""How many times to probe for a connection pooler. A single probe can miss a pooler by chance."""
+"""How many times to check for a connection pooler. A single check may fail to detect one."""
 
 UNSUPPORTED_POOLER = (
     "The database is behind a pooler that shares sessions (PgBouncer: pool_mode=transaction or statement)."
@@ -62,7 +62,7 @@ _sessions: WeakKeyDictionary[BaseDatabaseWrapper, DatabaseSession] = WeakKeyDict
 
 
 def prepare_session(connection: BaseDatabaseWrapper, **_: object) -> None:
-    """Store a new connection's PostgreSQL session identity, and set its response timeout.
+    """Store the identity of a new connection's PostgreSQL session, and set the connection's response timeout.
 
     The identity is needed to terminate the session later. If either step fails, the connection is closed.
 
@@ -99,13 +99,13 @@ def get_session(using: str) -> DatabaseSession | None:
 
 
 def end_session(old: DatabaseSession | None, using: str) -> bool:
-    """Terminate `old`, a database session that has lost the connection to its client.
+    """Terminate `old`, a database session whose connection was lost.
 
     The termination request is sent over this thread's current connection.
 
     Returns:
-        True if the old session can no longer commit. False if that is uncertain: either the session did not
-        exit in time, or the current connection leads to a different server.
+        True if the old session can no longer commit. False if it might still commit, because it did not
+        exit in time or because the current connection is to a different server.
     """
     if old is None:
         return True

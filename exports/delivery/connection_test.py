@@ -148,13 +148,11 @@ class _TestRun:
         return session.write(file, io.BytesIO(content), len(content))()
 
     def _check_visibility(self, session: SftpSession) -> bool:
-        """Test whether the server shows the uploaded test file, and add the result to the report.
+        """Check whether the uploaded test file is visible on the server, and add the result to the report.
 
-        There are three possibilities: the file is visible to an SFTP `stat` request, it appears only in a folder
-        listing, or it is hidden.
+        The file may be visible to a `stat` request, visible only in a folder listing, or hidden.
 
-        Return False if the file is already gone. This means that the partner downloads and removes files as soon as
-        they appear.
+        Return False if the file is already gone, because the partner removes files as soon as they appear.
         """
         found = self._find(session, self._first, self._temporary_folder)
         if found is Found.ABSENT:
@@ -176,7 +174,10 @@ class _TestRun:
         return True
 
     def _find(self, session: SftpSession, name: str, folder: str) -> Found:
-        """Stat a remote file. Retry briefly if it is absent, because some servers show new files only after a delay."""
+        """Check whether a remote file exists, using `stat`.
+
+        If the file is absent, retry briefly. Some servers show new files only after a delay.
+        """
         deadline = time.monotonic() + MAX_VISIBILITY_DELAY_SECONDS
         while True:
             found = session.stat(name, folder).found

@@ -67,7 +67,7 @@ class DeliveryRecorder(Protocol):
         """Store an evidence record about this attempt's delivery."""
 
     def record_intent(self, record: AboutToPublish) -> bool:
-        """Record that the delivery is about to publish its files, and return whether publishing may proceed."""
+        """Record that the worker is about to publish files. Return whether it may proceed."""
 
     def confirm_ownership(self) -> bool:
         """Return whether the current export attempt still owns its export."""
@@ -110,7 +110,7 @@ class DeliveryConnection:
         return self._session
 
     def open(self, stop: StopSignal) -> SftpSession:
-        """Open an SFTP session to prepare a delivery that is not yet authorized.
+        """Open an SFTP session. Call this before the delivery is authorized.
 
         Raises:
             ConnectError: The connection could not be opened.
@@ -178,7 +178,7 @@ class DeliveryConnection:
     def publishing(self) -> Iterator[None]:
         """Keep the SFTP session open inside the `with` block, even if the worker is shutting down.
 
-        Closing the session could lose the server's responses, which prove which files were published.
+        The server's responses prove which files were published. They could be lost if the session were closed.
         """
         self._is_publishing = True
         try:

@@ -32,7 +32,7 @@ from exports.sftp.packets import PERMISSION_DENIED, UNSUPPORTED
 from exports.sftp.upload import Progress
 
 MIN_RENAME_WAIT_SECONDS: Final = 2.0
-"""The minimum delay before checking the result of a rename request that received no response.
+"""The minimum time to wait before checking whether an unanswered rename request succeeded.
 
 The server may still be processing the request.
 """
@@ -137,9 +137,9 @@ class FinalNames:
         return response
 
     def _write_directly(self, file: File, progress: Progress) -> ServerResponse:
-        """Upload a file directly under its final file name, and return the server's response.
+        """Upload a file directly under its final name, and return a `ServerResponse`.
 
-        If the server refuses to create the file, the response's `reply` is `NOT_SENT`.
+        If the server refuses to create the file, the `reply` attribute is set to `NOT_SENT`.
         """
         session = self._connection.session
         opened = session.create(file.expected.name, replace=self._was_taken(file.expected.name))
@@ -151,11 +151,10 @@ class FinalNames:
     def _stat(
         self, session: SftpSession, files: Sequence[File], responses: dict[str, ServerResponse]
     ) -> tuple[StatResults, StatResults]:
-        """Check whether each file in `files` exists on the server under its temporary name or its final name.
+        """Check whether each file exists on the server under its temporary name or its final name.
 
-        Unless the server accepted every rename, the temporary names are checked first. If the order were
-        reversed, a file that is renamed between the two checks would be found under neither name and would
-        appear to be lost.
+        If any rename was not accepted, check the temporary names first. In the opposite order, a file could be
+        renamed between the two checks and be found under neither name.
         """
         accepted = all(responses.get(file.expected.name, _NOT_SENT).reply is Reply.ACCEPTED for file in files)
         if not accepted:
@@ -177,7 +176,7 @@ class FinalNames:
     def _stat_finals(self, session: SftpSession, files: Sequence[File]) -> StatResults:
         """Check which of `files` exist on the server under their final file names.
 
-        If a remote file's size is not enough to identify it as our upload, the result also includes its hash.
+        Also get the hash of a remote file if its size alone cannot prove that it is the file we uploaded.
         """
         pending_session, wait = self._pending_stat or (None, None)
         self._pending_stat = None

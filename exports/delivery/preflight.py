@@ -49,8 +49,8 @@ def remove_earlier_files(
 ) -> None:
     """Remove the temporary files that earlier export attempts left on the server.
 
-    Once a file is removed, the attempt that uploaded it can no longer publish it (invariants I8 and I12).
-    If a file cannot be removed, this function waits until that attempt's delivery deadline has passed.
+    This prevents those attempts from publishing their files (invariants I8 and I12). If a file cannot be
+    removed, wait until the attempt that uploaded it has passed its delivery deadline.
 
     Raises:
         BuildStoppedError: The `stop` signal was set while this function was waiting.
@@ -63,7 +63,7 @@ def remove_earlier_files(
 
 
 def require_visibility(contract: Contract, results: Collection[StatResult]) -> None:
-    """Check that files in the partner's delivery folder are visible enough for a safe delivery.
+    """Check that the partner's server does not hide files that the delivery needs to check.
 
     `results` contains the results of `stat` requests. Raise PartnerRefusedError in any of these cases:
 

@@ -104,7 +104,7 @@ class PartnerDelivery:
         self._published_at = 0.0
         self._last_error: RetryableError | None = None
         self.last_evidence: Published | None = None
-        """The final record of delivery evidence. It shows that all files were delivered.
+        """The `Published` evidence record that completes the delivery, or None until all files are delivered.
 
         The caller saves this record together with the export's outcome.
         """
@@ -191,10 +191,10 @@ class PartnerDelivery:
         self._connection.request_shutdown()
 
     def close(self) -> None:
-        """Remove leftover temporary files, and return the SFTP session to the pool.
+        """Remove leftover temporary files, and release the SFTP session to the pool.
 
-        If this delivery created a `Refused` hold and later succeeded, also end that hold. A delivery can create
-        such a hold when the partner's server refuses a request.
+        If the server refused a request but the delivery later succeeded, also end the `Refused` hold that this
+        delivery created.
         """
         if self.last_evidence is not None:
             self._connection.end_hold()
@@ -317,10 +317,7 @@ class PartnerDelivery:
         failpoint("delivery.after_intent")
 
     def _list_remaining(self) -> list[Facts]:
-        """Return the `Facts` about each file that is not yet delivered.
-
-        As a side effect, delivered files are removed from the list of files to publish.
-        """
+        """Remove delivered files from `_unpublished`, and return a `Facts` object for each remaining file."""
         known = [(file, read_facts(self._case, file.expected)) for file in self._unpublished]
         remaining = [
             (file, facts) for file, facts in known if apply_rules(facts).conclusion is not Conclusion.COMPLETED
@@ -360,14 +357,14 @@ class PartnerDelivery:
     def _record_end(self, reason: NotPublishedReason, text: str) -> None:
         """Record why the delivery was aborted.
 
-        Normally, this adds a `NotPublished` record. If the attempt has already recorded `AboutToPublish`, a file may
-        have reached the partner, so an `Interrupted` record is added instead.
+        Normally, add a `NotPublished` record. If the attempt already has an `AboutToPublish` record, add an
+        `Interrupted` record instead, because a file may have reached the partner.
         """
         is_announced = any(isinstance(each, AboutToPublish) for each in self._case.evidence)
         self._record(Interrupted(step=reason, text=text) if is_announced else NotPublished(reason=reason, text=text))
 
     def _record_collected_on_close(self) -> None:
-        """Record that the partner took a file too early, while the file still had its temporary name.
+        """Record that the partner downloaded and removed a temporary file before the worker could rename it.
 
         The partner's exports are then paused until a user intervenes.
         """

@@ -1,7 +1,7 @@
 """Handles a delivery that has the same file name as an earlier delivery.
 
-The partner's server may still contain the earlier delivery's files, and the partner's acknowledgment
-or rejection files.
+Files from the earlier delivery may still be on the partner's server, including the partner's
+acknowledgment or rejection files.
 """
 
 from uuid import UUID
@@ -17,7 +17,7 @@ from exports.sftp.packets import NO_SUCH_FILE
 def stat_final_names(session: SftpSession, contract: Contract, name: str) -> set[Found]:
     """Check whether the data file `name` and its control files exist on the partner's server.
 
-    Return the set of results. For example, `{Found.ABSENT}` means that none of the files exists.
+    Return the files' `Found` values as a set. For example, `{Found.ABSENT}` means that all are absent.
     """
     names = [name, *(control.get_name(name) for control in contract.control_files)]
     return {result.found for result in session.stat_many(names).values()}

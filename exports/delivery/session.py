@@ -97,7 +97,7 @@ class SftpSession:
             name: The file name.
             observed: The file's stat result.
             folder: The file's folder.
-            opened: An optional function from `open_early` that waits for the file handle and returns it.
+            opened: The function that `open_early()` returned for this file, if any.
         """
         if not self._contract.may_read or not observed.is_file or observed.found not in (Found.PRESENT, Found.HIDDEN):
             return observed
@@ -189,9 +189,10 @@ class SftpSession:
         return None
 
     def create(self, name: str, folder: str = "", *, replace: bool = False) -> OpenFile | ServerResponse:
-        """Create and open an empty remote file. Return the open file, or the server's response on failure.
+        """Create an empty remote file, and return it as an `OpenFile`.
 
-        If the file already exists, the request fails unless `replace` is true.
+        If the request fails, return the server's response. It fails if the file already exists, unless
+        `replace` is true.
         """
         created = self._begin_create(name, folder, OPEN_WRITE_REPLACE if replace else OPEN_WRITE_NEW)()
         if replace or isinstance(created, OpenFile) or created.reply is not Reply.REFUSED:
@@ -257,8 +258,7 @@ class SftpSession:
     def put(self, name: str, folder: str, source: BinaryIO, size: int, *, replace: bool = False) -> ServerResponse:
         """Create, write and close a small file on the SFTP server.
 
-        If a step fails, return the server's response for the first failure. Otherwise, return an `ACCEPTED`
-        response.
+        Return `ACCEPTED` if every step succeeds. Otherwise, return the response from the first failed step.
         """
         file = self.create(name, folder, replace=replace)
         return file if isinstance(file, ServerResponse) else self.write(file, source, size)()
@@ -288,14 +288,14 @@ class SftpSession:
         return _to_response(lambda: self._requests.mkdir(self._path(trash, folder)))
 
     def move_to_trash(self, name: str, trash: str, folder: str) -> ServerResponse:
-        """Move the remote file `name` from the delivery folder into a trash folder.
+        """Move the remote file `name` from the delivery folder into the temporary folder `trash`.
 
-        The move fails if the trash folder has been removed.
+        The move fails if `trash` has been removed.
         """
         return _to_response(self._requests.begin_rename(self._path(name, ""), self._path(f"{trash}/{trash}", folder)))
 
     def remove_trash(self, trash: str, folder: str) -> ServerResponse:
-        """Remove a remote trash folder and the discarded file inside it. A missing folder counts as removed."""
+        """Remove a remote trash folder and the file in it, if any. A missing folder counts as removed."""
         self.remove(f"{trash}/{trash}", folder)
         response = _to_response(lambda: self._requests.rmdir(self._path(trash, folder)))
         return _ACCEPTED if response.code == NO_SUCH_FILE else response
@@ -316,8 +316,7 @@ class SftpSession:
     def flush(self) -> None:
         """Send the buffered SFTP requests without waiting for their responses.
 
-        Some requests may stay in the buffer until it is flushed, such as the request to close a
-        downloaded file.
+        Otherwise, a request such as closing a downloaded file may stay in the buffer.
         """
         with suppress(ConnectionLostError):  # Reported by `is_broken`.
             self._channel.flush()
@@ -348,8 +347,8 @@ class SftpSession:
     def _probe_hidden(self, observed: dict[str, StatResult], folder: str) -> dict[str, StatResult]:
         """Try to open each `HIDDEN` file to find out whether it exists, and return the updated results.
 
-        `observed` maps file names to the results of an earlier existence check. `HIDDEN` means that the check
-        was not allowed. If the contract does not allow reading files, return `observed` unchanged.
+        `observed` maps file names to earlier results. A file is `HIDDEN` if the server or the contract
+        forbids existence checks. If the contract forbids reading files, return `observed` unchanged.
         """
         if not self._contract.may_read:
             return observed
@@ -368,10 +367,8 @@ class SftpSession:
     def _check_folder(self, observed: dict[str, StatResult], folder: str) -> dict[str, StatResult]:
         """Check that the remote folder exists before trusting a stat result of `ABSENT`.
 
-        A missing folder does not prove that its files are gone. For example, a disk may not be mounted.
-
-        If the folder is missing, return a copy of `observed` with each `ABSENT` changed to `NO_RESPONSE`.
-        Otherwise, return `observed` unchanged.
+        If the folder is missing, its files may still exist, for example on an unmounted disk. In that case,
+        return a copy of `observed` with each `ABSENT` changed to `NO_RESPONSE`. Otherwise, return `observed`.
         """
         found = {each.found for each in observed.values()}
         if Found.ABSENT not in found or Found.PRESENT in found:
@@ -399,10 +396,10 @@ class SftpSession:
         return {name.decode(): _describe(each) for name, each in found.items() if name.isascii()}
 
     def _read_content(self, path: str, observed: StatResult, opened: Callable[[], bytes] | None) -> StatResult:
-        """Return the stat result `observed`, updated with the hash of the remote file.
+        """Return a `StatResult` with the remote file's hash, or `observed` if the file cannot be read.
 
-        The hash is added only if the file can be read. On some servers, a stat request cannot detect a file
-        even though the file exists. If such a file can be read, it is reported as present.
+        Some servers hide files from `stat` requests. A hidden file is reported as present if it can be read,
+        and as absent if the server responds with "no such file".
         """
         try:
             digest = self._query_hash(path)
@@ -435,8 +432,8 @@ _open_sessions: Final[set[SftpSession]] = set()
 def _watch_deadlines() -> PeriodicThread:
     """Start the thread that closes SFTP sessions when their deadlines pass.
 
-    All sessions share this thread. A separate timer for each deadline would be too slow, because starting a
-    timer takes as long as an SFTP request.
+    All sessions share this thread, because starting a timer for each deadline would be too slow: each
+    start takes as long as an SFTP request.
     """
     return PeriodicThread("partner-deadlines", _close_overdue, DEADLINE_POLL_SECONDS).start()
 

@@ -45,8 +45,8 @@ class File:
 
     Attributes:
         open: A function that opens the local content. It can raise OSError.
-        is_checked: Whether the upload has been verified. A verified file is never uploaded again. If the
-            temporary file later disappears from the server, the file is assumed to have been published.
+        is_checked: Whether the upload has been verified. A verified upload is never repeated. If its
+            temporary file later disappears from the server, it is assumed to have been published.
     """
 
     expected: ExpectedFile
@@ -87,11 +87,11 @@ class TemporaryFiles:
     ) -> tuple[dict[str, StatResult], ServerResponse | None]:
         """Create an empty temporary file on the server. The data file is later uploaded into it.
 
-        For each file in `files`, also send a `stat` request to check whether its final file name is in use.
+        Also send `stat` requests to check whether the final names of `files` are already in use.
 
         Returns:
-            A pair. The first item maps each final file name to the result of its `stat` request. The second
-            item is the server's error response, or None if the temporary file was created.
+            A pair. The first item maps each final name to a `StatResult`. The second item is the server's
+            error response, or None if the temporary file was created.
         """
         file = files[0]
         file.temporary = self._allocate_name(file)
@@ -133,12 +133,12 @@ class TemporaryFiles:
         progress: Progress,
         opened: dict[str, Callable[[], bytes]],
     ) -> dict[str, StatResult]:
-        """Upload any files that are not yet written, then call `stat` on all temporary and final names.
+        """Upload the files that are not yet written, then call `stat` on each temporary and final name.
 
-        Return a dictionary that maps each name to its `stat` result.
+        Return the `stat` results, keyed by name.
 
-        To save time, this method may also start opening the files that still need verification. For each of
-        these files, it adds a function to the `opened` dictionary. That function waits for the file handle.
+        To save time, this method may also start opening the files that still need verification. For each
+        such file, a function that waits for the file handle is added to `opened`.
         """
         with ExitStack() as writing:  # Started uploads are finished even if a later file is refused.
             for file in files:
@@ -213,8 +213,7 @@ class TemporaryFiles:
     def _take_empty_file(self, session: SftpSession) -> OpenFile | None:
         """Return the handle of the empty remote file that `create_first` opened.
 
-        The handle is returned at most once, and later calls return None. Also return None if the file was
-        opened in a different SFTP session.
+        Return None if the file was not opened in `session`, or if the handle has already been taken.
         """
         opened_in, opened = self._empty or (None, None)
         self._empty = None
@@ -306,10 +305,10 @@ def make_temporary_name(contract: Contract, final_name: str, attempt_id: UUID, n
 
 
 def parse_temporary_name(contract: Contract, name: str) -> UUID | None:
-    """Return the attempt ID contained in a temporary file name, or None for any other name.
+    """Return the attempt ID from a temporary file name, or None if `name` is not a temporary name.
 
-    A temporary name also contains the file's final name. The final name is not checked against the
-    contract's naming pattern, because the file may have been written under an earlier contract version.
+    A temporary name also contains the file's final name. That part is not checked against the contract's
+    file name pattern, because the file may have been written under an earlier contract version.
     """
     before, after = map(re.escape, contract.temporary_name.split("{name}"))
     found = re.fullmatch(rf"{before}[A-Za-z0-9._-]+\.({_UUID})\.[0-9]+{after}", name, re.ASCII)

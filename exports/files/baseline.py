@@ -1,9 +1,9 @@
 """Updates the delta baseline: our record of the contacts that a partner already has (invariant I12).
 
-The baseline consists of the rows of all previously sent files. Each contact is identified by its value in the key
-column.
+The baseline consists of the rows of all previously sent files. Each contact is identified by its value
+in the key column.
 
-These functions only set flags on whole files or on individual rows, so they run quickly even if the partner has
+These functions mark files or rows instead of deleting them, so they run quickly even if the partner has
 many contacts. Obsolete rows are deleted later, when the next file is built or the retention job runs.
 """
 
@@ -61,22 +61,25 @@ def apply_contract_change(
 def resend_all(destination_id: UUID) -> None:
     """Make the partner's next delta file contain all selected contacts, including unchanged ones.
 
-    As usual, the file also lists removals. A removal is a previously sent contact that is no longer selected.
+    As usual, the file also lists previously sent contacts as removed if they are no longer selected.
     """
     _flag_files(destination_id, needs_resend=True)
 
 
 def resend_keys(destination_id: UUID, keys: Iterable[str]) -> None:
-    """Mark the rows identified by `keys` so that a later delta file includes them again.
+    """Mark rows to be sent again in a later delta file.
 
-    `keys` contains values from the key column of the partner's contract. A row is resent only if the
-    contract still selects its contact.
+    `keys` contains the rows' values in the contract's key column. A row is resent only if the contact still
+    matches the contract's filter.
     """
     execute(_RESEND_KEYS, {"destination_id": destination_id, "keys": list(keys)}, prepare=False)
 
 
 def reset_baseline(destination_id: UUID) -> None:
-    """Empty the delta baseline. The next delta file then lists every selected contact as added, and none as removed."""
+    """Empty the delta baseline.
+
+    The next delta file lists every selected contact as added. It contains no removals.
+    """
     _flag_files(destination_id, is_discarded=True)
 
 

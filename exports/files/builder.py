@@ -79,7 +79,7 @@ _FAILURES: Final = {
     "42501": ("The worker's database role may not read the contacts.", "Run provision_roles."),
     "53100": ("The disk of the database is full.", ""),
 }
-"""Maps a SQLSTATE to a (cause, advice) pair, for permanent database errors while a file is being built."""
+"""The (cause, advice) pair for each database error that permanently fails a build, keyed by SQLSTATE."""
 _INTERRUPTIONS: Final = {
     "": "The database could not be reached, or the connection was lost.",
     "08": "The connection to the database was lost.",
@@ -88,7 +88,7 @@ _INTERRUPTIONS: Final = {
     "55": "The contacts stayed locked by another session for too long.",
     "57": "The database was shut down, or ended the build's session.",
 }
-"""The error messages for transient database errors that interrupt a file build, keyed by SQLSTATE class."""
+"""Maps the SQLSTATE class of each transient database error to the message for the interrupted file build."""
 _DISK_FAILURES: Final = {
     errno.ENOSPC: "The disk of the spool directory is full.",
     errno.EDQUOT: "The disk quota of the spool directory is used up.",
@@ -173,7 +173,7 @@ class _HashedFile:
         self._stream = stream
 
     def write(self, block: bytes) -> int:
-        """Write a block and add it to the digest."""
+        """Write `block` to the stream, and update the digest and size."""
         self.digest.update(block)
         self.size += len(block)
         return self._stream.write(block)
@@ -184,12 +184,12 @@ class _HashedFile:
 
 @lru_cache(maxsize=1_024)
 def _get_cached_queries(tenant_id: UUID, contract: Contract, _contract_id: UUID, _today: date) -> sql.SQL:
-    """Return the result of `_compose_full_queries()` for all contacts that a contract version selects.
+    """Return the cached result of `_compose_full_queries()` for a contract version.
 
     Caching is safe, because a contact field cannot be changed while a contract uses it.
 
     Two arguments serve only as cache keys. `_today` is needed because the SQL for a filter such as
-    "within 30 days" depends on the current date. `_contract_id` is needed because a database restore
+    "within 30 days" depends on the current date. `_contract_id` is needed because restoring the database
     can change where a field is stored, even though the contract's terms stay the same.
     """
     return sql.SQL(_compose_full_queries(ContactQuery.load(tenant_id, contract)).as_string())
@@ -210,7 +210,7 @@ def _compose_statistics(query: ContactQuery, *, count_selected: bool) -> sql.Com
 def _compose_delta_build(query: ContactQuery, job_id: UUID, attempt_id: UUID) -> sql.Composed:
     """Return the SQL statements that build a delta file.
 
-    The statements register the file, compare the current contacts with the partner's delta baseline, and
+    They add a row to `delta_files`, compare the current contacts with the partner's delta baseline, and
     then output the file's rows.
     """
     settings = _compose_settings(SETTINGS | deltas.SETTINGS, attempt_id)

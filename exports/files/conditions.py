@@ -108,7 +108,10 @@ def compose_condition(condition: Condition, fields: Fields, time_zone: str = "UT
 
 
 def _parse_operand(text: str, operator: Operator, field: ContactField, today: date) -> str:
-    """Normalize a condition's value. Errors omit the value, which may be personal data."""
+    """Normalize a condition's value.
+
+    The value may be personal data, so it never appears in error messages.
+    """
     text = text.strip()
     if field.key == EXTERNAL_ID:
         return normalize_id(text)

@@ -1,4 +1,4 @@
-"""Statistics of an export file: selected contacts, excluded contacts and invalid values (invariant I13)."""
+"""Counts of an export file's selected contacts, excluded contacts and invalid values (invariant I13)."""
 
 from datetime import datetime
 
@@ -26,19 +26,19 @@ class BuildCounts(BaseModel):
     suppressed: int = 0
     """The number of contacts that match the filters but are suppressed by a privacy request."""
     unmatched_invalid: int = 0
-    """The number of contacts that were excluded only because a filter depends on an invalid value."""
+    """The number of contacts that failed to match a filter only because they have an invalid value."""
     invalid: dict[str, int] = {}
     """The number of invalid values in each exported field, counting only the selected contacts."""
     blanked: dict[str, int] = {}
-    """Maps each field key to the number of invalid values that were exported as empty cells.
+    """For each contact field, the number of invalid values that were exported as empty cells.
 
-    If a column formats or hashes its values, it exports invalid values as empty cells.
+    This happens in columns that format or hash their values.
     """
     imported_at: datetime | None = None
     """The time of the tenant's last successful import."""
 
     baseline: int = 0
-    """For a delta file, the number of row keys in the partner's list before the file is applied."""
+    """For a delta file, the number of contacts that the partner has before applying the file."""
     removed: int = 0
     """The number of removal rows in a delta file. Each such row removes a contact from the partner's list."""
     empty_keys: int = 0

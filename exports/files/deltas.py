@@ -19,10 +19,9 @@ from exports.files.columns import compose_cell, compose_constant
 from exports.files.source import ContactQuery
 
 REMOVAL_NUMBER: Final = b"0" * 16
-"""A hexadecimal placeholder for a contact's internal number.
+"""The placeholder used instead of a contact's internal number in the removal rows of a delta file.
 
-In a delta file, each row that removes a contact is built with this placeholder instead of a real
-number. The placeholder is not added to the record of exported contacts.
+The value is hexadecimal. Rows with this value are not recorded as exported contacts.
 """
 
 SETTINGS: Final = {
@@ -99,11 +98,11 @@ def compose_preparation(job_id: UUID, attempt_id: UUID, settings: sql.Composable
 
 
 def compose_comparison(query: ContactQuery, attempt_id: UUID) -> sql.Composed:
-    """Return the SQL that compares the current contacts with the partner's baseline to compute a delta.
+    """Return the SQL that computes a delta by comparing the current contacts with the partner's baseline.
 
     The partner identifies each contact by a row key, which is the value in the contract's key column.
-    The SQL statement stores the delta's row keys in the `delta_rows` table. Its result has a `statistics`
-    column that contains the counts.
+    The statement stores the delta's row keys in the `delta_rows` table. It returns row counts in a column
+    named `statistics`.
 
     Contacts with an empty row key are left out. If several contacts share a row key, only the one with the
     lowest contact number (primary key) is sent.
@@ -121,8 +120,8 @@ def compose_comparison(query: ContactQuery, attempt_id: UUID) -> sql.Composed:
 def compose_rows(query: ContactQuery, attempt_id: UUID) -> sql.Composed:
     """Return the SELECT statement that produces the rows of a delta file.
 
-    The first column is the contact number, or 0 if the row reports a removed contact. Run this statement in the
-    same database snapshot as the statement from `compose_comparison()`.
+    The first column is `Contact.id`, or 0 for a removed contact. Run this statement in the same database
+    snapshot as the statement from `compose_comparison()`.
     """
     cells = [_compose_delta_cell(column, query) for column in query.contract.columns]
     return _ROWS.format(attempt_id=attempt_id, cells=sql.SQL(", ").join(cells))

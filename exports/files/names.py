@@ -35,11 +35,11 @@ RETURNING id
 def find_file_time(job: ExportJob, contract: Contract) -> datetime:
     """Return the time to use for the date placeholders in an export's file name.
 
-    A scheduled export uses its due time, and a delayed export uses its start time. Any other export uses
-    its creation time. A replacement uses the same time as the original export.
+    A scheduled export uses the time when it was due, and a delayed export uses its planned start time. Any
+    other export uses its creation time. A replacement uses the same time as the original export.
 
-    Delta files are a special case. The partner must apply them in order, so their names must sort in that
-    order. If a file with a later time has already been sent, a delta file uses the current time instead.
+    The names of delta files must sort in the order in which the files are sent. If a delta file's time is
+    earlier than that of a file already sent, the current time is used instead.
     """
     original = job
     # A worker's export already carries its start time, which saves a query for each attempt.
@@ -98,9 +98,7 @@ def reserve_name(job: ExportJob, attempt_id: UUID, contract: Contract, file_time
 
 
 def next_sequence_number(destination_id: UUID, contract: Contract, day: date) -> int:
-    """Return the next sequence number for a file name.
-
-    It is one more than the highest number that has been reserved or used.
+    """Return the next sequence number for a file name: the highest reserved or used number plus one.
 
     A destination's sequence continues across contract versions. Destinations share a sequence if they use
     the same name pattern and remote location. If the pattern contains a full date, the sequence restarts
@@ -142,12 +140,12 @@ def _get_period(contract: Contract, day: date) -> str:
 def _find_abandoned(job: ExportJob, contract: Contract) -> QuerySet[FileName]:
     """Return the file name reservations that can be released.
 
-    A reservation can be released if it is unused and belongs to one of these exports:
+    An unused reservation can be released if it belongs to:
 
-    - The given export, `job`.
+    - `job` itself.
     - An export to the same destination that is neither running nor queued.
-    - A queued export to the same destination, if that destination's files must arrive in order.
-      Releasing these reservations keeps the sequence numbers in the order of delivery.
+    - A queued export to the same destination, if files must arrive there in order. This keeps the
+      sequence numbers in delivery order.
     """
     statuses = [Status.RUNNING] if contract.is_sequential else [Status.RUNNING, Status.QUEUED]
     holders = ExportJob.objects.filter(id=OuterRef("job_id"), destination_id=job.destination_id, status__in=statuses)

@@ -35,7 +35,7 @@ _SAMPLE_VALUES: Final = {
 
 @dataclass(frozen=True, slots=True)
 class Preview:
-    """An example file name, the text of the file's first rows, and the number of selected contacts."""
+    """A preview of an export file: an example name, the first rows and the number of selected contacts."""
 
     file_name: str
     text: str
@@ -43,7 +43,7 @@ class Preview:
     is_sample: bool
     """Whether the preview shows a fictitious contact instead of real contacts."""
     unmatched_invalid: int | None
-    """The number of contacts that the filter excludes only because of an invalid value."""
+    """The number of contacts that fail to match the filter only because they have an invalid value."""
     invalid_contacts: list[ContactReference]
     """Examples of contacts that are left out of the file because they have an invalid value.
 
@@ -52,7 +52,7 @@ class Preview:
     has_unencodable: bool
     """Whether any selected contact's data cannot be written in the contract's character encoding."""
     unencodable_contacts: list[ContactReference]
-    """Examples of contacts with a character that cannot be encoded. Empty if the user may not view contacts."""
+    """A sample of the contacts whose data cannot be encoded. Empty if the user may not view contacts."""
 
 
 def preview_file(query: ContactQuery, *, show_contacts: bool, show_count: bool = True) -> Preview:

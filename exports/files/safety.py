@@ -50,13 +50,12 @@ class Finding(BaseModel):
     field: str = ""
 
     def covers(self, other: Self) -> bool:
-        """Return whether a user's acceptance of this safety finding also applies to `other`.
+        """Return whether a user who accepted this safety finding has also accepted `other`.
 
         `other` is a finding from a later build of the file. Both findings must concern the same safety check
         and field, and `other.value` must be within `TOLERANCE_PERCENT` of `self.value`.
 
-        For the `INVALID_VALUES` check, rates are compared instead of counts, and the acceptance always
-        applies to a lower rate.
+        The `INVALID_VALUES` check compares percentages instead of counts, and any decrease is accepted.
         """
         if (self.check, self.field) != (other.check, other.field):
             return False

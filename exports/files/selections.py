@@ -71,11 +71,11 @@ def save_selection(selection: Selection) -> None:
 
 
 def get_conditions(selection: Selection) -> list[Condition]:
-    """Return the filter conditions of a one-off selection of contacts.
+    """Return the filter conditions of a one-off contact selection.
 
     Raises:
-        SelectionError: A condition is no longer valid. This happens when the condition has been cleared
-            because a person's data was erased or a contact field was deleted.
+        SelectionError: A condition is no longer valid. Erasing a person's data or deleting a contact
+            field can cause this.
     """
     try:
         return [Condition.model_validate(condition) for condition in selection.conditions]

@@ -98,7 +98,7 @@ def open_spool() -> Iterator[int]:
 
 
 def _require_private(status: os.stat_result, directory: Path) -> None:
-    """Raise SpoolError unless only this process's account can access the directory."""
+    """Raise SpoolError unless the directory is owned by this process's user and has mode 0700."""
     if status.st_uid != os.geteuid():
         raise SpoolError(f"{directory} must belong to the account that runs this process.")
     # An inherited setgid bit is harmless, because the group has no permissions.

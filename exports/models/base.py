@@ -27,9 +27,9 @@ class EvidenceJSON(Func):
 class StatementOwned(models.Model):
     """Base class for models that must not be written through the ORM (invariants I1, I2).
 
-    Only the SQL statements of the export protocol may write to the tables of these models. Database grants
-    and triggers enforce the protocol (invariants I7, I10). This class just makes an accidental `save()`
-    fail with a clear error.
+    Only the application's dedicated SQL statements may write to these models' tables. The write rules are
+    enforced by database privileges and triggers (invariants I7, I10). This class just makes an accidental
+    `save()` fail with a clear error.
     """
 
     class Meta:

@@ -33,7 +33,7 @@ DEFAULT_FIELDS: Final = (
 
 
 class ContactStore(models.Model):
-    """Per-tenant data about contacts, such as the tenant's hashing key and the time of the last import.
+    """The state of a tenant's contact data, such as its hashing key and the time of the last import.
 
     A tenant's row is created on first use.
     """
@@ -68,7 +68,7 @@ class ContactField(models.Model):
     position = models.SmallIntegerField()
     """The one-based index of this field in the arrays `Contact.originals` and `Contact.normalized`.
 
-    It never changes.
+    The index never changes.
     """
 
     class Meta:
@@ -129,7 +129,7 @@ class Contact(models.Model):
     """Keyed hashes of the contact's current and former email addresses. They are used only for searching."""
     search_terms = SearchVectorField(null=True)
     row_hash = models.BinaryField(null=True)
-    """A hash of the contact's most recently imported row and the settings of that import.
+    """A hash of two inputs: the row from which the contact was last imported, and the import settings.
 
     The hash is NULL if the contact's latest change did not come from an import.
     """
@@ -165,7 +165,7 @@ class Contact(models.Model):
     def values(self) -> dict[str, str]:
         """A dictionary that maps field keys to the contact's values, as originally entered.
 
-        An empty value is "". Each access to this property queries the database for the tenant's fields.
+        Blank fields map to an empty string. Each access queries the database for the tenant's fields.
         """
         fields = ContactField.objects.filter(tenant_id=self.tenant_id)
         return {field.key: self.get_original(field) or "" for field in fields}

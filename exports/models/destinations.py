@@ -12,8 +12,8 @@ from exports.states import Approval
 class Destination(models.Model):
     """A partner that receives a tenant's exports.
 
-    The destination's active contract applies to these exports. If the destination is disabled, its
-    exports are rejected. If it has no active contract, they wait.
+    Exports follow the destination's active contract, and wait if there is none. Exports to a disabled
+    destination are rejected.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
@@ -92,10 +92,10 @@ class ContractDraft(models.Model):
     destination = models.ForeignKey(Destination, on_delete=models.CASCADE, related_name="drafts", db_index=False)
     author = models.TextField()
     base_version = models.PositiveIntegerField()
-    """The contract's latest version number at the time this draft was started."""
+    """The number of the contract version that was the latest when this draft was created."""
     changes = models.JSONField(default=dict)
     offered_host_key = models.TextField(default="")
-    """The SSH host key that was fetched from the SFTP server named in this draft.
+    """The SSH host key that was fetched from the draft contract's SFTP server.
 
     The host key is not trusted until the draft's author selects it.
     """
@@ -115,8 +115,8 @@ class ContractDecision(models.Model):
 
     The table is append-only and has at most one row per version.
 
-    `is_self_approved` is True if the approver is an author of this version. If this version is based on
-    earlier versions that were never approved or declined, their authors count too.
+    `is_self_approved` is True if the approver is an author of this version, or of an undecided earlier
+    version that it is based on.
     """
 
     contract = models.OneToOneField(
@@ -153,11 +153,10 @@ class ContractDecision(models.Model):
 
 
 class ConnectionTest(models.Model):
-    """A connection test, which checks one version of a contract against the partner's server.
+    """A test of one contract version against the partner's server.
 
-    `id` is the idempotency key that was sent when the test was requested. The `report` field stores a
-    `ConnectionReport` as JSON. It is updated after each step of the test, and is complete once
-    `finished_at` is set.
+    `id` is the idempotency key of the request that created the test. `report` is a `ConnectionReport`
+    stored as JSON. The report is updated after each step, and is complete once `finished_at` is set.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)

@@ -99,9 +99,9 @@ class ExportJob(StatementOwned):
 
 
 class Delivery(StatementOwned):
-    """A delivery key, which is the identifier that an export shares with its replacements.
+    """Links a delivery key to the original export. The link never changes.
 
-    A `Delivery` links the key to the original export. It never changes.
+    A delivery key is the identifier that an export shares with its replacements.
     """
 
     pk = models.CompositePrimaryKey("tenant_id", "delivery_key")
@@ -128,21 +128,18 @@ class ExportAttemptEvent(StatementOwned):
     worker_id = models.TextField(null=True)
     observed_by = models.TextField(null=True)
     detail = models.TextField(null=True)
-    """The event's data, such as a file name, or a human-readable message. The content depends on `kind`.
+    """Either a human-readable message or data such as a file name, depending on `kind`.
 
-    Never parse the message. The same information is stored in the fields below.
+    Never parse a message. Use the fields below, which contain the same information.
     """
     recorded_at = models.DateTimeField()
 
     outcome = models.TextField(null=True)
-    """The export's new status.
-
-    Set for `Finished`, `ResolvedByRecovery`, `Reconciled` and `Corrected` events.
-    """
+    """The export's new status, for `Finished`, `ResolvedByRecovery`, `Reconciled` and `Corrected` events."""
     explanation = models.TextField(null=True)
     """The reason for `outcome`.
 
-    In a `Failed` event, this is the cause of the build error. It omits any advice on how to fix the error.
+    In a `Failed` event, this is the cause of the build error, without advice on how to fix it.
     """
     evidence_ref = models.TextField(null=True)
     """A reference to the evidence for a reconciliation or correction, such as a ticket number."""
@@ -154,7 +151,7 @@ class ExportAttemptEvent(StatementOwned):
     justification = models.TextField(null=True)
     """The reason that the user gave for a reconciliation. Required unless the evidence proved the outcome."""
     is_self_approved = models.BooleanField(db_default=False)
-    """Whether the user who corrected an export's outcome is the same user who reconciled it."""
+    """Whether the same user both reconciled and corrected the export's outcome."""
 
     objects: ClassVar[AttemptEventManager[Self]] = AttemptEventManager()
 
@@ -312,7 +309,7 @@ class AuthorizedFile(StatementOwned):
     job = unconstrained_foreign_key("exports.ExportJob")
     rows = models.BigIntegerField()
     revision = models.BigIntegerField(db_default=0)
-    """The revision of the contact store that the file was built from."""
+    """The contact store's revision when the file was built."""
     counts = models.JSONField(db_default={})
     """The file's statistics: an `exports.files.counts.BuildCounts` object stored as JSON (invariant I13)."""
 

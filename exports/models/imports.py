@@ -99,10 +99,11 @@ class DatabaseSync(models.Model):
 class ContactImport(models.Model):
     """One import of contacts.
 
-    While the status is `Waiting`, the row counts are only a preview. They are final once the status is `Completed`.
+    While the status is `Waiting`, the row counts are only a preview. They are final once the status is
+    `Completed`.
 
-    The import stores contact data only in `sample` and in `ContactImportChunk` rows. Both are deleted when the
-    import finishes.
+    Contact data is kept only in the `sample` field and in `ContactImportChunk` rows. Both are deleted
+    when the import finishes.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)

@@ -56,7 +56,7 @@ class Channel(models.TextChoices):
 
 
 class Interval(models.IntegerChoices):
-    """The minimum number of seconds between a subscription's notifications.
+    """The minimum number of seconds between two notifications for the same subscription.
 
     Events that occur during the interval are sent together in the next notification.
     """
@@ -69,8 +69,8 @@ class Interval(models.IntegerChoices):
 class Subscription(models.Model):
     """A subscription that sends some of a tenant's events to a user or an external system.
 
-    Each event has a number. All events up to and including number `cursor` have been sent. `newest` is the
-    number of the last event that is waiting to be sent.
+    Events are numbered. All events up to and including `cursor` have been sent. `newest` is the number of
+    the last event that is waiting to be sent.
 
     Before sending, a worker takes a lease on the subscription, so only one worker sends at a time. The
     value of `lease_expires_at` also serves as the lease's ID (a fencing token).
@@ -97,8 +97,8 @@ class Subscription(models.Model):
     recent_attempts = models.JSONField(default=list, editable=False)
     """Recent attempts to send a notification, newest first.
 
-    Each entry contains the time of the attempt and any error. It also contains the notification's first
-    event and its number of events, because one notification can cover several events.
+    One notification can cover several events. Each entry contains the time of the attempt, any error,
+    the event count, and the number and kind of the first event.
     """
 
     class Meta:

@@ -33,10 +33,10 @@ class Hold(models.Model):
     Used only for holds whose cause is `UNREACHABLE`.
     """
     findings = models.JSONField(default=list, db_default=[], editable=False)
-    """The results of the safety checks that an export's file failed.
+    """The results of the failed safety checks on an export's file.
 
-    This field is set only for holds whose cause is `GUARD`. Each item is an `exports.files.safety.Finding`
-    as JSON. The `reason` field contains only a text description.
+    This field is set only for holds whose cause is `GUARD`. Each item is an
+    `exports.files.safety.Finding` as JSON. The `reason` field contains only a text description.
     """
     created_by = models.TextField()
     created_at = models.DateTimeField(db_default=ClockTimestamp())

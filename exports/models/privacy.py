@@ -17,9 +17,9 @@ class RequestKind(models.TextChoices):
 
 
 class PrivacyRequest(models.Model):
-    """A person's request to have their data excluded from exports (an objection) or erased.
+    """A person's request to exclude their data from exports (an objection) or to erase it (an erasure).
 
-    The database row contains no contact data. Its ID is also the request's idempotency key.
+    The database row contains no contact data. The primary key is also the request's idempotency key.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
@@ -32,13 +32,13 @@ class PrivacyRequest(models.Model):
     This value is used to recognize a retry of the same privacy request.
     """
     contact_ids = ArrayField(models.BigIntegerField(), default=list)
-    """The primary keys of the contacts that were confirmed as matches for the person who made the request."""
+    """The primary keys of the contacts that are confirmed to belong to the person who made the request."""
     created_by = models.TextField()
     created_at = models.DateTimeField(db_default=ClockTimestamp())
     process_at = models.DateTimeField(db_default=ClockTimestamp(), null=True)
     """When a worker should next process this privacy request, or None if processing is complete."""
     planned_at = models.DateTimeField(null=True)
-    """The time by which all notices to partners had been created for this privacy request.
+    """When a worker finished creating this privacy request's notices to partners.
 
     The notices cover every export that began before the request was recorded.
     """
@@ -48,10 +48,9 @@ class PrivacyRequest(models.Model):
     That data cannot be erased, because contract versions are immutable.
     """
     dismissed_removals = ArrayField(models.UUIDField(), default=list)
-    """The IDs of the partners that this erasure no longer waits for.
+    """The IDs of the partners that a user has chosen to stop waiting for.
 
-    An erasure normally waits until each partner has received a delta file that removes the person. A user can
-    choose to stop waiting for a particular partner.
+    An erasure normally waits until each partner has received a delta file that removes the person.
     """
     erased_at = models.DateTimeField(null=True)
     """When the erasure finished deleting the person's identifiers."""
@@ -88,10 +87,10 @@ class PrivacyRequest(models.Model):
 
 
 class Suppression(models.Model):
-    """The keyed hash of a contact ID or email address that must not be exported.
+    """A record that excludes contacts from all export files.
 
-    Matching contacts are left out of all export files. The suppression ends when the privacy request that
-    created it is lifted.
+    Contacts are matched by a keyed hash of their ID or email address. The suppression ends when its privacy
+    request is lifted.
     """
 
     pk = models.CompositePrimaryKey("hash", "request_id")

@@ -98,9 +98,9 @@ class RewindScan(models.Model):
 
 
 class RewindRelease(models.Model):
-    """An append-only record of a user's decision to send an export.
+    """A user's decision to send an export that was unfinished after a database restore or failover.
 
-    The decision is for an export that was unfinished after a database restore or failover.
+    The table is append-only.
     """
 
     id = models.BigAutoField(primary_key=True)

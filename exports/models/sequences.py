@@ -1,7 +1,4 @@
-"""Models for reserved file names and delta baselines.
-
-A destination keeps this data from one export to the next.
-"""
+"""Models for the state that a destination keeps between exports: reserved file names and delta baselines."""
 
 from django.db import models
 
@@ -9,8 +6,8 @@ from django.db import models
 class FileName(models.Model):
     """A file name that is reserved for one export (invariant I8).
 
-    Only names that contain a date or a sequence number need a reservation. A name does not need one if its
-    only variable part is the delivery key.
+    Only names that contain a date or a sequence number are reserved. A name whose only variable part is
+    the delivery key needs no reservation.
 
     A worker reserves the name during an export attempt. When the delivery is authorized, the name is
     marked as consumed. From then on, row-level security prevents any change to the row.
@@ -76,10 +73,7 @@ class DeltaFile(models.Model):
     needs_resend = models.BooleanField(db_default=False)
     is_discarded = models.BooleanField(db_default=False)
     is_compacted = models.BooleanField(db_default=False)
-    """Whether obsolete `DeltaRow` records have been deleted.
-
-    This covers only the older records that were superseded by this file.
-    """
+    """Whether the older `DeltaRow` records that this file supersedes have been deleted."""
 
     class Meta:
         db_table = "delta_files"
@@ -92,9 +86,9 @@ class DeltaFile(models.Model):
 class DeltaRow(models.Model):
     """One row of a delta file. The partner uses the row's `key` to identify the contact.
 
-    Together, these rows form the delta baseline: our record of the contacts that the partner already has.
-    The baseline includes a file only if that file may have reached the partner. If a key appears in
-    several included files, the latest row applies.
+    This table stores the delta baseline: our record of the contacts that the partner already has. Only
+    files that may have reached the partner count toward the baseline. If several of those files contain
+    the same key, the latest row applies.
     """
 
     pk = models.CompositePrimaryKey("file_id", "position")
@@ -104,7 +98,7 @@ class DeltaRow(models.Model):
     key_hash = models.BigIntegerField()
     """A hash of `key`. It is used for sorting and lookups, because `key` can be too long to index."""
     row_hash = models.BigIntegerField(null=True)
-    """A hash of the row's cells, or None if the row marks a contact as removed from the partner's list."""
+    """A hash of the row's cells, or None if the delta file lists the contact as removed."""
     is_addition = models.BooleanField()
     key = models.TextField(db_collation="C")
     """The value by which the partner identifies the contact, exactly as written to the delta file.

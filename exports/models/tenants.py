@@ -72,9 +72,9 @@ class Invitation(models.Model):
 class UnconfirmedAccount(models.Model):
     """Marks a new user account whose email address has not been confirmed.
 
-    A user who creates an invitation can copy its link, and so could sign up in place of the invited person.
-    For this reason, an account created from a copied link has no email address at first. When an owner
-    confirms `invited_email`, the account gets that address and this row is deleted.
+    An inviter could copy the invitation link and sign up as the invited person. An account that is
+    created from a copied link therefore starts without an email address. When an owner confirms
+    `invited_email`, the address is added to the account and this row is deleted.
     """
 
     user = models.OneToOneField(settings.AUTH_USER_MODEL, models.CASCADE, primary_key=True, related_name="unconfirmed")
@@ -133,9 +133,9 @@ class ClientToken(models.Model):
     """The first characters of the token, shown in the console to identify it."""
     client = models.ForeignKey(Client, on_delete=models.PROTECT, related_name="tokens")
     approver = models.ForeignKey(settings.AUTH_USER_MODEL, on_delete=models.PROTECT, related_name="+", null=True)
-    """The user who issued this token, or None if the token does not allow replacing exports.
+    """The user who issued this token, or None if the token cannot be used to replace exports.
 
-    When an API client replaces an export with this token, this user is recorded as the approver.
+    This user is recorded as the approver of every replacement that is requested with the token.
     """
     request_id = models.UUIDField(unique=True)
     """The idempotency key of the request that issued the token."""

@@ -1,4 +1,4 @@
-"""Maintains the event feed: assigns sequence numbers to events, and adds an event for each late export.
+"""Maintains the event feed: numbers its events, and reports exports that stay queued too long.
 
 A database trigger writes each event in the same transaction as the change that caused it. Transactions
 can commit in any order, so an event gets its sequence number only after it has been committed. The

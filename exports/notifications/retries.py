@@ -25,7 +25,7 @@ MAX_RETRY_PERIOD: Final = timedelta(days=2)
 MAX_REFUSED_EVENTS: Final = 100
 """The maximum number of rejected events in a webhook's retry queue.
 
-If an event is rejected while the queue is full, it cannot be set aside, so it blocks all later events.
+If the queue is full, the next rejected event blocks all later events.
 """
 SLOW_RESPONSE: Final = timedelta(seconds=1)
 """The response time above which a webhook receiver is throttled.
@@ -36,7 +36,7 @@ followed by a 3-second delay. As a result, a slow receiver uses at most half of 
 
 
 def find_refused(subscription: Subscription) -> RefusedEvent | None:
-    """Return the next `RefusedEvent` that is due for a retry, or None if there is none."""
+    """Return the next rejected webhook event that is due for a retry, or None."""
     due = subscription.refused.filter(due_at__lte=ClockTimestamp()).select_related("event")
     return due.order_by("due_at").first()
 

@@ -37,8 +37,8 @@ logger = logging.getLogger(__name__)
 MAX_RUN_SECONDS = 20.0
 """The time limit for one run of the task that sends notifications.
 
-New events cannot be sent until they have sequence numbers, which are assigned only at the start of a
-run. Events that occur during a run therefore wait for the next run.
+The task numbers new events when it starts, and sends only numbered events. An event that occurs
+while the task is running therefore waits for the next run.
 """
 LEASE = timedelta(minutes=2)
 """How long a worker has exclusive use of a notification subscription.

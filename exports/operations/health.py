@@ -31,7 +31,10 @@ def live(_request: HttpRequest) -> JsonResponse:
 @never_cache
 @require_safe
 def ready(_request: HttpRequest) -> JsonResponse:
-    """Return 200 if the database, the broker and all background components work, otherwise 503 with the details."""
+    """Return 200 if the database, the broker and all background components are healthy.
+
+    Otherwise, return 503. Both responses include the result of each check.
+    """
     has_database, is_rewound, components = _check_database()
     checks = {"database": has_database, "database_history": not is_rewound, "broker": is_broker_ready()}
     checks |= {component.name: component.is_healthy for component in components}

@@ -1,7 +1,11 @@
-"""Prometheus endpoints: database gauges at `/metrics`, and each background process's counters on its own port.
+"""Prometheus endpoints.
 
-Every gauge query uses a partial index and has a row limit and a timeout. Finished exports are not counted, because
-their number grows without limit; the counters in `exports.metrics` show the rate at which exports finish.
+`/metrics` serves gauges that are read from the database. Each background process serves its counters on
+a separate port.
+
+Every gauge query uses a partial index and has a row limit and a timeout. The gauges exclude finished
+exports, whose number grows without limit. To see how fast exports finish, use the counters in
+`exports.metrics`.
 """
 
 import hmac
@@ -125,9 +129,9 @@ REGISTRY.register(Gauges())
 @never_cache
 @require_safe
 def gauges_view(request: HttpRequest) -> HttpResponse:
-    """Serve the Prometheus gauges to a client that presents EXPORT_METRICS_TOKEN.
+    """Serve the Prometheus gauges if the request's bearer token matches EXPORT_METRICS_TOKEN.
 
-    Access cannot be based on the client's IP address, because behind a reverse proxy every request comes from loopback.
+    Access is not restricted by IP address, because all requests through a reverse proxy appear to be local.
     """
     token = get_settings().metrics_token
     if not token:

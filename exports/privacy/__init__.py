@@ -1,1 +1,1 @@
-"""Suppressions, erasure, disclosure records and notices to partners."""
+"""Privacy features: suppressions, erasure, records of disclosures, and privacy notices."""

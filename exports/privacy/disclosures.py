@@ -46,7 +46,7 @@ class Disclosure:
 
     @property
     def columns(self) -> list[Column]:
-        """The exported columns that contained contact data."""
+        """The columns of the exported file that contain contact data."""
         return [each for each in map(Column.model_validate, self.contract.terms["columns"]) if each.has_contact_data]
 
 

@@ -22,17 +22,17 @@ from exports.privacy.suppressions import find_named_contacts
 from exports.sql import execute
 
 MAX_LOCK_WAIT_SECONDS: Final = 20
-"""How long the erasure of a person's data waits for the lock on the contact store.
+"""The maximum time that an erasure waits to lock the contact store.
 
-A running import may hold that lock, so the erasure first stops the import. The import then finishes its
-current batch and releases the lock, normally within two seconds.
+A running import may hold the lock, so the erasure first aborts any imports. An aborted import
+releases the lock after its current batch, normally within two seconds.
 """
 
 
 def stop_imports(tenant_id: UUID) -> None:
     """Abort a tenant's unfinished imports before a person is erased.
 
-    The uploaded files are deleted too, because they may contain that person's data.
+    Also delete the uploaded import files, because they may contain that person's data.
     """
     fail_open_imports(tenant_id, "A person who may be in this file was erased. Import the file again.")
 
@@ -65,9 +65,9 @@ def continue_erasure(request: PrivacyRequest) -> bool:
 
 
 def find_pending_removals(request: PrivacyRequest) -> list[Destination]:
-    """Return the partners that have not yet received the erased person's removal in a delta file.
+    """Return the partners that still need a delta file that removes the erased person.
 
-    A delta file identifies the person by row key, so the row key is kept until the file has been delivered.
+    A delta file identifies the person by row key, so the key is kept until the file has been delivered.
     """
     if request.kind != RequestKind.ERASURE or request.erased_at or request.lifted_at:
         return []

@@ -1,4 +1,4 @@
-"""Finds the personal identifiers, such as email addresses, that were sent to a partner (invariant I11)."""
+"""Finds which personal identifiers (such as email addresses) were sent to a partner (invariant I11)."""
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator

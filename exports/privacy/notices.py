@@ -49,7 +49,7 @@ MAX_FILE_NAMES: Final = 20
 
 
 class NoticeError(ExportError):
-    """A notice cannot be sent. The message is shown to operators."""
+    """A privacy notice cannot be sent. The error message is shown to operators."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,12 +83,12 @@ def get_content(notice: PrivacyNotice) -> Content:
 
 
 def close_notice(notice: PrivacyNotice, content: Content, **values: str) -> bool:
-    """Mark a privacy notice as closed after the partner has been informed.
+    """Close a privacy notice after the partner has been informed.
 
-    Return False if the notice was already closed. Any extra fields in `values` are saved on the notice.
+    Also save any field values given in `values`. Return False if the notice was already closed.
 
-    The notice applies only to the exports listed in `content`, which never lists failed exports. If the
-    status of a failed export is later corrected to `Completed`, the partner gets a new notice.
+    The notice covers only the exports in `content.export_ids`. Failed exports are never included, so the
+    partner gets a new notice if a failed export is later corrected to `Completed`.
     """
     # The partner deletes these rows, so deltas must resend them if the request is lifted or a key is reused (I12).
     resend_keys(notice.destination_id, (value for each in content.identifiers for value in each.values()))

@@ -29,14 +29,14 @@ The delay grows with the request's age: a request that is ten minutes old waits 
 delay always stays between MIN_DELAY and MAX_DELAY.
 """
 COMMIT_MARGIN: Final = timedelta(minutes=1)
-"""The assumed maximum time between the creation of a privacy request and the commit that saves it.
+"""The longest time that a new privacy request is assumed to remain uncommitted.
 
-An export or a correction that starts during this time may not see the privacy request yet.
+During this time, the request may not be visible to a newly started export or correction.
 """
 
 
 def run() -> None:
-    """Process the privacy requests that are due, and send partners any notices that are due.
+    """Process all privacy requests that are due, and send pending notices to partners.
 
     Several workers can safely run this function at the same time.
     """
@@ -85,9 +85,9 @@ def _process(request: PrivacyRequest) -> bool:
 
 
 def _plan_notices(request: PrivacyRequest) -> None:
-    """Create a privacy notice for each partner that may have received data about the request's data subject.
+    """Create a privacy notice for each partner that may have received the person's data.
 
-    Exports that are already listed in a notice for this privacy request are ignored.
+    Skip exports that are already listed in a notice for this privacy request.
     """
     covered = {export_id for notice in request.notices.all() for export_id in notice.export_ids}
     uncovered: dict[UUID, list[UUID]] = defaultdict(list)
@@ -105,11 +105,11 @@ def _plan_notices(request: PrivacyRequest) -> None:
 def _find_possible_recipients(request: PrivacyRequest) -> set[UUID]:
     """Return the partners that might have received a person's data in an unrecorded delivery.
 
-    A database restore or failover can lose the record of a file that was already delivered. The file's
-    contents are then unknown. Partners that already have a notice for this privacy request are omitted.
-
-    An operator must decide whether to notify each partner in the result. An automatic notice could reveal
+    After a database restore or failover, there may be no record of which contacts a delivered file
+    contained. An operator must decide whether to notify its recipient. An automatic notice could reveal
     the person's identity to a partner that never received that person's data (invariant I11).
+
+    Partners that already have a notice for this privacy request are omitted.
     """
     # This includes requests that match no contact, because the contact may have been lost too.
     gaps = find_disclosure_gaps(request.tenant_id)

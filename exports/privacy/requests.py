@@ -121,7 +121,7 @@ def _save(request: PrivacyRequest, subject_hashes: list[bytes]) -> bool:
 
 
 def lift_request(request: PrivacyRequest, actor: str, reason: str) -> None:
-    """Revoke a privacy request, so that the person can be exported again.
+    """Revoke a privacy request, so that the person's data can be exported again.
 
     Unsent notices to partners are dismissed. Erased values are not restored. This function is idempotent.
     """
@@ -134,7 +134,7 @@ def lift_request(request: PrivacyRequest, actor: str, reason: str) -> None:
 
 
 def dismiss_notices(request: PrivacyRequest, destination: Destination, actor: str, reason: str) -> None:
-    """Dismiss a privacy request's unsent notices for one partner.
+    """Dismiss the notices about a privacy request that have not yet been sent to the given partner.
 
     An operator usually does this after informing the partner in another way.
     """
@@ -149,9 +149,9 @@ def dismiss_notices(request: PrivacyRequest, destination: Destination, actor: st
 def dismiss_removal(request: PrivacyRequest, destination: Destination, actor: str, reason: str) -> None:
     """Allow a person's erasure to finish without waiting for the given partner.
 
-    Normally, an erasure waits until a delta file has removed the person from the partner's list. Meanwhile,
-    the person's identifier stays in the delta baseline, which records the contacts that the partner has.
-    This function allows the erasure to delete that identifier without waiting for the delta file.
+    Normally, the person's identifier stays in the delta baseline (the record of the partner's contacts)
+    until a delta file removes the person from the partner's list. After this call, the erasure can delete
+    the identifier without waiting for that file.
     """
     with transaction.atomic():
         in_force = PrivacyRequest.objects.filter(id=request.id, lifted_at=None)

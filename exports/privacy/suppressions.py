@@ -19,9 +19,9 @@ from exports.errors import ExportError
 from exports.models import Contact, PrivacyRequest
 
 MAX_MATCHES: Final = 100
-"""The maximum number of contacts that can share an email address for it to count as personal.
+"""The maximum number of contacts that can share a personal email address.
 
-Above this limit, the address is treated as a placeholder, such as noemail@example.com.
+An address shared by more contacts is treated as a placeholder, such as noemail@example.com.
 """
 
 
@@ -29,7 +29,7 @@ class SubjectError(ExportError):
     """Raised if a privacy request does not identify exactly one person.
 
     For example, the email address is invalid or is shared by too many contacts. The error is also raised
-    if the user confirms a contact that does not match the requested contact ID or email address.
+    if the user selects a contact that does not match the ID or email address in the request.
     """
 
 
@@ -58,13 +58,13 @@ class Subject:
 
 @dataclass(frozen=True, slots=True)
 class Match:
-    """A contact that may belong to the person in a privacy request. The contact may already be deleted."""
+    """A contact, possibly deleted, that may belong to the subject of a privacy request."""
 
     contact: Contact
     has_id: bool = False
-    """Whether the contact has the ID given in the privacy request.
+    """Whether the contact's external ID matches the ID in the privacy request.
 
-    A privacy request always applies to the contact with that ID.
+    If so, the request always applies to this contact.
     """
     has_address: bool = False
     """Whether the contact currently has the email address given in the privacy request."""
@@ -96,7 +96,7 @@ def find_matches(tenant_id: UUID, subject: Subject) -> list[Match]:
 
 
 def get_personal_addresses(contact: Contact) -> list[bytes]:
-    """Return a keyed hash of each of a contact's current email addresses.
+    """Return the keyed hashes of a contact's current email addresses.
 
     Placeholder addresses that many contacts share, such as noemail@example.com, are left out.
     """
@@ -106,7 +106,7 @@ def get_personal_addresses(contact: Contact) -> list[bytes]:
 def is_placeholder(address: bytes) -> bool:
     """Return whether an email address is shared by so many contacts that it cannot identify one person.
 
-    `address` is the keyed hash of the email address. Contacts that had the address in the past are also counted.
+    The count includes contacts' former addresses. The `address` argument is a keyed hash.
     """
     return Contact.all_objects.filter(known_email_hashes__contains=[address]).count() > MAX_MATCHES
 
@@ -114,18 +114,18 @@ def is_placeholder(address: bytes) -> bool:
 def find_named_contacts(request: PrivacyRequest) -> list[Contact]:
     """Return the contacts whose external IDs are suppressed by a privacy request.
 
-    The result includes the contacts that were confirmed as matches for the requester. It also includes
-    any contact that was imported later and has the external ID given in the request.
+    These include the request's confirmed matches. A contact that was imported later is also included if
+    it has the external ID given in the request.
     """
     named = Contact.all_objects.filter(tenant_id=request.tenant_id, id_hash__in=request.suppressions.values("hash"))
     return sorted(named, key=lambda contact: contact.id)
 
 
 def find_requests(tenant_id: UUID, hashes: list[bytes]) -> QuerySet[PrivacyRequest]:
-    """Return the privacy requests for any of the given contact IDs or email addresses, newest first.
+    """Return the privacy requests that match any of `hashes`, newest first.
 
-    `hashes` contains the keyed hashes of the IDs and addresses. The result includes requests that have
-    been lifted and no longer apply.
+    `hashes` contains keyed hashes of contact IDs and email addresses. The result includes requests that
+    have been lifted and no longer apply.
     """
     covering = PrivacyRequest.objects.filter(tenant_id=tenant_id, suppressions__hash__in=hashes)
     return covering.distinct().order_by("-created_at")

@@ -1,7 +1,7 @@
 """The audit log: one chronological list of who did what, merged from several tables.
 
-Some actions have their own history table, which supplies their log entries. A single SQL statement
-performs such an action and writes its history row, so the action always appears in the log.
+Some entries come from history tables. Each history row is written by the same SQL statement that
+performs the action, so the action always appears in the log.
 """
 
 from collections.abc import Iterator

@@ -140,8 +140,8 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
 def _describe_exhaustion(job: ExportJob, history: History) -> str:
     """Return the message for an export that failed because it used up all its attempts.
 
-    By default, the message attributes the failure to lost workers. If any attempt was stopped deliberately
-    by its worker, for example because of a hold, the message gives no cause.
+    The message states that the worker was lost each time. However, if a worker stopped any attempt
+    deliberately (for example, because of a hold), no cause is given.
     """
     if any(event.kind == EventKind.REQUEUED_BY_RECOVERY and event.detail == RETURNED for event in history.events):
         return _("None of its {} attempts reached delivery. Nothing was sent.").format(job.attempt_count)
@@ -153,7 +153,7 @@ def _describe_exhaustion(job: ExportJob, history: History) -> str:
 
 
 def summarize_failure(history: History) -> str:
-    """Return why an export failed or why its outcome is unknown. The suggested next step is omitted."""
+    """Describe why an export failed or why its outcome is unknown, without suggesting a next step."""
     job = history.job
     transition = history.last_transition
     if job.status == Status.OUTCOME_UNKNOWN:
@@ -164,10 +164,10 @@ def summarize_failure(history: History) -> str:
 
 
 def describe_contradiction(history: History) -> str:
-    """Describe the delivery evidence that contradicts the export's recorded outcome.
+    """Describe the first piece of delivery evidence that contradicts the export's recorded outcome.
 
-    Evidence is ignored unless it was added after the outcome was recorded. If several pieces of evidence
-    contradict the outcome, describe the first one. If there is no contradiction, return an empty string.
+    Only evidence that is newer than the outcome is considered. Return an empty string if there is no
+    contradiction.
     """
     transition = history.last_transition
     for event in history.events:
@@ -178,7 +178,10 @@ def describe_contradiction(history: History) -> str:
 
 
 def _find_cause(history: History) -> str:
-    """Return the attempt's last error, quoting the server's message if there is one."""
+    """Return a message that explains why a delivery failed or its outcome is unknown.
+
+    The message is based on the current attempt's evidence, and may quote the server's error.
+    """
     records = [history.evidence[event.id] for event in history.attempt_events if event.id in history.evidence]
     was_recovered = any(event.kind == EventKind.RESOLVED_BY_RECOVERY for event in history.attempt_events)
     if was_recovered and not any(isinstance(record, evidence.Published | evidence.NotPublished) for record in records):
@@ -220,15 +223,17 @@ def is_user_decision(event: ExportAttemptEvent) -> bool:
 
 
 def get_decision_reference(event: ExportAttemptEvent) -> str:
-    """Return the reference to the evidence that a user cited when reconciling or correcting an outcome."""
+    """Return the reference (such as a ticket number) that a user cited in a reconciliation or correction."""
     return make_printable(event.evidence_ref or "")
 
 
 def explain_outcome(event: ExportAttemptEvent) -> str:
     """Return the explanation of an event's outcome.
 
-    If a user reconciled or corrected the export, the text also includes any reference that the user cited
-    (such as a ticket number) and any remark about the evidence or self-approval.
+    If a user reconciled or corrected the export, the text can also include:
+
+    - A reference cited by the user, such as a ticket number.
+    - A remark that shows what the evidence proved, or that the user approved their own correction.
     """
     reference = "" if event.evidence_ref is None else f"{event.evidence_ref}; "
     return f"{reference}{event.explanation}{_format_remark(event)}"
@@ -237,8 +242,8 @@ def explain_outcome(event: ExportAttemptEvent) -> str:
 def format_detail(event: ExportAttemptEvent) -> str:
     """Return an event's `detail` as text for display.
 
-    If the event records a user's decision, append a note in brackets. The note contains what the evidence
-    proved and any justification, or marks a correction as self-approved.
+    If the event records a user's decision, append a note in brackets. A self-approved correction is
+    labeled as such. Any other note contains the conclusion drawn from the evidence and any justification.
     """
     return f"{event.detail or ''}{_format_remark(event)}"
 
@@ -246,8 +251,8 @@ def format_detail(event: ExportAttemptEvent) -> str:
 def _format_remark(event: ExportAttemptEvent) -> str:
     """Return a bracketed remark to append to an event's description, or an empty string.
 
-    If a user approved their own correction of an export's outcome, the remark shows this. Otherwise, it
-    shows what the delivery evidence proved.
+    The remark is "self-approved" if a user approved their own correction of an export's outcome.
+    Otherwise, it describes what the delivery evidence proved.
     """
     if event.is_self_approved:
         return " [self-approved by the person who reconciled it]"
@@ -264,7 +269,7 @@ def _format_remark(event: ExportAttemptEvent) -> str:
 
 
 class EvidenceSide(StrEnum):
-    """Whether an evidence record suggests that a file was delivered, suggests the opposite, or is unclear."""
+    """How an evidence record is classified: the file probably arrived, probably did not, or it is unclear."""
 
     FOR = "for"
     AGAINST = "against"
@@ -272,10 +277,7 @@ class EvidenceSide(StrEnum):
 
 
 def classify_evidence(record: evidence.Evidence, expected: ExpectedFile | None) -> EvidenceSide:
-    """Return whether an evidence record suggests that the `expected` file was delivered.
-
-    The result is `EvidenceSide.FOR`, `EvidenceSide.AGAINST` or `EvidenceSide.INCONCLUSIVE`.
-    """
+    """Classify an evidence record by what it suggests about the delivery of the `expected` file."""
     match record:
         case evidence.Published(files=(data, *_others)):
             if data.response.reply is evidence.Reply.ACCEPTED:
@@ -309,8 +311,7 @@ def _classify_stat(stat: evidence.StatResult, expected: ExpectedFile | None) -> 
 def contradicts(job: ExportJob, event: ExportAttemptEvent, record: evidence.Evidence) -> bool:
     """Return whether newly added delivery evidence contradicts the export's recorded outcome.
 
-    Evidence about an earlier attempt counts as a contradiction if it suggests that this earlier attempt
-    delivered a file.
+    Evidence that an earlier attempt delivered a file is always a contradiction.
 
     A delivered file that later disappears is not a contradiction, because partners remove files after
     downloading them.

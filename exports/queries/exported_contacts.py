@@ -1,4 +1,4 @@
-"""Reads the bitmap that records which contacts an export's file contained (invariant I14)."""
+"""Reads the bitmap of the contacts included in an export file (invariant I14)."""
 
 from itertools import islice
 
@@ -9,10 +9,10 @@ from exports.models import ExportedContacts, ExportJob
 
 
 def list_contact_numbers(job: ExportJob, *, start: int, limit: int) -> list[int]:
-    """Return the numbers (`Contact.id`) of the contacts in an export's file, in ascending order.
+    """Return the `Contact.id` of each contact in an export's file, in ascending order.
 
-    The list contains at most `limit` numbers, all greater than or equal to `start`. The list is empty
-    if the export's delivery has not been authorized.
+    The list contains at most `limit` values, all greater than or equal to `start`. It is empty if the
+    export's delivery has not been authorized.
     """
     if job.delivery_authorized_at is None or job.attempt_id is None:
         return []

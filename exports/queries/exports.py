@@ -44,9 +44,8 @@ def visible_exports(scope: TenantScope) -> QuerySet[ExportJob]:
 def find_export(scope: TenantScope, job_id: UUID | None, *, actor: str) -> ExportJob | None:
     """Return an export, or None if it does not exist or belongs to a tenant outside `scope`.
 
-    The same query runs whether the export is missing or outside `scope`, so timing does not reveal
-    whether the ID exists. Only the access log records why None was returned. The log entry includes
-    `actor`.
+    The same query runs in both cases, so timing does not reveal whether the ID exists. The reason for
+    returning None is written only to the access log, together with `actor`.
     """
     rows = ExportJob.objects.select_related("tenant", "destination")
     job = rows.filter(id=job_id).first() if job_id else None
@@ -100,7 +99,7 @@ def sort_by_urgency(rows: QuerySet[ExportJob], limit: int) -> list[UUID]:
 
 
 def expand_actor_name(name: str) -> list[str]:
-    """Return the forms in which a user's or API client's name may be stored.
+    """Return the strings under which the name of a user or API client may be stored.
 
     For "ann", these are `ann`, `user:ann` and `client:ann`.
     """
@@ -123,9 +122,9 @@ def match_creators(name: str) -> list[str]:
 
 
 def _extract_keys(text: str) -> set[str]:
-    """Return the possible delivery keys in a search term.
+    """Return the parts of a search term that could be delivery keys.
 
-    The result contains each key as it was typed and in lowercase.
+    Each part is returned both as typed and in lowercase.
     """
     file_name = _FINAL_NAME.fullmatch(text.strip())
     searched_id = _UUID.search(text)
@@ -139,10 +138,9 @@ def _find_originals(keys: set[str], scope: TenantScope) -> set[UUID]:
 
 
 def _find_by_file_name(name: str, scope: TenantScope) -> set[UUID]:
-    """Return the IDs of the exports that have the file name `name`.
+    """Return the IDs of the exports whose file name is `name`.
 
-    Exports that have their delivery key in the file name are omitted, because the database index on file
-    names does not cover them.
+    File names that contain the export's delivery key are not searched, because they are not indexed.
     """
     has_no_key = Func(
         "delivery_key",
@@ -175,8 +173,8 @@ def _find_by_id(searched_id: UUID, scope: TenantScope) -> set[UUID]:
 def _filter_by_tenant(rows: Rows, scope: TenantScope) -> Rows:
     """Filter `rows` to the tenants in `scope`.
 
-    The filter is added even if `scope` includes all tenants. This lets the query use the primary key index,
-    which starts with the tenant ID.
+    Filter even if `scope` includes all tenants, because the query needs a condition on the tenant ID to use
+    the primary key index.
     """
     if scope.tenant_ids is None:
         return rows.filter(tenant_id__in=Tenant.objects.values("id"))

@@ -39,7 +39,7 @@ Row = TypeVar("Row", bound=Model)
 
 
 class History:
-    """The database records about one export, oldest first.
+    """The stored records of one export, oldest first.
 
     Only the records needed by list pages are loaded in advance. The rest are loaded on first access.
     """
@@ -104,15 +104,15 @@ class History:
 
     @cached_property
     def terms(self) -> list[TermsChange]:
-        """The history of changes to this export's destination, with one record per change."""
+        """The most recent changes to this export's destination, oldest first."""
         rows = TermsChange.objects.select_related("from_destination", "to_destination").filter(job_id=self.job.id)
         return _newest(rows, "version")
 
     @cached_property
     def dismissals(self) -> list[Dismissal]:
-        """The history of the export's dismissals from the "Needs attention" list.
+        """The records of each time the export was dismissed from the "Needs attention" list.
 
-        Each dismissal has a record. Undoing a dismissal adds another record.
+        Undoing a dismissal also adds a record.
         """
         return _newest(Dismissal.objects.filter(job_id=self.job.id), "id")
 
@@ -136,9 +136,9 @@ class History:
 
     @property
     def replacement(self) -> ExportJob | None:
-        """The replacement export that is in progress or may have been delivered, or None if there is none.
+        """The replacement export that is in progress or may have been delivered, or None.
 
-        The replacement must have the same delivery key as this export.
+        Only exports that share this export's delivery key are considered.
         """
         return next((job for job in self.related if job.replaces_job_id and job.status not in UNDELIVERED), None)
 
@@ -166,7 +166,7 @@ class History:
 
     @cached_property
     def file(self) -> AuthorizedFile | None:
-        """The `AuthorizedFile` of the export's current attempt, or None. It includes the file's row counts."""
+        """The current attempt's `AuthorizedFile`, which stores the row counts, or None if there is none."""
         return AuthorizedFile.objects.filter(attempt_id=self.job.attempt_id).first() if self.job.attempt_id else None
 
     @cached_property

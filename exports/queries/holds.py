@@ -53,10 +53,10 @@ class ActiveHold:
 
 
 _PARTNER_ERRORS: Final = (HoldCause.REFUSED, HoldCause.UNREACHABLE)
-"""The hold causes that indicate an error on the partner's server.
+"""The `HoldCause` values that indicate an error on the partner's server.
 
-A hold is normally shown only for queued exports. A hold with one of these causes is also shown during a
-delivery, because it explains why the delivery has stalled.
+A hold is normally shown only for queued exports. A hold with one of these causes is also shown
+during a delivery, because it explains why the delivery has stalled.
 """
 _HOLDS: Final = """
     SELECT h.*, j.id AS held_job_id
@@ -112,7 +112,7 @@ def _to_active_hold(hold: Hold) -> ActiveHold:
 
 
 def _find_missing_contracts(jobs: list[ExportJob]) -> dict[UUID, ActiveHold]:
-    """Return an `ActiveHold` for each export whose destination has no usable contract, keyed by export ID."""
+    """Return `{export ID: ActiveHold}` for the exports whose destination has no usable contract."""
     decisions = ((job.id, policy.evaluate_contract(job.destination.active_contract_id)) for job in jobs)
     return {
         job_id: _from_policy(Scope.DESTINATION, each)
@@ -143,10 +143,10 @@ def find_hold(job: ExportJob) -> tuple[ActiveHold | None, tuple[str, ...]]:
 
 
 def _evaluate_policy(job: ExportJob) -> policy.Decision | None:
-    """Evaluate the export policy, which determines whether `job` may start, and return the decision.
+    """Return the export policy's decision on whether `job` may start, or None if evaluation fails.
 
-    For the built-in policy, evaluate only the rules that can reject an export, and return None if no rule
-    rejects it. Those rules need no database query.
+    For the built-in policy, only the rejection rules are evaluated, because they need no database query.
+    Return None if none of them rejects the export.
     """
     try:
         configured = policy.get_policy()

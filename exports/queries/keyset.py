@@ -46,9 +46,9 @@ class Keyset:
 
     The ordering has one or two columns, sorted in the same direction. The last column must be unique.
 
-    `partitions` is an optional tuple of conditions that split the rows into groups, for example by
-    status. Each row must match exactly one condition. Use it when an index provides the ordering only
-    within each group. Each group is then queried separately, and the results are merged.
+    Set `partitions` if an index sorts the rows only within groups, such as one group per status. Give
+    one condition per group. Each row must match exactly one condition. The groups are queried
+    separately, and the results are merged.
     """
 
     columns: tuple[str, ...]
@@ -60,7 +60,10 @@ class Keyset:
         return tuple(f"-{name}" if self.descending != backwards else name for name in self.columns)
 
     def page(self, rows: QuerySet[ModelT], size: int, cursor: str | None = None) -> Page[ModelT]:
-        """Return the page of up to `size` rows that `cursor` points to, or raise InvalidCursorError."""
+        """Return up to `size` rows from the position in `cursor`, as a `Page`.
+
+        Raise InvalidCursorError if the cursor is invalid.
+        """
         position = _parse_cursor(rows.model, self.columns, cursor) if cursor else None
         if position is None:
             found = self._fetch(rows, size + 1, backwards=False)

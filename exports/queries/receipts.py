@@ -113,8 +113,8 @@ class ReceiptSerializer(_Serializer):
 def build_receipt(history: History, format_outcome: EventFormatter = format_detail) -> dict[str, Any] | None:
     """Return an export's delivery receipt, or None if delivery was never authorized.
 
-    The receipt has the structure of `ReceiptSerializer`, with times as UTC datetimes. The function
-    `format_outcome` is called to produce the description of each reconciliation and correction.
+    The receipt has the structure of `ReceiptSerializer`, with times as UTC datetimes. The
+    `format_outcome` callback formats each reconciliation or correction event.
     """
     job = history.job
     if job.delivery_authorized_at is None:

@@ -21,13 +21,13 @@ _UNSENT: Final = {Conclusion.NOT_DELIVERED, Conclusion.FINAL_NAME_OCCUPIED}
 
 
 def is_proven_unsent(original_ids: Collection[UUID]) -> bool:
-    """Return True if there is proof that no file was published by these exports or by their replacements.
+    """Return True if it is proven that neither the given exports nor their replacements published a file.
 
-    The status `Failed` is not proof. A user may have set that status without evidence, or later evidence may
-    contradict it.
+    The status `Failed` is not proof. A user may have set that status without evidence, or later evidence
+    may contradict it.
 
-    The result is always False if one of the exports predates a database rewind, such as a restore from backup.
-    The rewind may have lost the record of a replacement export.
+    Always return False if any given export predates a database rewind, such as a restore from backup. That
+    export may have had a replacement that is no longer in the database.
     """
     rewound_at = DatabaseRewind.objects.aggregate(latest=Max("detected_at"))["latest"]
     if rewound_at and ExportJob.objects.filter(any_of("id", original_ids), created_at__lt=rewound_at).exists():

@@ -31,10 +31,10 @@ from exports.states import EventKind, Status, derive_delivery_key
 
 UNFINISHED = (Status.QUEUED, Status.RUNNING, Status.DELIVERING)
 MAX_LOST_DAYS = 14
-"""The maximum number of recent days to review after a database rewind, such as a restore from backup.
+"""How many days the review of a database rewind looks back for lost daily sequence numbers.
 
-The limit applies when a partner's files have sequence numbers that restart daily. The reviewer enters
-a sequence number for each day, so each day adds one form field per partner.
+A restore from backup is one kind of rewind. Each day adds one form field for every partner whose
+sequence numbers restart daily.
 """
 
 
@@ -71,10 +71,9 @@ def list_possible_versions(destination: Destination, rewind: DatabaseRewind) -> 
 
 
 def list_missed_runs(schedule: Schedule, rewind: DatabaseRewind) -> list[datetime]:
-    """Return the times of the schedule's missed runs, oldest first.
+    """Return the times of the runs missed because of a database rewind (a restore or failover), oldest first.
 
-    A run is missed if it was due but the database has no record of it. `rewind` is a database restore or
-    failover. Runs that became due after it was detected are not included.
+    A run is missed if it was due by the time the rewind was detected, but is not recorded in the database.
     """
     first = schedule.next_run_at
     if first is None or first > rewind.detected_at:
@@ -86,10 +85,9 @@ def list_missed_runs(schedule: Schedule, rewind: DatabaseRewind) -> list[datetim
 
 @dataclass(frozen=True)
 class PartnerState:
-    """The information about one partner that a user reviews after a database rewind.
+    """One partner's details for the review that follows a database rewind (such as a restore from backup).
 
-    It includes the partner's current contract and the result of scanning the partner's server. A restore
-    from backup is one example of a rewind.
+    The details include the partner's current contract and the result of scanning the partner's server.
     """
 
     destination: Destination
@@ -110,8 +108,8 @@ class PartnerState:
     def files(self) -> dict[str, ParsedName]:
         """The files on the partner's server, as a dict that maps each file name to a `ParsedName`.
 
-        A `ParsedName` contains the delivery key, date and number that were parsed from the name. Each contract
-        version may have a different file name pattern. If a name matches several patterns, the newest is used.
+        A `ParsedName` contains the delivery key, date and number from the name. If a name matches the file
+        name patterns of several contract versions, the newest version's pattern is used.
         """
         if self.scan is None or not self.scan.files:
             return {}
@@ -129,11 +127,11 @@ class PartnerState:
 
 @dataclass(frozen=True)
 class ReviewItem:
-    """An item that a user must review after a database rewind.
+    """An item that a user must review after a database rewind, such as a restore from backup.
 
     The item is either an unfinished export (`job` is set) or a missed run of a schedule (`schedule` is
-    set). Its file may already have been sent, because a rewind (such as a restore from backup) can erase
-    the record of a delivery.
+    set). In both cases, a file may already have been sent, because a rewind can erase the record of a
+    delivery.
     """
 
     export_id: UUID
@@ -153,10 +151,9 @@ class ReviewItem:
 
     @property
     def is_absent(self) -> bool:
-        """Whether the partner's server is known to have no file for this item.
+        """Whether the partner's server is known to have no file for this export or missed scheduled run.
 
-        An item is either an export or a missed run of a schedule. The result is always False until the server
-        has been scanned completely.
+        Always False until the server has been scanned completely.
         """
         scan = self.partner.scan
         is_complete = scan is not None and scan.finished_at is not None and not scan.error
@@ -229,9 +226,9 @@ class Review:
 
     @cached_property
     def sequences(self) -> list[NumberSequence]:
-        """The sequences that number partners' files, each with the highest number used so far.
+        """The sequences used for numbering partners' files, each with its highest number so far.
 
-        A sequence is included only if it may still be used for new file names.
+        Sequences that can no longer be used for new file names are omitted.
         """
         return [sequence for partner in self.partners.values() for sequence in self._find_sequences(partner)]
 
@@ -275,10 +272,10 @@ class Review:
             yield NumberSequence(partner.destination, contract, day, is_daily, recorded, max(found, default=0))
 
     def _find_past_days(self, partner: PartnerState, contract: Contract) -> set[date]:
-        """Return the past dates whose daily sequence numbers might be reused in a partner's file names.
+        """Return the past dates for which a partner's file names might reuse a daily sequence number.
 
-        A database rewind, such as a restore from backup, loses the record of which numbers were used. Past
-        dates matter because a delayed export keeps its original date in its file name.
+        After a database rewind, such as a restore from backup, the record of used numbers is incomplete.
+        Past dates matter because a delayed export keeps its original date in its file name.
         """
         zone = ZoneInfo(contract.time_zone)
         first = timezone.localdate(self.rewind.lost_from, zone)

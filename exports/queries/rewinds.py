@@ -1,8 +1,7 @@
 """Queries about database rewinds. A rewind is a restore or failover that lost committed data.
 
-One query finds the rewind that is waiting for review. Another finds gaps, which are the periods whose
-records were lost. Files may have been sent during a gap. The database has no record of which contacts
-were in those files (invariant I14).
+Each rewind leaves a gap in the delivery records. If files were sent during that gap, the database has
+no record of which contacts they contained (invariant I14).
 """
 
 from dataclasses import dataclass
@@ -13,7 +12,7 @@ from exports.models import DatabaseRewind, RewindScan
 
 
 def find_open_rewind() -> DatabaseRewind | None:
-    """Return the database rewind that awaits review, if any. Only one rewind can be open at a time."""
+    """Return the unreviewed `DatabaseRewind` whose hold is still active, or None. There is at most one."""
     return DatabaseRewind.objects.filter(hold__ended_at=None).first()
 
 
@@ -21,9 +20,8 @@ def find_open_rewind() -> DatabaseRewind | None:
 class DisclosureGap:
     """A period whose delivery records may be incomplete because of a database restore or failover.
 
-    After a restore or failover, each partner's server is scanned for files. The `scans` attribute
-    contains each scan that found at least one file. Only partners of the tenant passed to
-    `find_disclosure_gaps()` are included.
+    After such an event, each partner's server is scanned for files. `scans` lists one tenant's scans that
+    found at least one file.
     """
 
     start: datetime
@@ -34,8 +32,8 @@ class DisclosureGap:
 def find_disclosure_gaps(tenant_id: UUID) -> list[DisclosureGap]:
     """Return the periods in which contacts may have been exported without a record, newest first.
 
-    A database rewind, such as a restore from backup, loses the records of one such period. The contents
-    of the files sent during that period are unknown, so those files may include any contact.
+    There is one period for each database rewind, such as a restore from backup. The export records from
+    that period are lost, so the files that were sent may include any contact.
     """
     with_files = RewindScan.objects.filter(destination__tenant_id=tenant_id).exclude(files=[])
     scans = with_files.select_related("destination").order_by("destination__name")

@@ -39,7 +39,7 @@ def attach_summaries(jobs: Sequence[ExportJob]) -> None:
 
 
 class SelectionSerializer(serializers.Serializer[Selection]):
-    """A one-off selection, which limits this export to some of the contacts that the contract allows."""
+    """The conditions or contact IDs that limit one export to a subset of the contract's contacts."""
 
     conditions = serializers.ListField(child=serializers.DictField())
     listed_count = serializers.SerializerMethodField(help_text="Contacts in the ID list; null without a list.")

@@ -1,7 +1,7 @@
-"""Publishes, acknowledges and requeues wake-up messages, which prompt a worker to read an export's row.
+"""Functions that publish, acknowledge and requeue wake-up messages.
 
-The database is the source of truth, so the broker may lose, duplicate, delay or reorder messages without harm
-(invariant I5).
+A wake-up message prompts a worker to read an export's row. The database is the source of truth, so
+lost, duplicated, delayed or reordered messages are harmless (invariant I5).
 """
 
 import logging

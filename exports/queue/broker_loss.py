@@ -25,7 +25,7 @@ RUN_ID_KEY = "exports:broker-run-id"
 def wake_after_broker_loss() -> None:
     """Send wake-up messages for queued exports if the broker may have lost messages.
 
-    This applies if the broker was flushed, restarted or replaced since the last call.
+    A loss is possible if the broker was flushed, restarted or replaced since the last call.
     """
     with broker.open_producer() as producer:
         client = get_redis_client(producer.channel)

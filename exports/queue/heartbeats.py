@@ -29,8 +29,8 @@ MAX_PROCESS_AGE_SECONDS = 20.0
 MAX_QUEUE_AGE_SECONDS = 45.0
 """The maximum age of a Celery queue's heartbeat.
 
-Periodic tasks update the heartbeat, and they can be delayed by other messages in the queue. This limit
-is therefore longer than `MAX_PROCESS_AGE_SECONDS`.
+This limit is longer than `MAX_PROCESS_AGE_SECONDS`, because the periodic tasks that update the
+heartbeat may wait behind other messages in the queue.
 """
 RETENTION = timedelta(hours=1)
 """How long the heartbeat row of a stopped process is kept for incident analysis."""
@@ -42,7 +42,7 @@ MAX_AGE_SECONDS = {
     "dispatcher": MAX_PROCESS_AGE_SECONDS,
     **dict.fromkeys((BEAT, *QUEUES), MAX_QUEUE_AGE_SECONDS),
 }
-"""Maps each component that the readiness check monitors to the maximum age of its heartbeat."""
+"""The maximum heartbeat age of each component, as used by the readiness check."""
 
 
 @cache

@@ -36,7 +36,7 @@ logger = logging.getLogger(__name__)
 HOLD_SECONDS: Final = {HoldCause.UNREACHABLE: 15.0, HoldCause.REFUSED: 40.0}
 """Maps a hold's cause to the number of seconds after which the hold expires.
 
-If its cause is not listed here, a hold never expires.
+Holds with any other cause never expire.
 
 A hold can be extended before it expires:
 
@@ -51,9 +51,10 @@ IN_FLIGHT_WINDOW: Final = timedelta(seconds=30)
 During this time, the export counts toward its partner's concurrency limit.
 """
 MAX_BATCH_SIZE: Final = 500
-"""The maximum number of wake-up messages per batch for a destination with no concurrency limit.
+"""The maximum number of exports to wake at once if their destination has no concurrency limit.
 
-A destination has no concurrency limit if it is disabled or has no valid contract.
+The concurrency limit comes from the contract, so it does not apply if the destination has no valid
+contract or is disabled.
 """
 MAINTENANCE: Final = "the maintenance worker"
 _IS_FULL: Final = """
@@ -107,10 +108,10 @@ def record_connection_error(destination_id: UUID, contract: Contract, error: Exc
 
 
 def hold_full(destination_id: UUID, created_by: str) -> None:
-    """Put a destination on hold because it has reached its concurrency limit.
+    """Put a `Full` hold on a destination that has reached its concurrency limit.
 
-    The cause of the hold is `Full`. During the hold, each time an export attempt ends, a wake-up message is
-    sent for the next waiting export.
+    While the hold is active, a wake-up message is sent for the next waiting export whenever an attempt
+    ends.
     """
     reason = "The limit of concurrent exports is reached."
     hold_destination(destination_id, HoldCause.FULL, reason, created_by)
@@ -139,8 +140,8 @@ def hold_for_review(job: ExportJob, findings: Sequence[Finding], created_by: str
 def hold_uncollected(job: ExportJob, name: str, created_by: str) -> None:
     """Put an export on hold because an earlier file with the same name is still on the partner's server.
 
-    The hold lasts until the partner has downloaded and removed that file. It applies only to the export's
-    current version.
+    The hold lasts until the partner has downloaded and removed that file. If the export's `version`
+    changes, the hold no longer applies.
     """
     Hold.objects.get_or_create(
         job_id=job.id,
@@ -158,17 +159,17 @@ def hold_uncollected(job: ExportJob, name: str, created_by: str) -> None:
 def end_refused_hold(destination_id: UUID, ended_by: str) -> None:
     """End the `Refused` hold on a destination.
 
-    This function is called after a previously refused delivery succeeds.
+    Call this when a delivery succeeds after the partner's server initially refused it.
     """
     held = Hold.objects.filter(destination_id=destination_id, cause=HoldCause.REFUSED, ended_at=None)
     held.update(ended_at=ClockTimestamp(), ended_by=ended_by, ended_reason="The partner accepts files again.")
 
 
 def wake_next(destination_id: UUID) -> None:
-    """Send a wake-up message for the export that has waited longest for a free slot at a destination.
+    """Send a wake-up message for the destination's longest-waiting export.
 
-    This function is called whenever an export attempt ends. It does nothing unless exports are waiting because
-    of the destination's concurrency limit.
+    This function is called whenever an export attempt ends. It does nothing unless the destination has
+    reached its concurrency limit and exports are waiting.
     """
     if sql.execute(_IS_FULL, {"destination_id": destination_id})[0][0]:
         _wake(destination_id, batch=1, woken_before="infinity", job_id=None)
@@ -199,11 +200,11 @@ def run() -> WakeResult:
 def run_once() -> WakeResult:
     """End any holds that have expired, and send wake-up messages for exports that are no longer on hold.
 
-    The number of exports that get a message is limited to the free slots under each partner's concurrency
-    limit. If more exports are waiting, the partner gets a `Full` hold.
+    Only as many exports are woken as each partner's concurrency limit allows. Any remaining exports are put
+    on hold with the cause `Full`.
 
-    Each hold is marked as released only in the last step. If the process crashes before that step, the next
-    run repeats the work.
+    A hold is marked as released only after its exports are woken. If the process crashes before then, the
+    next run repeats the work.
     """
     _extend_refused()
     holds = Hold.objects.all()
@@ -245,10 +246,10 @@ def request_wake_ups(destination_id: UUID) -> None:
 
 
 def _wake_requested() -> int:
-    """Send wake-up messages for the partners that `request_wake_ups()` has flagged.
+    """Send wake-up messages for each partner flagged by `request_wake_ups()`.
 
-    Return the number of exports that were woken. A partner's flag is cleared only after its exports have been woken,
-    so a crash cannot lose the request.
+    Return the number of messages. A partner's flag is cleared only after the messages are sent, so a
+    crash cannot lose the request.
     """
     woken = 0
     for destination in Destination.objects.exclude(wake_requested_at=None):
@@ -259,11 +260,11 @@ def _wake_requested() -> int:
 
 
 def _wake_destination(destination: Destination, before: datetime) -> int:
-    """Send wake-up messages for a destination's queued exports, and return the number of messages.
+    """Send wake-up messages for a destination's queued exports, and return the number sent.
 
-    An export is woken only if its last wake-up message is older than the `before` timestamp. The
-    destination's concurrency limit caps the number of messages. If any eligible exports are left waiting,
-    the destination is put on a `Full` hold.
+    An export is eligible only if its last wake-up message is older than the timestamp `before`. No more
+    messages are sent than the destination's concurrency limit allows. If eligible exports remain, the
+    destination gets a hold with the cause `Full`.
     """
     woken = _wake(destination.id, _count_free_slots(destination, before), before, None)
     if _find_wakeable(Q(woken_at__lt=before)).filter(id=destination.id).exists():
@@ -272,9 +273,9 @@ def _wake_destination(destination: Destination, before: datetime) -> int:
 
 
 def _extend_refused() -> None:
-    """Extend a partner's `Refused` hold if a worker is still retrying a delivery to that partner.
+    """Extend each `Refused` hold while a worker is still retrying a delivery to the partner.
 
-    A partner gets this hold when its server rejects an upload. Without the extension, the hold could
+    A partner is put on hold when its server rejects an upload. Without the extension, the hold could
     expire during a long upload.
     """
     now = ClockTimestamp()
@@ -290,8 +291,8 @@ def _extend_refused() -> None:
 def _find_wakeable(*conditions: Q) -> QuerySet[Destination]:
     """Return the partners that have at least one queued export that is ready to run.
 
-    An export is ready if it matches `conditions` and is not on hold. Holds that enforce the partner's
-    concurrency limit (cause `Full`) are ignored.
+    An export is ready if it matches `conditions` and is not on hold. A `Full` hold, which enforces the
+    partner's concurrency limit, is ignored.
     """
     queued = ExportJob.objects.filter(*conditions, status=Status.QUEUED, destination_id=OuterRef("id"))
     # Excluding held destinations first avoids scanning their backlog.
@@ -300,7 +301,7 @@ def _find_wakeable(*conditions: Q) -> QuerySet[Destination]:
 
 
 def _find_waiting(hold: Hold, before: datetime | None) -> QuerySet[Destination]:
-    """Return the destinations covered by `hold` where at least one export needs a wake-up message.
+    """Return the destinations in the hold's scope that have an export in need of a wake-up message.
 
     If `before` is given, consider only exports whose last wake-up message was sent before that time.
     """
@@ -316,10 +317,10 @@ def _find_waiting(hold: Hold, before: datetime | None) -> QuerySet[Destination]:
 def _count_free_slots(destination: Destination, since: datetime) -> int:
     """Return how many more exports may start under a partner's concurrency limit.
 
-    Each running export uses one slot. A queued export also uses a slot if it got a wake-up message after `since`.
+    Each running export uses one slot. So does each queued export that got a wake-up message after `since`.
 
-    If the partner is disabled or has no valid contract, its exports cannot start. No concurrency limit applies
-    then, and the result is MAX_BATCH_SIZE.
+    Return MAX_BATCH_SIZE if the partner is disabled or has no valid contract. Its exports cannot start, so
+    no concurrency limit is needed.
     """
     contract = find_contract(destination.active_contract_id) if destination.is_enabled else None
     if contract is None:
@@ -331,9 +332,9 @@ def _count_free_slots(destination: Destination, since: datetime) -> int:
 
 
 def _wake(destination_id: UUID, batch: int, woken_before: datetime | str, job_id: UUID | None) -> int:
-    """Add wake-up messages to the outbox for up to `batch` waiting exports to one destination.
+    """Add wake-up messages to the outbox for a destination's waiting exports.
 
-    The exports that have gone longest without a wake-up message come first.
+    At most `batch` exports get a message, starting with those that have gone longest without one.
     """
     if batch == 0:
         return 0
@@ -351,8 +352,8 @@ def _wake(destination_id: UUID, batch: int, woken_before: datetime | str, job_id
 def _release(hold: Hold) -> int:
     """Set `released_at` on a hold, and return the number of updated rows (0 or 1).
 
-    A hold that has ended is always released. A hold that is still active is ended and released only if no
-    export is waiting because of it.
+    If the hold has already ended, release it. If it is still active, end and release it only if it is
+    not blocking any export.
     """
     unreleased = Hold.objects.filter(id=hold.id, released_at=None)
     if hold.ended_at is not None:

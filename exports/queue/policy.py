@@ -153,10 +153,7 @@ def decide(job: ExportJob, selection: Selection | None) -> Decision:
 
 
 def _find_conflict(job: ExportJob, selection: Selection | None, contract: Contract) -> str:
-    """Check whether an export can be sent safely under a contract.
-
-    Return a description of the conflict, or an empty string if the export is safe to send.
-    """
+    """Return the reason why the export cannot be sent safely under `contract`, or an empty string."""
     if selection is not None:
         try:
             check_selection(selection, contract)

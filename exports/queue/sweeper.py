@@ -26,18 +26,17 @@ from exports.queue.policy import PolicyHold, get_policy
 logger = logging.getLogger(__name__)
 
 MIN_SWEEPS_TO_WARN = 3
-"""How many times the sweeper must wake the same export before it warns about lost wake-up messages.
+"""The number of times the sweeper must wake an export before logging a warning about lost messages.
 
-The sweeper does not warn if the outbox has a backlog or if the export policy has put the export on
-hold. In those cases, the delay has a known cause.
+No warning is logged if the outbox has a backlog or if the export is on a policy hold. In those
+cases, the delay has a known cause.
 """
 MAX_POLICY_CHECKS = 100
 """The maximum number of exports that the sweeper checks against the export policy in one batch.
 
-If the sweeper has had to wake an export many times, either the export is on hold or its wake-up
-messages are probably being lost. The sweeper checks the policy and logs a warning if the export is not
-on hold. Exports with the lowest `sweep_count` are checked first, so that newly stuck exports are
-reported.
+The sweeper checks exports that are still queued after many wake-up messages. If such an export is not
+on hold, its messages are probably being lost, so the sweeper logs a warning. Exports with the lowest
+`sweep_count` are checked first, so that newly stuck exports are reported.
 """
 
 

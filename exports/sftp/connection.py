@@ -57,11 +57,11 @@ class ConnectError(ExportError):
 
 
 class SftpConnection:
-    """A connection to an SFTP server. Each instance allows a single call to either `open` or `fetch_host_key`.
+    """A single-use connection to an SFTP server. Call either `open` or `fetch_host_key`, and only once.
 
     Args:
-        timeout_seconds: The time limit for setting up the connection, including all of its steps. The same
-            limit then applies to each response.
+        timeout_seconds: The total time allowed for connecting. After that, the same limit applies to each
+            response.
         allowed_networks: The private networks that `host` may resolve to.
         proxy_url: The outbound proxy, or an empty string to connect directly.
     """

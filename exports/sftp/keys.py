@@ -57,8 +57,8 @@ def get_public_key(secret: Secret) -> str:
 def check_private_key(secret: Secret) -> None:
     """Raise InvalidCredentialError if an untrusted private SSH key is invalid or takes too long to load.
 
-    A malicious key can take years to load. The key file itself specifies how many rounds of key derivation to
-    run and how large the primes are.
+    A malicious key can take years to load, because the key file controls the number of key derivation
+    rounds and the size of the primes.
     """
     failure = "The private key takes too long to load. Use a smaller key, or save it without a passphrase."
     try:

@@ -132,7 +132,7 @@ class PacketReader:
         return self._offset >= len(self._data)
 
     def attributes(self) -> Attributes:
-        """Read an attribute block, and return its size and file type."""
+        """Read an attribute block, and return the size and type of the file that it describes."""
         flags = self.uint32()
         size = self.uint64() if flags & _ATTR_SIZE else None
         if flags & _ATTR_OWNER:

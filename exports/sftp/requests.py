@@ -29,9 +29,9 @@ POSIX_RENAME: Final = "posix-rename@openssh.com"
 CHECK_FILE: Final = "check-file-name"
 LIMITS: Final = "limits@openssh.com"
 OPENSSH_ONLY: Final = "lsetstat@openssh.com"
-"""The name of an SFTP extension that is unique to OpenSSH's own SFTP server, and so identifies that server.
+"""The name of an SFTP extension that only OpenSSH's SFTP server supports. Used to detect that server.
 
-The SSH version string cannot be used for this, because OpenSSH's sshd can also run other SFTP servers.
+The SSH version string is not enough, because OpenSSH's sshd can also run other SFTP servers.
 """
 
 WRITE_OVERHEAD_BYTES: Final = 1_024
@@ -42,9 +42,9 @@ _MAX_LISTED_NAMES: Final = 20_000
 
 _READ_BYTES: Final = 32_256
 _MIN_WRITE_LIMIT: Final = 1_024
-"""The lowest plausible value for an SFTP server's maximum write size, in bytes.
+"""The smallest write size limit that is accepted from an SFTP server, in bytes.
 
-If a server reports a lower value, the value is ignored. This includes zero, which means unlimited.
+Smaller limits are ignored, including zero, which means "no limit".
 """
 _SHA256_BYTES: Final = 32
 

@@ -28,15 +28,15 @@ A request of this size fits in eight SSH packets and is just under OpenSSH's lim
 """
 
 MIN_LIMIT_QUERY_BYTES: Final = 1024 * 1024
-"""Before uploading a file of at least this size, query the server's limit on bytes per write.
+"""The minimum file size at which an upload first queries the server's maximum write size.
 
-Larger writes are faster, but for a smaller file the extra request costs more time than it saves.
+Larger writes are faster, but for a small file the query costs more time than it saves.
 """
 
 MAX_PENDING_BYTES: Final = 2 * 1024 * 1024
-"""The maximum number of uploaded bytes that may await the server's confirmation.
+"""The maximum number of bytes that may be sent but not yet confirmed by the server.
 
-This is the size of OpenSSH's channel window, so sending more would block.
+This is the size of OpenSSH's channel window. Beyond this limit, a write would block.
 """
 
 MAX_PENDING_WRITES: Final = 64
@@ -52,7 +52,7 @@ PROGRESS_BYTES: Final = 1024 * 1024
 def begin_write(
     channel: SftpChannel, handle: bytes, source: BinaryIO, size: int, progress: Progress
 ) -> Callable[[], object]:
-    """Send requests to write all `size` bytes of `source` to an open remote file.
+    """Start writing all `size` bytes of `source` to an open remote file.
 
     Returns:
         A function that waits until the server has responded to every write request. If a write failed,
@@ -75,7 +75,7 @@ def begin_write(
 
 
 class _Window:
-    """Sends the write requests for one file, with at most `max_pending` of them awaiting a response at a time."""
+    """Sends the write requests for one file. At most `max_pending` requests await a response at once."""
 
     def __init__(self, channel: SftpChannel, handle: bytes, max_pending: int, progress: Progress) -> None:
         self._channel: Final = channel
@@ -111,7 +111,7 @@ class _Window:
     def _receive_responses(self, max_pending: int) -> None:
         """Read the server's responses to earlier write requests.
 
-        Block while more than `max_pending` requests are unanswered. Then read only the responses that have
+        Wait until at most `max_pending` requests are unanswered. Then read any other responses that have
         already arrived.
         """
         while self._pending > max_pending or (self._pending and self._channel.has_response):

@@ -85,9 +85,9 @@ def status_badge(status: Badge | str) -> dict[str, Any]:
 
 @register.inclusion_tag("components/status_bars.html")
 def status_bars(statuses: list[str]) -> dict[str, Any]:
-    """Render one bar for each export status, with the newest on the right.
+    """Render a row of bars, one per export, with the newest on the right.
 
-    The `statuses` argument must list the newest status first.
+    `statuses` contains the status of each export, newest first.
     """
     summary = ", ".join(f"{BADGES[status].label}: {count}" for status, count in Counter(statuses).most_common())
     return {"badges": [BADGES[status] for status in reversed(statuses)], "summary": summary}

@@ -132,9 +132,9 @@ class Attempt:
         return self.lease.renew_now()
 
     def hold(self, cause: HoldCause, message: str, *, has_new_host_key: bool = False) -> None:
-        """Put the partner's exports on hold.
+        """Put the partner's exports on hold, with `message` as the reason.
 
-        The recorded reason is `message`, followed by the partner's contact details if the contract has any.
+        If the contract includes the partner's contact details, append them to the reason.
         """
         reason = self.contract.add_contact(message)
         logger.warning("destination_held", extra={"cause": cause, "detail": message})
@@ -160,14 +160,14 @@ class Attempt:
         self._write_hold(lambda: end_refused_hold(self.job.destination_id, self.worker.worker_id))
 
     def wake_next(self) -> None:
-        """Send a wake-up message for the partner's next export, which is waiting because of the concurrency limit."""
+        """Send a wake-up message for the next export that is waiting on the partner's concurrency limit."""
         self._write_hold(lambda: wake_next(self.job.destination_id))
 
     def _write_hold(self, write: Callable[[], object]) -> None:
-        """Call the function `write`, which either changes a hold or adds a wake-up message.
+        """Call `write` to update a hold or add a wake-up message.
 
-        If a database error occurs, it is logged instead of raised. Another export attempt or a periodic job
-        will perform the write later.
+        Database errors are logged instead of raised. Another export attempt or a periodic job will make the
+        change later.
         """
         try:
             self.write_idempotent(write)

@@ -28,12 +28,13 @@ SELECT exports_contains_suppressed(%(tenant_id)s::uuid, %(revision)s::bigint, %(
 
 @dataclass(frozen=True, slots=True)
 class BitmapPiece:
-    """A batch of parts of a contact bitmap, small enough to save in one SQL statement.
+    """A piece of a contact bitmap, small enough to save in one SQL statement.
 
-    A contact bitmap records which contacts are in a file. It is divided into numbered parts.
+    A contact bitmap records which contacts are in a file. It is divided into numbered parts, which are
+    grouped into pieces.
 
     Attributes:
-        parts: The numbers of the parts in this batch.
+        parts: The numbers of the parts in this piece.
         members: The bits of those parts, concatenated.
     """
 
@@ -53,11 +54,10 @@ def split_bitmap(contacts: ContactSet) -> Iterator[BitmapPiece]:
 
 
 def record_piece(tenant_id: UUID, attempt_id: UUID, revision: int, piece: BitmapPiece) -> bool:
-    """Store one piece of the bitmap that records which contacts a file contains.
+    """Store one piece of a file's contact bitmap. Idempotent.
 
-    Return True if any contact in this piece has been suppressed by a privacy request since the file was
-    built. `revision` is the revision of the contact store at the time of the build. This function is
-    idempotent.
+    Return True if a privacy request has suppressed any contact in this piece since the file was built.
+    `revision` is the contact store revision that the file was built from.
     """
     values = {"tenant_id": tenant_id, "attempt_id": attempt_id, "parts": piece.parts, "members": piece.members}
     return bool(execute(_RECORD, values | {"revision": revision})[0][0])

@@ -1,9 +1,9 @@
 """Runs an export attempt: prepares the file, delivers it, and records the outcome.
 
-Once the delivery is authorized, stop requests have no effect.
+Once the delivery is authorized, a request to stop the export has no effect.
 
-An attempt can still lose its lease after the authorization. If this happens before publishing begins,
-the delivery is aborted. If it happens later, the delivery continues.
+The attempt can still lose its lease. If the lease is lost before publishing begins, the delivery is
+aborted. If it is lost later, the delivery continues.
 """
 
 import logging
@@ -29,8 +29,8 @@ def run_attempt(attempt: Attempt, claimed_at: float) -> None:
 
     Nothing is sent if authorization is refused.
 
-    If the first try to send the file fails, this function returns, and retries continue in the background. This
-    keeps a failing partner from occupying all of the worker's threads.
+    If sending must be retried, this function returns and the retries run in the background. This keeps a
+    failing partner from occupying all of the worker's threads.
 
     Args:
         attempt: The export attempt that this worker has claimed.

@@ -1,10 +1,10 @@
 """Fencing, which prevents export attempts from publishing files out of order (invariants I8 and I12).
 
-During an attempt, a worker can freeze after it records `AboutToPublish` but before it renames its
-temporary file. The worker then loses its lease, but it may resume much later and try the rename.
+A worker can freeze after it records `AboutToPublish` but before it renames its temporary file. The
+worker then loses its lease, but it may resume much later and try to rename the file.
 
 A later attempt therefore removes the frozen attempt's temporary files, so that nothing is left to
-rename. If the files cannot be removed, it waits until the frozen attempt's deadline has passed.
+rename. If that fails, the later attempt waits until the frozen attempt's deadline has passed.
 """
 
 import time
@@ -57,9 +57,9 @@ SELECT EXISTS (
 
 @dataclass(frozen=True, slots=True)
 class _EarlierAttempt:
-    """An earlier export attempt, represented by its contract and the files that it left behind.
+    """The contract and leftover files of an earlier export attempt.
 
-    Fencing must prevent that attempt from publishing its files.
+    Fencing must prevent the attempt from publishing these files.
     """
 
     contract: Contract
@@ -67,21 +67,20 @@ class _EarlierAttempt:
 
 
 def begin_fencing(attempt: Attempt) -> list[EarlierFile]:
-    """Start fencing, so that no earlier export attempt can publish a file once `attempt` has published one.
+    """Start fencing, so that earlier export attempts cannot publish a file after `attempt` does.
 
-    Which attempts are fenced depends on the export:
+    The export determines which attempts are fenced:
 
     - A replacement export fences the attempts that have the same delivery key.
-    - Under a sequential contract, files must arrive in order, so an export fences all earlier attempts for
-      the same partner.
+    - Under a sequential contract, files must arrive in order, so an export fences all earlier attempts
+      for the same partner.
     - After a contract stops being sequential, the next export fences the last sequential attempt.
 
-    A fenced attempt may have used a different SFTP account than `attempt`. In that case, this function
-    tries to remove the files that were left in the old account.
+    If a fenced attempt used a different SFTP account, try to remove the files that it left there.
 
     Returns:
-        The files that the fenced attempts left on the partner's server. For each file, the caller must
-        either remove it or wait until the delivery deadline of its attempt has passed.
+        The files that the fenced attempts left on the partner's server. The caller must either remove
+        each file or wait until the fenced attempt's delivery deadline has passed.
     """
     earlier: list[_EarlierAttempt] = []
     if attempt.contract.is_sequential or attempt.read(partial(_was_sequential, attempt.contract_id)):
@@ -93,7 +92,7 @@ def begin_fencing(attempt: Attempt) -> list[EarlierFile]:
 
 @lru_cache(maxsize=1_024)
 def _was_sequential(contract_id: UUID) -> bool:
-    """Return whether the contract was sequential in any version earlier than `contract_id`.
+    """Return whether any earlier version of the given contract was sequential.
 
     Under a sequential contract, files must arrive in order. The result is cached, because contract
     versions are immutable.
@@ -107,11 +106,12 @@ def _find_attempts_for_key(attempt: Attempt) -> list[_EarlierAttempt]:
 
 
 def _mark_predecessors(attempt: Attempt) -> list[_EarlierAttempt]:
-    """Fence earlier export attempts to this partner, and return them with their temporary files.
+    """Fence earlier attempts to export to this partner, and return those attempts.
 
-    A fenced attempt is no longer allowed to publish files. However, if an earlier attempt left a control
-    file undelivered, another process may be publishing that file while this function runs. This race is
-    safe because of the order of the steps:
+    Each returned attempt includes a list of its temporary files.
+
+    A fenced attempt may no longer publish files. However, another process may already be publishing a
+    control file that the attempt did not deliver. This race is safe because of the order of the steps:
 
     - This function records the fence, and then reads the names of the temporary files.
     - The other process records the name of its temporary file, and then checks for a fence.

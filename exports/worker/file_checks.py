@@ -35,10 +35,11 @@ def find_unaccepted_findings(job: ExportJob, contract: Contract, file: ExportFil
 
 
 def _load_accepted_findings(job: ExportJob) -> list[Finding]:
-    """Return the findings from safety checks that a user has already accepted.
+    """Return the safety findings that a user has already accepted.
 
-    The result includes all findings that were accepted for the current version of `job`. It also
-    includes `INVALID_VALUES` findings that were accepted for earlier exports to the same partner.
+    The result includes all findings accepted for the current version of `job`. It also includes
+    `INVALID_VALUES` findings accepted for earlier exports to the same partner, unless those exports had a
+    one-off selection.
     """
     holds = Hold.objects.filter(cause=HoldCause.GUARD, job_id__isnull=False, ended_at__isnull=False)
     own = _parse_findings(holds.filter(job_id=job.id, version=job.version))

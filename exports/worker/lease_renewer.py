@@ -3,8 +3,8 @@
 All renewals share one thread and one database connection. A renewal that raises an exception is
 retried.
 
-If a renewal updates no row, the lease is lost: the recovery job has taken over the attempt. If the
-worker is still preparing the delivery, it stops the attempt. It never interrupts an upload.
+If a renewal updates no row, the lease is lost: the recovery job has taken over the attempt. The worker
+then stops the attempt if the delivery is still being prepared. An upload is never interrupted.
 """
 
 import logging
@@ -36,9 +36,9 @@ recovery job keep a row locked for only a few milliseconds.
 RETRIES_PER_INTERVAL = 4
 """How many times a failed lease renewal is retried within one renewal interval."""
 MAX_ON_DEMAND_TRIES = 4
-"""The maximum number of tries for an immediate lease renewal.
+"""How many times `renew_now()` tries to renew a lease before giving up.
 
-The tries take about two seconds in total, including the pauses between them.
+The delays between retries add up to less than two seconds.
 """
 
 
@@ -47,7 +47,7 @@ class RenewalFailure(StrEnum):
 
     NO_RESPONSE = "no_response"
     ON_DEMAND = "on_demand"
-    """The database did not respond when an export attempt tried to renew its lease on demand."""
+    """A database error occurred during an immediate lease renewal (`renew_now()`)."""
     LOST = "lost"
     """The worker lost its lease, because the recovery process took over an attempt that was still running."""
 

@@ -52,8 +52,8 @@ class Prepared:
 def prepare(attempt: Attempt) -> Prepared | None:
     """Build the export file, connect to the partner's server and authorize the delivery.
 
-    Return None if the delivery was not authorized. In that case the reason is recorded, unless the export
-    attempt has lost its lease.
+    If the delivery is not authorized, record why and return None. If the export attempt has lost its lease,
+    no reason is recorded.
     """
     file: ExportFile | None = None
     delivery: PartnerDelivery | None = None
@@ -87,10 +87,9 @@ def prepare(attempt: Attempt) -> Prepared | None:
 
 
 def _hold_if_name_taken(attempt: Attempt) -> bool:
-    """Put the export on hold if the partner's server still has a file with the same name.
+    """Put the export on hold if its file name is already in use on the partner's server.
 
-    Return whether the export was put on hold. The export must then wait until the partner downloads and
-    removes that file.
+    Return whether the export was put on hold. The hold lasts until the partner removes the existing file.
 
     This check runs early to avoid two needless steps: building the file, and fencing earlier attempts
     (blocking them from publishing).
@@ -226,7 +225,7 @@ def _authorize_once(attempt: Attempt, file: ExportFile) -> Authorization:
 
 
 def _end_stopped(attempt: Attempt) -> None:
-    """End an interrupted attempt. Its `StopReason` determines what, if anything, is recorded."""
+    """End an interrupted attempt according to its `StopReason`. Record nothing if the lease was lost."""
     match attempt.stop.reason:
         case StopReason.STOP_REQUESTED:
             attempt.writes.finish_stopped("while preparing")
@@ -239,10 +238,10 @@ def _end_stopped(attempt: Attempt) -> None:
 
 
 def _release(attempt: Attempt) -> None:
-    """Give up this attempt, so that the export is queued again.
+    """End this attempt and return the export to the queue.
 
-    The attempt does not count toward the attempt limit. If a cancellation was requested, the export is marked
-    as `Stopped` instead.
+    The attempt does not count toward the attempt limit. If a cancellation was requested, the export is
+    marked as `Stopped` instead of being queued.
     """
     attempt.lease.finish()
     if attempt.writes.finish_stopped("before delivery") is not FinalWriteResult.APPLIED:

@@ -1,4 +1,4 @@
-"""Manages a worker process's graceful shutdown and the state that all its export attempts share."""
+"""Manages the shared state and graceful shutdown of a worker process."""
 
 import threading
 import time
@@ -41,9 +41,9 @@ class Drain:
 
     @property
     def ends_at(self) -> float:
-        """The `time.monotonic()` value at which the worker's shutdown grace period ends.
+        """The `time.monotonic()` value at which the worker's grace period for shutting down ends.
 
-        If the worker is not shutting down, assume that the shutdown begins now.
+        If the shutdown has not begun, the period is measured from the current time.
         """
         start = time.monotonic() if self._began_at is None else self._began_at
         return start + get_settings().drain_seconds

@@ -1,7 +1,7 @@
 """Tracks the progress of running exports. The figures are for display only, and may be incomplete.
 
-The thread that runs an export updates counters in memory. The `StopWatcher` thread saves them about once a second. An
-export that finishes faster than that has no saved progress.
+Each export's thread updates counters in memory. The `StopWatcher` thread saves them about once a
+second, so a very short export has no saved progress.
 """
 
 import time
@@ -34,9 +34,9 @@ class Phase(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class ProgressSnapshot:
-    """A snapshot of an attempt's progress: the rows, bytes and elapsed seconds of the current phase.
+    """A snapshot of an attempt's progress in its current phase.
 
-    `total` is the expected size in bytes, if known.
+    `size` is the number of bytes processed so far. `total` is the expected number of bytes, if known.
     """
 
     phase: Phase

@@ -1,6 +1,6 @@
 """Handles an export's wake-up message.
 
-The worker checks whether the policy allows the export to start. If so, it claims the export and runs an
+If the rules in `exports.queue.policy` allow the export to start, the worker claims it and runs an
 export attempt.
 """
 
@@ -95,7 +95,7 @@ def _claim_and_run(
 
 
 def _reject(job: ExportJob, rejection: Reject) -> None:
-    """Mark an export as `Rejected`, and record the reasons from the export policy.
+    """Mark an export as `Rejected`, and record why the export policy rejected it.
 
     Nothing is recorded if the export has changed since the policy check.
     """

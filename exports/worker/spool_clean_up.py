@@ -107,6 +107,6 @@ def _find_old_files(directory: int) -> dict[str, tuple[UUID, UUID]]:
 
 
 def _find_live_attempts(job_ids: Iterable[UUID]) -> set[UUID | None]:
-    """Return the current attempt IDs of the jobs that are `Running` or `Delivering`."""
+    """Return the current attempt ID of each given export that is `Running` or `Delivering`."""
     active = ExportJob.objects.filter(status__in=(Status.RUNNING, Status.DELIVERING))
     return set(active.filter(id__in=job_ids).values_list("attempt_id", flat=True))

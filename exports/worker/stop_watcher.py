@@ -23,7 +23,7 @@ from exports.worker import progress
 logger = logging.getLogger(__name__)
 
 REPORT_SECONDS: Final = 1.0
-"""The minimum time between database writes that save the progress of export attempts."""
+"""The minimum interval between progress updates in the database."""
 
 
 @dataclass(slots=True)
@@ -141,8 +141,7 @@ class StopWatcher:
     ) -> None:
         """Mark `snapshots` as saved to the database.
 
-        An export attempt may end while its progress snapshot is being saved. In that case, schedule the saved
-        snapshot for deletion.
+        If an attempt ended while its snapshot was being saved, schedule that snapshot for deletion.
         """
         with self._changed:
             for (_, attempt_id), snapshot in snapshots.items():

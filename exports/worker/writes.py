@@ -1,12 +1,11 @@
-"""Writes to the database on behalf of one export attempt.
+"""The database writes that an export attempt makes.
 
 Each write is applied only if its precondition still holds.
 
-If no response arrives from the database, the export's row is read again to find out whether the write
+If the database does not respond, the attempt rereads the export's row to find out whether the write
 was applied (invariants I1 and I6).
 
-If the attempt no longer owns its export, the attempt cannot change the export's row. It can still add
-delivery evidence.
+An attempt that no longer owns its export cannot change that row, but can still add delivery evidence.
 """
 
 import logging
@@ -30,7 +29,7 @@ logger = logging.getLogger(__name__)
 Result = TypeVar("Result")
 
 CLAIM_TIMEOUT_SECONDS = 10.0
-"""How long a worker retries claiming an export after transient errors.
+"""How long a worker keeps trying to claim an export if transient errors occur.
 
 After this time, the broker redelivers the wake-up message.
 """
@@ -66,8 +65,8 @@ class AttemptWrites:
         self.before_last_write: Callable[[], None] = lambda: None
         """A callback that runs just before the database write that ends the export attempt.
 
-        Once the attempt has ended, its lease cannot be renewed. The callback prevents a renewal that fails for
-        this reason from being reported as a lost lease.
+        After that write, renewing the attempt's lease fails. The callback ensures that this expected failure
+        is not reported as a lost lease.
         """
 
     def claim(self, job: ExportJob, contract_id: UUID, max_running: int) -> Claim:
@@ -140,7 +139,7 @@ class AttemptWrites:
     def _reread_authorization(self) -> Authorization:
         """Read the export's row to find out whether the delivery was authorized.
 
-        If the delivery is still unauthorized and the row shows no reason for this, return `LEASE_LAPSED`.
+        If the delivery was not authorized and nothing else explains the failure, return `LEASE_LAPSED`.
         The caller then renews the lease and retries the authorization.
         """
         row = self._read_job()
@@ -228,7 +227,7 @@ class AttemptWrites:
 
         Evidence can be stored even after the recovery job has taken over this attempt.
 
-        Pass `may_exist=True` if the record may already be stored. The method then checks first, to avoid a duplicate.
+        If `may_exist` is true, look for an existing record first, to avoid a duplicate.
         """
         return self._append(
             detail,
@@ -258,12 +257,10 @@ class AttemptWrites:
         )
 
     def _append(self, detail: str, statement: Callable[[], bool], *, may_exist: bool = False) -> bool:
-        """Store a delivery evidence record by calling `statement`.
+        """Call `statement` to store delivery evidence, and return whether the evidence was stored.
 
-        If the database's response is lost, look for a stored record that matches `detail`. If there is none,
-        call `statement` again.
-
-        Return True if the record was stored, and False if it was not stored or the outcome is unknown.
+        If the database's response is lost, look for stored evidence that matches `detail`. If there is none,
+        call `statement` again. If the outcome remains unknown, return False.
         """
 
         def write() -> bool | None:
@@ -291,9 +288,9 @@ class AttemptWrites:
         statement: Callable[[], WriteResult],
         reason: FailureReason | None = None,
     ) -> FinalWriteResult:
-        """Run the database write that ends the attempt.
+        """End the attempt by running `statement`.
 
-        Retry if the write was not applied and the attempt still owns the export.
+        Retry if the statement did not take effect and the attempt still owns the export.
         """
 
         def write() -> FinalWriteResult:

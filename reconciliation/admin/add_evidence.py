@@ -123,7 +123,7 @@ class StatementForm(EvidenceForm):
 
 
 class RevokedForm(EvidenceForm):
-    """The form for recording that an attempt's access to the partner's server was revoked."""
+    """The form for recording that an export attempt can no longer access the partner's server."""
 
     title = gettext_lazy("Access revoked")
     help = gettext_lazy("Proves that the attempt can no longer deliver its file, but not whether it already did.")
@@ -145,7 +145,7 @@ class DocumentForm(EvidenceForm):
 
 
 KINDS: dict[str, type[EvidenceForm]] = {"statement": StatementForm, "revoked": RevokedForm, "document": DocumentForm}
-"""The form for each value of the `kind` query parameter."""
+"""Maps each value of the `kind` query parameter to a form class."""
 
 
 @require_http_methods(["GET", "HEAD", "POST"])

@@ -36,10 +36,9 @@ from reconciliation.partner_list import ListedFile, PartnerListError, read_partn
 LIST = "admin:exports_exportjob_changelist"
 MAX_UPLOAD_BYTES = 20 * 1024 * 1024
 MAX_EXAMPLES = 5
-"""The maximum number of exports in each list of examples on the bulk reconciliation page.
+"""The maximum number of example exports in each list on the bulk reconciliation page.
 
-The page groups exports by proposed outcome, and then by the reason for the proposal. Each reason in
-each group has its own list.
+The page has one list for each combination of proposed outcome and reason.
 """
 GROUPS = {
     Group.DELIVERED: gettext_lazy("Proved delivered"),
@@ -75,11 +74,7 @@ class ListForm(ActionForm):
     )
 
     def clean(self) -> dict[str, Any]:
-        """Validate the partner's list of received files.
-
-        If the user chose to provide a list, it must be pasted or uploaded. An uploaded file must not exceed the
-        size limit.
-        """
+        """Check that the list of received files is present if required, and that an upload is not too large."""
         file = self.cleaned_data.get("file")
         if file is not None and file.size > MAX_UPLOAD_BYTES:
             self.add_error("file", _("This file is larger than 20 MB. Split it into several lists."))
@@ -106,8 +101,9 @@ class ListForm(ActionForm):
 class DecisionForm(ActionForm):
     """The form that confirms a bulk reconciliation.
 
-    Exports whose outcome is proved by the evidence are always included. The user can also include the
-    exports in the `NAMED` and `MISSING` groups, whose outcome is not proved.
+    Exports with a proved outcome are always included. The user can also choose to mark exports without
+    proof: as delivered if they are on the partner's list (`NAMED`), or as not delivered if they are not
+    (`MISSING`).
     """
 
     named = forms.BooleanField(required=False)
@@ -130,7 +126,8 @@ class DecisionForm(ActionForm):
     def groups(self) -> list[Group]:
         """The groups of exports that the bulk action will reconcile.
 
-        Groups with a proved outcome are always included. The other groups are included if the user selected them.
+        A group is always included if evidence proves its outcome. Other groups are included only if the user
+        selected them.
         """
         return [*PROVED, *(Group(name) for name in ("named", "missing") if self.cleaned_data.get(name))]
 

@@ -48,7 +48,7 @@ class AttemptCase:
 
     @property
     def sides(self) -> list[tuple[str, list[tuple[str, datetime]]]]:
-        """The evidence, grouped for display as "For delivery", "Against delivery" and "Inconclusive".
+        """The evidence, grouped by whether it suggests that the file arrived, did not arrive, or neither.
 
         Each group has a title and a list of (description, time) pairs.
         """
@@ -83,14 +83,8 @@ class AttemptCase:
     def missing_proof(self) -> str:
         """A message that explains what the partner must confirm to prove the delivery.
 
-        There are three possible messages:
-
-        1. The partner must confirm either the file's size or its SHA-256.
-        2. The partner must confirm the file's SHA-256.
-        3. No confirmation from the partner can prove the delivery.
-
-        This property chooses the message by running the proof rules on each possible confirmation, so the
-        message always agrees with those rules.
+        Either the file's size is enough, or its SHA-256 is required, or no confirmation is enough. The
+        message is chosen by evaluating each possible confirmation as if it were real evidence.
         """
         case = delivery_case.load_case(self.job)
         if case is not None and _would_prove(case, size=case.files[0].size):
@@ -166,7 +160,7 @@ def describe_consequences(
 
 
 def _describe_duplicate(other: ExportJob) -> SafeString | None:
-    """Describe what happens to the replacement `other` if the original export is recorded as delivered."""
+    """Describe what happens to a replacement export if the original is recorded as delivered."""
     texts = {
         Status.QUEUED: _("is waiting. It will not be sent."),
         Status.RUNNING: _("is being prepared. It will not be sent."),

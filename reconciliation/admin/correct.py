@@ -1,4 +1,4 @@
-"""The page for correcting a wrongly recorded outcome during reconciliation (invariant I6)."""
+"""The reconciliation page for correcting an outcome that was recorded wrongly (invariant I6)."""
 
 from typing import Any
 

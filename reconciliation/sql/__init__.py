@@ -1,4 +1,4 @@
-"""Registers the SQL statements that recover attempts and that reconcile or correct outcomes."""
+"""Registers the SQL statements for recovery, reconciliation and outcome correction."""
 
 from pathlib import Path
 

@@ -79,7 +79,7 @@ class Bench:
             )
 
     def delete_tenants(self) -> None:
-        """Delete all tenants and their data, including the cached contacts."""
+        """Delete all tenants and their data, including contacts cached for benchmarks."""
         with self.session() as admin:
             admin.execute("TRUNCATE tenants CASCADE")
 

@@ -38,7 +38,7 @@ def load_contacts(bench: Bench, count: int) -> Tenant:
 
 
 def upload(tenant: Tenant, path: Path) -> None:
-    """Store a contact file and queue a full import of that file, as the REST API does."""
+    """Store a file of contacts and queue it for a full import, as the REST API does."""
     settings = ImportSettings(unknown_columns=UnknownColumns.ADD).as_json()
     record = ContactImport(tenant=tenant, source=ImportSource.API, mode=ImportMode.FULL, settings=settings)
     with path.open("rb") as file:

@@ -1,4 +1,4 @@
-"""Generate a sample CRM file, and deliver it with a plain script for comparison.
+"""A generator for a sample CRM file, and a simple delivery script that serves as a baseline.
 
 The file has 20 fields. The script is what a company might write if it did not use this application.
 """
@@ -95,9 +95,9 @@ def _make_rows(count: int, day: int) -> Iterator[tuple[object, ...]]:
 
 
 def deliver_with_script(source: Path, target: Path, partner: TestPartner) -> None:
-    """Format a CRM file and upload the result.
+    """Reformat the CRM file `source` into `target` in one pass, then upload `target`.
 
-    The formatted file is written to `target` in one pass. The upload uses pipelined writes and ends with a rename.
+    The file is uploaded with pipelined writes and then renamed.
     """
     with source.open(newline="", encoding="utf-8") as raw, target.open("w", newline="", encoding="utf-8") as formatted:
         reader = csv.reader(raw)

@@ -89,7 +89,7 @@ def wait_for_status(ids: Sequence[UUID], status: Status) -> None:
 
 
 def deliver(destination: Destination) -> ExportJob:
-    """Create an export, wait for the running workers to deliver it, and return it."""
+    """Create an export, and return it after a worker has delivered it."""
     job: ExportJob = ExportFactory.create(destination=destination)
     wait_for_status([job.id], Status.COMPLETED)
     job.refresh_from_db()

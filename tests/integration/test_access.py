@@ -118,7 +118,7 @@ def test_no_role_can_change_or_delete_history() -> None:
     assert not any(permissions(group) & forbidden for group in EXPECTED)
 
 
-def test_recreating_the_groups_removes_extra_permissions() -> None:
+def test_create_groups_removes_extra_permissions_from_existing_groups() -> None:
     before = {group: permissions(group) for group in EXPECTED}
     viewers = Group.objects.get(name="Export viewers")
     viewers.permissions.add(Permission.objects.get(codename="view_contact"))

@@ -23,7 +23,7 @@ def build_file(tenant: Tenant, *, stop: StopSignal | None = None, **changes: Any
     """Build an export file, using the worker's database role.
 
     The keyword arguments `job_id`, `attempt_id`, `contract_id`, `name`, `progress`, `conditions` and
-    `numbers` are passed to `build()`. The rest of `changes` is passed to `make_contract()`.
+    `numbers` are passed to `build()`. Any extra keyword arguments are passed to `make_contract()`.
     """
     build_arguments = {
         name: changes.pop(name)

@@ -39,7 +39,7 @@ def assert_recorded(result: CancellationResult) -> CancellationRequest:
 def get_record_parameters(
     cancellation: CancellationInput, outcome: CancellationOutcome, found: ExportJob
 ) -> dict[str, Any]:
-    """Return the SQL parameters for saving a cancellation request and its outcome."""
+    """Return the parameters for the `record_cancellation` SQL statement."""
     return {
         "tenant_id": cancellation.tenant_id,
         "request_id": cancellation.request_id,

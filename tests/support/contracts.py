@@ -21,7 +21,7 @@ CID = "user:cid"
 
 
 def make_contract(**fields: Any) -> Contract:
-    """Build an unsaved contract for a fictitious server. `fields` override its terms."""
+    """Build an unsaved contract for a fictitious server. Keyword arguments override the default terms."""
     return Contract(
         **{
             "host": "sftp.example.org",

@@ -114,6 +114,6 @@ def request_replacement(job: ExportJob, **changes: Any) -> ReplacementResult:
 
 
 def complete_original_of(job: ExportJob) -> None:
-    """Reconcile an original export as `Completed`, given its replacement `job`."""
+    """Reconcile the export that `job` replaces, marking it as `Completed`."""
     assert job.replaces_job_id is not None
     assert reconcile(get_export(job.replaces_job_id)) is DecisionResult.RECORDED

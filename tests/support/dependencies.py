@@ -15,6 +15,6 @@ def skip_or_fail(reason: str) -> NoReturn:
 
 
 def require_program(name: str) -> str:
-    """Return the path of a program, or skip the test if it is not installed."""
+    """Return the path of a program. If the program is not installed, skip or fail the test."""
     path = os.environ.get("PATH", "") + ":/usr/sbin:/usr/local/sbin:/sbin"
     return shutil.which(name, path=path) or skip_or_fail(f"{name} is not installed")

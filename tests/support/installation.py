@@ -43,7 +43,7 @@ def manage(environment: Mapping[str, str], *arguments: str | Path) -> str:
 
 @contextmanager
 def run_service(command: list[str], environment: Mapping[str, str], log: Path) -> Iterator[Process]:
-    """Run a command during the block, then stop it with SIGTERM."""
+    """Start a command in the background, and stop it with SIGTERM when the context exits."""
     process = Process(command, {"PATH": os.environ["PATH"], **environment}, log)
     try:
         yield process

@@ -159,7 +159,10 @@ def running_beat(environment: Mapping[str, str], log: Path) -> AbstractContextMa
 
 
 def running_celery_worker(environment: Mapping[str, str], log: Path, *options: str) -> AbstractContextManager[Process]:
-    """Run a worker during the block. By default, it consumes all queues of its role."""
+    """Run a Celery worker during the `with` block.
+
+    By default, the worker consumes from all the queues assigned to its role.
+    """
     return _running_celery(environment, log, "worker", "--without-gossip", "--without-mingle", *options, ready="ready.")
 
 

@@ -38,7 +38,7 @@ def get_event_kinds(job: ExportJob) -> list[str]:
 
 
 def get_transitions(job: ExportJob) -> list[str]:
-    """Return the kinds of the export's events, oldest first, excluding delivery evidence."""
+    """Return the export's event kinds, oldest first. Omit `DeliveryEvidence` events."""
     return [kind for kind in get_event_kinds(job) if kind != "DeliveryEvidence"]
 
 

@@ -19,7 +19,10 @@ def recover() -> SimpleNamespace:
 
 
 def requeue(job: ExportJob, attempt_id: UUID | None = None) -> WriteResult:
-    """Requeue an export with the SQL statement that recovery uses. `attempt_id` defaults to the current attempt."""
+    """Requeue an export with the recovery job's SQL statement.
+
+    `attempt_id` defaults to the ID of the current attempt.
+    """
     return outcomes.db_manager("worker").requeue(
         job_id=job.id,
         expired_attempt_id=attempt_id or job.attempt_id,  # type: ignore[arg-type] # None matches nothing, as it should

@@ -1,4 +1,7 @@
-"""A test partner on a real SFTP server, for testing export start times and contact selections."""
+"""A test partner that uses a real SFTP server.
+
+It is used to test when exports start and which contacts they include.
+"""
 
 import csv
 from typing import Any

@@ -105,7 +105,10 @@ def finish(
 
 
 def fail(job: ExportJob, reason: FailureReason = FailureReason.BUILD_FAILED, detail: str | None = None) -> ExportJob:
-    """Mark a running export as failed before its delivery is authorized, and return the updated export."""
+    """Mark a running export as failed, and return the updated export.
+
+    The export's delivery must not have been authorized yet.
+    """
     written = ExportJob.objects.db_manager("worker").finish_failed(
         job_id=job.id, attempt_id=get_attempt_id(job), worker_id=WORKER_ID, reason=reason, detail=detail
     )
@@ -148,14 +151,14 @@ def append_evidence(job: ExportJob, *records: Evidence | str) -> None:
 
 
 def about_to_publish(job: ExportJob, before: Found = Found.ABSENT) -> AboutToPublish:
-    """Build the evidence that a worker records just before renaming the uploaded file."""
+    """Return an `AboutToPublish` evidence record, as a worker would write before renaming the file."""
     name = str(job.expected_file_name)
     file = FileToPublish(temporary=f".{name}.part", final=name, before=StatResult(found=before))
     return AboutToPublish(files=(file,))
 
 
 def published(job: ExportJob, reply: Reply = Reply.ACCEPTED, after: StatResult | None = None) -> Published:
-    """Return a `Published` evidence record, as a worker would write after renaming the uploaded file.
+    """Return a `Published` evidence record like the one that a worker writes after renaming an uploaded file.
 
     With the default arguments, the record proves that the file was delivered.
     """

@@ -170,7 +170,7 @@ def corrected_to_failed(destination: Destination) -> ExportJob:
 
 
 def delivering_replacement(destination: Destination) -> ExportJob:
-    """Create a replacement that is authorized for delivery."""
+    """Create a replacement export in the `Delivering` status."""
     return ExportFactory.create(original=reconciled(destination), delivering=True)
 
 

@@ -1,4 +1,4 @@
-"""Tests that every log call uses a constant event name in snake case, and passes its values as fields."""
+"""Tests that logging calls use constant snake_case event names and put variable data in fields."""
 
 import ast
 import re

@@ -93,8 +93,7 @@ SCENARIOS: Final = {
 def list_scenarios(request: HttpRequest) -> dict[str, Any]:
     """Add the list of demo scenarios to the template context.
 
-    The list is built only when a template uses it. It requires a database query, and error pages must not
-    query the database.
+    The list is lazy because building it queries the database, which error pages must not do.
     """
     return {
         "scenarios": lambda: [(name, each, request.user.has_perm(each.permission)) for name, each in SCENARIOS.items()]

@@ -155,7 +155,7 @@ def seed_subscription(to: str, tenant: Tenant) -> str | None:
 def seed_destination(spec: Mapping[str, Any], tenant: Tenant) -> str:
     """Create or update a sample destination as described by `spec`, and return its ID.
 
-    An existing contract is updated only if `spec["is_agreed"]` is true.
+    If the destination already has a contract, the contract is updated only if `spec["is_agreed"]` is true.
     """
     destination, _ = Destination.objects.get_or_create(
         tenant=tenant, name=spec["name"], defaults={"is_enabled": spec["is_enabled"]}

@@ -17,7 +17,7 @@ class Command(DevCommand):
     help = __doc__ or ""
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Define the command-line arguments: the data directory."""
+        """Add the `directory` argument."""
         parser.add_argument("directory", type=Path, metavar="DIR", help="the data directory; created if missing")
 
     def handle(self, *_: Any, directory: Path, **__: Any) -> None:

@@ -14,7 +14,7 @@ from config.processes import PROCESSES, build_environment, resolve_variables
 
 
 class Command(BaseCommand):
-    """Run all processes, or the named ones, in the foreground. Each process gets only its own credentials."""
+    """Run all or selected processes in the foreground. Each process gets only its own credentials."""
 
     help = __doc__ or ""
     requires_system_checks = ()
@@ -26,8 +26,8 @@ class Command(BaseCommand):
     def handle(self, *_: Any, names: list[str], **__: Any) -> None:
         """Run the application's processes until SIGINT or SIGTERM.
 
-        If `names` contains exactly one process, that process replaces this command through `execve`. No parent
-        process then remains to keep the master secret in memory.
+        If only one process is named, start it with `execve`, so that no parent process keeps the master
+        secret in memory.
         """
         if not set(names) <= PROCESSES.keys() or len(set(names)) < len(names):
             raise CommandError(f"Choose from these processes, each at most once: {', '.join(PROCESSES)}.")

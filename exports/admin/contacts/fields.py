@@ -150,7 +150,7 @@ class DeleteFieldView(ConsoleFormView):
         return [(_("Fields"), reverse("admin:fields"))]
 
     def form_valid(self, form: forms.Form) -> HttpResponse:
-        """Queue a preview of what deleting the contact field would do.
+        """Queue a job that previews the deletion of the contact field.
 
         If the field is in use, show an error instead.
         """

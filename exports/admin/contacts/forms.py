@@ -71,7 +71,7 @@ class UploadForm(forms.Form):
 
 
 class ParseForm(forms.Form):
-    """The form that sets how contact values are parsed: date format, number format and default country."""
+    """The form for choosing an import's date format, number format and default country."""
 
     date_order = forms.ChoiceField(
         label=_("Date format"),
@@ -100,7 +100,7 @@ class ParseForm(forms.Form):
 class MappingForm(ParseForm):
     """The form that maps each column of a paused import to a contact field.
 
-    Validation sets the `settings` attribute.
+    After validation, `self.settings` contains the chosen import settings.
     """
 
     def __init__(self, record: ContactImport, **kwargs: Any) -> None:

@@ -29,7 +29,7 @@ from exports.models import DatabaseEngine, DatabaseSync, ImportMode, ImportStatu
 
 DEFAULT_PORTS: Final = {DatabaseEngine.POSTGRESQL: 5432, DatabaseEngine.MYSQL: 3306}
 PASSWORD_REMOVED: Final = "password_removed"  # noqa: S105 - the name of a form field
-"""The name of a marker field that means the CRM database's password was removed from the POST data.
+"""The name of a form field that marks the CRM database's password as removed from the POST data.
 
 If the user must authenticate again before the form is processed, the view removes the password and
 adds this field.
@@ -150,8 +150,8 @@ class SyncFormView(SyncMixin, ConsoleFormView):
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
         """Require the user to have authenticated recently.
 
-        If the user must authenticate again, django-allauth keeps the submitted form data in the session, unencrypted.
-        This method therefore first removes the database password from that data.
+        During reauthentication, django-allauth stores the submitted form data in the session, unencrypted.
+        The form's `password` field is therefore cleared before the data is stored.
         """
         try:
             response: HttpResponseBase = reauthentication_required(super().dispatch)(request, *args, **kwargs)
@@ -164,7 +164,7 @@ class SyncFormView(SyncMixin, ConsoleFormView):
         return response
 
     def get_title(self) -> str:
-        """Return a title that names the database sync being edited, or the tenant to which a sync is being added."""
+        """Return the name of the database sync, or "Connect a database to <tenant>" for a new sync."""
         return self.sync.name if self.kwargs else _("Connect a database to {}").format(self.tenant)
 
     def get_form_kwargs(self) -> dict[str, Any]:

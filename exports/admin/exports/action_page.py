@@ -33,23 +33,22 @@ from exports.queries.holds import find_hold
 from exports.states import TERMINAL
 
 ORDER = ("cancel", "terms", "reconcile", "replace", "again", "correct", "evidence", "dismiss")
-"""The display order of the actions on an export. The most likely next action comes first."""
+"""The order in which an export's actions are displayed, with the most likely action first."""
 
 
 @dataclass(frozen=True, slots=True)
 class ExportAction:
-    """An action on one export.
+    """A console action that a user can perform on one export.
 
     Attributes:
         name: The last segment of the action's URL.
-        label: The text of its button.
-        permission: A permission codename of this app.
-        view: Called with the request and the export, after the tenant and permission checks.
-        is_offered: Whether to show the button. The action checks its preconditions again under the row lock.
+        label: The button's text.
+        permission: The codename of the required permission, without the app label.
+        view: Called with the request and the export, once the tenant and permission are checked.
+        is_offered: Whether to show the button. Preconditions are checked again under the row lock.
         is_dangerous: Whether the button is red.
         requires_reauthentication: Whether the user must have authenticated within the last five minutes.
-        pages: The action's additional pages, each as (route, URL name, view). They require the same permission.
-
+        pages: Additional pages, each as (route, URL name, view). They require the same permission.
     """
 
     name: str
@@ -170,7 +169,7 @@ def render_export_page(
 def render_export_notice(
     request: HttpRequest, job: ExportJob, title: str, notice: Notice, *, status: int
 ) -> TemplateResponse:
-    """Render an action's page with a notice instead of a form."""
+    """Render the page for an action on an export, with a notice instead of a form."""
     return render_export_page(request, job, "admin/exports/notice.html", title, status=status, notice=notice)
 
 

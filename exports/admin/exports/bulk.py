@@ -95,7 +95,7 @@ BULK_ACTION_TYPES = {
         make_form=build_bulk_form,
     ),
 }
-"""The types of bulk action, keyed by the name stored in a BulkAction. The reconciliation app adds its own type."""
+"""Maps each value of `BulkAction.kind` to its action type. The reconciliation app adds one more entry."""
 RESULTS: dict[str, Promise] = {
     **OUTCOMES,
     BUSY: gettext_lazy("Busy; nothing was changed. It can be tried again"),
@@ -179,13 +179,13 @@ def bulk_view(request: HttpRequest, action_id: UUID) -> HttpResponseBase:
 
 
 def _require_all_tenants(request: HttpRequest, action: BulkAction) -> None:
-    """Raise PermissionDenied unless the user still has access to every export in the bulk action."""
+    """Raise PermissionDenied if the user has lost access to any export in the bulk action."""
     if tenant_scope(request).narrow(action.items.all(), "job__tenant_id").count() < action.items.count():
         raise PermissionDenied
 
 
 def _get_action_or_404(request: HttpRequest, action_id: UUID) -> BulkAction:
-    """Return a bulk action that the user created. Other users' actions are treated as missing."""
+    """Return the `BulkAction` with the given ID. Treat it as missing if another user created it."""
     user = current_user(request)
     action = BulkAction.objects.filter(id=action_id, user=user).first()
     if action is None:
@@ -276,7 +276,10 @@ class Result(NamedTuple):
 
 
 def _list_results(request: HttpRequest, action: BulkAction, limit: int | None = None) -> list[Result]:
-    """Return a bulk action's per-export results, limited to the user's tenants. Successful results come last."""
+    """Return the result for each export in a bulk action, with successes last.
+
+    Only exports in the user's tenants are included.
+    """
     items = tenant_scope(request).narrow(action.items.all(), "job__tenant_id")
     ordered = items.alias(is_done=Q(outcome__in=SUCCESSFUL_OUTCOMES, outcome__isnull=False)).order_by(
         "is_done", "outcome", "id"

@@ -50,8 +50,7 @@ TITLE = gettext_lazy("Change the partner")
 class TermsForm(ActionForm):
     """The form for assigning an export to a different partner.
 
-    A hidden field holds the export's version number from when the page was loaded. It is used to detect
-    concurrent changes.
+    The hidden `expected_version` field is used to detect concurrent changes to the export.
     """
 
     expected_version = forms.IntegerField(

@@ -113,7 +113,7 @@ def _count_statuses(exports: QuerySet[ExportJob]) -> Counter[str]:
 
 
 def _build_tabs(counts: Counter[str]) -> Iterator[tuple[str, str, str]]:
-    """Yield the query string value, label and formatted export count for each tab of the export list."""
+    """Yield a tuple for each tab of the export list: (query string value, label, formatted count)."""
     for key, (label, statuses) in TABS.items():
         count = sum(counts[status] for status in statuses)
         yield key, str(label), format_count(count, MAX_TAB_COUNT) if count else ""
@@ -121,7 +121,7 @@ def _build_tabs(counts: Counter[str]) -> Iterator[tuple[str, str, str]]:
 
 @require_safe
 def download_view(request: HttpRequest) -> HttpResponseBase:
-    """Stream all exports that match the filter as CSV, with times in UTC.
+    """Stream a CSV file of all exports that match the filter. Times are in UTC.
 
     If too many exports match, the download is refused rather than truncated.
     """

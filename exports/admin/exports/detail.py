@@ -184,7 +184,10 @@ def receipt_view(request: HttpRequest, job_id: str) -> HttpResponse:
 
 @require_safe
 def contacts_view(request: HttpRequest, job_id: str) -> TemplateResponse:
-    """List the contacts in an export's file with their current values, and record the access in the audit log."""
+    """List the contacts in an export's file, and record the access in the audit log.
+
+    The page shows each contact's current values, which may differ from those in the file.
+    """
     job = get_export_or_404(request, job_id)
     require_permission(request, "exports.view_contact")
     cursor = request.GET.get(CURSOR_VAR, "0")

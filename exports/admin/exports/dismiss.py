@@ -1,4 +1,4 @@
-"""Dismisses an export from "Needs attention", or undoes the dismissal."""
+"""The page for dismissing an export from the "Needs attention" list, and for undoing a dismissal."""
 
 from django.contrib import messages
 from django.http import HttpRequest, HttpResponseRedirect

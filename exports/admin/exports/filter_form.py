@@ -1,4 +1,4 @@
-"""The filter form that the export list, its CSV download and bulk actions share."""
+"""The form that filters exports for the export list, the CSV download and bulk actions."""
 
 from collections.abc import Mapping
 from datetime import timedelta

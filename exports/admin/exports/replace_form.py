@@ -39,9 +39,8 @@ class ReplaceForm(ActionForm):
     The user enters a reason and answers questions about the risk of a duplicate delivery.
 
     Args:
-        is_unsent: Whether there is proof that the export sent nothing. If so, the form omits the questions
-            about duplicate delivery.
-        known: The answers that the export's records already provide, keyed by form field name.
+        is_unsent: Whether there is proof that no file was sent. If so, the form omits the questions.
+        known: Answers derived from the export's history, keyed by form field name.
     """
 
     request_id = hidden_uuid()
@@ -172,10 +171,10 @@ def _find_known_answers(original: History) -> dict[str, Answer]:
 
 
 def build_bulk_form(data: QueryDict | None, action: BulkAction) -> ReplaceForm:
-    """Return a single form for replacing all the exports in a bulk action.
+    """Return one replacement form that covers all the exports in a bulk action.
 
-    If all the exports have the same partner, the user can select one of that partner's overwrite
-    agreements. Otherwise, the form lists no agreements.
+    If all the exports have the same partner, the form lists that partner's overwrite agreements.
+    Otherwise, it lists none.
     """
     jobs = ExportJob.objects.filter(id__in=action.items.values("job_id")).order_by()
     partners = list(jobs.values("tenant_id", "destination_id").distinct()[:2])

@@ -68,7 +68,7 @@ class StartForm(SelectionForm):
 
 
 class StartExportView(SelectionFormView):
-    """The "New export" page. It previews what would be sent, and creates the export after confirmation."""
+    """The "New export" page. It shows a preview, and creates the export once the user confirms."""
 
     permission_required = "exports.add_exportjob"
     template_name = "admin/exports/new_export.html"
@@ -84,9 +84,9 @@ class StartExportView(SelectionFormView):
         return super().get_initial() | {"request_id": uuid.uuid4()}
 
     def get_previous_selection(self) -> Selection | None:
-        """Return the contact selection of the export that the user is repeating, or None.
+        """Return the contact selection whose ID is in the query string, or None if no ID is given.
 
-        The selection's ID comes from the query string.
+        The ID is given when a user repeats an earlier export.
         """
         if "selection" not in self.request.GET:
             return None
@@ -157,9 +157,9 @@ class StartExportView(SelectionFormView):
 
 @require_safe
 def run_again_view(request: HttpRequest, job: ExportJob) -> HttpResponse:
-    """Let the user repeat an export, by redirecting to the "New export" page.
+    """Redirect to the "New export" page so that the user can repeat an export.
 
-    Some exports can also be replaced. For those, first show a choice between a replacement and a new export.
+    If the export can be replaced, first let the user choose between a replacement and a new export.
     """
     original = find_original(job.tenant_id, job.id)
     if original is None or not REPLACE.is_offered(original):

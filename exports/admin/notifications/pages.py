@@ -1,4 +1,4 @@
-"""Pages for managing notifications: email for users, and webhooks and chat channels for tenants."""
+"""Pages for managing email, webhook and chat notifications."""
 
 from datetime import datetime, timedelta
 from functools import cached_property
@@ -56,7 +56,7 @@ class AddSubscriptionView(ConsoleFormView):
         return [(_("Notifications"), reverse("admin:exports_subscription_changelist"))]
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Pass the request to the form, which limits its choices by the user's tenants and permissions."""
+        """Pass the request to the form, because its choices depend on the user's tenants and permissions."""
         return super().get_form_kwargs() | {"request": self.request}
 
     def form_valid(self, form: SubscriptionForm) -> HttpResponse:
@@ -166,7 +166,7 @@ class IssueSecretView(BaseWebhookView):
 
 
 class RedeliverView(BaseWebhookView):
-    """Sends one event to a webhook again."""
+    """Resends one event to a webhook."""
 
     submit_label = gettext_lazy("Redeliver")
     extra_context = {"effects": [gettext_lazy("The event keeps its ID, so the receiver can detect a duplicate.")]}
@@ -175,8 +175,8 @@ class RedeliverView(BaseWebhookView):
     def event(self) -> FeedEvent:
         """The event identified by the URL.
 
-        Raises Http404 if the event belongs to another tenant, or if it is newer than both the webhook's cursor
-        and the last event attempted for this webhook.
+        Raises Http404 if the event belongs to another tenant, or if delivery to this webhook has not yet
+        reached the event.
         """
         # Sending an event ahead of its turn would move the cursor past the unsent events before it.
         last_tried = max([self.webhook.cursor, *(attempt["number"] for attempt in self.webhook.recent_attempts)])

@@ -109,7 +109,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
 
     @cached_property
     def report(self) -> ConnectionReport:
-        """The results of the latest connection test, which may be incomplete."""
+        """The report of the latest connection test. The report may be incomplete."""
         return ConnectionReport.model_validate(self.test.report if self.test and self.test.report else {})
 
     @property
@@ -144,12 +144,12 @@ class VersionView(PartnerMixin, ConsoleFormView):
     def baseline_choices(self) -> tuple[BaselineChoice, ...]:
         """The approver's options for the partner's delta baseline: keep it or reset it.
 
-        The baseline records the contacts already sent, and the next delta is computed from it.
+        The baseline is the record of contacts already sent. The next delta is computed from it.
         """
         return list_baseline_choices(self.versions) if self.is_proposed and not self.needs_other_approver else ()
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Pass the delta baseline choices to the form."""
+        """Pass the choices for the next delta's baseline to the form."""
         return super().get_form_kwargs() | {"choices": self.baseline_choices}
 
     def get_title(self) -> str:

@@ -102,9 +102,9 @@ class EditorMixin(PartnerMixin):
         return ContactQuery(self.destination.tenant_id, contract, self.contact_fields)
 
     def authorize_count(self, query: ContactQuery) -> str:
-        """Return the reason for hiding the number of matching contacts from the user.
+        """Check whether the user may see how many contacts match `query`.
 
-        Return an empty string if the user may see the number.
+        Return an empty string if so. Otherwise, return the reason for the refusal.
         """
         return authorize_count(current_user(self.request), query, find_contract(self.destination.active_contract_id))
 
@@ -126,9 +126,11 @@ class EditorMixin(PartnerMixin):
 
 
 class StepView(EditorMixin, ConsoleView):
-    """The base view for a step of the contract editor. The clicked button determines what happens to the input.
+    """The base view for a step of the contract editor.
 
-    - `preview` and `edit` (add, move or remove a row) redisplay the input without saving it.
+    Each button handles the input differently:
+
+    - `preview` and `edit` redisplay the input without saving it. `edit` adds, moves or removes a row.
     - `goto` saves the input, even if it is invalid, and opens another step or the partner's page.
     - The Continue button saves the input, and opens the next step if the input is valid.
     """
@@ -265,8 +267,7 @@ class SelectionStep(StepView):
     def save(self, form: SelectionStepForm) -> bool:
         """Save the filter conditions and the columns in the draft contract.
 
-        If the user chose a preset or pasted a header row, use the columns of that preset or row, and return
-        True. Otherwise, return False.
+        Return True if the columns came from a preset or a pasted header row.
         """
         filled: dict[str, Any] = {}
         if preset := load_presets().get(form.cleaned_data.get("preset", "")):

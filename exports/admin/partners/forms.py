@@ -61,23 +61,19 @@ def make_input(name: str) -> forms.Field:
 class StepForm(forms.Form):
     """The base form for one step of the contract editor.
 
-    `groups` defines which contract terms the step edits. `terms` contains all terms of the draft contract
-    as JSON. During validation, all submitted values are copied into `terms`, even if they are invalid.
+    The step edits the contract terms selected by `groups`. The `terms` attribute holds the whole draft
+    contract as JSON. Validation copies all submitted values into it, even invalid ones.
     """
 
     groups: ClassVar[dict[type[Terms], str]]
     """Maps each group of contract terms (a `Terms` subclass) to the title of a form section.
 
-    The section is initially collapsed. It contains the fields for that group, except those listed in
-    `main_terms`.
+    Each section is initially collapsed. Terms listed in `main_terms` appear outside these sections.
     """
     main_terms: ClassVar[tuple[str, ...]] = ()
     """The contract terms that are always visible in the form. The other terms are in collapsed sections."""
     custom_terms: ClassVar[tuple[str, ...]] = ()
-    """The contract terms that are excluded from automatic form field generation.
-
-    A subclass that lists a term here must define the form field for that term.
-    """
+    """The contract terms whose form fields are defined by the subclass instead of generated automatically."""
 
     def __init__(self, data: QueryDict | None, *, terms: dict[str, Any], contact_fields: Fields) -> None:
         super().__init__(data, initial=terms)

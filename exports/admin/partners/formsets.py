@@ -44,10 +44,10 @@ class ColumnForm(RowForm):
         self.add_field_picker(extra)
 
     def from_row(self, row: Row) -> dict[str, Any]:
-        """Convert one column of a contract into this form's input values.
+        """Convert the definition of one export file column into this form's input values.
 
-        Two kinds of column have no contact field: constants, and the change markers of delta files. For such a column,
-        the field picker shows the column's format instead.
+        Constant columns and the `change` column of a delta file have no contact field. For these columns, the
+        `field` input shows the format instead.
         """
         key = f":{row.get('format')}"
         return row | {"field": key} if key in _WITHOUT_FIELD else row
@@ -55,8 +55,8 @@ class ColumnForm(RowForm):
     def to_row(self) -> Row:
         """Return the form's data as the definition of one column of the export file.
 
-        If the user chose a constant or a change marker in the field picker, the result has that choice in
-        `format`, and `field` is empty.
+        A column that contains a constant or a change marker has no contact field. For such a column, clear
+        `field` and set `format` instead.
         """
         row = super().to_row()
         if row["field"] in _WITHOUT_FIELD:
@@ -64,7 +64,7 @@ class ColumnForm(RowForm):
         return row
 
     def check_record(self, record: Column) -> None:
-        """Check that the column's format suits the type of its contact field."""
+        """Check that the column's format is valid for the contact field's type."""
         if record.has_contact_data:
             get_column_field(record, self.contact_fields)
 
@@ -89,9 +89,9 @@ ControlFileFormSet = make_formset(ControlFileForm, MAX_CONTROL_FILES)
 
 
 def parse_header_row(line: str, fields: Fields) -> dict[str, Any]:
-    """Derive the contract terms `columns` and `delimiter` from a pasted CSV header row.
+    """Parse a pasted CSV header row, and return `columns` and `delimiter` for a contract.
 
-    If a header matches no contact field, the column's `field` is left empty.
+    Each header becomes a column. If no contact field matches the header, the column's `field` is empty.
     """
     delimiter = max(Delimiter, key=line.count)
     headers = [header.strip() for header in next(csv.reader(line.splitlines(), delimiter=delimiter))]

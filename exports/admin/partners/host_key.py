@@ -63,7 +63,7 @@ class HostKeyView(PartnerMixin, ConsoleFormView):
             return ""
 
     def get_initial(self) -> dict[str, Any]:
-        """Return the form's initial values, which contain the SSH host key shown on the page."""
+        """Return the server's current SSH host key as the form's initial value."""
         return {"host_key": self.server_key}
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:

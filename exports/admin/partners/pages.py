@@ -92,15 +92,15 @@ class PartnerView(PartnerMixin, ConsoleView):
         return context
 
     def _describe_terms(self, contract: Contract) -> list[dict[str, Any]]:
-        """Describe the contract's terms for display, as one dict per group of terms.
+        """Return the contract's terms for display, as one dict per group.
 
         Each dict has three keys:
 
         - `title`: The heading of the group.
-        - `notable`: The terms that differ from their defaults, and the terms that are always shown.
+        - `notable`: The terms that differ from their defaults or are always shown.
         - `defaults`: All other terms.
 
-        Each term is a pair of a label and lines of text.
+        Each term is a (label, lines of text) tuple.
         """
         groups = []
         for title, group in zip(_GROUP_TITLES, GROUPS, strict=True):

@@ -94,7 +94,7 @@ class RequestView(RequestMixin, ConsoleView):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add the privacy request's contacts, notices and disclosure records to the context.
 
-        For an erasure, also add the partners that have not yet received the contact's removal in a delta file.
+        For an erasure, also add the partners that are still waiting for a delta file that removes the contact.
         """
         shown = self.privacy_request
         mentions = DestinationContract.objects.filter(id__in=shown.mentioned_in)
@@ -115,8 +115,8 @@ class RequestView(RequestMixin, ConsoleView):
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
         """Handle the download and retry buttons on a privacy request's page.
 
-        A download returns the disclosure records of the person concerned. A retry schedules the failed privacy
-        notices to be sent again.
+        The first button downloads the person's disclosure records. The second requeues any privacy notices
+        that failed.
         """
         shown = self.privacy_request
         if "download" in request.POST:
@@ -155,7 +155,7 @@ class ActionView(RequestMixin, ConsoleFormView):
 
 
 class LiftView(ActionView):
-    """The page for lifting a suppression, so that the person's data can be exported again."""
+    """The page for lifting a suppression, so that a person's data can be exported again."""
 
     title = submit_label = gettext_lazy("Lift suppression")
     effect = gettext_lazy(
@@ -198,9 +198,9 @@ class EraseView(ActionView):
 
 
 class DismissView(ActionView):
-    """The base class for pages that dismiss one pending step of a privacy request.
+    """The base class for pages that dismiss a pending step of a privacy request.
 
-    A step concerns a single partner. An example is a notice that has not been sent yet.
+    Each step, such as sending a notice, applies to one partner.
     """
 
     @cached_property
@@ -239,10 +239,7 @@ class DismissRemovalView(DismissView):
     effect = gettext_lazy("The person's key is deleted, so no delta will remove the person from this partner's list.")
 
     def form_valid(self, form: ReasonForm) -> HttpResponse:
-        """Allow an erasure request to finish without waiting for this partner's delta file.
-
-        Normally, the request waits for a delta file that removes the erased contact from the partner's list.
-        """
+        """Allow the erasure request to finish without waiting for this partner."""
         actor = actor_name(self.request.user)
         requests.dismiss_removal(self.privacy_request, self.destination, actor, form.cleaned_data["reason"])
         return super().form_valid(form)

@@ -67,7 +67,7 @@ class ConfirmationForm(forms.Form):
     def clean(self) -> None:
         """Require the confirmation checkbox if the user requests an erasure.
 
-        This guards against a misclick, because the buttons for erasure and objection are next to each other.
+        The erasure button is next to another button, so the user could click it by mistake.
         """
         is_confirmed = self.cleaned_data.pop("confirms_erasure")
         if self.cleaned_data.get("kind") == RequestKind.ERASURE and not is_confirmed:

@@ -67,8 +67,8 @@ class ScheduleForm(SelectionForm):
     def clean(self) -> None:
         """Build the cron expression and validate the contact IDs.
 
-        Unknown IDs are rejected now, because scheduled exports are sent automatically and no user would notice
-        the mistake later.
+        The form rejects unknown IDs, because scheduled exports run unattended and no user would notice the
+        mistake later.
         """
         super().clean()
         if self.unknown_ids:

@@ -72,7 +72,7 @@ class ScheduleView(AddScheduleView):
         return get_object_or_404(in_scope, id=self.kwargs["schedule_id"])
 
     def get_permission_required(self) -> list[str]:
-        """Return the view permission for GET and HEAD requests, and the change permission otherwise."""
+        """Require `view_schedule` for GET and HEAD requests, and `change_schedule` for all others."""
         return ["exports.view_schedule" if self.request.method in {"GET", "HEAD"} else "exports.change_schedule"]
 
     def get_title(self) -> str:
@@ -110,7 +110,7 @@ class ScheduleView(AddScheduleView):
         )
 
     def save(self, form: ScheduleForm) -> Schedule:
-        """Update the schedule. Exports that already exist keep their original contact selection."""
+        """Update the schedule. The contact selection of existing exports does not change."""
         rows = Schedule.objects.filter(id=self.schedule.id)
         rows.update(**form.get_values(self.schedule))
         return rows.get()
@@ -161,7 +161,7 @@ class ScheduleAdmin(ConsoleAdmin):
 
     @admin.display(description=gettext_lazy("contacts"))
     def contacts(self, schedule: Schedule) -> str:
-        """Show whether the scheduled exports include all contacts allowed by the contract, or only a selection."""
+        """Show whether the schedule exports a selection or all contacts that the contract allows."""
         return _("Selected") if schedule.selection_id else _("All in the contract")
 
     @admin.display(description=gettext_lazy("next run"))

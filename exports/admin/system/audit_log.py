@@ -68,7 +68,7 @@ class AuditLogView(ConsoleView):
     def _get_scope(self) -> TenantScope:
         """Return the tenants whose audit log entries are shown.
 
-        A user who is viewing all tenants gets an unrestricted scope. That scope also covers entries without a tenant.
+        If the user is viewing all tenants, entries without a tenant are also shown.
         """
         if selected_tenant(self.request) is None and len(available_tenants(self.request)) == Tenant.objects.count():
             return TenantScope(None)

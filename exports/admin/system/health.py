@@ -38,8 +38,8 @@ RAW_RECORDS: Final = (
 def find_outages(request: HttpRequest, _scope: TenantScope) -> Iterator[AttentionItem]:
     """Yield a "Needs attention" item for each system component that is down.
 
-    If any process is down, report only the processes that are down. Other components are omitted, because
-    a stopped process also causes its queues to fail their health checks.
+    Components include processes and queues. If any process is down, report only processes, because a
+    stopped process also makes its queues fail their health checks.
     """
     if not request.user.has_perm("exports.view_exportjob"):
         return

@@ -49,7 +49,7 @@ from exports.states import HoldCause, Status
 
 Links = list[tuple[str, str]]
 MAX_COUNTED = 1_000
-"""The maximum number of exports to count when showing how many a new hold would affect."""
+"""The upper limit on the export counts that are shown before a hold is created."""
 FORM_TEMPLATE = "admin/exports/form.html"
 ALL_TENANTS_REQUIRED = gettext_lazy(
     "This affects the exports of all tenants, so it requires membership of every tenant."
@@ -105,7 +105,7 @@ class HoldAdmin(ConsoleAdmin):
 
     @admin.display(description=gettext_lazy("since"))
     def opened(self, hold: Hold) -> SafeString:
-        """Return when and by whom the hold was opened."""
+        """Show who opened the hold and when."""
         return render_component("byline", at=hold.created_at, by=hold.created_by)
 
     @admin.display(description=gettext_lazy("status"))
@@ -124,8 +124,8 @@ class HoldAdmin(ConsoleAdmin):
 def may_end(request: HttpRequest, hold: Hold) -> bool:
     """Return whether the user may end a hold.
 
-    Only holds with a cause in `MANUALLY_ENDED_CAUSES` can be ended manually. If the cause is a failed
-    safety check, an operator may end the hold. The other causes in that set require an administrator.
+    The hold must be active, and its cause must be in `MANUALLY_ENDED_CAUSES`. An operator may end a hold
+    caused by a failed safety check. Other holds require an administrator.
     """
     cause = HoldCause(hold.cause)
     if hold.ended_at is not None or cause not in MANUALLY_ENDED_CAUSES:
@@ -143,8 +143,8 @@ def _may_view(request: HttpRequest, hold: Hold) -> bool:
 def end_links(request: HttpRequest, holds: Iterable[Hold]) -> Links:
     """Return links for ending the given holds, at most one link per hold.
 
-    Link to the "Review new host key" page if the hold was caused by a changed SSH host key and the user may
-    propose contracts. Otherwise, link to the page that ends the hold, but only if the user may end it.
+    If a changed SSH host key caused the hold and the user may propose contracts, link to the "Review new
+    host key" page. Otherwise, if the user may end the hold, link to the page for ending it.
     """
     links = []
     for hold in holds:
@@ -157,7 +157,7 @@ def end_links(request: HttpRequest, holds: Iterable[Hold]) -> Links:
 
 
 def hold_links(request: HttpRequest, *, tenant_id: UUID, destination_id: UUID | None) -> Links:
-    """Return the links that pause a destination or tenant, or that end its holds.
+    """Return the links for pausing a destination or tenant and for ending its holds.
 
     A link is included only if the user has permission to use it.
     """

@@ -47,8 +47,8 @@ class ExportAttemptEventAdmin(ConsoleAdmin):
     ) -> tuple[QuerySet[ExportAttemptEvent], bool]:
         """Return the attempt events of the export whose ID is `search_term`.
 
-        If there is no search term, the events are not filtered by export. In that case, only the newest
-        `MAX_SCANNED_EVENTS` events are considered if the user's access is limited to specific tenants.
+        Without a search term, return the events of all exports. If the user is restricted to specific
+        tenants, that list is drawn from only the newest `MAX_SCANNED_EVENTS` events.
         """
         if search_term.strip():
             return queryset.filter(job_id=as_uuid(search_term.strip())), False

@@ -1,7 +1,7 @@
 """Forms for the review that follows a database rewind, such as a restore from backup.
 
-The first form lists unfinished exports and scheduled runs that were missed. A user decides which of
-them to send. The second form finishes the review, so that exports can resume.
+In the first form, a user decides which unfinished exports and missed scheduled runs to send. The
+second form finishes the review, so that exports can resume.
 """
 
 from collections.abc import Iterator, Sequence
@@ -30,8 +30,8 @@ class Decision(TextChoices):
 class DecisionsForm(forms.Form):
     """The form for deciding what to send after a database rewind.
 
-    It has one optional field for each unfinished export and for each scheduled run that was missed. Each
-    field is named after the export's ID. For a missed run, this is the ID that its export would have.
+    Each unfinished export has an optional field, whose name is the export's ID. Each missed run of a
+    schedule also has a field, whose name is the ID of the export that the run would have created.
     """
 
     others = forms.ChoiceField(
@@ -79,11 +79,10 @@ class DecisionsForm(forms.Form):
 
 
 class FinishForm(forms.Form):
-    """The form for finishing the review of a database rewind (data loss after a restore or failover).
+    """The form that completes the review of a database rewind (data loss after a restore or failover).
 
-    For each partner that receives numbered files, the reviewer enters the next sequence number. The
-    reviewer also confirms that changes lost in the rewind, such as cancellations and privacy requests,
-    have been entered again.
+    The reviewer confirms that lost changes, such as cancellations and privacy requests, have been entered
+    again. If a partner's files are numbered, the reviewer also enters the next sequence number.
     """
 
     cancellations = forms.BooleanField(label=gettext_lazy("Cancellations and pauses are entered again"))
@@ -119,10 +118,7 @@ class FinishForm(forms.Form):
         return [(sequence, self[name]) for name, sequence in self._sequences.items()]
 
     def confirmations(self) -> list[forms.BoundField]:
-        """Return the form fields that the user fills in to confirm the review.
-
-        These are all the fields except those returned by `sequence_rows()`.
-        """
+        """Return all form fields except the sequence number fields."""
         return [field for field in self if field.name not in self._sequences]
 
     def get_next_numbers(self) -> list[tuple[NumberSequence, int]]:

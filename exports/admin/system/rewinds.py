@@ -36,10 +36,9 @@ def may_review(request: HttpRequest) -> bool:
 
 
 def list_open_rewind(request: HttpRequest, _scope: TenantScope) -> Iterator[AttentionItem]:
-    """Yield a "Needs attention" item if a database rewind (such as a restore from backup) awaits review.
+    """Yield a "Needs attention" item for an unreviewed database rewind (a restore or failover).
 
-    The item is shown only to users who may review rewinds. Other users still see the banner about frozen
-    exports.
+    Only users who may review rewinds see the item. Other users still see a banner that exports are frozen.
     """
     rewind = find_open_rewind()
     if rewind is not None and may_review(request):

@@ -1,4 +1,4 @@
-"""Console authentication: the django-allauth adapter, session limits and the second factor requirement."""
+"""The console's django-allauth adapter, session limits and two-factor authentication requirement."""
 
 import logging
 import time
@@ -100,11 +100,11 @@ class AccountAdapter(LockoutAdapter):
 
 
 def limit_sessions(get_response: Callable[[HttpRequest], HttpResponse]) -> Callable[[HttpRequest], HttpResponse]:
-    """Return middleware that ends a user's session EXPORT_SESSION_SECONDS after sign-in.
+    """Return middleware that signs a user out `EXPORT_SESSION_SECONDS` seconds after sign-in.
 
-    Sessions also have an idle timeout, EXPORT_IDLE_SECONDS, which is used as Django's SESSION_COOKIE_AGE. Django
-    measures this timeout from the last time the session was saved. The middleware therefore saves the session
-    when the user is active. Automatic page refreshes do not count as activity.
+    Sessions also have an idle timeout, `EXPORT_IDLE_SECONDS`, which sets Django's `SESSION_COOKIE_AGE`.
+    Saving a session restarts this timeout, so the middleware saves the session when the user is active.
+    Automatic page refreshes do not count as activity.
     """
 
     def middleware(request: HttpRequest) -> HttpResponse:

@@ -211,8 +211,8 @@ class TokenForm(ActionForm):
 class IssueTokenView(BaseClientView):
     """The page that issues an API token and shows it once.
 
-    Only an approver can issue a token that has permission to replace exports. Replacements created with
-    that token are attributed to the approver who issued it.
+    Only an approver can issue a token with permission to create replacement exports. Those exports are
+    attributed to that approver.
     """
 
     form_class = TokenForm
@@ -332,7 +332,7 @@ class ClientAdmin(ConsoleAdmin):
 
     @admin.display(description=gettext_lazy("status"))
     def status(self, client: Client) -> SafeString:
-        """Show whether the client is active."""
+        """Show whether the API client is active."""
         return render_active_badge(is_active=client.is_active)
 
     @admin.display(description=gettext_lazy("scopes"))
@@ -342,5 +342,5 @@ class ClientAdmin(ConsoleAdmin):
 
     @admin.display(description=gettext_lazy("last request"))
     def last_request(self, client: Any) -> SafeString | str:
-        """Show when any of the client's tokens was last used."""
+        """Show the time of the client's most recent request with any token."""
         return _("Never") if client.used_at is None else time_tag(client.used_at)

@@ -25,7 +25,7 @@ class RolesField(forms.ModelMultipleChoiceField):  # type: ignore[type-arg] # ge
 
 
 class AccessForm(forms.Form):
-    """The form that sets a user's roles and tenants, and whether the user is an owner (a superuser)."""
+    """The form for editing a user's roles, tenants and owner (superuser) status."""
 
     def __init__(self, *args: Any, user: User, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -50,7 +50,7 @@ class AccessForm(forms.Form):
 
     @property
     def access(self) -> Access:
-        """The roles, tenants and owner status chosen in the form. The form must be valid."""
+        """The roles, tenants and owner status chosen in the form. Available only if the form is valid."""
         values = self.cleaned_data
         return Access(list(values["roles"]), list(values["tenants"]), values.get("is_owner", False))
 

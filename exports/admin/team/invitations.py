@@ -31,8 +31,8 @@ logger = logging.getLogger(__name__)
 def find_invitations(scope: TenantScope) -> QuerySet[Invitation]:
     """Return the pending invitations to join any tenant in `scope`.
 
-    An invitation may also cover tenants outside `scope`. Each invitation therefore gets a
-    `visible_tenants` attribute, which omits those tenants.
+    An invitation may also cover other tenants. Its `visible_tenants` attribute lists only the tenants
+    in `scope`.
     """
     pending = scope.narrow(Invitation.objects.filter(expires_at__gt=timezone.now()), "tenants").distinct()
     tenants = Prefetch("tenants", scope.narrow(Tenant.objects.all(), "id"), to_attr="visible_tenants")

@@ -37,7 +37,7 @@ Anyone with this permission could take over another user's account, so only owne
 
 
 def find_members(scope: TenantScope) -> QuerySet[User]:
-    """Return the users who belong to a tenant in `scope`. Only memberships in those tenants are prefetched."""
+    """Return the members of the tenants in `scope`, and prefetch only their memberships in `scope`."""
     memberships = scope.narrow(Membership.objects.select_related("tenant").order_by("tenant__name"))
     factors = Authenticator.objects.filter(user=OuterRef("id")).exclude(type=Authenticator.Type.RECOVERY_CODES)
     users = scope.narrow(User.objects.select_related("unconfirmed"), "memberships__tenant_id").distinct()
@@ -98,7 +98,7 @@ class MemberView(BaseMemberView):
     def get_form_kwargs(self) -> dict[str, Any]:
         """Pass the member and the current user to the form.
 
-        The form offers only the access that the current user may grant.
+        The form's choices are limited to what the current user may grant.
         """
         return super().get_form_kwargs() | {"user": current_user(self.request), "member": self.member}
 
@@ -137,7 +137,7 @@ class RemoveMemberView(BaseMemberView):
         return super().get_context_data(effects=[effect], **kwargs)
 
     def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature
-        """Remove the team member from the tenants that they share with the signed-in user."""
+        """Remove the team member from each tenant that the current user can also access."""
         tenants = [membership.tenant for membership in self.member.memberships.all()]
         team.remove_from_tenants(current_user(self.request), self.member, tenants)
         messages.success(self.request, _("Removed {}.").format(self.member))
@@ -187,7 +187,7 @@ class RecoverAccountView(BaseMemberView):
     is_dangerous = True
 
     def form_valid(self, form: RecoveryForm) -> HttpResponse:
-        """Reset the member's credentials that were selected in the form.
+        """Reset the selected credentials for the member.
 
         If the password was selected, show a password reset link.
         """

@@ -11,7 +11,7 @@ from exports.contracts.selection import Column
 
 
 class Preset(ContractPart):
-    """A predefined file layout for a common recipient. Its columns use the default contact fields."""
+    """A predefined file layout, such as Google Customer Match. Its columns use the default contact fields."""
 
     title: str
     source: str
@@ -22,9 +22,9 @@ class Preset(ContractPart):
     file: FileTerms
 
     def get_terms(self) -> dict[str, Any]:
-        """Return the contract terms that the preset sets, as JSON.
+        """Return this preset's contract terms as JSON.
 
-        A preset never changes the filters, file name, compression or encryption.
+        A preset never changes the filters, file name, time zone, compression, encryption or signing.
         """
         kept = {"file_name", "time_zone", "compression", "pgp_keys", "signed"}
         return self.model_dump(mode="json", include={"columns"}) | self.file.model_dump(mode="json", exclude=kept)

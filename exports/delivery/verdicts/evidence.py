@@ -15,7 +15,7 @@ from pydantic import BaseModel, BeforeValidator, ConfigDict, Field, TypeAdapter,
 from exports.printable import make_printable
 
 MAX_DETAIL_LENGTH: Final = 65_536
-"""The maximum length of a stored delivery evidence record. Longer records are not parsed.
+"""The maximum length of a stored evidence record. Longer records are not parsed.
 
 Valid records are much shorter.
 """
@@ -46,7 +46,7 @@ class Reply(StrEnum):
 
 
 class NotPublishedReason(StrEnum):
-    """Why an attempt ended without publishing."""
+    """The reason why an export attempt ended without publishing its file."""
 
     NAME_TAKEN = "name_taken"
     ORIGINAL_DELIVERED = "original_delivered"
@@ -58,11 +58,11 @@ class NotPublishedReason(StrEnum):
 
 
 class Binding(StrEnum):
-    """Which delivery a partner's acknowledgment or rejection refers to.
+    """Identifies the delivery that a partner acknowledged or rejected.
 
     Attributes:
         ATTEMPT: The delivery made by the current export attempt.
-        ORIGINAL: The delivery made by the original export, which the current export replaces.
+        ORIGINAL: The delivery made by the export that is being replaced.
         KEY: Any delivery that has the same file name.
     """
 
@@ -101,7 +101,7 @@ class FileToPublish(EvidenceRecord):
     Attributes:
         temporary: The file's temporary name, or an empty string if the file is written directly.
         final: The file's final name.
-        before: The result of checking, before publication, whether a file already has the final name.
+        before: The result of checking whether the final name was already in use.
     """
 
     temporary: Text
@@ -110,11 +110,10 @@ class FileToPublish(EvidenceRecord):
 
 
 class PublishedFile(EvidenceRecord):
-    """The result of the request that renames an uploaded file to its final name.
+    """The result of renaming an uploaded file to its final name.
 
-    `response` is the server's response. Two other fields contain the results of checks made after the
-    request. The `after` field shows whether the file was found under its final name. The `temporary` field
-    shows whether it was found under its temporary name.
+    `response` is the server's response to the rename request. `after` shows whether the file was then
+    found under its final name, and `temporary` shows whether it was found under its temporary name.
     """
 
     final: Text
@@ -139,7 +138,7 @@ class AboutToPublish(EvidenceRecord):
 
 
 class Published(EvidenceRecord):
-    """An evidence record of how the server responded when the worker published a delivery's files.
+    """An evidence record that contains the server's responses to publishing a delivery's files.
 
     `seconds` is the time from the first SFTP request to the last check of the files.
     """
@@ -180,7 +179,7 @@ class HistoryLost(EvidenceRecord):
 
 
 class LaterCheck(EvidenceRecord):
-    """An evidence record that shows which files were on the partner's server after an attempt had ended."""
+    """Evidence of which files were on the partner's server after an attempt ended."""
 
     kind: Literal["later_check"] = "later_check"
     files: dict[str, StatResult]
@@ -188,10 +187,10 @@ class LaterCheck(EvidenceRecord):
 
 
 class Fenced(EvidenceRecord):
-    """Evidence that a later export has started fencing this delivery attempt.
+    """Evidence that a later export has started to fence off this export's delivery attempt.
 
-    Fencing prevents the attempt from publishing its file. Once fencing has started, any change on the
-    partner's server may have been caused by the later export.
+    A fenced attempt cannot publish its file. From this point on, any change on the partner's server may
+    have been caused by the later export.
     """
 
     kind: Literal["fenced"] = "fenced"
@@ -276,7 +275,7 @@ Evidence = (
     | Document
     | Unreadable
 )
-"""The union of all evidence record types, which lets the type checker verify exhaustive matching."""
+"""Any evidence record. With this union, the type checker can verify that a `match` covers every type."""
 
 _READER: Final[TypeAdapter[Evidence]] = TypeAdapter(Annotated[Evidence, Field(discriminator="kind")])
 

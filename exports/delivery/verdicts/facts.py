@@ -28,8 +28,8 @@ from exports.delivery.verdicts.evidence import (
 MAX_CHECK_DELAY_SECONDS: Final = 3_600.0
 """The maximum delay between publishing a file and checking for it on the partner's server.
 
-If the file is gone within this time, the partner can be assumed to have collected it. After a longer
-delay, a clean-up job on the server may have removed the file instead.
+If a check within this limit finds no file, the partner can be assumed to have collected it. A later
+check is inconclusive, because a clean-up job on the server may have removed the file.
 """
 
 
@@ -41,7 +41,7 @@ class ExpectedFile:
     size: int
     sha256: str
     rows: int | None = field(default=None, compare=False)
-    """The number of rows in the data file. This number is loaded only if a control file includes it."""
+    """The data file's row count. It is loaded only if a control file includes the count."""
 
 
 @dataclass(frozen=True)
@@ -63,15 +63,14 @@ class Case:
     original_acknowledged: bool = False
     may_overwrite: bool = False
     namesakes: tuple[ExpectedFile, ...] = ()
-    """The files of other exports that were sent under the same file name.
+    """The files that other exports sent under the same name as this export's file.
 
-    If the contract reuses file names, any other export may have sent such a file. Otherwise, only a
-    replacement of this export may have sent one.
+    Unless the contract reuses file names, this contains at most the file of this export's replacement.
     """
 
     @property
     def is_fenced(self) -> bool:
-        """Whether a later export has started fencing, which prevents this attempt from publishing its files."""
+        """Whether a later export has started to fence this attempt (to prevent it from publishing files)."""
         return any(isinstance(record, Fenced) for record in self.evidence)
 
     def with_evidence(self, record: Evidence) -> Self:
@@ -80,7 +79,7 @@ class Case:
 
 
 class Before(StrEnum):
-    """What was at a file's final path on the server before the file was published."""
+    """The state of a file's final path on the server, before the worker tried to publish the file."""
 
     FREE = "free"
     OTHER_FILE = "other_file"
@@ -131,8 +130,8 @@ class Facts:
 def is_same_file(observed: StatResult, expected: ExpectedFile, *, size_identifies: bool) -> bool:
     """Return whether the file observed on the server is the expected file.
 
-    If the observed file's hash is known, the hashes are compared. If not, the sizes are compared, but only when
-    `size_identifies` is true. In every other case, the result is False.
+    Compare the hashes if the observed file's hash is known. Otherwise, return True only if
+    `size_identifies` is true and the sizes match.
     """
     if observed.found is not Found.PRESENT or not observed.is_file:
         return False
@@ -142,7 +141,7 @@ def is_same_file(observed: StatResult, expected: ExpectedFile, *, size_identifie
 
 
 def read_facts(case: Case, expected: ExpectedFile) -> Facts:
-    """Summarize a delivery's evidence as `Facts` about the file `expected`.
+    """Summarize a delivery's evidence about one file (`expected`) as a `Facts` object.
 
     This function accepts any combination of evidence records, in any order.
     """
@@ -180,8 +179,8 @@ def read_facts(case: Case, expected: ExpectedFile) -> Facts:
 def _may_be_from_replacement(case: Case, after: After) -> bool:
     """Return whether the file found on the server could have come from a replacement export.
 
-    The file appears to belong to the export attempt in `case`. However, a replacement export may have sent
-    a file with the same size or content.
+    A file that appears to belong to this attempt may instead be a replacement's file with the same size
+    or content.
     """
     if case.contract.has_reusable_name:
         return False
@@ -192,11 +191,11 @@ def _may_be_from_replacement(case: Case, after: After) -> bool:
 
 
 def _discount_after_fence(case: Case) -> Iterator[Evidence]:
-    """Yield an export attempt's delivery evidence, omitting observations that fencing makes unreliable.
+    """Yield an export attempt's delivery evidence, except observations made unreliable by fencing.
 
-    A later export fences this attempt by removing the attempt's temporary files. Once fencing has started,
-    a missing temporary file proves nothing. If file names are reusable, finding a file under the final name
-    also proves nothing, because the later export may have published that file.
+    Fencing means that a later export removes the attempt's temporary files. Once fencing has started, a
+    missing temporary file proves nothing. If file names are reusable, a file with the final name also
+    proves nothing, because the later export may have published it.
     """
     unknown = StatResult(found=Found.NO_RESPONSE)
     is_reusable = case.contract.has_reusable_name
@@ -239,7 +238,7 @@ def _find_later_checks(evidence: Sequence[Evidence], name: str) -> list[StatResu
 def _read_after(
     observed: list[StatResult], planned: list[FileToPublish], expected: ExpectedFile, *, may_be_partial: bool
 ) -> After:
-    """Determine which file, if any, was found under the final file name after publishing.
+    """Determine which file, if any, had the final file name after the publish step.
 
     The server may have been checked several times. If any check found the expected file, the file counts
     as delivered, even if the partner later removed it. Otherwise, the last conclusive check is used.
@@ -284,11 +283,10 @@ def _is_unchanged(observed: StatResult, before: StatResult) -> bool:
 
 
 def _read_temporary(results: list[PublishedFile], *, is_direct_and_unsent: bool) -> Temporary:
-    """Return the state of the temporary file after the worker tried to publish it: present, gone or unknown.
+    """Return the temporary file's state after the worker tried to publish it: present, gone or unknown.
 
-    Under some contracts, the worker uses no temporary file and writes directly to the final file name. If
-    such a write never started, return `Temporary.PRESENT`. This is equivalent to a temporary file that was
-    never renamed.
+    Some contracts require a direct upload, with no temporary file. A direct upload that never started
+    counts as `Temporary.PRESENT`, like a temporary file that was never renamed.
     """
     if is_direct_and_unsent:
         return Temporary.PRESENT
@@ -297,11 +295,10 @@ def _read_temporary(results: list[PublishedFile], *, is_direct_and_unsent: bool)
 
 
 def find_acknowledgments(case: Case, binding: Binding) -> list[Acknowledged]:
-    """Return the partner's acknowledgments and rejections that refer to a particular delivery.
+    """Return the partner's acknowledgments and rejections for one delivery.
 
-    `binding` selects the delivery. For example, `Binding.ATTEMPT` selects the delivery made by the current
-    export attempt. The list is empty if the contract defines neither acknowledgment files nor rejection
-    files.
+    The `binding` argument specifies which delivery. For example, `Binding.ATTEMPT` means the delivery made
+    by the current attempt. The list is empty if the contract defines no acknowledgment or rejection files.
     """
     if not (case.contract.acknowledgment_name or case.contract.rejection_name):
         return []

@@ -1,8 +1,8 @@
 """The rules that derive a verdict from the evidence about a delivery.
 
-The first matching rule determines the outcome of each file. A delivery is `Completed` only if all of
-its files arrived. If the partner has sent an acknowledgment or has stated whether the files arrived,
-that evidence takes precedence over the rules.
+For each file, the first matching rule determines the outcome. A delivery is `Completed` only if all of
+its files arrived. The partner's acknowledgment, or its statement about whether the files arrived, takes
+precedence over these rules.
 """
 
 from collections.abc import Callable, Mapping
@@ -105,13 +105,13 @@ def _not_delivered(name: str, proof: Proof, reason: str, applies: Callable[[Fact
 
 
 def _is_invisible(facts: Facts) -> bool:
-    """Return whether it was impossible to observe a published file on the partner's server.
+    """Return whether the partner's server cannot be checked for a published file.
 
     This is true in two cases:
 
     - The server or the contract does not allow checking whether the file exists.
-    - The file was written directly under its final name, and is now gone. The partner may have picked it up
-      as soon as the upload ended.
+    - The file was written directly under its final name, and is now gone. The partner may have picked it
+      up as soon as the upload ended.
     """
     return facts.after is After.HIDDEN or (facts.directly and facts.after is After.GONE)
 
@@ -119,15 +119,15 @@ def _is_invisible(facts: Facts) -> bool:
 def _is_missing_under_both_names(facts: Facts) -> bool:
     """Return whether a file is missing from the server under both its temporary name and its final name.
 
-    Always return False unless the final name was known to be unused before the attempt to publish.
+    True also requires proof that the final name was unused before the attempt to publish.
     """
     return facts.before is Before.FREE and facts.after is After.GONE and facts.temporary is Temporary.GONE
 
 
 def _is_final_name_unchanged(facts: Facts) -> bool:
-    """Return whether the file's final path on the server is unchanged after the attempt to publish.
+    """Return whether the server has the same file under the final name as before publishing began.
 
-    The path is unchanged if it had no file before and has none now, or if the same file is still there.
+    Also return True if no file had that name before and none has it now.
     """
     free = facts.before is Before.FREE and facts.after is After.GONE
     return free or facts.after is After.AS_BEFORE
@@ -193,9 +193,9 @@ def is_unpublished(facts: Facts) -> bool:
 
     All three of these conditions must be met:
 
-    - The server accepted no request to publish the file.
+    - The server has not accepted any request to publish the file.
     - The temporary file still exists.
-    - Nothing has changed at the final file name: either there is still no file, or the old file is still there.
+    - The final file name is still unused, or still belongs to the old file.
     """
     return (
         facts.reply is not Reply.ACCEPTED and facts.temporary is Temporary.PRESENT and _is_final_name_unchanged(facts)
@@ -215,10 +215,10 @@ def apply_rules(facts: Facts) -> Verdict:
 
 
 def evaluate(case: Case, evaluator: Evaluator) -> Verdict:
-    """Decide from a delivery's evidence whether its files were delivered, and return the verdict.
+    """Return a verdict on whether a delivery's files arrived, based on the evidence.
 
-    `evaluator` is the user or process that makes the decision, such as the recovery job. If this evaluator
-    is not allowed to record the verdict, the conclusion is replaced with `OutcomeUnknown` (invariant I6).
+    `evaluator` is the user or process that decides, such as the recovery job. If it is not allowed to
+    record the verdict, return an `OutcomeUnknown` verdict instead (invariant I6).
     """
     verdict = _apply_partner_responses(case, evaluate_files(case))
     if _may_conclude(evaluator, verdict, case):
@@ -239,9 +239,9 @@ def evaluate_files(case: Case) -> Verdict:
 
 
 def find_missing_files(case: Case) -> list[ExpectedFile]:
-    """Return a delivery's control files whose arrival is not proven.
+    """Return a delivery's control files that are not proven to have arrived.
 
-    If the arrival of the data file is not proven either, return an empty list.
+    Return an empty list unless the data file is proven to have arrived.
     """
     arrived = [apply_rules(read_facts(case, file)).conclusion is Conclusion.COMPLETED for file in case.files]
     return [file for file, has_arrived in zip(case.files, arrived, strict=True) if arrived[0] and not has_arrived]
@@ -250,9 +250,9 @@ def find_missing_files(case: Case) -> list[ExpectedFile]:
 def _explain_not_delivered(case: Case, verdict: Verdict) -> Verdict:
     """Return a verdict that explains why the file was not delivered.
 
-    If the evidence shows a specific obstacle, such as an existing file with the same name, return the
-    verdict for that obstacle. Otherwise, return the given `NotDelivered` verdict, with the delivery's last
-    error message appended to the explanation.
+    If the evidence shows a specific obstacle, such as an existing file with the same name, return a
+    verdict for that obstacle. Otherwise, return `verdict` with the last error message, if any, appended
+    to its `reason`.
     """
     obstacles = {each.reason for each in case.evidence if isinstance(each, NotPublished)}
     if NotPublishedReason.ORIGINAL_DELIVERED in obstacles:
@@ -333,7 +333,7 @@ def _evaluate_denial(case: Case, observed: Verdict) -> Verdict:
 
 
 def _identifies(case: Case, statement: PartnerStatement) -> bool:
-    """Return whether `statement`, made by the partner, clearly refers to this export attempt's file.
+    """Return whether the partner's statement clearly identifies the file of this export attempt.
 
     The size or hash in the statement must match this file, and must not match any other file that was
     sent under the same name.

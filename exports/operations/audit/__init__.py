@@ -1,8 +1,8 @@
-"""Check the invariants against a live database, without writing to it.
+"""Checks the invariants against a live database, without writing to it.
 
-Each file in sql/ is one audit rule. It contains a SELECT statement, and its header comment names an invariant.
-Each row that the statement returns is a finding. A finding is either a violation of the invariant or an informational
-notice. A notice reports an anomaly that has a recorded explanation.
+Each file in sql/ is one audit rule: a SELECT statement with a header comment that names an invariant.
+Each returned row is a finding, which is either a violation of the invariant or a notice. A notice is
+an anomaly that has a recorded explanation.
 """
 
 import re

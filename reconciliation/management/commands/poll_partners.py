@@ -11,5 +11,5 @@ class Command(PeriodicCommand):
     job_name = "poll_partners"
 
     def run_job(self, _job: PeriodicJob) -> object:
-        """Poll each partner that is due, one after another, instead of queuing a task for each."""
+        """Poll the partners that are due for polling, one at a time, without queuing tasks."""
         return polling.poll_due_destinations()

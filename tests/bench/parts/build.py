@@ -28,7 +28,7 @@ MAX_MEMORY_GROWTH = 1.05
 def run(bench: Bench) -> Iterator[Figure]:
     """Benchmark building an export file with all 20 contact fields.
 
-    Yield figures for its speed, the cost of column formatting, and the growth in peak memory.
+    Measure the build speed, the cost of formatting columns and the growth in peak memory.
     """
     small = load_contacts(bench, bench.sizes.small_contacts)
     large = load_contacts(bench, bench.sizes.contacts)
@@ -59,7 +59,7 @@ def _time_build(tenant_id: UUID, columns: Sequence[object]) -> float:
 
 
 def _time_psql(bench: Bench, tenant_id: UUID) -> float:
-    """Run the export query in psql, copy the tenant's contacts to a file, and return the duration in seconds."""
+    """Return the number of seconds that psql takes to write the export query's results to a file."""
     target = bench.directory / "psql.csv"
     query = ContactQuery.load(tenant_id, make_contract(columns=HEADER))
     statement = compose_copy(query.select_ordered(query.cells()), query.contract).as_string().replace("\n", " ")

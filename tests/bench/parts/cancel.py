@@ -1,6 +1,7 @@
 """Benchmarks for canceling an export.
 
-They measure the response time under load, and the time to stop a file build that is blocked.
+They measure the response time under load, and how long it takes to stop an export that is blocked while
+building its file.
 """
 
 import time

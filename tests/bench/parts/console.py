@@ -46,8 +46,7 @@ HISTORY = Path(__file__).with_name("history.sql")
 USERS = {"a superuser": None, "medium tenant": "tenant-7", "dormant tenant": "tenant-20"}
 """Maps each benchmark user to a tenant slug, or to None for the superuser.
 
-The benchmark signs in as each user. These users were chosen because the same page can have very
-different query plans for each of them.
+The benchmark signs in as each user, because a page's query plans can vary widely from user to user.
 """
 
 
@@ -64,8 +63,7 @@ class PageTiming:
 def run(bench: Bench) -> Iterator[Figure]:
     """Benchmark the console pages, and count the queries that scan a whole table.
 
-    Several users request each page. The reported time is the 95th percentile for the user with the slowest
-    responses.
+    For each page, calculate each user's 95th-percentile response time, and report the highest.
     """
     admin.autodiscover()  # the console is not loaded in a worker process
     jobs = SIZE_FACTOR * bench.sizes.finished_jobs
@@ -87,7 +85,7 @@ def run(bench: Bench) -> Iterator[Figure]:
 
 @contextmanager
 def _redirect_reconciliation(bench: Bench, database: str) -> Iterator[None]:
-    """Point the database alias for reconciliation at the benchmark database."""
+    """Temporarily point the `reconciliation` database alias at the benchmark database."""
     before = connections.databases["reconciliation"]
     connections["reconciliation"].close()
     del connections["reconciliation"]
@@ -121,10 +119,10 @@ def _measure_as_user(alias: str, slug: str | None) -> list[PageTiming]:
 
 
 def _measure_pages(web_client: RoleClient, pages: list[Page], times: int) -> Iterator[PageTiming]:
-    """Measure the database queries and response times of each page.
+    """Record each page's database queries, and measure its response times.
 
-    Some pages take two requests: one to submit a form, and one to load the resulting page. For those pages, only
-    the slower request is recorded.
+    Some pages need two requests: one to submit a form, and one to load the resulting page. For those
+    pages, only the slower time is recorded.
     """
     for page in pages:
         path = resolve_url(web_client, page)

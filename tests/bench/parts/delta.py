@@ -1,7 +1,7 @@
-"""Benchmarks delta files, which contain only changed contacts.
+"""Benchmarks for delta files, which contain only changed contacts.
 
-One benchmark compares a full file with a delta in which 1% of the contacts have changed. Another checks that
-a series of deltas does not get slower over time.
+One benchmark compares a full file with a delta in which 1% of the contacts have changed. Another checks
+that a series of deltas does not get slower over time.
 """
 
 import uuid
@@ -60,9 +60,9 @@ def _create_delta_destination(bench: Bench, partner: TestPartner, count: int) ->
 
 
 def _time_delta(bench: Bench, destination: Destination, step: int) -> float:
-    """Change 1% of the contacts, run a delta export, and return its build time in seconds.
+    """Modify 1% of the contacts, run a delta export, and return the export's build time in seconds.
 
-    Each value of `step` changes different contacts.
+    `step` determines which contacts are modified.
     """
     with bench.session() as admin:
         changed = admin.execute(CHANGE_ONE_PERCENT, [uuid.uuid4().hex[:8], destination.tenant_id, step]).rowcount

@@ -63,10 +63,10 @@ def _measure_first_import(bench: Bench, tenant: Tenant, worker: Executor) -> Fig
 
 
 def _measure_daily_job(bench: Bench, tenant: Tenant, worker: Executor) -> Iterator[Figure]:
-    """Benchmark the daily routine of importing contacts and exporting them.
+    """Benchmark the daily routine of importing and exporting contacts.
 
-    The application is compared with a plain script that delivers the same data. The application runs for
-    several rounds, alternating between two CRM files. The script is slow, so it runs only once.
+    The routine is repeated for several rounds, alternating between two CRM files. It is compared with a
+    plain script that delivers the same data. The script is slow, so it runs only once.
     """
     imports = []
     jobs = []

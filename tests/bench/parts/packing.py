@@ -18,7 +18,7 @@ MAX_MEMORY_GROWTH_MIB = 20
 
 
 def run(bench: Bench) -> Iterator[Figure]:
-    """Benchmark compression and encryption against `gzip | gpg`, and measure the growth in memory use."""
+    """Compare the speed of our compression and encryption with `gzip | gpg`, and measure memory growth."""
     rows = _make_rows()
     blocks = [rows[index : index + BLOCK_BYTES] for index in range(0, len(rows), BLOCK_BYTES)]
     repetitions = max(1, bench.sizes.megabytes * 2**20 // len(rows))

@@ -57,7 +57,7 @@ def _time_upload(partner: TestPartner, source: Path) -> float:
 
 
 def _time_sftp(partner: TestPartner, source: Path, *options: str) -> float:
-    """Return the seconds that `sftp` takes to connect and upload a file."""
+    """Return how many seconds the `sftp` command takes to connect and upload a file."""
     contract = partner.contract
     target = partner.root / "theirs"
     key_options = ["-oStrictHostKeyChecking=no", "-oUserKnownHostsFile=/dev/null", "-oIdentitiesOnly=yes"]

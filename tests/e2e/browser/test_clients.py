@@ -1,4 +1,4 @@
-"""Issuing and revoking API tokens in a browser."""
+"""Browser tests for issuing and revoking API tokens."""
 
 from collections.abc import Callable
 

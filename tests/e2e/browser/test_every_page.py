@@ -1,4 +1,4 @@
-"""Console pages pass the axe accessibility checks, fit the viewport and print correctly.
+"""Tests that console pages pass the axe accessibility checks, fit the viewport and print correctly.
 
 The long-running (soak) tests also save screenshots for review.
 """
@@ -114,7 +114,7 @@ def test_sidebar_loads_the_number_of_exports_needing_attention(operator: Browser
     operator.open(EXPORTS).get_by_role("link", name=re.compile(r"Needs attention \d")).wait_for()
 
 
-def test_browser_checks_detect_axe_and_csp_violations(operator: BrowserTab) -> None:
+def test_browser_helper_detects_accessibility_and_csp_violations(operator: BrowserTab) -> None:
     page = operator.open(EXPORTS)
     page.locator("main").evaluate("main => main.insertAdjacentHTML('beforeend', '<input><img src=/x.png>')")
     page.evaluate("document.body.append(Object.assign(document.createElement('script'), { text: '1' }))")

@@ -57,7 +57,7 @@ def test_export_can_be_canceled_with_keyboard_only(operator: BrowserTab, destina
     page.get_by_text("Cancelled. It had not started; nothing was sent.").wait_for()
 
 
-def test_invalid_form_focuses_error_summary(operator: BrowserTab, destination: Destination) -> None:
+def test_error_summary_receives_focus_if_the_form_is_invalid(operator: BrowserTab, destination: Destination) -> None:
     page = operator.open(get_url(ExportFactory.create(destination=destination), "cancel"))
     page.locator("#id_reason").evaluate("each => each.removeAttribute('maxlength')")
     page.locator("#id_reason").fill("x" * 2_001)

@@ -40,10 +40,10 @@ pytestmark = [
     pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher", "auditor"]),
 ]
 SHORT_RUN_SEED = 39799
-"""The random seed for the short version of the test.
+"""The random seed for the short run of the random-fault test.
 
-With this seed, the test empties the broker, resets connections twice, kills one process, suspends one
-process, and makes the clock jump.
+This seed produces an emptied broker, two connection resets, one killed process, one suspended process
+and a clock jump.
 """
 SEED = int(os.environ.get("EXPORT_TEST_SEED", "16"))
 COUNT = int(os.environ.get("EXPORT_TEST_EXPORTS", "100000"))
@@ -68,7 +68,7 @@ def make_clients(recipient: Recipient, port: int) -> tuple[Client, Client]:
 
 
 @pytest.mark.parametrize(("seed", "count"), [(SHORT_RUN_SEED, 40), pytest.param(SEED, COUNT, marks=pytest.mark.soak)])
-def test_responses_stay_consistent_under_random_faults(
+def test_http_responses_stay_consistent_under_random_faults(
     seed: int, count: int, stack: Stack, partner: PartnerAccount, tmp_path: Path
 ) -> None:
     print(f"EXPORT_TEST_SEED={seed} EXPORT_TEST_EXPORTS={count}")  # noqa: T201 - so that a failure can be repeated

@@ -26,7 +26,7 @@ def sleeper() -> Iterator[subprocess.Popen[bytes]]:
 
 
 @pytest.mark.parametrize(("seconds_later", "stopped"), [(0, True), (5, False)])
-def test_stop_all_does_not_stop_another_process_with_the_same_pid(
+def test_process_is_not_stopped_if_it_reuses_a_recorded_pid(
     tmp_path: Path, sleeper: subprocess.Popen[bytes], seconds_later: int, *, stopped: bool
 ) -> None:
     started = processes._get_start_time(psutil.Process(sleeper.pid))

@@ -1,4 +1,7 @@
-"""Redundant processes on three machines neither lose nor duplicate exports, even during a network partition."""
+"""Tests that run the application on three machines at once.
+
+No export may be lost or duplicated, even during a network partition.
+"""
 
 import os
 import time
@@ -38,7 +41,7 @@ A network partition can therefore interrupt at most this many deliveries.
 
 
 @pytest.mark.parametrize("size", [pytest.param(SMALL, marks=SKIP_AS_ROOT), LARGE])
-def test_redundant_processes_deliver_every_export_once(
+def test_deployment_with_multiple_workers_delivers_every_export_once(
     size: tuple[int, float], stack: Stack, partner: PartnerAccount, tmp_path: Path
 ) -> None:
     count, seconds = size
@@ -96,8 +99,8 @@ def has_resumed(another: set[UUID], requested: set[UUID], pid: int, before: set[
     """Return whether the worker process `pid` has claimed a new export.
 
     Args:
-        another: The IDs of exports that have just been requested.
-        requested: The IDs of all exports requested so far. The IDs in `another` are added to this set.
+        another: Newly requested export IDs, which this function adds to `requested`.
+        requested: The IDs of all exports requested so far.
         before: The IDs of earlier exports, which do not count as new.
     """
     requested |= another

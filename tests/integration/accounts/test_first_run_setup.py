@@ -53,7 +53,7 @@ def test_setup_creates_a_signed_in_owner_and_a_tenant(web_client: RoleClient) ->
     assert web_client.get("/admin/team/").status_code == 200
 
 
-def test_first_run_setup_continues_with_second_factor_enrollment(web_client: RoleClient, settings: Any) -> None:
+def test_initial_setup_redirects_to_the_second_factor_page(web_client: RoleClient, settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, second_factor=True)
 
     response = web_client.post(setup_link(), FORM, follow=True)

@@ -111,7 +111,7 @@ def test_only_the_inviter_sees_the_invitation_link(owner: User, administrator: U
     assert "vera@" not in text_of(outsider.get("/admin/team/"))
 
 
-def test_account_has_no_email_if_invitation_link_was_shared_manually(
+def test_accepting_a_copied_invitation_link_leaves_the_email_address_blank(
     administrator: User, tenant: Tenant, mail_server: MailServer
 ) -> None:
     other = TenantFactory.create()
@@ -137,7 +137,7 @@ def test_accepting_an_invitation_does_not_delete_invitations_from_other_tenants(
     assert "This address now has an account" in text_of(page.client.get(page.wsgi_request.path))
 
 
-def test_user_with_an_unconfirmed_email_cannot_get_access_their_inviter_lacks(
+def test_unconfirmed_user_cannot_be_given_more_access_than_their_inviter(
     owner: User, administrator: User, tenant: Tenant
 ) -> None:
     accept(invite(administrator, tenant).context["link"])
@@ -161,7 +161,7 @@ def test_user_with_an_unconfirmed_email_cannot_get_access_their_inviter_lacks(
     assert User.objects.get(email="vera@example.com").memberships.get().tenant == other
 
 
-def test_owner_can_deactivate_an_unconfirmed_user_after_the_inviter_loses_access(
+def test_owner_can_deactivate_an_unconfirmed_user_whose_inviter_lost_access(
     owner: User, administrator: User, tenant: Tenant
 ) -> None:
     accept(invite(administrator, tenant).context["link"])

@@ -67,7 +67,7 @@ def test_administrator_cannot_edit_a_more_privileged_user(administrator: User, o
         assert Access.of_user(member) == before
 
 
-def test_administrator_cannot_remove_a_user_from_other_tenants(administrator: User, tenant: Tenant) -> None:
+def test_removed_user_keeps_access_to_other_tenants(administrator: User, tenant: Tenant) -> None:
     other = TenantFactory.create()
     olga = UserFactory.create(tenants=[tenant, other], role=OPERATORS)
 

@@ -231,7 +231,7 @@ def end_session(admin_url: str) -> None:
         admin.execute("SELECT pg_terminate_backend(%s, 5000)", [pid])
 
 
-def test_editing_an_export_succeeds_despite_a_lost_commit_response(
+def test_edit_succeeds_if_the_connection_drops_after_the_commit(
     destination: Destination, other_destination: Destination, admin_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -259,7 +259,7 @@ def test_edit_returns_busy_if_the_connection_drops_before_the_update(
 
 
 @pytest.mark.parametrize("differs", [{"changed_by": "user:bob"}, {"reason": "another reason"}], ids=["who", "why"])
-def test_edit_is_refused_if_export_changed_while_the_connection_was_lost(
+def test_edit_is_refused_after_a_concurrent_edit_and_a_lost_connection(
     destination: Destination, other_destination: Destination, admin_url: str, differs: dict[str, str]
 ) -> None:
     job = ExportFactory.create(destination=destination)

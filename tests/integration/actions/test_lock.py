@@ -94,7 +94,7 @@ def test_request_id_cannot_be_used_to_cancel_two_exports_concurrently(
     assert reload(job).status == Status.QUEUED
 
 
-def test_cancellation_returns_the_original_outcome_if_it_is_submitted_twice_concurrently(
+def test_concurrent_duplicate_cancellation_returns_the_original_outcome(
     destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -138,7 +138,7 @@ def lock_timeout() -> str:
         return str(cursor.fetchone()[0])
 
 
-def test_cancellation_lock_timeout_applies_only_to_its_transaction(destination: Destination, settings: Any) -> None:
+def test_cancellation_restores_the_default_lock_timeout(destination: Destination, settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, cancel_lock_timeout_ms=123)
     role_default = lock_timeout()
     within: list[str] = []
@@ -182,7 +182,7 @@ def try_claim(job: ExportJob, destination: Destination) -> Claim:
     return ExportJob.objects.db_manager("worker").claim(**claim_arguments(job, destination))
 
 
-def test_worker_could_claim_an_export_during_cancellation_without_the_row_lock(
+def test_cancellation_would_race_with_a_worker_without_the_row_lock(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
     """This control test shows why a cancellation needs the row lock.
@@ -212,7 +212,7 @@ def test_evidence_can_be_inserted_while_a_cancellation_locks_the_export(
     assert len(appended) == 1
 
 
-def test_evidence_inserts_would_block_if_export_were_locked_for_update(
+def test_inserting_evidence_would_block_if_the_export_were_locked_for_update(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
     """This negative control shows why exports are not locked with FOR UPDATE.
@@ -267,7 +267,7 @@ def test_cancellation_rolls_back_if_the_locked_export_changes_unexpectedly(
     "failure",
     ["lock timeout", "statement cancelled"],
 )
-def test_cancellation_is_refused_as_busy_if_a_database_query_is_aborted(
+def test_cancellation_returns_busy_if_a_database_query_is_aborted(
     holder: psycopg.Connection[Any], failure: str, admin_url: str, settings: Any
 ) -> None:
     limit = 2_000 if failure == "lock timeout" else 60_000

@@ -69,7 +69,7 @@ def test_claim_fails_if_the_export_was_canceled_in_the_meantime(
     assert (reload(job).status, get_event_kinds(job)) == (Status.CANCELED, [])
 
 
-def test_update_without_a_status_check_would_start_a_canceled_export(destination: Destination) -> None:
+def test_canceled_export_would_start_if_the_sql_skipped_the_status_check(destination: Destination) -> None:
     """Negative control: an UPDATE that does not check the status would start a cancelled export."""
     job = ExportFactory.create(destination=destination)
     submit(build_cancellation(job))

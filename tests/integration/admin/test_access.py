@@ -77,10 +77,7 @@ INVALID_DATA = {"reason": "x", "confirmed": "yes"}
 
 @dataclass(frozen=True)
 class TenantPages:
-    """The objects from which the tests build console URLs for one tenant.
-
-    They include an export, a cancellation request and two holds.
-    """
+    """One tenant's sample objects, used to build console URLs."""
 
     tenant: Tenant
     job: ExportJob
@@ -94,7 +91,7 @@ class TenantPages:
         return f"{url}?kind=document" if name == "evidence" else url
 
     def records(self) -> dict[str, object]:
-        """Map each model name to the primary key of a sample object in this tenant."""
+        """Map each model name to the primary key of a sample object that belongs to `self.tenant`."""
         return {
             "exportjob": self.job.id,
             "exportattemptevent": ExportAttemptEvent.objects.filter(job_id=self.job.id).latest("id").id,
@@ -259,7 +256,7 @@ def test_anonymous_requests_redirect_to_sign_in(web_client: RoleClient) -> None:
     assert count_rows() == before
 
 
-def test_user_sees_only_the_overview_if_they_have_no_role() -> None:
+def test_user_without_a_role_sees_only_the_overview() -> None:
     records = create_tenant_pages()
     web_client = signed_in(UserFactory.create(tenants=[records.tenant]))
 

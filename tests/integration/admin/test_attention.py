@@ -113,7 +113,7 @@ def test_export_needs_attention_if_evidence_contradicts_its_outcome(
     assert str(arrived.id) in list_export_ids(staff, ATTENTION)  # now listed as a failure
 
 
-def test_attention_list_omits_an_export_if_new_evidence_confirms_the_outcome(
+def test_attention_list_omits_a_delivered_export_if_new_evidence_confirms_delivery(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, completed=True)

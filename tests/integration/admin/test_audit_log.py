@@ -95,7 +95,7 @@ def test_audit_log_includes_exports_from_schedules_and_api_clients(destination: 
     assert list_actions(admin, category="exports") == []
 
 
-def test_audit_log_shows_that_an_api_client_used_send_now(approved_destination: Destination) -> None:
+def test_audit_log_shows_that_an_api_client_started_an_export_early(approved_destination: Destination) -> None:
     api_client = ApiTestClientFactory.create(tenants=[approved_destination.tenant])
     body = {"destination_id": approved_destination.id, "not_before": timezone.now() + timedelta(days=1)}
     job_id = api_client.post(body).json()["id"]

@@ -87,7 +87,7 @@ def test_bulk_reconciliation_does_not_accept_an_empty_file_as_delivered(
     assert staff.post(path, {**REASON, "named": "on"}).status_code == 400
 
 
-def test_bulk_reconciliation_rejects_exports_of_more_than_one_partner(
+def test_bulk_reconciliation_requires_all_exports_to_have_the_same_partner(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     destinations = [
@@ -103,7 +103,7 @@ def test_bulk_reconciliation_rejects_exports_of_more_than_one_partner(
     assert not BulkActionItem.objects.exclude(proposal={}).exists()
 
 
-def test_bulk_reconciliation_skips_exports_that_have_identical_files(
+def test_bulk_reconciliation_skips_exports_whose_files_are_indistinguishable(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     approved_destination = DestinationFactory.create(
@@ -201,7 +201,7 @@ def test_bulk_reconciliation_accepts_a_file_list_of_maximum_length(
     assert ExportJob.objects.filter(status=Status.COMPLETED).count() == count
 
 
-def test_bulk_reconciliation_rejects_oversized_lists_and_lists_matching_no_export(
+def test_bulk_reconciliation_rejects_an_oversized_or_unrelated_file_list(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)

@@ -169,7 +169,7 @@ def test_canceling_during_a_database_outage_offers_a_retry(
     with psycopg.connect(admin_url, autocommit=True) as admin:
 
         def disconnect(_point: str) -> None:
-            """Block new connections for the `api` role, then terminate its current session before the commit."""
+            """Block new connections for the `api` role, and end its session before the cancellation commits."""
             pid = connections["api"].connection.info.backend_pid
             admin.execute("ALTER ROLE exports_api CONNECTION LIMIT 0")
             admin.execute("SELECT pg_terminate_backend(%s, 5000)", [pid])

@@ -138,7 +138,7 @@ def test_api_client_changes_apply_to_the_next_request(
     assert api_client.get(f"{job.id}/").status_code == 401
 
 
-def test_replacement_api_requires_a_token_issued_to_an_approver(ada: RoleClient, destination: Destination) -> None:
+def test_api_requires_an_approver_token_to_replace_an_export(ada: RoleClient, destination: Destination) -> None:
     api_client = ApiTestClientFactory.create(tenants=[destination.tenant], scopes=["replace"])
     ruth = UserFactory.create(tenants=[destination.tenant], role=APPROVERS, username="ruth")
     ruth.groups.add(Group.objects.get(name="Export administrators"))
@@ -197,7 +197,7 @@ def test_client_page_shows_when_tokens_were_used_and_when_they_expire(ada: RoleC
 
 
 @pytest.mark.parametrize("scope", sorted(set(ClientScope.values) - {"create", "view", "cancel", "terms", "replace"}))
-def test_user_cannot_grant_api_access_to_contacts_without_having_access(
+def test_user_without_contact_access_cannot_grant_it_to_api_clients(
     ada: RoleClient, tenant: Tenant, scope: str
 ) -> None:
     privileged = ApiTestClientFactory.create(tenants=[tenant], scopes=[scope])
@@ -223,7 +223,7 @@ def test_granting_an_api_client_more_access_revokes_its_tokens(
     assert api_client.get().status_code == 401
 
 
-def test_token_is_not_issued_if_client_just_gained_an_inaccessible_tenant(
+def test_token_is_refused_if_client_concurrently_gains_tenant_outside_user_scope(
     ada: RoleClient, tenant: Tenant, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     api_client = ApiTestClientFactory.create(tenants=[tenant])

@@ -341,7 +341,7 @@ def test_draft_must_be_reviewed_again_if_a_colleague_proposes_a_version(
 @pytest.mark.parametrize(
     "change", [{"host": "evil.example"}, {"port": "2222"}, {"user": "root"}, {"pasted_host_keys": OTHER_KEY}], ids=str
 )
-def test_new_server_receives_no_stored_credential_before_approval(
+def test_stored_credential_is_not_sent_to_an_unapproved_server(
     ann: RoleClient, bob: RoleClient, destination: Destination, change: dict[str, str]
 ) -> None:
     activate(destination)
@@ -474,7 +474,7 @@ def test_approval_page_opens_when_contacts_cannot_be_counted(bob: RoleClient, de
         assert "could not be counted in time; sends ID, Email" in text_of(bob.get(version_url(version)))
 
 
-def test_contract_editor_shows_an_error_if_a_filtered_field_was_renamed(
+def test_contract_editor_shows_an_error_if_filters_use_a_renamed_field(
     ann: RoleClient, destination: Destination
 ) -> None:
     activate(destination)
@@ -485,7 +485,7 @@ def test_contract_editor_shows_an_error_if_a_filtered_field_was_renamed(
         assert "no field city" in text_of(submit_form(ann, url(destination, step), reason="x"))
 
 
-def test_contract_form_prefills_a_declined_first_version_only_for_its_author(
+def test_declined_first_contract_prefills_the_form_only_for_its_author(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
     decline(propose(destination, contract=make_contract(folder="/typo")))

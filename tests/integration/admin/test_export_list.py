@@ -86,7 +86,7 @@ def test_search_finds_exports_and_their_replacements_by_delivery_key(
     assert list_export_ids(viewer, q=original.delivery_key) == [str(replacement.id), str(original.id)]
 
 
-def test_search_finds_file_names_that_lack_the_delivery_key(viewer: RoleClient, destination: Destination) -> None:
+def test_search_finds_exports_by_file_name_without_a_delivery_key(viewer: RoleClient, destination: Destination) -> None:
     jobs = [ExportFactory.create(destination=destination, completed=True) for _ in range(2)]
     for number, job in enumerate(jobs):
         ExportJob.objects.filter(id=job.id).update(expected_file_name=f"acme_20260131_{number}.csv")

@@ -141,7 +141,7 @@ def test_timeline_shows_the_release_of_a_safety_hold(operator: RoleClient, tenan
     assert "Hold ended · olga There are none this week." in text
 
 
-def test_administrator_can_end_holds_caused_by_outages_but_not_concurrency_limits(
+def test_administrator_can_end_an_outage_hold_but_not_a_concurrency_hold(
     administrator: RoleClient, destination: Destination
 ) -> None:
     full = HoldFactory.create(destination=destination, cause=HoldCause.FULL, reason="Full.", created_by="worker-1")
@@ -156,7 +156,7 @@ def test_administrator_can_end_holds_caused_by_outages_but_not_concurrency_limit
     assert find_hold(job) == NO_CONTRACT
 
 
-def test_ending_a_hold_twice_shows_the_reason_from_the_first_request(
+def test_ending_a_hold_again_shows_why_it_was_already_ended(
     administrator: RoleClient, tenant: Tenant, destination: Destination
 ) -> None:
     hold = HoldFactory.create(destination=destination)

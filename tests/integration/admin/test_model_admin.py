@@ -1,4 +1,4 @@
-"""Tests that undocumented `ModelAdmin` methods still behave as `exports.compat.model_admin` expects."""
+"""Tests for the undocumented `ModelAdmin` behavior that `exports.compat.model_admin` relies on."""
 
 import pytest
 
@@ -12,7 +12,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 EVENTS = "/admin/exports/exportattemptevent/"
 
 
-def test_detail_page_uses_the_object_as_title_or_returns_404() -> None:
+def test_detail_page_is_titled_after_the_object_or_returns_404() -> None:
     job = ExportFactory.create(running=True)
     event = ExportAttemptEvent.objects.get(job_id=job.id)
     web_client = signed_in(UserFactory.create(tenants=[job.tenant], role="Export administrators"))

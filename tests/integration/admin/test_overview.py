@@ -107,9 +107,7 @@ def test_component_outage_is_shown_with_its_impact(missing: list[str], message: 
     assert message in text_of(viewer.get("/admin/health/"))
 
 
-def test_overview_shows_the_same_counts_as_its_linked_lists(
-    viewer: RoleClient, approved_destination: Destination
-) -> None:
+def test_overview_counts_match_the_lists_they_link_to(viewer: RoleClient, approved_destination: Destination) -> None:
     for destination in (approved_destination, DestinationFactory.create()):
         ExportFactory.create(destination=destination)
         ExportFactory.create(destination=destination)
@@ -148,7 +146,7 @@ def test_proposed_contract_is_listed_until_it_is_approved(viewer: RoleClient, de
     assert "needs approval" not in overview(viewer)
 
 
-def test_overview_shows_a_slow_upload_as_stuck_only_without_progress(
+def test_overview_shows_an_upload_as_stuck_unless_it_is_progressing(
     viewer: RoleClient, approved_destination: Destination
 ) -> None:
     attempt = ExportFactory.create(destination=approved_destination, delivering=True)

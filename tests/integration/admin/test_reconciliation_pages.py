@@ -98,7 +98,7 @@ def test_reconciliation_is_recorded_once_with_user_and_reason(
     assert "Delivered. rita confirmed it: ticket 7." in text_of(staff.get(get_url(job, "change")))
 
 
-def test_reconciliations_and_corrections_are_shown_in_full_despite_semicolons(
+def test_reconciliation_and_correction_details_are_not_truncated_at_semicolons(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = create_proven_export(approved_destination)
@@ -124,7 +124,7 @@ def test_reconciliations_and_corrections_are_shown_in_full_despite_semicolons(
     assert [each["detail"] for each in events[-2:]] == details
 
 
-def test_reconciliation_requires_no_reference_or_reason_if_the_outcome_is_proven(
+def test_reference_and_reason_are_optional_when_reconciling_a_proven_outcome(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = create_proven_export(approved_destination)
@@ -181,7 +181,7 @@ def test_pages_show_the_old_and_new_status_of_a_corrected_export(
         assert "Delivered → Failed. ticket 9; the partner never had it" in text_of(owner.get(path)), path
 
 
-def test_correction_form_rejects_repeated_and_self_approved_corrections(
+def test_correction_form_rejects_a_second_correction_and_self_approval(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, completed_without_proof=True)
@@ -224,7 +224,7 @@ def test_cannot_change_a_failed_export_to_delivered_without_proof(
     assert status_of(job) == Status.COMPLETED
 
 
-def test_correction_accepts_original_delivered_as_the_failure_reason(
+def test_correction_can_set_the_failure_reason_to_original_delivered(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     replacement = replacement_of(ExportFactory.create(destination=approved_destination, reconciled_to_failed=True))
@@ -320,7 +320,7 @@ def test_submitting_a_partner_statement_twice_creates_one_evidence_record(
     assert (event.attempt_id, status_of(job)) == (job.attempt_id, Status.OUTCOME_UNKNOWN)
 
 
-def test_reporting_a_missing_control_file_triggers_a_partner_poll(
+def test_partner_is_polled_after_a_control_file_is_reported_missing(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
@@ -333,7 +333,7 @@ def test_reporting_a_missing_control_file_triggers_a_partner_poll(
 
 
 @pytest.mark.parametrize(("kind", "record"), [("revoked", seen.AccessRevoked), ("document", seen.Document)])
-def test_user_can_submit_evidence_of_revoked_access_or_a_document(
+def test_user_can_record_a_document_or_revoked_access_as_evidence(
     staff: RoleClient, approved_destination: Destination, kind: str, record: type
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, completed_without_proof=True)

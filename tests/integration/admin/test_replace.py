@@ -47,7 +47,7 @@ def replacements_of(job: ExportJob) -> list[ExportJob]:
     return list(ExportJob.objects.filter(replaces_job_id=job.id).order_by("created_at"))
 
 
-def test_user_needs_only_a_reason_to_replace_an_unsent_export(approver: RoleClient, failed: ExportJob) -> None:
+def test_replacement_form_requires_only_a_reason_for_an_unsent_export(approver: RoleClient, failed: ExportJob) -> None:
     page = approver.get(get_url(failed))
     assert [field.name for field in page.context["form"].visible_fields()] == ["reason"]
 
@@ -66,7 +66,7 @@ def test_user_needs_only_a_reason_to_replace_an_unsent_export(approver: RoleClie
 
 
 @pytest.mark.parametrize("later", ["statement", "blanked"])
-def test_replacement_form_warns_of_a_duplicate_after_new_evidence(
+def test_replacement_form_warns_of_a_duplicate_if_new_evidence_arrives(
     approver: RoleClient, destination: Destination, later: str
 ) -> None:
     attempt = transitions.finish(
@@ -88,7 +88,7 @@ def test_replacement_form_warns_of_a_duplicate_after_new_evidence(
     assert replacements_of(attempt) == []
 
 
-def test_replacement_form_skips_questions_that_the_evidence_already_answers(
+def test_replacement_form_omits_questions_already_answered_by_the_evidence(
     approver: RoleClient, destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination, publish_timed_out=True)
@@ -106,8 +106,8 @@ def test_replacement_form_skips_questions_that_the_evidence_already_answers(
 def doubtful(failed: ExportJob) -> ExportJob:
     """Return a failed export whose replacement may have been delivered.
 
-    The replacement began to publish its file, and its outcome became unknown. A user then marked the replacement
-    as `Failed` without proof, so the file may still have arrived.
+    The replacement began to publish its file, and its outcome became unknown. A user then marked the
+    replacement as `Failed`, although nothing proves that the file did not arrive.
     """
     attempt = ExportFactory.create(original=failed, delivering=True)
     transitions.append_evidence(attempt, transitions.about_to_publish(attempt))
@@ -141,7 +141,7 @@ def test_replacement_form_requires_an_answer_and_source_for_each_question(
 @pytest.mark.parametrize(
     ("question", "against"), [("may_still_upload", "yes"), ("was_tried", "no"), ("deduplicates", "no")]
 )
-def test_risky_replacement_requires_justification(
+def test_replacement_requires_justification_if_it_could_cause_a_duplicate(
     approver: RoleClient, doubtful: ExportJob, question: str, against: str
 ) -> None:
     response = submit_form(approver, get_url(doubtful), **{**REPLACEMENT_ANSWERS, question: against})
@@ -176,7 +176,7 @@ def test_replacement_requires_a_justification_if_the_outcome_is_unknown(
     assert submit_form(approver, get_url(job), **REPLACEMENT_ANSWERS, why_nevertheless="no answer").status_code == 302
 
 
-def test_second_replacement_is_rejected_and_the_error_links_to_the_first(
+def test_replacing_an_export_twice_fails_and_links_to_the_existing_replacement(
     approver: RoleClient, failed: ExportJob, tenant: Tenant
 ) -> None:
     other = sign_in_as("Export replacement approvers", tenant)
@@ -205,9 +205,7 @@ def test_delivered_export_cannot_be_replaced(approver: RoleClient, destination: 
     assert replacements_of(ended) == []
 
 
-def test_new_replacement_refers_to_original_export_instead_of_rejected_replacement(
-    approver: RoleClient, failed: ExportJob
-) -> None:
+def test_retrying_a_rejected_replacement_replaces_the_original_export(approver: RoleClient, failed: ExportJob) -> None:
     submit_form(approver, get_url(failed), **REPLACEMENT_ANSWERS)
     (first,) = replacements_of(failed)
     ExportJob.objects.db_manager("worker").reject(job_id=first.id, checked_version=1, reasons=("no",))
@@ -219,7 +217,7 @@ def test_new_replacement_refers_to_original_export_instead_of_rejected_replaceme
     assert len(replacements_of(failed)) == 2
 
 
-def test_overwrite_agreement_is_saved_and_preselected_in_the_replacement_form(
+def test_replacement_form_preselects_a_newly_saved_overwrite_agreement(
     approver: RoleClient, failed: ExportJob, tenant: Tenant
 ) -> None:
     back = submit_form(approver, f"{get_url(failed)}agreement/", **AGREEMENT)
@@ -301,7 +299,7 @@ def test_replacement_rejects_reused_request_id(
     assert replacements_of(failed) == []
 
 
-def test_overwrite_agreements_can_have_the_same_reference_in_different_tenants(
+def test_two_tenants_can_use_the_same_reference_for_an_overwrite_agreement(
     approver: RoleClient, failed: ExportJob
 ) -> None:
     OverwriteAgreementFactory.create(

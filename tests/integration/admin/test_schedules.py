@@ -39,9 +39,7 @@ def test_schedule_shows_next_five_runs_in_its_time_zone(ann: RoleClient, destina
     assert "At 06:30 on Monday (Europe/Berlin)" in text_of(ann.get(LIST))
 
 
-def test_overdue_run_is_kept_when_an_unrelated_schedule_setting_is_edited(
-    ann: RoleClient, destination: Destination
-) -> None:
+def test_unrelated_schedule_edit_does_not_skip_an_overdue_run(ann: RoleClient, destination: Destination) -> None:
     submit_form(ann, f"{LIST}add/", destination=str(destination.id), **WEEKLY)
     schedule = Schedule.objects.get()
     due = timezone.now() - timedelta(hours=1)

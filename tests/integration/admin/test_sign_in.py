@@ -75,7 +75,7 @@ def test_lockout_uses_ip_address_from_trusted_proxy(settings: Any) -> None:
 
 
 @pytest.mark.parametrize("username", ["ol\0ga", "x" * 5_000, "\ud800".encode("utf-8", "surrogatepass"), ""])
-def test_malformed_username_fails_without_server_error(username: Any) -> None:
+def test_login_rejects_a_malformed_username_without_a_server_error(username: Any) -> None:
     assert sign_in(username).status_code == 200
 
 

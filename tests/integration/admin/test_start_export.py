@@ -59,7 +59,7 @@ def test_confirming_a_new_export_twice_creates_only_one(
     assert (job.destination_id, job.created_by) == (approved_destination.id, "user:olga")
 
 
-def test_resubmitting_the_form_for_another_partner_creates_a_second_export(
+def test_resubmitted_form_creates_a_second_export_if_the_partner_differs(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
     other = DestinationFactory.create(tenant=approved_destination.tenant)

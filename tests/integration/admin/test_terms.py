@@ -37,7 +37,7 @@ def move(job: ExportJob, target: Destination) -> None:
     assert isinstance(run_as("api", change_terms, edit), Changed)
 
 
-def test_partner_change_records_user_and_reason_once_if_submitted_twice(
+def test_duplicate_partner_change_is_recorded_once_with_user_and_reason(
     operator: RoleClient, destination: Destination, other_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -102,7 +102,7 @@ def test_partner_change_is_refused_if_another_user_changed_the_partner_first(
     assert reload(job).destination_id == target.id
 
 
-def test_partner_change_is_refused_once_the_export_has_left_the_queue(
+def test_export_cannot_be_moved_to_another_partner_unless_still_queued(
     operator: RoleClient, destination: Destination, other_destination: Destination
 ) -> None:
     started = ExportFactory.create(destination=destination)
@@ -120,7 +120,7 @@ def test_partner_change_is_refused_once_the_export_has_left_the_queue(
     assert "Cancelled before it started." in submit_conflicting(operator, ended, pages[1])
 
 
-def test_partner_change_can_be_retried_if_the_export_was_locked(
+def test_changing_the_partner_can_be_retried_after_a_lock_timeout(
     operator: RoleClient, destination: Destination, other_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -147,7 +147,7 @@ def test_page_explains_why_the_partner_cannot_be_changed(
     assert "The partner can be changed only while the export is waiting." in text_of(started)
 
 
-def test_page_offers_a_partner_change_only_if_another_partner_exists(
+def test_change_partner_action_is_shown_only_if_another_partner_exists(
     operator: RoleClient, destination: Destination
 ) -> None:
     page = f"/admin/exports/exportjob/{ExportFactory.create(destination=destination).id}/change/"

@@ -1,4 +1,4 @@
-"""The endpoint `exports/{id}/cancellation-requests/`."""
+"""Tests for the `exports/{id}/cancellation-requests/` endpoint."""
 
 from __future__ import annotations
 
@@ -68,7 +68,7 @@ def test_repeated_cancellation_returns_200_with_the_original_response_body(
     assert again.json() == first.json()
 
 
-def test_api_requests_a_stop_when_canceling_a_running_export(
+def test_api_cancellation_of_a_running_export_returns_stop_requested(
     destination: Destination, api_client: ApiTestClient
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)

@@ -101,7 +101,7 @@ def test_repeated_creation_request_returns_the_export_in_its_current_state(
     assert TermsChange.objects.count() == 1
 
 
-def test_repeated_request_is_rejected_if_it_uses_the_new_destination(
+def test_repeated_request_is_rejected_if_it_matches_only_the_edited_export(
     api_client: ApiTestClient, destination: Destination, tenant: Tenant
 ) -> None:
     request_id = uuid.uuid4()

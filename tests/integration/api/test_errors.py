@@ -193,7 +193,7 @@ def test_query_count_is_equal_for_missing_and_inaccessible_exports(
     assert counts[0] == counts[1]
 
 
-def test_api_logs_an_attempt_to_read_an_export_of_another_tenant(
+def test_api_logs_requests_for_exports_of_other_tenants(
     destination: Destination, caplog: pytest.LogCaptureFixture
 ) -> None:
     inaccessible = ExportFactory.create(destination=destination)

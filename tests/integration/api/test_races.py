@@ -1,4 +1,4 @@
-"""Export creation with concurrent requests and lost database responses."""
+"""Tests for creating an export when requests are concurrent or a response from the database is lost."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def test_only_one_export_is_created_for_concurrent_identical_requests(
     assert ExportJob.objects.count() == OutboxMessage.objects.count() == 1
 
 
-def test_create_response_includes_a_destination_that_was_changed_concurrently(
+def test_creation_response_shows_the_new_destination_after_a_concurrent_change(
     api_client: ApiTestClient, destination: Destination
 ) -> None:
     other_destination = DestinationFactory.create(tenant=destination.tenant)
@@ -116,7 +116,7 @@ def test_export_is_created_even_if_the_database_response_is_lost(
     assert response.json()["id"] == str(ExportJob.objects.get().id)
 
 
-def test_client_can_retry_if_the_insert_never_reaches_the_database(
+def test_client_can_retry_if_creating_an_export_never_reaches_the_database(
     api_client: ApiTestClient, destination: Destination, proxy: WireProxy, proxied_api: str
 ) -> None:
     proxy.inject("create_export", Fault.DROP_REQUEST)

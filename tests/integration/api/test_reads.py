@@ -85,7 +85,7 @@ def test_pagination_is_stable_while_exports_are_created(api_client: ApiTestClien
 
 
 @pytest.mark.usefixtures("_short_pages")
-def test_pagination_links_back_to_the_previous_page(api_client: ApiTestClient, destination: Destination) -> None:
+def test_previous_link_returns_the_previous_page(api_client: ApiTestClient, destination: Destination) -> None:
     for _ in range(5):
         ExportFactory.create(destination=destination)
     first = api_client.get()
@@ -218,7 +218,7 @@ def test_export_is_reported_as_held_if_no_contract_is_approved(
     assert api_client.get().json()["results"][0]["held"] == held
 
 
-def test_export_response_omits_a_hold_of_another_tenant(api_client: ApiTestClient, tenant: Tenant) -> None:
+def test_api_does_not_show_holds_that_belong_to_another_tenant(api_client: ApiTestClient, tenant: Tenant) -> None:
     job = ExportFactory.create(destination=DestinationFactory.create(approved=True, tenant=tenant))
     HoldFactory.create(tenant=TenantFactory.create(), reason="Theirs.")
 
@@ -244,7 +244,7 @@ def test_export_events_are_listed_oldest_first(
     ]
 
 
-def test_listing_cancellation_requests_returns_their_outcomes(
+def test_api_lists_cancellation_requests_with_their_outcomes(
     api_client: ApiTestClient, destination: Destination, tenant: Tenant
 ) -> None:
     job = ExportFactory.create(destination=destination)

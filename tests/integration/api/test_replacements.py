@@ -103,7 +103,7 @@ def test_repeated_request_returns_same_replacement(api_client: ApiTestClient, fa
     assert count_replacements() == 1
 
 
-def test_new_replacement_refers_to_original_export_instead_of_rejected_replacement(
+def test_retrying_a_rejected_replacement_replaces_the_original_export(
     api_client: ApiTestClient, failed: ExportJob
 ) -> None:
     first = post_replacement(api_client, failed).json()["id"]
@@ -146,7 +146,7 @@ def test_replacement_requires_a_token_with_the_replace_scope(tenant: Tenant, app
     )
 
 
-def test_replacing_another_tenants_export_returns_404(
+def test_replacement_returns_404_if_the_export_belongs_to_another_tenant(
     api_client: ApiTestClient, approver: User, failed: ExportJob
 ) -> None:
     stranger = bound_to(approver, TenantFactory.create())
@@ -157,7 +157,9 @@ def test_replacing_another_tenants_export_returns_404(
     assert responses[0].content == responses[1].content
 
 
-def test_not_replaceable_error_includes_the_export_status(api_client: ApiTestClient, destination: Destination) -> None:
+def test_error_includes_the_status_when_an_export_cannot_be_replaced(
+    api_client: ApiTestClient, destination: Destination
+) -> None:
     body = assert_error(
         post_replacement(api_client, ExportFactory.create(destination=destination, completed=True)),
         409,
@@ -182,7 +184,9 @@ def test_replacement_cannot_reuse_the_id_of_another_export(api_client: ApiTestCl
     assert_error(post_replacement(api_client, failed, id=str(failed.id)), 409, "IdReused")
 
 
-def test_risky_replacement_requires_justification(api_client: ApiTestClient, destination: Destination) -> None:
+def test_replacement_requires_justification_if_it_could_cause_a_duplicate(
+    api_client: ApiTestClient, destination: Destination
+) -> None:
     job = ExportFactory.create(destination=destination, publish_timed_out=True)
 
     body = assert_error(post_replacement(api_client, job), 400, "Invalid")
@@ -192,7 +196,7 @@ def test_risky_replacement_requires_justification(api_client: ApiTestClient, des
     assert post_replacement(api_client, job, answers=JUSTIFIED_ANSWERS).status_code == 201
 
 
-def test_replacement_is_rejected_if_the_overwrite_agreement_does_not_exist(
+def test_replacement_is_rejected_if_it_cites_a_nonexistent_overwrite_agreement(
     api_client: ApiTestClient, failed: ExportJob
 ) -> None:
     body = assert_error(post_replacement(api_client, failed, overwrite_agreement_ref="letter 12"), 400, "Invalid")
@@ -234,7 +238,7 @@ def test_replacing_an_export_does_not_change_its_status(api_client: ApiTestClien
     assert ExportJob.objects.get(id=failed.id).status == Status.FAILED
 
 
-def test_replacement_questionnaire_is_optional_only_if_no_file_was_sent(
+def test_replacement_requires_questionnaire_answers_unless_nothing_was_sent(
     api_client: ApiTestClient, failed: ExportJob
 ) -> None:
     unknown = ExportFactory.create(destination=failed.destination, publish_timed_out=True)

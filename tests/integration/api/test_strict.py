@@ -58,7 +58,9 @@ def test_api_rejects_unknown_fields_at_every_nesting_level(document: Any) -> Non
     assert [schema for schema in schemas if schema.get("additionalProperties") is not False] == []
 
 
-def test_unknown_body_field_creates_no_export(api_client: ApiTestClient, destination: Destination) -> None:
+def test_export_request_is_rejected_if_it_has_an_unknown_field(
+    api_client: ApiTestClient, destination: Destination
+) -> None:
     response = api_client.post({"destination_id": str(destination.id), "contact_ids": ["1"]})
 
     assert (response.status_code, list(response.json()["fields"])) == (400, ["contact_ids"])
@@ -92,7 +94,7 @@ def test_export_list_rejects_filters_in_the_request_body(api_client: ApiTestClie
     assert response.status_code == 400
 
 
-def test_schema_endpoint_accepts_only_format_parameter(web_client: RoleClient) -> None:
+def test_schema_endpoint_rejects_query_parameters_other_than_format(web_client: RoleClient) -> None:
     assert web_client.get("/api/v1/schema/?format=json").status_code == 200
     assert web_client.get("/api/v1/schema/?colour=red").status_code == 400
 

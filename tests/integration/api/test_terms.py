@@ -32,7 +32,7 @@ def other_destination(destination: Destination) -> Destination:
 
 @pytest.fixture
 def api_client(destination: Destination) -> ApiTestClient:
-    """Return an API client that may view exports in the test tenant and change an export's destination."""
+    """Return an API client for the test tenant, with the `view` and `terms` scopes."""
     return ApiTestClientFactory.create(tenants=[destination.tenant], scopes=("view", "terms"))
 
 
@@ -66,7 +66,7 @@ def test_editing_an_outdated_version_returns_409(
     assert response.json()["export"]["destination_id"] == str(other_destination.id)
 
 
-def test_repeating_an_export_edit_returns_the_original_result(
+def test_repeated_request_to_edit_an_export_returns_the_original_result(
     destination: Destination, other_destination: Destination, api_client: ApiTestClient
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -93,7 +93,7 @@ def test_editing_a_running_export_returns_409(
     assert (response.status_code, response.json()["export"]["status"]) == (409, "Running")
 
 
-def test_export_update_returns_same_error_for_inaccessible_and_unknown_destinations(
+def test_editing_returns_the_same_error_for_inaccessible_and_unknown_destinations(
     destination: Destination, api_client: ApiTestClient
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -108,7 +108,9 @@ def test_export_update_returns_same_error_for_inaccessible_and_unknown_destinati
     assert responses[0].json() == responses[1].json()
 
 
-def test_editing_another_tenants_export_returns_404(other_destination: Destination, api_client: ApiTestClient) -> None:
+def test_editing_an_export_of_another_tenant_returns_404(
+    other_destination: Destination, api_client: ApiTestClient
+) -> None:
     inaccessible = ExportFactory.create()
 
     assert edit(api_client, inaccessible, other_destination).status_code == 404
@@ -127,9 +129,7 @@ def test_editing_an_export_returns_400_if_a_field_is_invalid(
     assert (response.status_code, set(response.json()["fields"])) == (400, set(body))
 
 
-def test_editing_an_export_returns_403_without_the_terms_scope(
-    destination: Destination, other_destination: Destination
-) -> None:
+def test_editing_an_export_requires_the_terms_scope(destination: Destination, other_destination: Destination) -> None:
     viewer = ApiTestClientFactory.create(tenants=[destination.tenant], scopes=("view", "cancel"))
 
     assert edit(viewer, ExportFactory.create(destination=destination), other_destination).status_code == 403

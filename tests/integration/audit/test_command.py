@@ -53,7 +53,7 @@ def test_audit_command_prints_a_violation_and_exits_with_status_1() -> None:
     assert last == "violations: 1"
 
 
-def test_audit_warns_if_a_correction_reveals_a_duplicate_delivery() -> None:
+def test_audit_warns_if_correcting_an_outcome_reveals_a_duplicate_delivery() -> None:
     replacement = replaced(DestinationFactory.create(approved=True))
     assert replacement.replaces_job_id is not None
     original = correct(get_export(replacement.replaces_job_id), Status.COMPLETED)
@@ -78,7 +78,7 @@ def test_audit_command_can_print_rules_and_findings_as_json() -> None:
 
 
 def test_audit_rules_do_not_time_out_on_large_tables(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The audit must check 5,000 exports without timing out. A rule that took quadratic time would fail."""
+    """The audit must check 5,000 exports without timing out. This catches rules that take quadratic time."""
     destination = DestinationFactory.create(approved=True)
     ExportBatchFactory.create(destination=destination, state=BatchState.PUBLISHED, count=4_000, expired_seconds=-60)
     ExportBatchFactory.create(destination=destination, state=BatchState.LAST_ATTEMPT, count=1_000, expired_seconds=-60)

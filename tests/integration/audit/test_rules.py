@@ -51,9 +51,9 @@ def update_request(outcome: str, changes: str) -> str:
 
 
 def keep_only_request(outcome: str, changes: str) -> str:
-    """Return SQL that deletes some of the test export's cancellation requests and updates the export.
+    """Return SQL that keeps only the test export's cancellation requests with the given `outcome`.
 
-    Only the requests with the given `outcome` are kept. `changes` is the SET clause of the update.
+    The SQL also updates the export, using `changes` as the SET clause.
     """
     others = f"DELETE FROM cancellation_requests WHERE job_id = %(job)s AND outcome <> '{outcome}'"
     return f"WITH others AS ({others}) {row(changes)}"
@@ -77,9 +77,9 @@ SECOND_REQUEST = "(SELECT id FROM cancellation_requests WHERE job_id = %(job)s A
 
 
 def privacy_request(kind: str) -> str:
-    """Return SQL that plants a privacy violation for the audit to find.
+    """Return SQL that creates a privacy violation for the audit to find.
 
-    The SQL inserts a privacy request for a contact, and records that the contact was exported afterwards.
+    In the inserted rows, a contact is exported after a privacy request was made for that contact.
     """
     return f"""
     WITH contact AS (

@@ -30,9 +30,9 @@ def test_consecutive_exports_share_one_database_session(
     stack: Stack, spool: Path, recipient: Recipient, superuser_connection: psycopg.Connection[Any]
 ) -> None:
     def get_worker_pids() -> list[int]:
-        """Return the PIDs of the worker's database sessions that have just finished an export.
+        """Return the PID of each database session in which the worker has just finished an export.
 
-        Such a session is identified by its most recent query.
+        These sessions are identified by their most recent query.
         """
         return [
             row[0] for row in superuser_connection.execute(SESSIONS, [connections["default"].settings_dict["NAME"]])

@@ -99,7 +99,7 @@ def test_login_lockout_is_shared_through_redis_sentinel(servers: Stack, settings
         assert is_locked_out()
 
 
-def test_cache_treats_a_deleted_entry_as_missing_while_redis_is_read_only(
+def test_cache_hides_deleted_entries_while_redis_rejects_writes(
     servers: Stack, caplog: pytest.LogCaptureFixture
 ) -> None:
     cache.set("failures", 4)

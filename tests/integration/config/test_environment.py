@@ -48,7 +48,7 @@ def test_redis_password_is_sent_only_to_verified_server(stack: Stack, tmp_path: 
 
 
 @pytest.mark.parametrize("scheme", ["smtps", "smtp+ssl"])
-def test_mail_is_sent_only_to_verified_server(tmp_path: Path, settings: Any, scheme: str) -> None:
+def test_sending_mail_over_tls_requires_a_trusted_certificate(tmp_path: Path, settings: Any, scheme: str) -> None:
     certificate = make_certificate(tmp_path)
     settings.EMAIL_BACKEND = "exports.compat.smtp_timeout.TimeoutEmailBackend"
     with MailServer() as server, terminate_tls(certificate, urlsplit(server.url).port or 0) as (port, received):
@@ -75,7 +75,7 @@ def test_clean_command_refuses_to_delete_a_real_installation(tmp_path: Path) -> 
 
 
 @pytest.mark.parametrize("arguments", [[], ["DEMO_DIR=run-data"]])
-def test_make_clean_does_not_delete_the_run_data_directory(tmp_path: Path, arguments: list[str]) -> None:
+def test_make_clean_preserves_the_data_of_a_local_installation(tmp_path: Path, arguments: list[str]) -> None:
     for name in ("config", "exports", "reconciliation", "tests", "site", "run-data"):
         (tmp_path / name).mkdir()
     kept = [tmp_path / "run-data" / name for name in ("passwords-and-ports.json", "settings.env")]

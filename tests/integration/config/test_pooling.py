@@ -52,9 +52,9 @@ def get_role_urls() -> list[str]:
 
 
 ROLE_BY_PREFIX = {"migration": "owner"}
-"""Maps the lowercase prefix of a `<PREFIX>_DATABASE_URL` variable to the matching `EXPORT_ROLE` value.
+"""Maps the lowercase prefix of a `<PREFIX>_DATABASE_URL` variable to an `EXPORT_ROLE` value.
 
-Prefixes that are the same as the role name are omitted.
+An entry is needed only if the two differ.
 """
 COMMANDS = {
     "worker": ("-m", "celery", "-A", "config", "worker"),

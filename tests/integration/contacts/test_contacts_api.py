@@ -109,7 +109,7 @@ def test_malformed_request_creates_no_import(api_client: ApiTestClient) -> None:
     assert not ContactImport.objects.exists()
 
 
-def test_single_contact_supports_put_get_and_delete(api_client: ApiTestClient) -> None:
+def test_contact_endpoint_supports_put_get_and_delete(api_client: ApiTestClient) -> None:
     values = {"phone": "(202) 555-0102", "birthday": "05.06.07", "postal_code": 20500, "city": None}
 
     assert call(api_client, "PUT contacts/a/1/?default_country=US", {"values": values}).status_code == 201

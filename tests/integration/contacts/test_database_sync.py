@@ -91,8 +91,7 @@ def test_database_sync_deletes_no_contacts_if_its_connection_is_lost(manager: Ro
     class CutNearTheEnd(TrafficHandler):
         """A proxy handler that drops the database connection shortly before the end of a query result.
 
-        Only a few contacts are then missing from the result. That is too few to trigger the safety check against
-        mass deletions.
+        The result lacks only a few contacts, so the safety check against mass deletions is not triggered.
         """
 
         def from_server(self, data: bytes) -> None:
@@ -128,7 +127,7 @@ def test_database_sync_rejects_huge_rows_instead_of_exhausting_memory(manager: R
     assert "Could not read from 127.0.0.1" in record.detail
 
 
-def test_user_can_cancel_a_database_sync_if_the_source_hangs(manager: RoleClient, crm: CrmDatabase) -> None:
+def test_user_can_cancel_a_sync_if_the_crm_database_hangs(manager: RoleClient, crm: CrmDatabase) -> None:
     is_waiting = Event()
 
     class IgnoreQuery(TrafficHandler):
@@ -167,7 +166,7 @@ def test_database_sync_cannot_write_to_the_source_database(manager: RoleClient, 
     assert Contact.objects.count() == 5
 
 
-def test_database_sync_errors_include_the_cause_but_no_contact_data(
+def test_failed_database_sync_records_the_cause_but_no_contact_data(
     manager: RoleClient, crm: CrmDatabase, settings: Any
 ) -> None:
     def fail(**changes: str) -> str:

@@ -103,7 +103,7 @@ EXPORTS = {
     ",Mobile Phone=,Account=x,E-mail Address=E,E-mail 2 Address=F,Notes=N",
     "Thunderbird": "First Name=G,Last Name=L,Primary Email=E,Secondary Email=F,Work Phone=P,Organization=O,Notes=N",
 }
-"""One sample contact for each CRM or address book program, with the column headers of that program.
+"""Maps each CRM or address book program to a sample contact that uses the program's column headers.
 
 A sample consists of `header=value` pairs. The values are placeholders: for example, `E` stands for the
 email address and `1` for the contact ID. `LETTERS` maps each contact field to its placeholder.

@@ -129,7 +129,7 @@ def test_phone_number_is_parsed_again_when_the_country_changes(tenant: Tenant) -
     assert read_values(tenant, "phone", normalized=True) == expected
 
 
-def test_invalid_values_are_counted_on_every_import(tenant: Tenant) -> None:
+def test_repeated_import_counts_invalid_values_again(tenant: Tenant) -> None:
     content = "id,email\n" + "".join(f"{number},n/a\n" for number in range(2_100))
     for _ in range(2):
         import_text(tenant, content)
@@ -220,7 +220,7 @@ def test_import_fails_if_a_mapped_column_is_missing(tenant: Tenant) -> None:
     assert "Ignored columns: Other" in import_text(tenant, "id,Other\n1,x\n", "--full", "--map=Opt Out=")
 
 
-def test_import_command_saves_nothing_with_the_check_option(tenant: Tenant) -> None:
+def test_import_command_saves_nothing_in_check_mode(tenant: Tenant) -> None:
     output = import_text(tenant, "id,Consent\n1,yes\n", "--check", "--add-fields")
 
     assert "Consent -> consent (boolean)\nPreview: 1 added" in output
@@ -356,7 +356,7 @@ def test_import_command_shows_a_progress_bar_only_on_a_terminal(
     assert "3 rows: 100%|" in capsys.readouterr().err
 
 
-def test_phone_number_is_reparsed_if_the_new_country_is_the_default_country(
+def test_phone_number_is_reparsed_when_country_changes_to_the_import_default(
     tenant: Tenant,
 ) -> None:
     import_text(tenant, "id,phone\n1,030 1234567\n", "--default-country=DE")

@@ -108,7 +108,7 @@ def test_erasure_deletes_uploaded_files_and_blocks_reimport(partner: PartnerAcco
     assert export(recipient, local_worker) == ["2", "3"]
 
 
-def test_disclosure_does_not_list_fields_added_after_the_export(
+def test_disclosure_record_omits_fields_added_after_the_export(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=0, terms={"columns": ["external_id"]})

@@ -109,7 +109,7 @@ def test_author_of_a_pending_contract_version_cannot_approve_any_version(
 
 
 @pytest.mark.parametrize("decide", [approve, decline])
-def test_author_can_approve_later_versions_after_own_is_approved_or_declined(
+def test_author_can_approve_later_versions_when_theirs_is_no_longer_pending(
     destination: Destination, decide: Any
 ) -> None:
     decide(propose(destination, ANN), CID)
@@ -141,7 +141,7 @@ def test_approval_requires_successful_connection_test(destination: Destination) 
     assert approve(version) is ApprovalResult.RECORDED
 
 
-def test_author_can_decline_untested_contract_version(destination: Destination) -> None:
+def test_untested_contract_version_can_be_declined_by_its_author(destination: Destination) -> None:
     assert decline(propose(destination, ANN, is_tested=False), ANN) is ApprovalResult.RECORDED
 
 

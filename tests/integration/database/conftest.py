@@ -52,7 +52,7 @@ def connect_as(database: str) -> Iterator[Connect]:
 
 @pytest.fixture(scope="module")  # other modules check for leaked sessions
 def shared_connection(database: str) -> Iterator[Connect]:
-    """Return a function that provides a database connection for a role. A module's tests share the connections."""
+    """Return a function that returns a role's database connection. Connections are reused within a module."""
     with ExitStack() as opened:
         sessions = {role: opened.enter_context(_session(role, database)) for role in ALIAS_BY_ROLE}
         sessions["exports_auditor"].execute("SET default_transaction_read_only = off")

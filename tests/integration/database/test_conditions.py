@@ -1,4 +1,4 @@
-"""The database rejects an export's status change if any one of its preconditions is violated."""
+"""Tests that the database refuses to change an export's status unless every precondition is met."""
 
 import uuid
 
@@ -122,7 +122,7 @@ def test_completed_export_cannot_have_a_failure_reason(sandbox: Sandbox) -> None
     assert sandbox.update(Role.RECONCILER, row, {"status": Status.COMPLETED}) == CHECK_VIOLATED
 
 
-def test_export_with_no_attempts_left_can_fail_after_its_lease_expires(sandbox: Sandbox) -> None:
+def test_worker_can_record_attempts_as_exhausted_after_the_lease_expires(sandbox: Sandbox) -> None:
     row = job(Status.RUNNING, lease_expires_at=ago() + EXPIRED)
     sandbox.seed(row)
     changes = changes_for(Status.RUNNING, Status.FAILED) | {"failure_reason": FailureReason.ATTEMPTS_EXHAUSTED}

@@ -52,7 +52,7 @@ def insert_request(row: Row) -> tuple[str, list[Any]]:
 
 
 @pytest.mark.parametrize("role", NON_OWNER_ROLES)
-def test_export_is_created_only_by_the_api_role_and_as_queued(sandbox: Sandbox, role: str) -> None:
+def test_new_export_requires_the_api_role_and_the_queued_status(sandbox: Sandbox, role: str) -> None:
     sandbox.grant_all()
     results = {status: sandbox.attempt(role, *insert_job(job(status))) for status in Status}
     allowed = {Status.QUEUED} if role == Role.API else set()
@@ -67,7 +67,7 @@ def test_cannot_insert_an_export_that_already_has_attempt_data(sandbox: Sandbox,
 
 
 @pytest.mark.parametrize("column", sorted(ATTEMPT_COLUMNS.keys() - {"version"}))
-def test_api_role_cannot_set_attempt_columns_on_a_new_export(sandbox: Sandbox, column: str) -> None:
+def test_api_role_cannot_create_an_export_with_values_in_attempt_columns(sandbox: Sandbox, column: str) -> None:
     row = job(Status.QUEUED, **{column: ATTEMPT_COLUMNS[column]})
     assert sandbox.attempt(Role.API, *insert_job(row)) == DENIED
 

@@ -1,7 +1,4 @@
-"""Tests for `exports.compat.driver_connection`, which relies on an undocumented Django attribute.
-
-They check that the attribute still behaves as expected.
-"""
+"""Tests that an undocumented Django attribute behaves as `exports.compat.driver_connection` expects."""
 
 import pytest
 from django.db import connections
@@ -11,7 +8,7 @@ from exports.sql import execute
 
 
 @pytest.mark.django_db(transaction=True)
-def test_psycopg_connection_shares_its_database_session_with_django() -> None:
+def test_psycopg_and_django_connections_use_the_same_database_session() -> None:
     connection = connections["default"]
     connection.close()
     assert get_driver_connection(connection) is None

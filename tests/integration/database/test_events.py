@@ -1,6 +1,6 @@
-"""Tests for the database checks on an export's history (invariants I2 and I7).
+"""Tests that the database enforces the rules for an export's history (invariants I2 and I7).
 
-Each role may write only certain kinds of event, and each status change requires matching history rows.
+Each role may write only certain kinds of event. Each status change must be recorded in the history.
 """
 
 import uuid
@@ -26,7 +26,7 @@ from tests.support.database.initial_states import Row, ago, changes_for, job
 
 
 @pytest.mark.parametrize("role", NON_OWNER_ROLES)
-def test_database_trigger_restricts_which_event_kinds_each_role_can_insert(sandbox: Sandbox, role: str) -> None:
+def test_trigger_rejects_event_kinds_that_a_role_may_not_insert(sandbox: Sandbox, role: str) -> None:
     sandbox.grant_all()
     row = job(Status.OUTCOME_UNKNOWN)
     sandbox.seed(row)
@@ -118,7 +118,7 @@ def test_database_rejects_a_cancellation_unless_a_matching_request_is_recorded(
     assert results == {what: OK if what == "the request" else MISSING_PROOF for what in recorded}
 
 
-def test_rejecting_an_export_requires_a_reason_for_its_current_version(sandbox: Sandbox) -> None:
+def test_export_cannot_be_rejected_without_an_up_to_date_reason(sandbox: Sandbox) -> None:
     row = job(Status.QUEUED, version=3)
     sandbox.seed(row)
     reasons = "INSERT INTO export_rejections (job_id, version, reasons) VALUES (%s, %s, '[]')"
@@ -128,7 +128,7 @@ def test_rejecting_an_export_requires_a_reason_for_its_current_version(sandbox: 
     assert sandbox.update(Role.WORKER, row, changes, [(reasons, [row["id"], 3])], check_deferred=True) == OK
 
 
-def test_editing_an_export_requires_a_history_row_and_an_outbox_message(sandbox: Sandbox) -> None:
+def test_export_edit_cannot_commit_without_history_row_and_outbox_message(sandbox: Sandbox) -> None:
     row = job(Status.QUEUED)
     sandbox.seed(row)
     changes = {"version": 2, "destination_id": uuid.uuid4(), "woken_at": ago()}
@@ -140,7 +140,7 @@ def test_editing_an_export_requires_a_history_row_and_an_outbox_message(sandbox:
     assert sandbox.update(Role.API, row, changes, [change, insert_wake_up(row)], check_deferred=True) == OK
 
 
-def test_cannot_enqueue_an_export_again_without_a_new_outbox_message(sandbox: Sandbox) -> None:
+def test_export_cannot_be_enqueued_again_without_a_new_outbox_message(sandbox: Sandbox) -> None:
     row = job(Status.QUEUED)
     another = job(Status.QUEUED)
     sandbox.seed(row, another)
@@ -175,7 +175,7 @@ def test_recovery_cannot_record_a_failure_once_publishing_has_begun(sandbox: San
     assert sandbox.update(Role.WORKER, row, changes, [publishing, end], check_deferred=True) == allowed
 
 
-def test_event_can_be_inserted_in_a_savepoint_after_status_change(sandbox: Sandbox) -> None:
+def test_status_change_accepts_an_event_inserted_inside_a_savepoint(sandbox: Sandbox) -> None:
     row = job(Status.DELIVERING)
     sandbox.seed(row)
     steps: list[Step] = [

@@ -1,6 +1,6 @@
-"""An export's status change commits only if the same transaction records the matching event (invariant I2).
+"""Tests that an export's status cannot change without a matching event (invariant I2).
 
-These tests use real commits.
+The event must be recorded in the same transaction. These tests use real commits.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ def mark_completed(session: psycopg.Connection[Any], row: Row) -> None:
     session.execute(*update_job(row, changes_for(Status.DELIVERING, Status.COMPLETED)))
 
 
-def test_status_change_fails_if_its_event_is_from_an_earlier_transaction(connect_as: Connect) -> None:
+def test_status_change_fails_if_the_required_event_was_committed_earlier(connect_as: Connect) -> None:
     row = commit_job(connect_as, job(Status.DELIVERING))
     worker = connect_as(Role.WORKER)
     worker.execute(*insert_event(row, "Finished"))
@@ -48,7 +48,7 @@ def test_status_change_fails_if_its_event_is_from_an_earlier_transaction(connect
     assert get_status(connect_as, row) == Status.DELIVERING
 
 
-def test_status_change_fails_if_another_transaction_wrote_the_required_event(connect_as: Connect) -> None:
+def test_status_change_fails_if_its_event_comes_from_another_transaction(connect_as: Connect) -> None:
     row = commit_job(connect_as, job(Status.DELIVERING))
     worker = connect_as(Role.WORKER)
     another = connect_as(Role.WORKER)
@@ -92,7 +92,7 @@ def test_cancellation_cannot_commit_without_a_cancellation_request_row(connect_a
     assert get_status(connect_as, row) == Status.QUEUED
 
 
-def test_status_change_requires_an_event_even_if_constraints_are_checked_immediately(connect_as: Connect) -> None:
+def test_status_change_requires_an_event_even_with_set_constraints_immediate(connect_as: Connect) -> None:
     row = commit_job(connect_as, job(Status.DELIVERING))
     worker = connect_as(Role.WORKER)
     worker.execute("BEGIN")
@@ -112,7 +112,7 @@ def test_triggers_apply_to_the_superuser_but_not_the_table_owner(connect_as: Con
     assert get_status(connect_as, row) == Status.COMPLETED
 
 
-def test_each_status_change_needs_its_own_event_within_one_transaction(connect_as: Connect) -> None:
+def test_transaction_must_record_an_event_for_each_status_change(connect_as: Connect) -> None:
     row = commit_job(connect_as, job(Status.RUNNING))
     worker = connect_as(Role.WORKER)
     both = [changes_for(Status.RUNNING, Status.DELIVERING), changes_for(Status.DELIVERING, Status.COMPLETED)]

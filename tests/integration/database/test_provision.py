@@ -203,7 +203,7 @@ def test_provisioning_resets_database_passwords_to_match_the_configured_urls(pro
     assert value(provisioned.role_urls[Role.API], "SELECT 1") == 1
 
 
-def test_provisioning_keeps_the_role_password_if_no_url_is_configured(provisioned: ConnectionUrls) -> None:
+def test_provisioning_keeps_the_password_of_a_role_without_a_connection_url(provisioned: ConnectionUrls) -> None:
     fewer = replace(
         provisioned, role_urls={role: url for role, url in provisioned.role_urls.items() if role is not Role.RECONCILER}
     )

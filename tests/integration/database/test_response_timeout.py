@@ -1,4 +1,4 @@
-"""Tests that psycopg still supports the response timeout that `exports.compat.psycopg_timeout` adds."""
+"""Tests that `exports.compat.psycopg_timeout` still works with the installed version of psycopg."""
 
 import psycopg
 import pytest

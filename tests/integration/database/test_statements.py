@@ -23,8 +23,8 @@ PERMITTED_TO_OTHERS = {
 }
 """The known cases in which a database role can run an SQL statement that is meant for other roles.
 
-Each entry is a (statement, role) pair. The statement's header comment does not list the role, but the role
-has enough privileges to run the statement. The database triggers still check every write.
+Each entry is a (statement, role) pair. The role has enough privileges to run the statement, although
+it is not listed in the statement's header comment. The database triggers still check every write.
 """
 
 

@@ -89,7 +89,7 @@ def test_database_owner_role_can_make_any_status_change(sandbox: Sandbox, source
 
 
 @pytest.mark.parametrize(("transition", "kind"), EVENT_CASES)
-def test_status_change_commits_only_if_its_event_is_recorded(
+def test_status_change_cannot_be_committed_without_its_event(
     sandbox: Sandbox, transition: tuple[Status, Status], kind: str
 ) -> None:
     row = row_before(*transition)
@@ -105,7 +105,7 @@ def test_status_change_commits_only_if_its_event_is_recorded(
 
 
 @pytest.mark.parametrize("transition", REQUIRED_EVENTS)
-def test_database_rejects_a_status_change_logged_as_the_wrong_event_kind(
+def test_database_rejects_a_status_change_with_the_wrong_kind_of_event(
     sandbox: Sandbox, transition: tuple[Status, Status]
 ) -> None:
     row = row_before(*transition)

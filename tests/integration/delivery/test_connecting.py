@@ -180,7 +180,7 @@ class StalledServer(paramiko.ServerInterface):
 def run_stuck_server(at: str) -> Iterator[dict[str, Any]]:
     """Run an SSH server that stops responding at the step named by `at`.
 
-    Yield the server's port and host keys, as a dictionary of contract terms.
+    Yield a dictionary with the `port` and `host_keys` to use in a contract.
     """
     key = paramiko.ECDSAKey.generate()
     interface = StalledServer(at)

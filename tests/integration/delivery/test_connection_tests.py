@@ -1,4 +1,4 @@
-"""Tests for what an SFTP connection test reports: findings, suggested contract changes and errors."""
+"""Tests for the results of an SFTP connection test: findings, suggested contract changes and errors."""
 
 from collections.abc import Callable
 from functools import partial
@@ -43,7 +43,7 @@ def test_testing_a_connection_leaves_the_folder_unchanged(partner: TestPartner) 
     assert partner.names() == before
 
 
-def test_testing_a_connection_detects_that_the_server_hides_files(
+def test_connection_test_detects_that_the_server_hides_files(
     shared_directory: Path,
 ) -> None:
     with run_openssh(shared_directory / "box", HIDES_FILES) as partner:

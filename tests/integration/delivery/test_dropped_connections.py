@@ -69,7 +69,7 @@ def test_files_arrive_once_despite_dropped_connections(tmp_path: Path, count: in
 
 
 @failure_rates
-def test_files_arrive_once_despite_dropped_connections_and_immediate_pickup(
+def test_immediately_collected_files_are_not_duplicated_when_connections_drop(
     tmp_path: Path, count: int, chance: float
 ) -> None:
     behaviour = Behaviour(chance=chance)

@@ -56,7 +56,7 @@ def test_upload_respects_the_maximum_write_size(make_partner: MakePartner, quirk
 
 
 def refuse(partner: TestPartner) -> ServerResponse:
-    """Rename one file to the name of another, and return the SFTP server's refusal."""
+    """Try to rename a file to a name that is already taken, and return the SFTP server's refusal."""
     for name in ("t", NAME):
         (partner.root / name).write_bytes(b"1")
     with partner.session() as session:
@@ -98,7 +98,7 @@ def test_oversized_sftp_file_handle_is_rejected(make_partner: MakePartner) -> No
     assert created.reply is Reply.NO_RESPONSE
 
 
-def test_file_check_returns_no_response_if_directory_listing_never_ends(make_partner: MakePartner) -> None:
+def test_file_check_gives_up_on_an_endless_directory_listing(make_partner: MakePartner) -> None:
     with make_partner(Quirk.ENDLESS_NAMES).with_terms(existence_check=ExistenceCheck.LIST).session() as session:
         assert session.inspect(NAME).found is Found.NO_RESPONSE
 

@@ -105,7 +105,7 @@ def test_data_file_is_not_published_if_uploading_a_control_file_fails(
     assert partner.names() == []
 
 
-def test_data_file_is_not_uploaded_again_when_control_file_is_retried(
+def test_control_file_is_retried_without_uploading_the_data_file_again(
     partner: TestPartner, behaviour: Behaviour
 ) -> None:
     seen: list[str] = []
@@ -177,10 +177,10 @@ def test_worker_waits_for_a_slow_rename_instead_of_repeating_it(
 
 
 def test_delayed_rename_is_not_mistaken_for_a_missing_file(partner: TestPartner, behaviour: Behaviour) -> None:
-    """The worker must report a file as delivered even if the server performs the rename late.
+    """The worker must report a file as delivered even if the rename is delayed on the server.
 
-    The connection drops during the rename request. The worker then looks for the file under its temporary
-    name, and finds it. The server completes the rename before the worker looks for the final name.
+    The connection drops during the rename request. The worker reconnects and finds the file under its
+    temporary name. The server then completes the rename, just before the worker checks the final name.
     """
     stats = itertools.count()
 
@@ -199,7 +199,7 @@ def test_delayed_rename_is_not_mistaken_for_a_missing_file(partner: TestPartner,
     assert behaviour.requests.count("rename") == 1
 
 
-def test_worker_records_its_intent_before_every_rename(partner: TestPartner, behaviour: Behaviour) -> None:
+def test_worker_records_about_to_publish_evidence_for_every_rename(partner: TestPartner, behaviour: Behaviour) -> None:
     renames = itertools.count()
 
     async def drop_first(request: str, files: FlakyFiles) -> None:
@@ -255,7 +255,7 @@ def test_confirmed_rename_is_not_repeated_even_if_the_temporary_file_remains(
 
 
 @pytest.mark.parametrize("offered", [True, False])
-def test_only_atomic_renames_are_retried_if_the_partner_collects_immediately(
+def test_only_atomic_renames_are_retried_under_an_immediate_pickup_contract(
     partner: TestPartner, behaviour: Behaviour, monkeypatch: pytest.MonkeyPatch, *, offered: bool
 ) -> None:
     if not offered:
@@ -308,7 +308,7 @@ def test_partner_is_paused_if_it_picks_up_temporary_files(partner: TestPartner, 
 def test_hold_reason_mentions_the_quota_if_server_discards_the_upload(
     partner: TestPartner, behaviour: Behaviour
 ) -> None:
-    """Some servers handle an exceeded quota by accepting the whole upload and then deleting the file."""
+    """When a quota is exceeded, some servers accept the whole upload and then delete the file."""
     closes = itertools.count()
 
     async def delete_long(request: str, _files: FlakyFiles) -> None:
@@ -323,7 +323,7 @@ def test_hold_reason_mentions_the_quota_if_server_discards_the_upload(
     assert "Our quota may be exceeded" in export.recorder.holds[0][1]
 
 
-def test_direct_upload_records_intent_to_publish_before_creating_the_remote_file(
+def test_intent_to_publish_is_recorded_before_a_direct_upload_starts(
     partner: TestPartner, behaviour: Behaviour
 ) -> None:
     opened_before = []

@@ -50,7 +50,7 @@ def test_existing_file_is_not_overwritten(partner: TestPartner, *, may_read: boo
     assert not [name for name in partner.names() if name.endswith(".part")]
 
 
-def test_replacement_export_detects_that_the_original_file_was_delivered(partner: TestPartner) -> None:
+def test_replacement_attempt_detects_that_the_original_file_was_delivered(partner: TestPartner) -> None:
     original = DeliveryAttempt(partner.with_terms(may_read=True))
     original.deliver_completely()
     assert original.replace().deliver().conclusion is Conclusion.ORIGINAL_DELIVERED
@@ -139,7 +139,7 @@ def test_moving_a_file_fails_if_another_session_removed_the_trash_folder(partner
     assert partner.read("later.ready") == b"later"
 
 
-def test_marker_file_is_not_overwritten_if_the_server_forbids_mkdir(tmp_path: Path) -> None:
+def test_overwrite_with_marker_file_fails_if_creating_folders_is_forbidden(tmp_path: Path) -> None:
     with run_openssh(tmp_path, "ForceCommand internal-sftp -P mkdir") as partner:
         partner.put("people.csv.ready", b"old")
         export = DeliveryAttempt(partner.with_terms(**OVERWRITE_WITH_MARKER), may_overwrite=True)

@@ -63,7 +63,7 @@ def test_existing_file_is_preserved_even_if_server_requires_the_truncate_flag(
 
 
 @pytest.mark.parametrize("existence_check", ["stat", "list", "not_allowed"])
-def test_worker_downloads_the_file_as_proof_if_the_server_hides_files(tmp_path: Path, existence_check: str) -> None:
+def test_delivery_is_verified_by_download_if_the_server_hides_files(tmp_path: Path, existence_check: str) -> None:
     with run_openssh(tmp_path, HIDES_FILES) as partner:
         export = DeliveryAttempt(partner.with_terms(may_read=True, existence_check=existence_check))
         assert export.deliver_completely().proof is Proof.CONTENT
@@ -71,7 +71,7 @@ def test_worker_downloads_the_file_as_proof_if_the_server_hides_files(tmp_path: 
     assert read_folder(partner) == {export.file.name: export.content}
 
 
-def test_file_is_not_sent_if_the_server_denies_existence_checks(tmp_path: Path) -> None:
+def test_file_is_not_sent_if_the_server_forbids_stat_requests(tmp_path: Path) -> None:
     with run_openssh(tmp_path, HIDES_FILES) as partner:
         with pytest.raises(PartnerRefusedError, match="could not be proved"):
             DeliveryAttempt(partner).deliver()

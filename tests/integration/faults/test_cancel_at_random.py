@@ -68,9 +68,9 @@ class RandomCanceler:
         self._worker = WorkerProcess()
 
     def run(self, jobs: list[ExportJob]) -> None:
-        """Run the exports, and request the cancellation of each at a random point.
+        """Run the exports, and try to cancel each one at a random point.
 
-        Return when all exports and all cancellation requests have finished.
+        Block until all exports and cancellation requests have finished.
         """
         for job in jobs:
             self._moments[job.id] = self._random.choice(self._random.choice(PHASES))
@@ -90,10 +90,9 @@ class RandomCanceler:
         connections["worker"].close()
 
     def _cancel_if_due(self, moment: str) -> None:
-        """Cancel this thread's export if it has reached its randomly chosen failpoint.
+        """Cancel this thread's export if `moment` is the failpoint that was randomly chosen for the export.
 
-        `moment` is the name of the failpoint that the export has just reached. If it is the chosen one, two
-        cancellation requests are sent in the background.
+        Two cancellation requests are sent in the background.
         """
         job: ExportJob = self._local.job
         if self._moments.get(job.id) == moment:

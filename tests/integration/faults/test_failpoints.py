@@ -38,16 +38,16 @@ CASES = [(scenario, point) for scenario in SCENARIOS for point in scenario.point
 SINGLE_TRANSACTION = {"create", "reject", "cancel", "edit", "sweep", "wake", "requeue", "exhaust", "stop expired"}
 """The names of the crash scenarios that consist of a single transaction.
 
-These scenarios are tested only with SIGKILL. Raising an exception would test nothing more, because
-they have no clean-up code.
+These scenarios have no clean-up code for an exception to trigger, so they are tested only with
+SIGKILL.
 """
 
 
 def get_marks(scenario: Scenario, point: str) -> list[pytest.MarkDecorator]:
-    """Return a list with the `soak` mark, or an empty list if the regular suite should test this failpoint.
+    """Return the pytest marks for a failpoint's test case.
 
-    The regular suite tests every failpoint of the `deliver` scenario. For all other scenarios, it tests
-    only the first failpoint.
+    The regular suite tests every failpoint of the `deliver` scenario and the first failpoint of every
+    other scenario. The remaining failpoints get the `soak` mark.
     """
     return [] if scenario.name == "deliver" or point == scenario.points[0] else [pytest.mark.soak]
 

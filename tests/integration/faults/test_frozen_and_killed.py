@@ -90,7 +90,7 @@ def test_frozen_worker_process_does_not_publish_after_export_is_marked_failed(
     assert (recipient.list_files(), list(spool.iterdir())) == ([], [])
 
 
-def test_reconciliation_needs_no_justification_if_the_worker_publishes_after_recovery(
+def test_reconciliation_needs_no_justification_if_a_frozen_worker_publishes_late(
     recipient: Recipient,
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -143,7 +143,7 @@ def test_suspended_worker_does_not_publish_after_a_replacement_is_delivered(
 
 
 @pytest.mark.parametrize(("publishing", "content"), [("rename", "checksum"), ("direct", "empty")])
-def test_polling_uploads_a_marker_file_only_once_if_it_is_missing(
+def test_polling_uploads_a_missing_marker_file_exactly_once(
     partner: PartnerAccount, publishing: str, content: str
 ) -> None:
     recipient = RecipientFactory.create(

@@ -160,7 +160,7 @@ def test_unanswered_lease_renewal_is_retried_before_the_lease_expires(
     assert get_transitions(job) == DELIVERED
 
 
-def test_immediate_renewal_waits_if_another_renewal_is_running(
+def test_renew_now_waits_until_the_current_lease_renewal_finishes(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
@@ -179,7 +179,7 @@ def test_immediate_renewal_waits_if_another_renewal_is_running(
     lease.finish()
 
 
-def test_lease_does_not_count_as_lost_after_the_attempt_finishes(
+def test_lease_is_not_logged_as_lost_after_the_attempt_finishes(
     proxy: WireProxy,
     proxied_worker: str,
     recipient: Recipient,
@@ -236,7 +236,7 @@ def test_finished_lease_is_neither_renewed_nor_reported_as_lost(recipient: Recip
     assert not lost.is_set()
 
 
-def test_lost_lease_is_reported_once(recipient: Recipient) -> None:
+def test_callback_runs_only_once_when_a_lease_is_lost(recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
     losses: list[Any] = []
     lease = bind_role("worker", LeaseRenewer()).start_renewing(

@@ -1,7 +1,7 @@
-"""Tests that break the database connection at each statement of a cancellation's transaction.
+"""Tests for losing the database connection at each SQL statement of a cancellation.
 
-The caller must get either the saved outcome or an "outcome unknown" result. The caller must never get an
-outcome that was not saved (invariants I6, I9).
+The caller must get either the saved outcome or an "outcome unknown" result. The caller must never
+get an outcome that was not saved (invariants I6, I9).
 """
 
 from __future__ import annotations

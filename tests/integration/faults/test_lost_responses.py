@@ -42,7 +42,7 @@ def _short_rereads(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(lost_response, "REREAD_TIMEOUT_SECONDS", 0.3)
 
 
-def test_worker_continues_after_losing_the_database_response_to_its_claim(
+def test_worker_continues_if_the_response_to_its_claim_query_is_lost(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

@@ -32,15 +32,12 @@ if TYPE_CHECKING:
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=[*ALIASES, "proxied_worker"])
 RETRYING_WRITES = [write for write in ATTEMPT_WRITES if write.retries()]
-"""The database writes that the worker retries if they do not reach the database.
-
-The retries stop at a deadline.
-"""
+"""The write operations that the worker retries, until a deadline, if the database is not reached."""
 each_write = pytest.mark.parametrize("write", ATTEMPT_WRITES, ids=[write.name for write in ATTEMPT_WRITES])
 
 
 @each_write
-def test_database_write_is_reported_as_applied_despite_a_lost_response(
+def test_worker_detects_that_its_write_succeeded_despite_a_lost_response(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
     context = write.prepare(recipient, proxied_worker)
@@ -53,7 +50,7 @@ def test_database_write_is_reported_as_applied_despite_a_lost_response(
 
 
 @each_write
-def test_lost_write_request_is_either_retried_or_changes_nothing(
+def test_lost_database_write_has_no_effect_unless_it_is_retried(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
     context = write.prepare(recipient, proxied_worker)
@@ -69,7 +66,7 @@ def test_lost_write_request_is_either_retried_or_changes_nothing(
 
 
 @each_write
-def test_write_result_is_unknown_if_the_export_cannot_be_reread(
+def test_database_write_has_unknown_result_if_rereading_the_export_fails(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(lost_response, "REREAD_TIMEOUT_SECONDS", 0.3)

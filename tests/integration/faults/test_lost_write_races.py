@@ -1,7 +1,7 @@
-"""Tests in which a worker's database write is lost while another process changes the same export.
+"""Tests in which a worker's write never reaches the database, and another process changes the export.
 
-The worker must then reread two things: the export's status, and which attempt owns the export. Otherwise, the
-worker could mistake another attempt's progress for its own (invariants I3, I6).
+The worker must then reread the export's status and check which attempt owns the export. Otherwise, it
+could mistake another attempt's progress for its own (invariants I3, I6).
 """
 
 from __future__ import annotations
@@ -72,8 +72,8 @@ def running_replacement(recipient: Recipient) -> ExportJob:
 class Case:
     """A test case for a race between a worker and another process.
 
-    In each race, one of the worker's SQL statements is dropped before it reaches the database. Meanwhile,
-    the other process changes the export. `result` is the result that the worker must report.
+    One of the worker's SQL statements is dropped before it reaches the database. Meanwhile, the other
+    process changes the export. The worker's write method must then return `result`.
     """
 
     write: str

@@ -49,7 +49,7 @@ def test_queued_replacement_fails_if_the_original_export_has_already_completed(
 
 
 @pytest.mark.parametrize("point", ["build.before", "build.after", "connect.after", "authorize.before"])
-def test_replacement_export_fails_if_original_export_completes_before_delivery_is_authorized(
+def test_replacement_fails_if_the_original_completes_before_delivery_is_authorized(
     point: str, recipient: Recipient, local_worker: LocalWorker, spool: Path
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination, replacement=True)
@@ -63,7 +63,7 @@ def test_replacement_export_fails_if_original_export_completes_before_delivery_i
     assert_refused_with_nothing_sent(job, recipient, spool)
 
 
-def test_replacement_continues_after_delivery_is_authorized_even_if_the_original_completes(
+def test_authorized_replacement_is_delivered_even_if_the_original_export_completes(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination, replacement=True)

@@ -1,8 +1,8 @@
-"""Tests for a worker that loses its database connection while its write is waiting for a lock.
+"""Tests for a worker that loses its database connection while a write is waiting for a lock.
 
-The session stays alive on the server as a "zombie", and could still commit the write. The worker must
-therefore terminate that session before it reads the export's row again. One test is a negative control: it
-shows that the write does commit late if the session is left alive.
+The worker's database session stays alive as a "zombie" and could still commit the write. The worker
+must therefore terminate that session before rereading the export's row. As a negative control, one
+test leaves the session alive and shows that the write commits late.
 """
 
 from __future__ import annotations
@@ -80,13 +80,13 @@ def test_worker_terminates_its_old_database_session_before_rereading_the_export(
 
 @pytest.fixture
 def _without_termination(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Prevent the application from terminating a database session after that session's response is lost."""
+    """Prevent the application from terminating the old database session after a lost response."""
     monkeypatch.setattr("exports.database.lost_response.end_session", lambda _old, _using: True)
 
 
 @pytest.mark.usefixtures("_without_termination")
 @pytest.mark.parametrize("write", NON_RETRYING_WRITES, ids=[write.name for write in NON_RETRYING_WRITES])
-def test_abandoned_database_session_commits_its_write_if_not_terminated(
+def test_abandoned_database_session_commits_unless_it_is_terminated(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     context = write.prepare(recipient, proxied_worker)

@@ -102,7 +102,7 @@ def test_build_is_interrupted_if_its_database_session_is_terminated(
     assert list(spool.iterdir()) == []
 
 
-def test_file_build_error_omits_the_message_of_an_unexpected_exception(tenant: Tenant, spool: Path) -> None:
+def test_failed_build_does_not_reveal_the_unexpected_exception_message(tenant: Tenant, spool: Path) -> None:
     def fail(_rows: int, _size: int) -> None:
         raise RuntimeError("private")
 
@@ -122,7 +122,7 @@ def test_repeated_build_does_not_overwrite_the_existing_export_file(tenant: Tena
     assert first.path.exists()
 
 
-def test_full_disk_fails_the_build_and_leaves_no_file(tenant: Tenant, small_disk: Path) -> None:
+def test_build_fails_and_leaves_no_file_if_disk_is_full(tenant: Tenant, small_disk: Path) -> None:
     samples.load(tenant, samples.edge_case_rows(20_000))
 
     with pytest.raises(ExportBuildError, match=r"^The disk of the spool directory is full\.$"):
@@ -174,7 +174,7 @@ def test_build_creates_no_file_if_the_stop_signal_is_already_set(tenant: Tenant,
     assert not spool.exists()
 
 
-def test_stopped_build_discards_its_file_even_after_the_last_row(tenant: Tenant, spool: Path) -> None:
+def test_file_is_discarded_if_build_is_stopped_after_the_last_row(tenant: Tenant, spool: Path) -> None:
     stop = StopSignal()
 
     with pytest.raises(BuildStoppedError):
@@ -183,7 +183,7 @@ def test_stopped_build_discards_its_file_even_after_the_last_row(tenant: Tenant,
     assert list(spool.iterdir()) == []
 
 
-def test_progress_is_reported_up_to_the_final_row_count_and_size(tenant: Tenant) -> None:
+def test_progress_increases_and_ends_at_the_final_row_count_and_size(tenant: Tenant) -> None:
     samples.load(tenant, samples.edge_case_rows(3_000))
     counts: list[tuple[int, int]] = []
 
@@ -222,7 +222,7 @@ def test_build_includes_new_rows_after_waiting_for_a_table_reload(
     assert file.rows == 2
 
 
-def test_plain_copy_statement_misses_rows_after_waiting_for_a_table_reload(
+def test_sql_copy_alone_misses_rows_after_waiting_for_a_table_reload(
     tenant: Tenant, holder: psycopg.Connection[Any], admin_url: str
 ) -> None:
     refill(holder, tenant)

@@ -1,6 +1,6 @@
 """Tests for contacts with invalid values (invariants I11 and I13).
 
-An invalid value must not match a filter. The build of the export file must count the affected contacts.
+An invalid value must not match a filter. The affected contacts must be counted when the file is built.
 """
 
 from datetime import UTC, datetime, timedelta
@@ -50,7 +50,7 @@ def select(tenant: Tenant, *filters: Condition, **narrowing: Any) -> str:
     return "".join(build_text(tenant, columns=["external_id"], header=False, filters=filters, **narrowing).split())
 
 
-def test_filter_operators_select_matching_contacts_and_skip_invalid_contact_values(tenant: Tenant) -> None:
+def test_each_filter_operator_selects_matching_contacts_and_skips_invalid_values(tenant: Tenant) -> None:
     expected = {
         where("country", "is", "DE"): "a",
         where("country", "is", "austria"): "b",
@@ -122,7 +122,7 @@ def test_exports_with_and_without_a_selection_do_not_share_cached_sql(tenant: Te
     assert select(tenant, contract_id=contract_id, numbers=[]) == ""
 
 
-def test_build_fails_if_a_filter_does_not_fit_the_field_type(tenant: Tenant) -> None:
+def test_selection_fails_if_a_filter_is_invalid_for_its_field(tenant: Tenant) -> None:
     for condition, message in (
         (where("country", "is_not", "Atlantis"), "enter a valid country"),
         (where("birthday", "after", "05.06.07"), "such as 2027-01-31"),
@@ -145,7 +145,7 @@ def test_selection_cannot_include_contacts_excluded_by_the_contract(tenant: Tena
     assert (counts.selected, counts.contract_size) == (0, 4)
 
 
-def test_invalid_values_are_blanked_only_in_formatted_columns(tenant: Tenant) -> None:
+def test_invalid_values_are_blanked_only_if_the_column_has_a_format(tenant: Tenant) -> None:
     columns = ["country", {"field": "phone", "format": "e164"}, {"field": "email", "format": "sha256"}]
 
     file = build_file(tenant, columns=columns)
@@ -155,7 +155,7 @@ def test_invalid_values_are_blanked_only_in_formatted_columns(tenant: Tenant) ->
     assert file.counts.blanked == {"phone": 1, "email": 1}
 
 
-def test_builder_counts_contacts_whose_only_exclusion_reason_is_invalid_values(tenant: Tenant) -> None:
+def test_builder_counts_contacts_excluded_only_because_of_invalid_values(tenant: Tenant) -> None:
     ContactFactory.create(tenant=tenant, country="FR", opt_out="perhaps")
 
     counts = build_file(tenant, filters=[where("country", "is", "DE"), where("opt_out", "is", "no")]).counts

@@ -26,7 +26,7 @@ BOUNCY_CASTLE = [Path("/usr/share/java", name) for name in ("bcpg.jar", "bcprov.
 
 
 class Unseekable(io.BytesIO):
-    """A write-only stream, like the stream to which export files are written."""
+    """A stream that does not support `seek()`. Export files are written to such a stream."""
 
     def seek(self, *_: int) -> int:
         raise OSError

@@ -124,7 +124,7 @@ def test_encrypted_build_uses_constant_memory(tenant: Tenant, key: str) -> None:
     assert max(sizes) - before < 15_000_000
 
 
-def test_build_fails_and_encryption_stops_if_the_disk_is_full(tenant: Tenant, small_disk: Path, key: str) -> None:
+def test_full_disk_fails_the_build_and_stops_the_encryption_process(tenant: Tenant, small_disk: Path, key: str) -> None:
     samples.load(tenant, samples.edge_case_rows(20_000))
 
     with pytest.raises(ExportBuildError, match=r"^The disk of the spool directory is full\."):
@@ -182,7 +182,7 @@ def test_pgp_key_description_includes_the_owner_the_fingerprint_and_the_expiry(k
     assert find_expiry("") is None
 
 
-def test_pgp_key_expires_with_its_last_encryption_subkey(partner: GnuPG) -> None:
+def test_pgp_key_expires_when_all_its_encryption_subkeys_have_expired(partner: GnuPG) -> None:
     fingerprint = next(describe_keys(partner.make_key("sub@partner.example", "never"))).split()[0]
     partner.run("--quick-set-expire", fingerprint, "20d", "*")
     expiring = partner.run("--armor", "--export", fingerprint).decode()
@@ -197,7 +197,7 @@ def test_pgp_key_expires_with_its_last_encryption_subkey(partner: GnuPG) -> None
     assert find_expiry(partner.run("--armor", "--export", fingerprint).decode()) is None
 
 
-def test_file_is_signed_once_a_signing_key_is_configured(
+def test_file_is_signed_after_a_signing_key_is_configured(
     tenant: Tenant, partner: GnuPG, key: str, settings: Any
 ) -> None:
     with run_gnupg() as sender:

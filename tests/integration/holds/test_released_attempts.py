@@ -33,7 +33,7 @@ pytestmark = [
 
 
 def count_used_attempts(job: ExportJob) -> int:
-    """Return the export's attempt count, minus the number of times that recovery requeued the export."""
+    """Return the export's attempt count minus its number of `RequeuedByRecovery` events."""
     returned = get_transitions(job).count("RequeuedByRecovery")
     return reload(job).attempt_count - returned
 
@@ -146,7 +146,7 @@ def test_safety_checks_run_again_if_an_export_changes_destination(
     assert Hold.objects.get(version=2).cause == HoldCause.GUARD
 
 
-def test_outage_hold_records_the_connection_error(
+def test_refused_connection_opens_a_hold_that_shows_the_error(
     local_worker: LocalWorker, recipient: Recipient, partner: PartnerAccount
 ) -> None:
     terms = recipient.contract.terms

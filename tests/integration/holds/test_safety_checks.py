@@ -55,7 +55,7 @@ def test_safety_check_compares_the_contact_count_with_the_last_delivery(
 
 
 @uses_database
-def test_invalid_values_cause_another_hold_only_if_their_rate_increases(
+def test_export_is_held_again_only_if_invalid_values_become_more_frequent(
     local_worker: LocalWorker, partner: PartnerAccount
 ) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=3)

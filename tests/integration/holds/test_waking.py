@@ -1,6 +1,6 @@
 """Tests that waiting exports get new wake-up messages when their hold ends (invariant I5).
 
-The partner's concurrency limit caps the number of messages.
+The number of exports woken at once does not exceed the partner's concurrency limit.
 """
 
 from datetime import timedelta
@@ -106,7 +106,7 @@ def test_held_exports_are_re_enqueued_once_when_the_hold_ends() -> None:
     assert wake() == WakeResult()
 
 
-def test_ending_a_hold_respects_the_concurrency_limit() -> None:
+def test_concurrency_limit_applies_to_exports_released_from_a_hold() -> None:
     destination = DestinationFactory.create(approved=True, terms={"max_running": 2})
     jobs = [create_overdue_export(destination) for _ in range(5)]
     for hold in (
@@ -158,7 +158,7 @@ def test_disabling_a_destination_rejects_all_of_its_waiting_exports() -> None:
     assert all(isinstance(evaluate_policy(job), Reject) for job in jobs)
 
 
-def test_ending_global_hold_wakes_exports_even_if_another_destination_is_backlogged() -> None:
+def test_exports_wake_after_a_global_hold_despite_a_backlog_elsewhere() -> None:
     busy = DestinationFactory.create(approved=True)
     ExportBatchFactory.create(destination=busy, count=1_000)
     alone = create_overdue_export(DestinationFactory.create(approved=True))

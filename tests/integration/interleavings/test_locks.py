@@ -83,7 +83,7 @@ def test_delivery_authorization_fails_if_the_lease_expires_during_a_lock_wait(
         ("replacement", "reconcile as Failed (original)", EARLY_CLOCK),
     ],
 )
-def test_authorization_would_miss_lease_expiry_if_clock_were_read_before_locking(
+def test_authorization_misses_lease_expiry_if_it_checks_the_time_before_locking(
     harness: Harness, state: str, holder: str, text: str
 ) -> None:
     differences = [
@@ -98,7 +98,7 @@ def test_authorization_would_miss_lease_expiry_if_clock_were_read_before_locking
 FROZEN_LATER = "INSERT INTO holds (id, cause, reason, created_by) VALUES (gen_random_uuid(), 'Frozen', 'stop', 'anna')"
 
 
-def test_authorization_detects_a_hold_that_freezes_exports_during_a_lock_wait(
+def test_authorization_detects_a_freeze_that_starts_while_awaiting_a_lock(
     harness: Harness,
 ) -> None:
     holder = harness.session(0, Role.API)
@@ -129,10 +129,9 @@ DEADLOCK = "40P01"
 
 
 class CorrectionRace:
-    """A race between two transactions, one for a replacement export and one for the original export.
+    """A race between correcting an export's outcome and authorizing the delivery of its replacement.
 
-    The first transaction authorizes delivery of the replacement. The second corrects the outcome of the
-    original export, and also locks the replacement's row.
+    Both transactions lock the replacement's row.
     """
 
     def __init__(self, harness: Harness) -> None:
@@ -164,7 +163,7 @@ class CorrectionRace:
         return [end.sqlstate or (end.rows[0][0] if end.rows else None) for end in ends]
 
 
-def test_consistent_lock_order_prevents_a_deadlock_between_correction_and_delivery(harness: Harness) -> None:
+def test_outcome_correction_does_not_deadlock_with_delivery_authorization(harness: Harness) -> None:
     race = CorrectionRace(harness)
     corrected, result = race.run(race.lock, race.authorize, race.correct)
     assert corrected == str(uid("original.1"))
@@ -183,7 +182,7 @@ def test_reversed_lock_order_would_cause_a_deadlock_when_authorizing_a_replaceme
     assert DEADLOCK in race.run(race.lock, REVERSED, race.correct)
 
 
-def test_early_clock_variant_reads_the_clock_before_taking_the_lock() -> None:
+def test_faulty_sql_variant_reads_the_clock_before_taking_the_lock() -> None:
     assert "read_at AS evaluated_at" in EARLY_CLOCK
     assert EARLY_CLOCK.count("clock_timestamp()") == 1
     assert replace(STATEMENTS["authorize_delivery"], text=EARLY_CLOCK) != STATEMENTS["authorize_delivery"]

@@ -13,6 +13,6 @@ from tests.support.interleavings.pairs import all_pairs
 pytestmark = pytest.mark.django_db
 
 
-def test_database_matches_the_model_for_every_pair_of_conflicting_transactions(harness: Harness) -> None:
+def test_conflicting_transaction_pairs_behave_like_the_in_memory_model(harness: Harness) -> None:
     for pair in all_pairs():
         expect_all(harness, pair, "pairs")

@@ -32,7 +32,7 @@ def _scenario(setup_name: str, *names: str, with_rollbacks: bool = True) -> Inte
 
 
 @pytest.mark.parametrize(("setup", "recovery"), CLAIM_CANCEL_RECOVERY)
-def test_model_matches_the_database_when_claim_cancellation_and_recovery_race(
+def test_model_matches_the_database_when_claiming_canceling_and_recovering_concurrently(
     harness: Harness, setup: str, recovery: str
 ) -> None:
     expect_all(harness, _scenario(setup, "claim", "cancel", recovery), "triples")

@@ -21,7 +21,7 @@ def test_all_checks_pass_if_no_sql_guard_is_mutated() -> None:
 
 @pytest.mark.mutants
 @pytest.mark.parametrize("name", STATEMENT_GUARDS)
-def test_checks_detect_each_mutated_guard_in_the_sql_statements(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_guard_check_fails_if_its_sql_statement_is_mutated(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     statement = STATEMENTS[name.partition(" ")[0]]
     (mutant,) = (each for each in make_mutants(statement.name, statement.text) if str(each) == name)
     monkeypatch.setitem(STATEMENTS, statement.name, replace(statement, text=mutant.text))
@@ -30,7 +30,7 @@ def test_checks_detect_each_mutated_guard_in_the_sql_statements(name: str, monke
 
 @pytest.mark.mutants
 @pytest.mark.parametrize(("function", "guard", "mutation", "check"), FUNCTION_GUARDS)
-def test_mutating_a_guard_in_a_sql_function_fails_its_check(
+def test_guard_check_fails_if_its_sql_function_is_mutated(
     function: str, guard: str, mutation: str, check: Callable[[], bool]
 ) -> None:
     with connection.cursor() as cursor:

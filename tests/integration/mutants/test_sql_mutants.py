@@ -1,6 +1,7 @@
 """Mutation tests: if any guard is removed from an SQL statement, an interleaving test must fail.
 
-Grants and triggers could hide a missing guard. To bypass them, the mutated statements run as the table owner.
+The mutated statements run as the table owner. Otherwise, a grant or trigger could block the same
+write as the removed guard.
 """
 
 from collections.abc import Iterator

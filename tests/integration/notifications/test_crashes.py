@@ -73,7 +73,7 @@ class Deployment:
         self.crashes: Counter[str] = Counter()
 
     def supervise(self) -> None:
-        """Kill each process that is due to crash, and then restart all crashed processes."""
+        """Kill each process that has reached its random time limit, and restart any that have crashed."""
         for role, arguments in self.roles.items():
             process, dies_at = self.running.get(role, (None, 0.0))
             if process is not None and process.exitcode is None and time.monotonic() > dies_at:
@@ -100,7 +100,7 @@ def read_new_events(api_client: ApiTestClient, seen: list[dict[str, Any]]) -> No
 
 
 def list_outcomes(events: list[dict[str, Any]]) -> list[tuple[str, str]]:
-    """Return the export ID and event type of each terminal event."""
+    """Return (export ID, event type) for each event that marks the end of an export."""
     return sorted((event["data"]["job_id"], event["type"]) for event in events if event["type"] in TERMINAL_KINDS)
 
 
@@ -166,7 +166,7 @@ def test_subscribers_receive_all_outcomes_despite_crashes(count: int, partner: P
 
 
 def count_mailed(server: MailServer) -> Counter[str]:
-    """Count the exports mentioned in the emails that `server` received, grouped by event kind."""
+    """Count, for each event kind, the exports reported in the emails that `server` received."""
     kinds = {str(title): kind.value for kind, (title, _meaning) in TEXTS.items()}
     text = "\n".join(mail.get_content() for mail in server.mails)
     found: Counter[str] = Counter()

@@ -178,7 +178,7 @@ def test_unsubscribe_link_requires_post(
     assert web_client.post(f"{path[:-3]}00/").status_code == 404
 
 
-def test_subscription_skips_missed_events_when_it_is_reactivated(
+def test_reactivated_subscription_ignores_events_that_occurred_while_it_was_inactive(
     server: MailServer, tenant: Tenant, destination: Destination
 ) -> None:
     subscription = SubscriptionFactory.create(tenant=tenant, by_email=True, is_active=False)

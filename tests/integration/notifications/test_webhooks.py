@@ -212,7 +212,7 @@ def test_stalled_tls_handshake_times_out(
 
 
 class SelectiveHandler(BaseHTTPRequestHandler):
-    """A webhook request handler that returns 500 for events of the exports in `refused`, and accepts other events."""
+    """A webhook request handler that returns 500 if the event's export is in `refused`, and 204 otherwise."""
 
     refused: ClassVar[set[str]] = set()
 
@@ -224,7 +224,7 @@ class SelectiveHandler(BaseHTTPRequestHandler):
         self.end_headers()
 
 
-def test_refused_event_does_not_block_later_events(tenant: Tenant, destination: Destination) -> None:
+def test_refused_webhook_event_does_not_block_later_events(tenant: Tenant, destination: Destination) -> None:
     first, poison, last = (ExportFactory.create(destination=destination) for _ in range(3))
     SelectiveHandler.refused = {str(poison.id)}
     with WebhookReceiver(SelectiveHandler) as receiver:

@@ -40,7 +40,7 @@ Scrape = Callable[[], str]
 
 @pytest.fixture
 def scrape(web_client: RoleClient) -> Scrape:
-    """Record fresh heartbeats, and return a function that returns all Prometheus metrics as text."""
+    """Record a current heartbeat for each component, and return a function that scrapes all metrics."""
     set_heartbeats(*ALL_COMPONENTS, "partner_poll")
 
     def scraped() -> str:

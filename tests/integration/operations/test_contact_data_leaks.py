@@ -50,7 +50,7 @@ def dump_other_tables() -> str:
 
 
 def collect_traces(job: ExportJob, caplog: pytest.LogCaptureFixture) -> dict[str, str]:
-    """Collect text to search for leaked contact data, from tables, logs, metrics and the export's page."""
+    """Return the text of database tables, logs, metrics and the export's page, for use with `find_leaks()`."""
     viewer = sign_in_as("Export operators", job.tenant)
     return {
         "rows": dump_other_tables(),

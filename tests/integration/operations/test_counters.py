@@ -25,7 +25,7 @@ def counters() -> CounterSnapshot:
     return CounterSnapshot()
 
 
-def test_delivery_increments_the_metrics_of_every_step(
+def test_worker_updates_metrics_at_every_step_of_a_delivery(
     recipient: Recipient, local_worker: LocalWorker, counters: CounterSnapshot
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

@@ -1,4 +1,4 @@
-"""Tests that the readiness check depends on every component, and that the liveness check depends on none."""
+"""Tests for the health checks. Readiness depends on every component, while liveness depends on none."""
 
 import socket
 from typing import Any

@@ -1,4 +1,4 @@
-"""Tests for the Prometheus gauges at `/metrics` and the counters that each background process serves."""
+"""Tests for Prometheus metrics: the gauges at `/metrics` and each background process's counters."""
 
 import json
 import socket

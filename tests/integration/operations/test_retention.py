@@ -38,8 +38,7 @@ def get_retained(job: ExportJob) -> tuple[bool, set[bool]]:
 
     Returns:
         A pair `(has_list, has_detail)`. `has_list` is True if the list of exported contacts still exists.
-        `has_detail` is a set of booleans. It contains True if any evidence record still has its `detail`
-        text, and False if any record lacks it.
+        `has_detail` is the set of `detail is not None` results for the export's evidence records.
     """
     events = ExportAttemptEvent.objects.filter(job_id=job.id, kind=EventKind.DELIVERY_EVIDENCE)
     has_list = ExportedContacts.objects.filter(attempt_id=get_attempt_id(job)).exists()

@@ -1,4 +1,4 @@
-"""Tests that invariants I8 and I11-I14 hold for random sequences of operations.
+"""Tests that random sequences of operations never violate invariants I8 and I11-I14.
 
 Two environment variables configure the long-running test:
 

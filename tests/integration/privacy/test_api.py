@@ -40,7 +40,7 @@ def get(api_client: ApiTestClient, path: str = "") -> Any:
 
 
 @pytest.mark.parametrize("kind", ["Objection", "Erasure"])
-def test_privacy_request_suppresses_the_contact_and_returns_its_disclosures(
+def test_privacy_request_suppresses_the_contact_and_lists_past_disclosures(
     recipient: Recipient, local_worker: LocalWorker, crm: ApiTestClient, kind: str
 ) -> None:
     job = deliver(recipient, local_worker)
@@ -60,7 +60,7 @@ def test_privacy_request_suppresses_the_contact_and_returns_its_disclosures(
     assert [each["id"] for each in get(crm).json()["results"]] == [body["id"]]
 
 
-def test_erasure_needs_confirmation_if_contacts_share_the_email_address(
+def test_erasure_needs_confirmation_if_several_contacts_share_an_email_address(
     recipient: Recipient, crm: ApiTestClient
 ) -> None:
     spouse = ContactFactory.create(tenant=recipient.tenant, email=ADDRESS)

@@ -35,7 +35,7 @@ pytestmark = pytest.mark.django_db(
 
 PEOPLE = 100
 FAULT_RATE = 0.08
-"""The probability of each of three simulated faults.
+"""The probability of each simulated fault.
 
 An export has at most one of these faults:
 
@@ -104,7 +104,7 @@ def read_ids(content: str) -> set[str]:
 
 
 @pytest.mark.parametrize("count", [30, pytest.param(200, marks=pytest.mark.soak)])
-def test_disclosure_records_match_the_contacts_in_the_delivered_files(
+def test_recorded_disclosures_match_the_contacts_in_the_delivered_files(
     recipient: Recipient, local_worker: LocalWorker, partner: PartnerAccount, count: int
 ) -> None:
     rng = random.Random(15)  # noqa: S311 - reproducible test data

@@ -149,7 +149,7 @@ def test_database_dump_contains_no_personal_data_after_erasure(
     assert PrivacyRequest.objects.get().status == "Completed"
 
 
-def test_erasure_completes_after_a_privacy_officer_dismisses_an_unsent_removal(
+def test_erasure_completes_after_a_privacy_officer_dismisses_the_pending_partner_removal(
     stack: Stack, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms=DELTAS)
@@ -210,7 +210,7 @@ def test_database_function_refuses_to_erase_without_an_erasure_request(recipient
         cursor.execute("SELECT exports_erase(%s)", [objection.id])
 
 
-def test_erasure_leaves_no_personal_data_despite_a_concurrent_delta_build(
+def test_erasure_leaves_no_personal_data_while_building_a_delta_file(
     stack: Stack, partner: PartnerAccount, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms=DELTAS)

@@ -57,7 +57,7 @@ def read_encrypted(message: bytes) -> Any:
     return json.loads(decrypt(message, decryptor=KEY.decryptor()).bytes or b"")["data"]
 
 
-def test_privacy_notice_uses_the_values_and_formats_that_the_partner_received(
+def test_privacy_notice_lists_identifiers_exactly_as_they_were_exported(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"columns": [HASHED, "notes"]})
@@ -156,7 +156,7 @@ def test_webhook_receives_a_signed_and_encrypted_privacy_notice(
     assert read_encrypted(base64.b64decode(event["data"]["pgp_message"]))["identifiers"] == [{"email": ADDRESS}]
 
 
-def test_notice_requires_manual_delivery_if_the_pgp_key_has_expired(
+def test_privacy_notice_requires_manual_delivery_if_the_pgp_key_has_expired(
     partner: PartnerAccount, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"notices_to": "/privacy", "pgp_keys": PUBLIC_KEY})
@@ -251,7 +251,7 @@ def test_privacy_notice_is_sent_again_after_an_outcome_is_corrected(
 
 
 @pytest.mark.parametrize("cause", ["lifted", "address passed on"])
-def test_exportable_contact_is_sent_again_after_a_privacy_notice(
+def test_delta_resends_an_exportable_address_that_was_in_a_privacy_notice(
     partner: PartnerAccount, local_worker: LocalWorker, cause: str
 ) -> None:
     terms = {"only_changes": True, "key_column": "email", "columns": ["email"], "notices_to": "/privacy"}

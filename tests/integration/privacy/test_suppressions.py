@@ -1,4 +1,4 @@
-"""No export file contains a person who was suppressed by a privacy request (invariant I11)."""
+"""Tests that export files omit every person who was suppressed by a privacy request (invariant I11)."""
 
 import csv
 from collections.abc import Callable

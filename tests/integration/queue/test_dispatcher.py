@@ -158,7 +158,7 @@ def test_concurrent_dispatchers_publish_each_outbox_message_once(
     assert get_unpublished_ids() == set()
 
 
-def test_dispatcher_publishes_messages_that_commit_out_of_order(
+def test_dispatcher_publishes_all_messages_if_transactions_commit_out_of_order(
     recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     late_id = uuid.uuid4()

@@ -46,7 +46,7 @@ def count_unpublished() -> int:
 
 @pytest.fixture
 def depth(settings: Any) -> int:
-    """Set EXPORT_DISPATCH_DEPTH, the limit on the length of the broker's queue, to a small number, and return it."""
+    """Set a small limit on the broker's queue length (EXPORT_DISPATCH_DEPTH), and return the limit."""
     settings.EXPORTS = replace(settings.EXPORTS, dispatch_depth=7)
     return 7
 
@@ -137,7 +137,7 @@ def test_outbox_backlog_of_one_tenant_does_not_delay_a_new_tenant(
     assert job.id in get_queued_job_ids(empty_broker)[depth - 4 :][:2]
 
 
-def test_concurrent_dispatchers_serve_tenants_fairly_without_duplicates(
+def test_concurrent_dispatchers_treat_tenants_fairly_and_publish_each_message_once(
     recipient: Recipient, empty_broker: redis.Redis, local_worker: LocalWorker
 ) -> None:
     add_wake_ups(uuid.UUID(int=1), 200)

@@ -1,4 +1,4 @@
-"""Tests for publishing through a real Redis Sentinel."""
+"""Tests for sending wake-up messages through a real Redis Sentinel."""
 
 from pathlib import Path
 from typing import Any

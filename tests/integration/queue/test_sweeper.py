@@ -159,9 +159,9 @@ class FailingPolicy(policy.BuiltInPolicy):
 
 
 def count_loss_reports(job: ExportJob) -> int:
-    """Simulate lost wake-up messages for an export, and return the number of warnings from the sweeper.
+    """Return how many times the sweeper reports that an export's wake-up messages were lost.
 
-    The sweeper is run enough times to trigger its warning about lost messages.
+    Simulate a lost message and run the sweeper, repeating enough times to trigger a report.
     """
     reports = 0
     for _ in range(sweeper.MIN_SWEEPS_TO_WARN + 1):
@@ -185,13 +185,13 @@ def test_sweeper_reports_no_lost_message_for_an_export_on_policy_hold(
     assert count_loss_reports(job) == sweeper.MIN_SWEEPS_TO_WARN + 1
 
 
-def test_sweeper_reports_no_lost_messages_if_the_destination_has_no_contract(destination: Destination) -> None:
+def test_sweeper_does_not_report_lost_messages_if_destination_has_no_contract(destination: Destination) -> None:
     Destination.objects.filter(id=destination.id).update(active_contract=None)
 
     assert count_loss_reports(ExportFactory.create(destination=destination)) == 0
 
 
-def test_sweeper_still_reports_lost_messages_if_the_policy_check_raises(
+def test_sweeper_warns_about_lost_messages_despite_an_exception_in_the_policy(
     destination: Destination, settings: Any
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, policy=f"{__name__}.{FailingPolicy.__name__}")

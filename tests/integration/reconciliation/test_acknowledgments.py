@@ -46,8 +46,8 @@ class AcknowledgingServer:
     def create_destination(self, **contract: Any) -> Destination:
         """Create a destination whose partner writes a response file for each delivery.
 
-        By default, a response named `<name>.ack` marks the export as completed. A response named `<name>.nak`
-        means that the partner rejected the delivered file.
+        By default, `<name>.ack` marks the export as completed, and `<name>.nak` means that the partner
+        rejected the delivery.
         """
         defaults = {
             "acknowledgment_name": "{name}.ack",
@@ -106,7 +106,7 @@ def test_partner_can_acknowledge_a_file_by_moving_it(server: AcknowledgingServer
     assert "example.org" not in str(list(detail))  # No contact data is stored.
 
 
-def test_missing_marker_counts_as_acknowledgment_only_if_marker_was_published(
+def test_marker_must_be_published_before_its_absence_counts_as_acknowledgment(
     server: AcknowledgingServer,
 ) -> None:
     destination = server.create_destination(acknowledgment_name="{name}.ready", **MARKER_REMOVAL_TERMS)
@@ -124,7 +124,7 @@ def test_missing_marker_counts_as_acknowledgment_only_if_marker_was_published(
     assert poll(with_marker, without_marker) == [Status.COMPLETED, Status.OUTCOME_UNKNOWN]
 
 
-def test_file_removal_does_not_count_as_an_acknowledgment_after_the_deadline(
+def test_late_file_removal_does_not_count_as_an_acknowledgment(
     server: AcknowledgingServer,
 ) -> None:
     job = ExportFactory.create(
@@ -161,7 +161,7 @@ def test_missing_remote_folder_does_not_count_as_an_acknowledgment(server: Ackno
     assert get_responses(job) == []
 
 
-def test_rejection_leaves_the_outcome_unknown_with_or_without_an_acknowledgment(
+def test_outcome_stays_unknown_if_file_is_rejected_even_when_also_acknowledged(
     server: AcknowledgingServer,
 ) -> None:
     destination = server.create_destination()
@@ -214,7 +214,7 @@ def test_directory_does_not_count_as_an_acknowledgment_file(server: Acknowledgin
 # An original and its replacement, which share a file name
 
 
-def test_acknowledgment_without_a_hash_leaves_original_and_replacement_unresolved(
+def test_acknowledgment_without_a_hash_resolves_neither_the_original_export_nor_its_replacement(
     server: AcknowledgingServer,
 ) -> None:
     destination = server.create_destination()
@@ -254,7 +254,7 @@ def test_export_is_not_completed_if_the_acknowledgment_hash_is_wrong(server: Ack
     assert get_responses(job) == [(Binding.KEY, True)]
 
 
-def test_export_is_not_completed_if_evidence_arrives_during_the_acknowledgment_poll(
+def test_acknowledgment_poll_does_not_complete_export_if_evidence_is_added_concurrently(
     server: AcknowledgingServer,
 ) -> None:
     job = ExportFactory.create(destination=server.create_destination(), publish_timed_out=True)

@@ -108,7 +108,7 @@ def test_reconciling_without_proof_requires_a_justification() -> None:
     assert "[The evidence proves neither outcome. I saw the file myself]" in format_detail(event)
 
 
-def test_reconciling_with_proof_needs_no_justification() -> None:
+def test_reconciliation_needs_no_justification_if_evidence_proves_the_outcome() -> None:
     job = ExportFactory.create(unknown=True)
     transitions.append_evidence(job, decisions.build_partner_statement(job))
     assert decisions.reconcile(job, justification="") is DecisionResult.RECORDED
@@ -143,9 +143,8 @@ def test_concurrent_reconciliations_record_only_the_first_decision() -> None:
 def prepare_decision(action: str) -> tuple[ExportJob, Callable[[], Any]]:
     """Return a new export and a function that changes its outcome to `Failed`.
 
-    `action` is "reconcile" or "correct". The decision to change the outcome is built now, and the
-    returned function submits it later. If a test adds delivery evidence in between, the decision does not
-    include that evidence.
+    `action` is "reconcile" or "correct". The returned function submits a decision that was built in
+    advance, so the decision does not include any delivery evidence that the test adds later.
     """
     if action == "reconcile":
         job = ExportFactory.create(unknown=True)
@@ -165,7 +164,7 @@ def test_reconciliation_or_correction_is_rejected_if_new_evidence_has_arrived(ac
 
 
 @pytest.mark.parametrize("action", ["reconcile", "correct"])
-def test_cannot_reconcile_or_correct_if_evidence_is_added_concurrently(action: str) -> None:
+def test_reconciliation_and_correction_are_refused_if_evidence_is_added_concurrently(action: str) -> None:
     job, decide = prepare_decision(action)
     with session("api") as cancellation:
         cancellation.execute("BEGIN")
@@ -198,7 +197,7 @@ def test_user_cannot_correct_their_own_reconciliation_unless_self_approval_is_al
     assert detail.endswith("[self-approved by the person who reconciled it]")
 
 
-def test_cannot_correct_an_export_to_completed_without_proof() -> None:
+def test_correction_requires_proof_to_mark_an_export_as_completed() -> None:
     job = ExportFactory.create(unknown=True)
     decisions.reconcile(job, Status.FAILED)
     failed = reload(job)
@@ -221,7 +220,7 @@ def test_export_cannot_be_corrected_if_its_delivery_was_never_authorized() -> No
     ("first_status", "expected"),
     [(Status.COMPLETED, DecisionResult.RECORDED), (Status.FAILED, DecisionResult.ALREADY_DECIDED)],
 )
-def test_repeated_reconciliation_succeeds_only_if_it_records_the_same_outcome(
+def test_second_reconciliation_succeeds_only_if_its_outcome_matches_the_first(
     first_status: Status, expected: DecisionResult
 ) -> None:
     job = ExportFactory.create(unknown=True)

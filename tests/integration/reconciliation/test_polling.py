@@ -51,7 +51,7 @@ def poll(destination: Destination) -> None:
 
 
 def pass_time(*destinations: Destination, **passed: float) -> None:
-    """Simulate elapsed time by backdating the last poll of each given destination, and every hold.
+    """Simulate elapsed time by backdating all holds and the last poll of each given destination.
 
     The keyword arguments are passed to `timedelta`.
     """
@@ -156,7 +156,7 @@ def test_reconnection_delay_stays_under_a_minute_unless_authentication_fails(
     assert delays == expected
 
 
-def test_outage_hold_is_ended_without_a_test_file_for_direct_uploads(partner: PartnerAccount) -> None:
+def test_direct_upload_partner_gets_no_test_file_when_its_outage_ends(partner: PartnerAccount) -> None:
     destination = DestinationFactory.create(
         write_only=True, contract__account=partner, terms={"publishing": Publishing.DIRECT}
     )
@@ -202,7 +202,7 @@ def test_partner_poll_removes_only_abandoned_temporary_files(partner: PartnerAcc
     assert len(list(partner.directory.iterdir())) == len(names) + 1
 
 
-def test_poll_removes_orphaned_files_exactly_one_day_after_previous_poll(
+def test_orphaned_files_are_removed_if_polls_are_exactly_one_day_apart(
     partner: PartnerAccount,
 ) -> None:
     destination = DestinationFactory.create(write_only=True, contract__account=partner, terms={"deadline_seconds": 10})

@@ -1,7 +1,7 @@
 """Tests for the recovery of attempts whose lease has expired.
 
-Recovery decides each outcome from the recorded evidence and from checks of the partner's server (invariant
-I6). The tests also cover server and database errors.
+The recovery job determines each outcome by reading the recorded evidence and checking the partner's
+server (invariant I6). The tests also cover server and database errors.
 """
 
 import json
@@ -81,7 +81,7 @@ def test_recovery_completes_an_export_if_the_file_is_on_the_server(
     assert str(observers[1]).startswith("recovery:")
 
 
-def test_recovery_does_not_contact_the_server_if_evidence_is_sufficient(destination: Destination) -> None:
+def test_recovery_skips_the_remote_check_if_delivery_is_already_proven(destination: Destination) -> None:
     job = crash_before_publish(destination)
     append_evidence(job, published(job))
     expire_lease(job)
@@ -114,7 +114,7 @@ def test_recovery_treats_a_refused_rename_as_an_unknown_outcome(
     assert recover().outcome_unknown == 1
 
 
-def test_recovery_does_not_mistake_the_original_file_for_its_replacement(
+def test_recovery_does_not_mistake_the_original_file_for_the_replacement_file(
     reachable: Destination, partner: PartnerAccount
 ) -> None:
     original = finish(crash_before_publish(reachable), Status.OUTCOME_UNKNOWN)
@@ -188,7 +188,7 @@ def test_recovery_checks_the_server_even_if_the_lease_expired_long_ago(
     assert recover().completed == 1
 
 
-def test_recovery_job_uses_evidence_recorded_while_it_checks_the_server(reachable: Destination) -> None:
+def test_recovery_uses_evidence_that_arrives_during_its_server_check(reachable: Destination) -> None:
     job = crash_before_publish(reachable)
     expire_lease(job)
     failpoints.arm("recover.stat.after", lambda: append_evidence(job, published(job)))
@@ -266,7 +266,7 @@ def test_recovery_opens_one_connection_per_destination(
 # Concurrency and database errors
 
 
-def test_expired_attempt_is_requeued_only_once_by_concurrent_recovery_jobs(destination: Destination) -> None:
+def test_concurrent_recovery_jobs_requeue_each_expired_attempt_only_once(destination: Destination) -> None:
     jobs = ExportFactory.create_batch(20, destination=destination, running=True)
     expire_lease(*jobs)
 
@@ -365,7 +365,7 @@ def end_own_session(admin_url: str) -> Callable[[], None]:
     return end
 
 
-def test_recovery_reports_unfinished_work_after_a_timeout(
+def test_recovery_counts_remaining_exports_as_unfinished_if_it_times_out(
     destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     expire_lease(ExportFactory.create(destination=destination, running=True))

@@ -71,7 +71,7 @@ def test_cannot_replace_an_export_of_another_tenant() -> None:
     )
 
 
-def test_database_rejects_a_replacement_whose_original_is_mismatched_or_invalid() -> None:
+def test_database_rejects_a_replacement_with_the_wrong_key_tenant_or_original() -> None:
     destination = DestinationFactory.create(approved=True)
     other = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
@@ -132,7 +132,7 @@ def test_second_replacement_is_refused_if_the_original_was_delivered() -> None:
     assert decisions.request_replacement(original) == ReplacementExists(job.id)
 
 
-def test_export_can_be_replaced_again_if_its_replacement_was_not_delivered() -> None:
+def test_export_can_be_replaced_again_after_a_failed_replacement() -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
     job = start_replacement(original, destination)
@@ -229,7 +229,7 @@ def test_replacement_request_can_be_repeated_only_by_the_same_user() -> None:
 
 
 @pytest.mark.parametrize("building", [False, True])
-def test_replacement_is_not_sent_once_the_original_counts_as_delivered(*, building: bool) -> None:
+def test_replacement_is_not_sent_after_the_original_is_corrected_to_completed(*, building: bool) -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, reconciled_to_failed=True)
     job = replace_export(original)
@@ -252,7 +252,7 @@ def _complete_directly(original: ExportJob) -> None:
 
 
 @pytest.mark.parametrize("by", ["reconcile", "acknowledgment rule"])
-def test_replacement_is_blocked_if_original_export_is_reconciled_as_delivered(by: str) -> None:
+def test_replacement_is_blocked_if_reconciliation_marks_the_original_as_completed(by: str) -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
     job = start_replacement(original, destination)
@@ -267,7 +267,7 @@ def test_replacement_is_blocked_if_original_export_is_reconciled_as_delivered(by
     assert transitions.authorize(job, destination) is Authorization.ORIGINAL_COMPLETED
 
 
-def test_replacement_is_not_authorized_if_original_export_is_concurrently_marked_completed() -> None:
+def test_replacement_is_not_authorized_if_the_original_is_corrected_concurrently() -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, reconciled_to_failed=True)
     job = start_replacement(original, destination)

@@ -85,7 +85,7 @@ def test_delivery_authorization_is_refused_after_a_concurrent_requeue(destinatio
     assert (reload(job).status, get_event_kinds(job)) == (Status.QUEUED, ["Claimed", "RequeuedByRecovery"])
 
 
-def test_expired_lease_prevents_delivery_even_if_concurrent_recovery_rolls_back(
+def test_expired_lease_prevents_delivery_even_if_the_requeue_is_rolled_back(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
@@ -132,7 +132,7 @@ def shorten_lease(job: ExportJob) -> None:
 def wait_for_expiry(job: ExportJob) -> None:
     """Sleep until the export's lease has expired.
 
-    The last committed expiry time is used. The export's row is not locked.
+    This function does not lock the export's row, and ignores uncommitted lease renewals.
     """
     with session("default") as owner:
         owner.execute(
@@ -241,7 +241,7 @@ def test_lease_cannot_be_renewed_after_takeover(destination: Destination, status
     assert reload(job).lease_expires_at is None
 
 
-def test_delivery_authorization_is_refused_until_the_expired_lease_is_renewed(destination: Destination) -> None:
+def test_expired_lease_must_be_renewed_before_delivery_is_authorized(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     expire_lease(job)
 
@@ -256,7 +256,7 @@ def test_delivery_authorization_is_refused_until_the_expired_lease_is_renewed(de
     )
 
 
-def test_recovery_honors_a_stop_request_after_the_lease_expires(destination: Destination) -> None:
+def test_recovery_stops_a_canceled_export_whose_lease_has_expired(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     submit(build_cancellation(job))
     expire_lease(job)
@@ -306,7 +306,7 @@ def test_attempt_limit_ignores_an_attempt_that_released_its_lease(destination: D
     assert (reload(job).status, reload(job).attempt_count) == (Status.QUEUED, 7)
 
 
-def test_export_fails_after_fifty_attempts_even_if_every_lease_was_released(destination: Destination) -> None:
+def test_export_fails_after_fifty_attempts_even_if_workers_return_their_leases(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     for _ in range(50):
         attempt_id = claim(reload(job), destination)

@@ -70,7 +70,7 @@ def test_synchronous_failover_is_not_a_database_rewind(signal: str, settings: An
     [None, b"\x80garbage", f'{{"installation_id": "{uuid4()}", "checked_at": "2999-01-01T00:00:00Z"}}'],
     ids=["missing", "invalid", "another installation"],
 )
-def test_rewind_detection_ignores_an_invalid_value_in_redis(
+def test_invalid_value_in_redis_is_not_treated_as_a_database_rewind(
     mark: bytes | str | None, empty_broker: redis.Redis
 ) -> None:
     simulate_lost_commits()
@@ -190,7 +190,7 @@ def test_schedules_do_not_run_while_exports_are_frozen(recipient: Recipient) -> 
     assert not ExportJob.objects.exists()
 
 
-def test_exports_stay_frozen_after_a_database_rewind_until_it_is_reviewed() -> None:
+def test_user_cannot_end_a_database_rewind_hold_without_a_review() -> None:
     ending = EndHoldRequest(hold_id=rewind_database().hold_id, ended_by="user:ann", reason="in a hurry")
     assert run_as("api", end_hold, ending) == NotEndable()
 

@@ -1,4 +1,4 @@
-"""Tests that fail over or restore a real database while the application is running.
+"""Tests for failover and restore of a real database while the application is running.
 
 Each test checks which files the partner receives.
 """

@@ -59,7 +59,7 @@ def run_queued(local_worker: LocalWorker) -> None:
         local_worker.run(job)
 
 
-def test_export_needs_review_if_it_predates_a_database_rewind(
+def test_export_needs_review_if_created_before_a_database_rewind(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     recorded, sent, cancelled, wanted = (ExportFactory.create(destination=recipient.destination) for _ in range(4))
@@ -110,7 +110,7 @@ def test_cancellation_warns_if_the_export_predates_a_database_rewind(
     assert ("nothing was sent" in page) is not predates_rewind
 
 
-def test_rewind_review_starts_only_the_selected_missed_runs(
+def test_missed_runs_start_after_a_database_rewind_only_if_selected(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     schedule = ScheduleFactory.create(destination=recipient.destination)
@@ -155,7 +155,7 @@ def test_export_resubmitted_after_a_database_rewind_is_not_sent_twice(
     assert [file.read_bytes() for file in recipient.inbox.iterdir()] == [b"", b""]
 
 
-def test_export_cannot_be_sent_once_the_rewind_review_finds_its_file(
+def test_rewind_review_refuses_to_send_an_export_found_on_the_server(
     recipient: Recipient, administrator: RoleClient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -234,7 +234,7 @@ def test_rewind_scan_infers_deliveries_from_response_files_and_control_files(
     assert scan.error == ""
 
 
-def test_scan_after_rewind_ignores_files_that_match_unused_superseded_contracts(
+def test_rewind_scan_ignores_old_contract_versions_that_were_never_used(
     recipient: Recipient, partner: PartnerAccount
 ) -> None:
     running = ExportFactory.create(destination=recipient.destination, running=True)
@@ -265,7 +265,7 @@ def test_unapproved_server_is_not_scanned_after_a_database_rewind(
     assert RewindScan.objects.get().files == ["moved-1.csv"]
 
 
-def test_unrecorded_file_is_reported_as_possible_disclosure_after_a_database_rewind(
+def test_file_found_after_a_database_rewind_is_reported_as_possibly_disclosed(
     recipient: Recipient, administrator: RoleClient
 ) -> None:
     name = f"contacts-{uuid4()}.csv"
@@ -289,7 +289,7 @@ def test_unrecorded_file_is_reported_as_possible_disclosure_after_a_database_rew
         assert [each["file_names"] for each in gap["possible_disclosures"]] == expected
 
 
-def test_server_scan_always_reports_constant_file_names_after_a_database_rewind(
+def test_rewind_scan_always_reports_a_file_that_has_a_fixed_name(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(
@@ -300,7 +300,7 @@ def test_server_scan_always_reports_constant_file_names_after_a_database_rewind(
     assert (reload(job).status, RewindScan.objects.get().files) == (Status.COMPLETED, ["people.csv"])
 
 
-def test_rewind_review_cannot_be_finished_until_all_reachable_servers_are_scanned(
+def test_rewind_review_requires_a_scan_of_every_reachable_server(
     partner: PartnerAccount, administrator: RoleClient
 ) -> None:
     RecipientFactory.create(account=partner, terms={"port": 1})
@@ -337,7 +337,7 @@ def test_second_database_rewind_invalidates_earlier_review_decisions(administrat
     assert "1 undecided" in text_of(finish_review(administrator))
 
 
-def test_rewind_review_requires_an_administrator_with_access_to_every_tenant() -> None:
+def test_only_administrators_of_all_tenants_can_review_a_database_rewind() -> None:
     tenants = TenantFactory.create_batch(2)
     form = {"rewind": rewind_database().pk, "step": "finish"}
     for user in (sign_in_as("Export operators", *tenants), sign_in_as("Export administrators", tenants[0])):
@@ -349,7 +349,7 @@ def test_rewind_review_requires_an_administrator_with_access_to_every_tenant() -
     assert find_open_rewind() is None
 
 
-def test_rewind_review_requires_access_to_all_tenants_including_inactive_ones() -> None:
+def test_reviewing_a_database_rewind_requires_access_even_to_inactive_tenants() -> None:
     administrator = sign_in_as("Export administrators", TenantFactory.create())
     TenantFactory.create(is_active=False)
     rewind_database()
@@ -357,7 +357,7 @@ def test_rewind_review_requires_access_to_all_tenants_including_inactive_ones() 
     assert administrator.get(REVIEW_URL).status_code == 403
 
 
-def test_privacy_notices_wait_for_review_if_requested_before_a_database_rewind(
+def test_privacy_notices_are_delayed_until_review_if_requested_before_a_rewind(
     partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     def collect_ids() -> list[str]:
@@ -420,7 +420,7 @@ def test_replacement_needs_justification_if_the_original_predates_a_database_rew
     assert isinstance(decisions.request_replacement(create_failed(), answers=None), Created)
 
 
-def test_erasure_creates_a_manual_notice_if_a_rewind_lost_the_contact(
+def test_erasure_flags_partner_notice_if_contact_was_lost_in_database_rewind(
     recipient: Recipient,
 ) -> None:
     (recipient.inbox / f"contacts-{uuid4()}.csv").write_text("imported-in-the-lost-period")

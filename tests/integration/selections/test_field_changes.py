@@ -35,7 +35,7 @@ def get_field_url(german_partner: GermanPartner, key: str, page: str = "") -> st
 def confirm_change(manager: RoleClient, preview_url: str) -> ContactImport:
     """Preview a change to a contact field, and try to confirm it.
 
-    Return the `ContactImport` that is responsible for applying the change.
+    Field changes run as imports, so return the resulting `ContactImport`.
     """
     run_imports()
     submit_form(manager, preview_url, action="confirm")
@@ -96,7 +96,7 @@ def test_deleting_a_field_erases_its_values_from_saved_filters(
     )
 
 
-def test_erasure_removes_the_data_of_a_deleted_contact_from_filters(
+def test_erasure_clears_filter_values_even_if_the_contact_was_already_deleted(
     german_partner: GermanPartner,
 ) -> None:
     DestinationFactory.create(tenant=german_partner.tenant, approved=True, terms={"columns": ["phone"]})
@@ -120,7 +120,7 @@ def test_field_deletion_fails_if_another_field_has_taken_its_key(
     assert read_values(german_partner.tenant, "city")["ann"] == "ann@example.org"
 
 
-def test_erasure_keeps_a_placeholder_email_address_in_filters(
+def test_erasure_does_not_remove_a_widely_shared_email_address_from_filters(
     german_partner: GermanPartner,
 ) -> None:
     placeholder = {"email": "none@example.org", "country": "DE"}

@@ -136,7 +136,7 @@ def test_operator_can_review_and_export_a_contact_selection(
     assert german_partner.receive(ExportJob.objects.get()) == ["ann"]
 
 
-def test_export_form_requires_its_management_form(
+def test_export_form_returns_400_if_formset_management_data_is_missing(
     operator: RoleClient,
 ) -> None:
     fields = fields_of(operator.get(START)) | BERLIN_ROW | {"confirmed": "yes"}
@@ -176,7 +176,7 @@ def test_editing_a_schedule_affects_only_later_runs(german_partner: GermanPartne
     assert german_partner.receive(run_schedule()) == ["ann", "bob", "cy"]
 
 
-def test_schedule_exports_nothing_if_its_selected_contacts_were_deleted(
+def test_scheduled_export_is_empty_if_its_selected_contacts_were_deleted(
     german_partner: GermanPartner,
 ) -> None:
     german_partner.change_contract(send_empty=True)
@@ -214,7 +214,7 @@ def test_erasure_removes_only_the_erased_person_from_a_selection(german_partner:
     assert german_partner.receive(job) == ["ann"]
 
 
-def test_export_is_rejected_if_erasure_removes_its_only_filter_value(
+def test_export_is_rejected_if_erasure_leaves_a_filter_without_values(
     german_partner: GermanPartner, operator: RoleClient
 ) -> None:
     job = german_partner.create(

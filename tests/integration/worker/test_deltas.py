@@ -120,7 +120,7 @@ def test_delta_identifies_a_removed_contact_only_by_its_key(series: ExportSeries
     assert series.path(series.deliver()).read_bytes() == b'1\r\n"acme","","+49301234567","-%"\r\n'
 
 
-def test_delta_file_omits_removed_contacts_unless_it_has_a_change_column(series: ExportSeries) -> None:
+def test_delta_file_omits_removed_contacts_if_there_is_no_change_column(series: ExportSeries) -> None:
     series.change_contract(columns=("external_id", "email"))
     delete(series.recipient.tenant, ONE)
 
@@ -174,7 +174,7 @@ def test_next_delta_resends_rows_after_an_unknown_outcome(series: ExportSeries) 
 
 
 @pytest.mark.parametrize("cause", ["rejection", "correction"])
-def test_rows_are_resent_after_their_delta_is_rejected_or_fails(series: ExportSeries, cause: str) -> None:
+def test_rows_are_resent_after_a_rejected_or_failed_delta_export(series: ExportSeries, cause: str) -> None:
     series.change_contract(rejection_name="{name}.nak")
     save(series, ZERO, email="new@example.org")
     delete(series.recipient.tenant, ONE)
@@ -191,7 +191,7 @@ def test_rows_are_resent_after_their_delta_is_rejected_or_fails(series: ExportSe
     assert export(series) == []
 
 
-def test_baseline_ignores_a_failed_delta_until_it_is_corrected_to_completed(series: ExportSeries) -> None:
+def test_baseline_ignores_a_failed_delta_until_it_is_marked_as_completed(series: ExportSeries) -> None:
     save(series, TWO)
     failed = series.run_and_lose_file()
     assert decisions.reconcile(failed, Status.FAILED) is DecisionResult.RECORDED
@@ -262,7 +262,7 @@ def test_next_delta_includes_changes_that_were_uncommitted_during_the_previous_e
     assert export(series) == ["000000,late@example.org,changed"]
 
 
-def test_retention_deletes_unneeded_delta_baseline_rows(series: ExportSeries) -> None:
+def test_retention_deletes_unneeded_rows_from_the_delta_baseline(series: ExportSeries) -> None:
     for number in range(4):
         save(series, ONE, email=f"{number}@example.org")
         export(series)
@@ -295,7 +295,7 @@ def test_delta_baseline_keeps_erased_contacts_until_their_removal_is_acknowledge
     assert export(series) == []
 
 
-def test_erasure_deletes_delta_baseline_rows_if_partner_acknowledgment_is_waived(
+def test_erasure_deletes_the_delta_key_if_acknowledgment_is_waived(
     series: ExportSeries,
 ) -> None:
     assert erase_keys(Contact.objects.get(external_id=ONE).id, series.recipient.destination.id) == []

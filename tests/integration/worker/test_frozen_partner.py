@@ -72,7 +72,7 @@ def stuck(
     return job, running
 
 
-def test_shutdown_releases_an_export_if_the_sftp_server_hangs(
+def test_shutdown_releases_the_lease_if_the_sftp_server_hangs(
     stuck: tuple[ExportJob, Future[bool]], local_worker: LocalWorker
 ) -> None:
     job, running = stuck

@@ -142,7 +142,7 @@ def test_lease_renewer_survives_a_database_outage(proxy: WireProxy, proxied_work
     holder.leases[0].finish()
 
 
-def test_lease_duration_is_measured_from_when_the_renewal_was_sent(
+def test_lease_duration_starts_when_the_renewal_is_sent(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
     holder = LeaseHolder(proxied_worker)
@@ -162,7 +162,7 @@ def test_lease_duration_is_measured_from_when_the_renewal_was_sent(
     lease.finish()
 
 
-def test_renew_now_returns_whether_the_lease_is_still_held(recipient: Recipient) -> None:
+def test_on_demand_renewal_returns_whether_the_lease_is_still_held(recipient: Recipient) -> None:
     own = ExportFactory.create(destination=recipient.destination, running=True)
     lost = ExportFactory.create(destination=recipient.destination, running=True)
     ExportJob.objects.filter(id=lost.id).update(attempt_id=None, status="Queued")
@@ -173,7 +173,7 @@ def test_renew_now_returns_whether_the_lease_is_still_held(recipient: Recipient)
         lease.finish()
 
 
-def test_renew_now_gives_up_at_the_retry_limit(
+def test_on_demand_lease_renewal_stops_at_the_retry_limit(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)
@@ -187,7 +187,7 @@ def test_renew_now_gives_up_at_the_retry_limit(
     assert run_as(proxied_worker, lease.renew) is WriteResult.APPLIED
 
 
-def test_finish_waits_for_a_lease_renewal_in_progress(
+def test_finishing_a_lease_waits_for_a_renewal_in_progress(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
     holder = LeaseHolder(proxied_worker)

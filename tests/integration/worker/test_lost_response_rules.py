@@ -96,7 +96,7 @@ def test_resolve_write_does_not_catch_errors_unrelated_to_the_database() -> None
         resolve_write(write)
 
 
-def test_lock_timeout_is_classified_as_not_applied(recipient: Recipient, local_worker: LocalWorker) -> None:
+def test_lock_timeout_is_classified_as_an_unapplied_write(recipient: Recipient, local_worker: LocalWorker) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     failures: list[Failure] = []
 
@@ -112,7 +112,7 @@ def test_lock_timeout_is_classified_as_not_applied(recipient: Recipient, local_w
     assert failures == [Failure.NOT_APPLIED]
 
 
-def test_database_error_is_treated_as_lost_response_if_connection_is_closed() -> None:
+def test_database_error_is_classified_as_no_response_if_connection_is_closed() -> None:
     with pytest.raises(IntegrityError) as refusal:
         run(raising("23505"))
     assert classify_failure(refusal.value, "worker") is Failure.ERROR
@@ -123,7 +123,7 @@ def test_database_error_is_treated_as_lost_response_if_connection_is_closed() ->
 
 
 @pytest.mark.parametrize("fault", [Fault.CUT_REPLY, Fault.DROP_REQUEST])
-def test_write_result_is_reread_if_the_database_connection_is_lost(
+def test_lost_database_connection_during_a_write_triggers_a_reread(
     fault: Fault, proxy: WireProxy, proxied_worker: str
 ) -> None:
     proxy.inject(containing("SELECT 42"), fault)
@@ -148,7 +148,7 @@ def test_result_of_a_write_is_unknown_if_the_database_stays_unreachable(
     assert resolve_write(lambda: run("SELECT 42", proxied_worker), using=proxied_worker) == UNKNOWN
 
 
-def test_database_read_is_retried_after_an_idle_connection_is_lost(
+def test_query_is_retried_after_an_idle_connection_is_lost(
     superuser_connection: psycopg.Connection[Any],
 ) -> None:
     name = TenantFactory.create(slug="acme").name
@@ -164,7 +164,7 @@ def test_database_read_is_retried_after_an_idle_connection_is_lost(
     assert run_as("worker", retry_idempotent, read_name, deadline=time.monotonic() + 5) == name
 
 
-def test_failing_read_raises_a_database_error_once_its_deadline_passes(proxy: WireProxy, proxied_worker: str) -> None:
+def test_read_raises_a_database_error_if_retries_reach_the_deadline(proxy: WireProxy, proxied_worker: str) -> None:
     proxy.set_accept_mode(AcceptMode.CLOSED)
     with pytest.raises(DatabaseError):
         run_as(
@@ -214,7 +214,7 @@ def test_session_is_considered_ended_if_the_database_server_has_restarted() -> N
     assert is_alive(here.pid)
 
 
-def test_ending_a_session_does_not_affect_another_with_the_same_pid() -> None:
+def test_end_session_ignores_a_newer_session_with_the_same_pid() -> None:
     run("SELECT 1", "worker")
     run("SELECT 1", "api")
     other = get_session("api")
@@ -223,7 +223,7 @@ def test_ending_a_session_does_not_affect_another_with_the_same_pid() -> None:
     assert is_alive(other.pid)
 
 
-def test_get_session_returns_the_previous_session_after_the_connection_closes() -> None:
+def test_get_session_returns_the_closed_session_until_the_connection_reopens() -> None:
     run("SELECT 1", "worker")
     first = get_session("worker")
     connections["worker"].close()

@@ -21,7 +21,9 @@ def sha256(text: str) -> str:
     return hashlib.sha256(text.encode()).hexdigest()
 
 
-def test_columns_are_formatted_and_hashed_by_field_type(local_worker: LocalWorker, partner: PartnerAccount) -> None:
+def test_export_applies_the_configured_format_or_hash_to_each_column(
+    local_worker: LocalWorker, partner: PartnerAccount
+) -> None:
     expected = {
         ("phone", "as_stored"): "(202) 555-0102",
         ("phone", "e164"): "+12025550102",
@@ -59,7 +61,7 @@ def test_columns_are_formatted_and_hashed_by_field_type(local_worker: LocalWorke
     assert (counts.selected, counts.blanked) == (2, {"email": 1, "birthday": 1})
 
 
-def test_file_supports_header_records_trailer_records_and_custom_boolean_values(
+def test_file_can_have_a_header_a_trailer_and_custom_booleans(
     local_worker: LocalWorker, partner: PartnerAccount
 ) -> None:
     recipient = RecipientFactory.create(

@@ -165,7 +165,7 @@ def test_progress_is_throttled_and_saved_only_when_changed(recipient: Recipient)
     assert report_at(5).updated_at == changed.updated_at
 
 
-def test_cleanup_deletes_progress_records_not_updated_for_a_day(recipient: Recipient, spool: Path) -> None:
+def test_cleanup_deletes_stale_progress_records_after_a_day(recipient: Recipient, spool: Path) -> None:
     spool.mkdir(exist_ok=True, mode=0o700)
     old = ExportFactory.create(destination=recipient.destination, running=True)
     young = ExportFactory.create(destination=recipient.destination, running=True)

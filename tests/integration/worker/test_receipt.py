@@ -1,4 +1,4 @@
-"""Tests that the delivered file matches the export's receipt, console page and list of contacts."""
+"""Tests that an export's receipt, console page and contact list all match the delivered file."""
 
 import csv
 import hashlib

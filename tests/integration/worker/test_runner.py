@@ -60,7 +60,7 @@ def test_worker_acknowledges_the_message_after_claiming_the_export_but_before_bu
         running.result()
 
 
-def test_lease_is_measured_from_when_the_claim_was_sent(
+def test_lease_starts_when_the_worker_sends_the_claim_query(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -112,7 +112,7 @@ def test_policy_rejection_is_recorded_with_its_reasons(recipient: Recipient, loc
     assert local_worker.message.acknowledged == 1
 
 
-def test_worker_records_no_rejection_if_the_export_was_just_canceled(
+def test_worker_does_not_reject_an_export_that_was_just_canceled(
     recipient: Recipient, local_worker: LocalWorker, caplog: pytest.LogCaptureFixture
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -237,7 +237,7 @@ class BrokenPolicy:
         raise ZeroDivisionError
 
 
-def test_policy_error_leaves_the_message_unacknowledged(
+def test_wake_up_message_stays_unacknowledged_if_the_policy_crashes(
     recipient: Recipient, local_worker: LocalWorker, settings: Any
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, policy=f"{__name__}.BrokenPolicy")

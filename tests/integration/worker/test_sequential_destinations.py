@@ -201,7 +201,7 @@ def test_concurrent_deltas_are_published_in_numerical_order(series: ExportSeries
     assert find_violations() == []
 
 
-def test_delta_files_are_dated_in_the_order_of_delivery(series: ExportSeries) -> None:
+def test_delta_file_names_sort_in_delivery_order(series: ExportSeries) -> None:
     series.change_contract(**DELTAS | {"file_name": "d_{yyyy}{mm}{dd}_{n}.csv"})
     overtaken = ExportFactory.create(destination=series.recipient.destination)
     ExportJob.objects.update(created_at=F("created_at") - timedelta(days=1))
@@ -228,13 +228,13 @@ def test_fencing_stops_a_suspended_worker_from_renaming_its_file(
 
 
 @pytest.mark.parametrize("next_name", ["people.csv", "contacts-{key}.csv"])
-def test_suspended_worker_would_publish_late_if_fencing_were_disabled(
+def test_suspended_worker_would_deliver_out_of_order_without_fencing(
     series: ExportSeries, next_name: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Negative control: this test disables fencing to show why fencing is needed.
+    """Show why fencing is needed by disabling it (a negative control).
 
-    A suspended worker then resumes, and publishes its file after a newer export's file. The audit must report
-    the wrong order.
+    A suspended worker resumes after a newer export has been delivered, and publishes its outdated file.
+    The audit must report that the files were published out of order.
     """
     monkeypatch.setattr("exports.worker.preparing.begin_fencing", lambda _: [])
     with series.freeze() as frozen:
@@ -245,7 +245,7 @@ def test_suspended_worker_would_publish_late_if_fencing_were_disabled(
     assert find_violations() == [f"I12 sequence_out_of_order: {later.id} did not fence {frozen.id}"]
 
 
-def test_earlier_attempt_is_fenced_after_folder_change(series: ExportSeries) -> None:
+def test_earlier_attempt_is_fenced_even_if_the_delivery_folder_has_changed(series: ExportSeries) -> None:
     (series.recipient.inbox / "new").mkdir()
     with series.freeze():
         series.change_contract(folder="/new")
@@ -321,7 +321,7 @@ def test_preexisting_acknowledgment_is_ignored_unless_it_contains_the_file_hash(
 
 
 @pytest.mark.parametrize(("has_hash", "status"), [(False, Status.OUTCOME_UNKNOWN), (True, Status.COMPLETED)])
-def test_acknowledgment_must_contain_the_file_hash_if_the_name_is_reused(
+def test_acknowledgment_must_contain_the_hash_if_exports_share_a_file_name(
     series: ExportSeries, status: Status, *, has_hash: bool
 ) -> None:
     series.change_contract(**ACKNOWLEDGED)
@@ -345,7 +345,7 @@ def test_acknowledgment_completes_an_export_that_overwrote_an_existing_file(seri
         assert (job.status, reload(job).status) == (status, Status.COMPLETED)
 
 
-def test_acknowledgment_is_ignored_outside_the_folder_used_for_delivery(series: ExportSeries) -> None:
+def test_acknowledgment_is_ignored_unless_it_is_in_the_original_folder(series: ExportSeries) -> None:
     series.change_contract(**ACKNOWLEDGED)
     job = series.run_and_lose_file()
     (series.recipient.inbox / "new").mkdir()

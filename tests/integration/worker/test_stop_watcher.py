@@ -1,4 +1,4 @@
-"""Tests for the stop watcher, a worker thread that signals a running export when a user stops it."""
+"""Tests for the stop watcher, a background thread that detects stop requests for running exports."""
 
 from __future__ import annotations
 

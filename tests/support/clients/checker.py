@@ -1,8 +1,8 @@
-"""Checks that a test run's HTTP responses agree with each other, the database and the delivered files.
+"""A consistency checker for the HTTP responses, database rows and delivered files of a test run.
 
-Each response limits the states that an export could have been in at the time of the request. The
-checker searches for a valid sequence of states that is consistent with all the responses, in order.
-The last state in the sequence must match the export's state in the database.
+Each response shows which states an export could have been in during the request. The checker searches
+for a valid sequence of states that fits all the responses, in order. The last state must match the
+export's state in the database.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ REFUSED = "Refused"
 CREATED = "Created"
 CHANGED = "Changed"
 READ = "Read"
-"""`READ` and the constants above it are the possible results of a test client's HTTP request.
+"""The constants from `NO_RESPONSE` to `READ` are the possible results of a test client's HTTP request.
 
 The result of a cancellation request can also be a `CancellationOutcome` value.
 """
@@ -51,7 +51,7 @@ def _find_reachable(*, may_claim: bool) -> dict[str, set[str]]:
 
 REACHABLE = _find_reachable(may_claim=True)
 REACHABLE_IN_ATTEMPT = _find_reachable(may_claim=False)
-"""Maps each export state to the states that an export can reach from there without a new attempt."""
+"""Maps each export state to the states that can follow it without a new export attempt."""
 
 AFTER_CANCEL: Mapping[str, frozenset[str]] = {
     CancellationOutcome.CANCELED_WHILE_QUEUED: frozenset({Status.CANCELED}),
@@ -80,7 +80,7 @@ class Observation:
         return cls(frozenset({state}), row["attempt_count"], row["version"], str(row["destination_id"]))
 
     def may_become(self, later: Observation) -> bool:
-        """Return whether an export could move from this observed state to the state `later`."""
+        """Return whether an export could go from this state to the state in the `later` observation."""
         for old, new in ((self.attempts, later.attempts), (self.version, later.version)):
             if old is not None and new is not None and new < old:
                 return False

@@ -40,10 +40,7 @@ CRASH_POINTS = {
     "beat": (),
     "dispatcher": ("dispatch.",),
 }
-"""Maps each process to a tuple of prefixes.
-
-A test may crash the process at any failpoint whose name starts with one of these prefixes.
-"""
+"""Maps each process to the name prefixes of the failpoints at which a test may crash it."""
 MAX_FREEZE_SECONDS = 6.0
 """The longest time for which a test suspends a process.
 

@@ -41,7 +41,7 @@ NOT_FOUND: ParsedResponse = REFUSED, Observation(frozenset({MISSING}))
 class Operation:
     """An API call that a test client makes for one export.
 
-    `request` is the idempotency key. It stays the same when the call is retried.
+    The `request` attribute holds the idempotency key, which stays the same when the call is retried.
     """
 
     action: str

@@ -1,4 +1,4 @@
-"""Lists the console's pages, filters and search queries so that tests and benchmarks can request them."""
+"""Lists the console's pages, filters and search terms for use in tests and benchmarks."""
 
 from collections.abc import Iterator
 from contextlib import suppress
@@ -49,7 +49,7 @@ EXPORT_PAGES = {
     "receipt": Status.COMPLETED,
     "contacts": Status.COMPLETED,
 }
-"""Maps the name of each export page in the console to an export status in which the page is available."""
+"""The console's export pages. Each page name maps to an export status for which the page is available."""
 RECORD_PAGES = {
     "destination": (
         "contract",

@@ -45,8 +45,8 @@ class PageData:
     def grow(self, count: int) -> None:
         """Add test data so that the console's pages have more rows to show.
 
-        Add `count` partners and `count` sets of exports. Also add history events to the newest export in each of
-        the statuses `Completed`, `Failed` and `OutcomeUnknown`.
+        Add `count` partners and `count` batches of exports in various statuses. Then add history events to the
+        newest `Completed`, `Failed` and `OutcomeUnknown` exports.
         """
         for number in range(count):
             self._add_partner()

@@ -151,6 +151,6 @@ def run_bulk_actions() -> None:
 def list_roles(*in_ci: str) -> list[Any]:
     """Return every console role as a pytest parameter.
 
-    The roles in `in_ci` run in the regular test suite. The others get the `soak` marker.
+    Roles that are not listed in `in_ci` are marked `soak`, so the regular test suite omits them.
     """
     return [name if name in in_ci else pytest.param(name, marks=pytest.mark.soak) for name in GROUPS]

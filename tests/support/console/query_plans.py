@@ -1,4 +1,4 @@
-"""Captures queries and detects full scans in their plans. Detection does not depend on table size."""
+"""Helpers that capture queries and detect full scans in their plans, regardless of table size."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ GROWS_WITH_EXPORTS = frozenset(
 
 EXPLAINABLE = ("SELECT", "WITH", "INSERT", "UPDATE", "DELETE", "(")
 BLOCKING_NODES = frozenset({"Sort", "Aggregate", "Hash", "Materialize", "SetOp", "Unique", "WindowAgg"})
-"""The types of query plan node that read all of their input.
+"""Query plan nodes that must read all of their input, such as Sort.
 
 A LIMIT does not shorten a scan if one of these nodes lies between the LIMIT and the scan.
 """

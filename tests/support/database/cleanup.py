@@ -16,8 +16,8 @@ _GROWN = "SELECT relname FROM pg_class WHERE relname = ANY (%s) AND relkind = 'r
 def empty_tables(alias: str) -> None:
     """Delete all rows except those created by migrations.
 
-    This function uses DELETE, which takes 2 ms for a few rows. Django's TRUNCATE of all tables takes 70 ms.
-    Large tables are then truncated as well, because the dead rows left by DELETE would change query plans.
+    DELETE takes 2 ms for a few rows, whereas Django's TRUNCATE of all tables takes 70 ms. However, DELETE
+    leaves dead rows that can change query plans, so large tables are truncated afterward.
     """
     models = apps.get_models(include_auto_created=True)
     tables = {model._meta.db_table for model in models if model._meta.managed and not model._meta.proxy}

@@ -107,7 +107,7 @@ def update_job(row: Row, changes: Mapping[str, Any]) -> tuple[Any, list[Any]]:
 
 
 def get_outcome_columns(kind: str) -> dict[str, str]:
-    """Return `{column: valid value}` for each outcome column that is required for this kind of event."""
+    """Return `{column: valid value}` for the outcome columns required by the event type `kind`."""
     if kind in {"Finished", "ResolvedByRecovery"}:
         return {"outcome": "Completed", "explanation": "seen"}
     if kind in {"Reconciled", "Corrected"}:

@@ -25,7 +25,7 @@ _COMMAND_SECONDS = 120
 
 @dataclass(frozen=True)
 class ScratchDatabase:
-    """The name and connection settings for a temporary database. The test must create the database itself."""
+    """The name and connection settings for a temporary database that the test must create."""
 
     name: str
     admin_url: str

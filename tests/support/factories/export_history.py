@@ -32,9 +32,9 @@ CLAIMS: LiteralString = """
 
 
 def fill_jobs(owner: psycopg.Connection, *, finished: int, stale: int, expired: int) -> None:
-    """Insert three kinds of export: completed, queued for a long time, and running with an expired lease.
+    """Insert completed exports, stale queued exports, and running exports whose leases have expired.
 
-    The connection must have triggers disabled.
+    Triggers must be disabled on the connection.
     """
     owner.execute("INSERT INTO tenants (id, slug, name, is_active) VALUES (%s, 'history', 'History', true)", [TENANT])
     owner.execute(

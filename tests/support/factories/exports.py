@@ -101,7 +101,7 @@ class AttemptProgressFactory(DjangoModelFactory[AttemptProgress]):
 
 
 class ExportedContactsFactory(DjangoModelFactory[ExportedContacts]):
-    """Creates a row that lists one contact (primary key `contact_id`) as included in the export `job`."""
+    """Creates a record that the export (`job`) included one contact (`contact_id`)."""
 
     class Meta:
         model = ExportedContacts

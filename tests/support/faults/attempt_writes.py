@@ -1,6 +1,6 @@
-"""The cases used to test the worker's database writes.
+"""Test cases for the worker's database writes.
 
-Each case lists the expected results of two faults: a lost request to the database, and a lost response.
+Each case specifies what should happen if the query is lost, and if the database's response is lost.
 """
 
 from __future__ import annotations
@@ -32,10 +32,7 @@ FILE = ExportFile(Path("/nowhere"), rows=1, bytes=10, sha256=b"\1" * 32)
 
 @dataclass(frozen=True)
 class WriteContext:
-    """The objects needed to test one database write that the worker performs.
-
-    These objects are a partner, an export, and the `AttemptWrites` instance that updates the export.
-    """
+    """The partner, export and `AttemptWrites` instance for testing one of the worker's database writes."""
 
     recipient: Recipient
     job: ExportJob
@@ -87,7 +84,7 @@ class AttemptWrite:
         return WriteContext(recipient, job, writes)
 
     def retries(self) -> bool:
-        """Return whether the worker retries this write operation if its request never reaches the database."""
+        """Return whether the worker retries this write if the first try never reaches the database."""
         return bool(self.after_lost_request == self.applied)
 
 

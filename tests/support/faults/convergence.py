@@ -29,7 +29,7 @@ NOTHING_SENT = {Status.QUEUED, Status.CANCELED, Status.REJECTED, Status.STOPPED,
 
 
 def converge(scenario: Scenario, job_id: uuid.UUID) -> ExportJob:
-    """Run recovery and workers, and retry client requests, until the export reaches its final status."""
+    """Advance the export step by step until it reaches a final status."""
     job: ExportJob | None = None
     for _ in range(MAX_STEPS):
         job = ExportJob.objects.filter(id=job_id).first()

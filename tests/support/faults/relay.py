@@ -1,7 +1,7 @@
 """A TCP relay that simulates network faults between a client and a real server.
 
-Each connection uses one thread per direction. A `TrafficHandler` subclass can parse the traffic to time a fault
-precisely.
+Each connection uses one thread per direction. A `TrafficHandler` subclass can parse the traffic and
+trigger a fault at a precise moment.
 """
 
 from __future__ import annotations

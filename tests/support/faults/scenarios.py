@@ -141,7 +141,10 @@ def _dispatch(_job_id: uuid.UUID, using: str) -> None:
 
 
 def _recover(_job_id: uuid.UUID, using: str) -> None:
-    """Run recovery up to three times, because checking a partner's server can time out on a busy machine."""
+    """Recover the attempts whose leases have expired.
+
+    Try up to three times, because a request to a partner's server can time out on a busy machine.
+    """
     for _ in range(3):
         done = run_as(using, recovery.recover)
         if not (done["waiting"] or done["skipped"] or done["unfinished"]):

@@ -1,7 +1,8 @@
-"""A proxy that parses PostgreSQL's wire protocol, so that it can inject a fault at a specific SQL statement.
+"""A proxy that parses PostgreSQL's wire protocol to inject a fault at a specific SQL statement.
 
-The proxy supports the simple and extended query protocols, but not TLS. Before dropping a response, it waits
-for the server's ReadyForQuery message. In autocommit mode, the statement is then known to have committed.
+The proxy supports the simple and extended query protocols, but not TLS. It waits for the server's
+ReadyForQuery message before dropping a response. In autocommit mode, this ensures that the statement
+has already committed.
 """
 
 from __future__ import annotations
@@ -53,15 +54,15 @@ def _no_op() -> None:
 class InjectedFault:
     """A network fault that the proxy injects once.
 
-    An SQL statement triggers the fault if `matches` returns True for it and it is the nth such statement,
-    where n is `countdown`. By default, the first match triggers the fault.
+    The fault is triggered by the first SQL statement for which `matches()` returns True. Set `countdown`
+    to 2 to use the second matching statement, and so on.
     """
 
     matches: Callable[[str], bool]
     fault: Fault
     countdown: int = 1
     then: Callable[[], None] = _no_op
-    """A function that the proxy calls when it injects the fault, before the database client is affected."""
+    """A callback that the proxy runs just before the fault affects the database client."""
     triggered: threading.Event = field(default_factory=threading.Event)
     released: threading.Event = field(default_factory=threading.Event)
 
@@ -116,7 +117,7 @@ class WireProxy(Relay):
         Args:
             matches: The name of a registered statement, or a predicate on the SQL text.
             fault: The fault to inject.
-            nth: The number of the matching statement that triggers the fault. The first match is 1.
+            nth: Which match triggers the fault: 1 for the first, 2 for the second, and so on.
             then: A callback. It runs when the fault is triggered, before the fault reaches the client.
         """
         matches = statement(matches) if isinstance(matches, str) else matches
@@ -126,7 +127,7 @@ class WireProxy(Relay):
         return injected
 
     def sent(self, name: str) -> int:
-        """Return how many times the named statement reached the server."""
+        """Return how many times the SQL statement `name` reached the database server."""
         return sum(map(statement(name), list(self.statements)))
 
     def find(self, text: str) -> InjectedFault | None:

@@ -166,7 +166,7 @@ def _wrong_corrections(job: Job, call: Call) -> Iterator[Action]:
 def _sweeper_actions(setup: Setup, job: Job, call: Call) -> Iterator[Action]:
     """Yield a transaction that runs the sweeper's SQL statement for the export `job`.
 
-    Yield nothing if the sweeper would select a different export.
+    Yield nothing unless `job` is the first export that the sweeper would select.
     """
     due = [each for each in setup.jobs.values() if each.woken is WakeUpAge.LONG_AGO] or [setup.subject.job]
     if job == due[0]:

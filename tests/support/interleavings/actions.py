@@ -39,7 +39,7 @@ WOKEN_BEFORE = "woken before the moment given"
 def parameters(call: Call, index: int) -> dict[str, Any]:
     """Return a value for every parameter that the SQL statements use.
 
-    `index` identifies the database session. The worker name includes this index, so each session has its own name.
+    `index` identifies the database session, and is used to give each session a unique worker name.
     """
     return _identities(call) | _actors(call, index) | _values(call) | _texts(call) | _found(call)
 
@@ -152,9 +152,9 @@ class StatementCall:
     text: str | None = None
 
     def code(self, result: Result) -> str:
-        """Convert the database's response to a short result code.
+        """Convert the database's response to a short string.
 
-        Tests compare this code with the one predicted by the reference model.
+        Tests compare this string with the reference model's prediction.
         """
         if result.sqlstate is not None:
             return TAKEN if result.sqlstate == UNIQUE_VIOLATION else f"error {result.sqlstate}: {result.error}"
@@ -284,7 +284,7 @@ def compose(session: Session, text: str, call: Call, index: int) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Action:
-    """A named database transaction for an interleaving test, defined by the SQL to run and its arguments."""
+    """A named database transaction that an interleaving test runs with specific arguments."""
 
     name: str
     program: str

@@ -1,6 +1,6 @@
 """Runs concurrent transactions on a real database in every possible order.
 
-The results are compared with a model.
+The results are compared with the predictions of an in-memory model.
 
 Each order is called a schedule. In each step of a schedule, one session runs its next statement,
 commits, or rolls back. `explore` searches the schedules depth-first and skips states that it has
@@ -23,7 +23,7 @@ STEP_TIMEOUT_SECONDS = 10.0
 """How long the test waits for an SQL statement to return or to become blocked by a lock."""
 
 MAX_TRIES = 30
-"""How many times one interleaving test may be tried.
+"""The maximum number of times to run one interleaving test.
 
 Retries are needed because a short lease can expire too early on a busy machine.
 """
@@ -74,7 +74,7 @@ class ScheduleOutcome:
     The comparison covers statement results, lock waits and rows.
     """
     violations: list[str] = field(default_factory=list)
-    """The invariant violations that the audit found in the database after the run."""
+    """The invariant violations that the database audit found after the test run."""
     was_too_slow: bool = False
     """Whether the test ran too slowly to be conclusive.
 
@@ -187,7 +187,7 @@ class ScheduleRun:
     def _wait_for_statements(self, *, until_response: bool = False) -> None:
         """Wait until each running SQL statement has returned or is blocked.
 
-        Check each result against the prediction of the in-memory database model.
+        Check that each result matches the in-memory model of the database.
         """
         deadline = time.monotonic() + STEP_TIMEOUT_SECONDS
         while pending := [actor for actor in self._actors if actor.is_blocked]:
@@ -300,8 +300,8 @@ def explore(harness: Harness, scenario: Interleaving) -> Iterator[ScheduleOutcom
 def _play(harness: Harness, scenario: Interleaving, choices: Choices, known: set[str]) -> ScheduleOutcome | None:
     """Run the concurrent transactions in the order given by `choices`, and return the outcome.
 
-    If PostgreSQL unblocks the waiting sessions in a different order, run the transactions again. Return
-    None if the order is wrong `MAX_REPLAYS` times.
+    If PostgreSQL unblocks the sessions in a different order, start again. If this happens `MAX_REPLAYS`
+    times, return None.
     """
     other_orders = 0
     for _ in range(MAX_TRIES):

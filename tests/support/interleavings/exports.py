@@ -61,7 +61,7 @@ class Lease(Enum):
 
     @property
     def is_over(self) -> bool:
-        """Whether the lease has expired or was released. In either case, the recovery job may take over the export."""
+        """Whether this lease has expired or been released, so the recovery job may take over the export."""
         return self in {Lease.EXPIRED, Lease.RELEASED}
 
 
@@ -70,7 +70,7 @@ HOLD = "hold"
 
 
 class Hold(Enum):
-    """The kinds of hold that an interleaving test can start with. A hold is a record of why exports wait.
+    """The possible holds at the start of an interleaving test.
 
     Each value is a tuple: (cause, destination, tenant, export version). Up to three optional items follow:
     whether the hold has ended, its duration, and the name of the affected export.
@@ -139,7 +139,7 @@ class Job:
 
     @property
     def blocks_replacement(self) -> bool:
-        """Whether this export is a replacement that prevents the original export from being replaced again."""
+        """Whether this export replaces another export and blocks further replacements of that export."""
         free = self.status in INACTIVE_STATUSES and self.reason is not FailureReason.ORIGINAL_DELIVERED
         return self.original is not None and not free
 
@@ -178,11 +178,11 @@ class History:
         return self._with(Event(self.job.attempt, kind, ANNA, outcome=to), status=to, **changes)
 
     def changed(self, **changes: object) -> Self:
-        """Return a copy of this export history with new values in the export's row. No event is added."""
+        """Return a copy of this history with `changes` applied to the export's row. No event is added."""
         return replace(self, job=replace(self.job, **changes))  # type: ignore[arg-type]
 
     def edited(self) -> Self:
-        """Return a copy of this history with one more step: the export moves to another destination."""
+        """Return a copy of this history with one more step: the export's destination is changed."""
         changed = self.changed(version=self.job.version + 1, destination="second")
         return replace(changed, edits=self.edits + 1)
 
@@ -202,7 +202,7 @@ class History:
         return self.changed(lease=Lease.EXPIRED)
 
     def requeued(self, *, released: bool = False) -> Self:
-        """Return a copy of this export history with one more event: the recovery job requeues the export."""
+        """Return a copy of this history in which the recovery job has requeued the export."""
         detail = "returned" if released else None
         done = self._ends(EventKind.REQUEUED_BY_RECOVERY, detail, released=self.job.released + released)
         return done.changed(status=Status.QUEUED, attempt=None, lease=Lease.NONE)
@@ -217,11 +217,11 @@ class History:
         return replace(canceled, requests=(*self.requests, ("CanceledWhileQueued", "Queued")))
 
     def rejected(self) -> Self:
-        """Return a copy of this export history with one more step: the policy rejects the export."""
+        """Return a copy of this export history with one more step: the export is rejected."""
         return self.changed(status=Status.REJECTED)
 
     def authorized(self) -> Self:
-        """Return a copy of this export history in which delivery is authorized and evidence is recorded once."""
+        """Return a copy of this export history with two more steps: authorize delivery, then record evidence."""
         return self._ends(EventKind.DELIVERY_AUTHORIZED, status=Status.DELIVERING, authorized=True).observed("worker-0")
 
     def failed(self, reason: FailureReason) -> Self:
@@ -236,7 +236,7 @@ class History:
         return self._ends(EventKind.STOPPED, status=Status.STOPPED, lease=Lease.NONE)
 
     def exhausted(self) -> Self:
-        """Return a copy of this history with one more step: the export fails because it has no attempts left."""
+        """Return a copy of this export history with one more step: the export runs out of attempts and fails."""
         reason = FailureReason.ATTEMPTS_EXHAUSTED
         return self._ends(EventKind.ATTEMPTS_EXHAUSTED, status=Status.FAILED, reason=reason, lease=Lease.NONE)
 
@@ -257,10 +257,10 @@ class History:
         return self._concludes(EventKind.CORRECTED, to, reason=reason, corrected=True)
 
     def about_to_publish(self) -> Self:
-        """Return a copy of this export history with an added `AboutToPublish` evidence record from a worker."""
+        """Return a copy of this `History` in which a worker has recorded `AboutToPublish` as evidence."""
         return self.observed("worker-0", ABOUT_TO_PUBLISH)
 
     def observed(self, by: str, detail: str = "seen") -> Self:
-        """Return a copy of this export history with one more evidence record for the current attempt."""
+        """Return a copy of this `History` with one more evidence record for the current attempt."""
         assert self.job.attempt is not None
         return self._with(Event(self.job.attempt, EventKind.DELIVERY_EVIDENCE, by, detail))

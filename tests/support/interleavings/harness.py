@@ -107,10 +107,7 @@ class Harness:
             assert not violated, f"{setup.name} is not a valid initial state: {violated}"
 
     def expire(self) -> bool:
-        """Wait until the short leases in the test data expire.
-
-        Return False if the leases had already expired at the time of the call.
-        """
+        """Wait until the short-lived test leases expire. Return False if they had already expired."""
         query = f"SELECT clock_timestamp() >= '{self._expires_at}'"
         was_current = self.owner.execute(query) == [("f",)]
         while self.owner.execute(query) == [("f",)]:
@@ -165,7 +162,7 @@ class Harness:
 
     @staticmethod
     def facts(rows: Mapping[str, Any]) -> dict[str, Facts]:
-        """Convert each export of the in-memory model to a dictionary, for comparison with its database row.
+        """Return each simulated export as a dictionary, for comparison with its database row.
 
         If an export's lease is about to expire, the `lease` key is omitted.
         """
@@ -191,10 +188,7 @@ class Harness:
         }
 
     def reset(self) -> None:
-        """Close the database sessions that run the concurrent transactions.
-
-        All test data will be reloaded before the next interleaving runs.
-        """
+        """Close the sessions under test, and force the next run to reload all test data."""
         self._loaded = None
         for session in self._sessions.values():
             session.close()

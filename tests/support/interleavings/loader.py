@@ -42,7 +42,10 @@ INSERT INTO destinations (id, tenant_id, name, is_enabled) VALUES {
     )
 };
 """
-"""SQL that creates the shared test tenants and destinations, and a schema for the data-loading functions."""
+"""SQL that creates the shared test tenants and destinations.
+
+It also creates the PostgreSQL schema for the functions that load test data.
+"""
 
 CLEAR = "".join(f"DELETE FROM {table};" for table in ("holds", *_OWNER_OF))
 UNDO = f"""

@@ -57,11 +57,11 @@ class Transactions:
         mine.required_locks = MODELS[step.statement].required_locks(self._view(name), step.call)
 
     def waits_for(self, name: str, step: StatementCall, *, certain_only: bool = True) -> set[str]:
-        """Return the names of the sessions that block the session `name` in the Python model.
+        """Return the names of the sessions that block the given session in the Python model.
 
-        The session `name` acquires its locks in order, and stops at the first conflict.
+        A session acquires its locks in order, and stops at the first conflict.
 
-        PostgreSQL takes some locks only with certain query plans. If `certain_only` is True, conflicts that
+        Some PostgreSQL locks depend on the query plan. If `certain_only` is True, conflicts that
         involve those locks are ignored.
         """
         mine = self.open[name]
@@ -78,7 +78,7 @@ class Transactions:
         return set()
 
     def complete(self, name: str, step: StatementCall) -> str:
-        """Simulate an SQL statement that has acquired all its locks.
+        """Finish a simulated SQL statement after it has acquired all its locks.
 
         Update the in-memory model, and return the result code that is expected from the real database.
         """

@@ -22,18 +22,17 @@ _OTHER_RESOURCES: dict[str, Callable[[Call], set[str]]] = {
     "create_export": lambda call: {f"id {call.new}", f"key {call.key}"},
     **dict.fromkeys(READS, lambda _: set()),
 }
-"""The resources, other than an existing export, that each SQL statement may lock.
+"""The rows and unique keys that each SQL statement may lock, apart from an existing export.
 
-The dict maps a statement name to a function. That function takes a `Call`, and returns the names of the rows
-and unique keys that may be locked.
+Each value is a function that takes a `Call` and returns the names of those rows and keys.
 """
 _DECIDES = {"cancel": ("cancel_queued", "request_stop")}
-"""The SQL statements that change an export, listed for each multi-statement transaction."""
+"""Maps the name of a multi-statement transaction to its SQL statements that can change an export."""
 _NON_BLOCKING = "append_evidence"
 """The name of the transaction that appends evidence.
 
-This transaction never blocks other transactions. Rollbacks are therefore not tested in scenarios that
-pair it with a different transaction.
+This transaction never blocks others, so scenarios that pair it with a different transaction do not
+test rollbacks.
 """
 _MAY_BE_REPEATED = frozenset({"cancel", "create_export"})
 """The transactions that a client might send twice with the same ID.
@@ -81,10 +80,9 @@ def _pairs_of(setup: Setup, one: Action, other: Action) -> Iterator[Interleaving
 
 
 def _conflict_key(rows: Rows, one: Action, other: Action) -> Hashable:
-    """Return a key for grouping pairs of transactions. Pairs with the same key conflict in the same way.
+    """Return a key that groups the transaction pairs that conflict in the same way.
 
-    For each transaction, the key includes the expected result if it runs first and the expected result if
-    it runs second.
+    The key includes the expected results of running the two transactions in both orders.
     """
     is_one_export = one.call.target == other.call.target
     return frozenset(
@@ -118,7 +116,7 @@ def _decisive(action: Action) -> tuple[str, ...]:
 
 
 def _touches(jobs: Mapping[str, Job], action: Action) -> set[str]:
-    """Return the rows, index entries and locks that an action may wait for or change."""
+    """Return the resources (rows, index entries and locks) that an action may use."""
     return {row for statement in action.statements for row in _resources_of(statement, action.call, jobs)}
 
 

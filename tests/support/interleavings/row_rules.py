@@ -1,4 +1,4 @@
-"""Python models of the SQL statements that perform a conditional update on a single export row."""
+"""Python simulations of the SQL statements that conditionally update a single export row."""
 
 from dataclasses import replace
 
@@ -10,8 +10,7 @@ from tests.support.interleavings.rules import Call, Rule, View, evidence_of, pub
 def _allowed(role: Role, *origins: Status, to: frozenset[Status] | None = None) -> frozenset[tuple[Status, Status]]:
     """Return the status transitions that a database role may make, as (old status, new status) pairs.
 
-    Only transitions from a status in `origins` are included. If the argument `to` is given, the new status must be
-    one of its values.
+    The old status must be in `origins`. The new status must be in `to`, unless that argument is None.
     """
     transitions = [
         transition for transition, roles in TRANSITIONS.items() if role in roles and transition[0] in origins

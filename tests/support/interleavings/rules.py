@@ -72,7 +72,7 @@ class Call:
     """
     evidence: str = "seen"
     deadline_seconds: float = 1e9
-    """How many seconds a worker has to publish a file after the delivery is authorized.
+    """The time limit for publishing a file, in seconds after the delivery is authorized.
 
     The default is large because the exports in the test data were authorized days ago.
     """
@@ -101,11 +101,11 @@ class View:
 
 
 Change = dict[str, Any]
-"""The simulated rows that an SQL statement changes or locks, keyed by row name."""
+"""The simulated rows that are changed or locked by an SQL statement, keyed by row name."""
 
 
 class StatementModel(Protocol):
-    """The interface of a Python model that predicts an SQL statement's locks and result."""
+    """The interface for predicting which locks an SQL statement takes and what it returns."""
 
     @property
     def role(self) -> Role:
@@ -137,11 +137,11 @@ class Rule:
     locked_conditions: tuple[Callable[[Job, Call, View], bool], ...] | None = None
     """The conditions that are checked after the SQL statement has locked the export's row by ID.
 
-    The value is None if the statement has no separate locking step, so that only its UPDATE locks the row.
+    The value is None if the statement does not lock the row before its UPDATE.
     """
 
     def target(self, job: Job, call: Call) -> Status | None:
-        """Return the export's status after the SQL statement, or None if no transition applies."""
+        """Return the status that the SQL statement would give the export, or None if no transition applies."""
         found = {
             to
             for origin, to in self.transitions
@@ -156,7 +156,7 @@ class Rule:
         )
 
     def matches(self, job: Job, call: Call, view: View) -> bool:
-        """Return whether the export meets the conditions that the SQL statement checks before locking the row."""
+        """Return whether the export meets the conditions that are checked before its row is locked."""
         return self.target(job, call) is not None and all(condition(job, call, view) for condition in self.conditions)
 
     def required_locks(self, view: View, call: Call) -> list[Lock]:

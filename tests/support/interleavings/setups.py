@@ -66,10 +66,9 @@ class Setup:
 
 
 def _after_many(history: History, attempts: int) -> History:
-    """Return a copy of an export's `history` with more attempts added.
+    """Return a copy of `history` in which the export is repeatedly claimed and released.
 
-    `attempts` is the number of times that a worker claims and releases the export. The worker then claims
-    the export once more.
+    This happens `attempts` times. The export is then claimed once more.
     """
     for _ in range(attempts):
         history = history.claimed().requeued(released=True)

@@ -28,7 +28,7 @@ from tests.support.interleavings.rules import (
 
 
 def slot_of(original: str | None) -> str:
-    """Return the name of the modeled lock for replacing the export `original`.
+    """Return the name of the modeled lock that a replacement of `original` must acquire.
 
     The lock represents an entry in the unique index `uq_export_jobs_one_replacement`. That index allows
     only one active replacement per export.
@@ -135,7 +135,7 @@ class Authorize:
 
 @dataclass(frozen=True)
 class AppendEvidence:
-    """Predicts the locks and result of the statement in append_evidence.sql.
+    """A model of append_evidence.sql that predicts its result and the locks that it takes.
 
     An export attempt may always add evidence, even after it has lost its lease.
     """
@@ -147,7 +147,10 @@ class AppendEvidence:
         return [Lock(call.target, Mode.KEY_SHARE)] if self._is_known(view, call) else []
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Simulate adding an evidence record. Refuse if `call.attempt` is not an attempt of `call.target`."""
+        """Simulate adding an evidence record.
+
+        The result is `REFUSED` if `call.attempt` does not belong to the export `call.target`.
+        """
         return (APPLIED, evidence_by(call)) if self._is_known(view, call) else (REFUSED, {})
 
     def _is_known(self, view: View, call: Call) -> bool:
@@ -162,11 +165,11 @@ class RecordPublishing:
     role: Role = Role.WORKER
 
     def required_locks(self, _: View, call: Call) -> list[Lock]:
-        """Return a lock on the export's row, regardless of the export's status."""
+        """Return the lock that the statement takes on the export's row, regardless of the export's status."""
         return [Lock(call.target, Mode.CHANGE)]
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Simulate recording that an attempt is about to publish its file.
+        """Simulate the SQL statement that an export attempt runs just before publishing its file.
 
         The attempt must still own the export, and the publishing deadline must not have passed.
         """
@@ -179,7 +182,7 @@ class RecordPublishing:
 
 
 def evidence_by(call: Call) -> Change:
-    """Return a `Change` that adds `call.evidence` to the in-memory model as an evidence record."""
+    """Return a `Change` that records `call.evidence` in the simulated database."""
     return {f"evidence of {call.attempt}: {call.evidence}": True}
 
 
@@ -211,18 +214,18 @@ class RecordCancellation:
     role: Role = Role.API
 
     def required_locks(self, _: View, call: Call) -> list[Lock]:
-        """Return the one lock that the statement needs, on the unique index entry for the cancellation request ID."""
+        """Return the statement's only lock: the unique index entry for the cancellation request's ID."""
         return [Lock(f"request {call.request}", Mode.INSERT)]
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Insert the cancellation request, or report a unique violation."""
+        """Simulate inserting a cancellation request. Report a unique violation if it already exists."""
         name = f"request {call.request}"
         return (TAKEN, {}) if name in view.rows else (APPLIED, {name: True})
 
 
 @dataclass(frozen=True)
 class CreateExport:
-    """A model of create_export.sql that predicts which locks the statement takes and what it returns."""
+    """Predicts the locks and the result of create_export.sql."""
 
     role: Role = Role.API
 
@@ -319,8 +322,7 @@ class WakeWaiting:
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
         """Simulate creating a wake-up message for a queued export.
 
-        The export is skipped if its row is locked or if the export is on hold. However, a `Full` hold does not
-        prevent a wake-up message. That kind of hold enforces the concurrency limit.
+        Skip the export if its row is locked or if it has a hold other than `Full` (the concurrency limit).
         """
         job = view.job(call.target)
         waits = (
@@ -346,13 +348,13 @@ class OpenHold:
         return [Lock(f"hold of {call.destination}", Mode.INSERT)]
 
     def apply(self, _: View, call: Call) -> tuple[str, Change]:
-        """Record in the model that the destination is on hold."""
+        """Simulate putting the destination on hold."""
         return APPLIED, {f"hold of {call.destination}": True}
 
 
 @dataclass(frozen=True)
 class TakeOutbox:
-    """Predicts the locks and result of the statement in take_outbox.sql."""
+    """A model of take_outbox.sql that predicts which locks the statement takes and what it returns."""
 
     role: Role = Role.DISPATCHER
 
@@ -363,7 +365,7 @@ class TakeOutbox:
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
         """Simulate how the dispatcher locks an outbox message.
 
-        A message that is already published or locked is skipped.
+        Skip the message if it is already locked or has been published.
         """
         free = not view.rows[call.message] and call.message not in view.held
         return (APPLIED, {call.message: False}) if free else (REFUSED, {})
@@ -376,7 +378,7 @@ class MarkPublished:
     role: Role = Role.DISPATCHER
 
     def required_locks(self, _: View, call: Call) -> list[Lock]:
-        """Return a list with one lock, on the outbox message.
+        """Return the lock on the outbox message.
 
         The dispatcher's transaction already holds this lock.
         """

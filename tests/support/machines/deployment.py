@@ -41,9 +41,9 @@ class Deployment:
     processes: tuple[Process, ...]
 
     def check_processes(self) -> bool:
-        """Assert that all processes are still running, and return True.
+        """Assert that all processes are still running.
 
-        The return value allows a test to use this method in a wait condition.
+        Return True, so that the call can be part of a `wait_until()` condition.
         """
         for process in self.processes:
             assert process.is_running, f"{process.log.name} exited. Output:\n{process.read_output()[-4000:]}"

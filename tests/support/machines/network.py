@@ -50,7 +50,7 @@ class Machine:
 class Network:
     """A network of simulated machines.
 
-    `servers` is the IP address at which the machines reach the database, the broker and the SFTP server.
+    The `servers` attribute is the IP address shared by the database, the broker and the SFTP server.
     """
 
     servers: str
@@ -58,7 +58,7 @@ class Network:
 
 
 def one_machine() -> Network:
-    """Return a `Network` of three machines that all use the address 127.0.0.1.
+    """Return a `Network` in which all three simulated machines share the address 127.0.0.1.
 
     Unlike `three_machines()`, this function does not require root privileges.
     """
@@ -117,11 +117,7 @@ def require_root() -> None:
 
 
 def skewed_clocks(minutes: int) -> list[dict[str, str]]:
-    """Return three sets of environment variables that control the clock of a process.
-
-    The first leaves the clock correct. The second sets it ahead by `minutes`, and the third sets it back
-    by `minutes`.
-    """
+    """Return environment variables for three clocks: correct, `minutes` ahead and `minutes` behind."""
     found = sorted(Path("/usr/lib").glob(f"{platform.machine()}-*/faketime/libfaketimeMT.so.1"))
     if not found:
         skip_or_fail("faketime is not installed")

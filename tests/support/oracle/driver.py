@@ -101,7 +101,7 @@ INTERRUPTED_AT = {
 
 @dataclass(frozen=True)
 class Servers:
-    """The test resources that are shared by all runs of the randomized test: one worker and two SFTP accounts."""
+    """The worker and the two SFTP accounts that are shared by all runs of the randomized test."""
 
     worker: LocalWorker
     accounts: tuple[PartnerAccount, ...]
@@ -193,7 +193,7 @@ class ApplicationDriver:
         return notices.filter(export_ids__contains=[job_id]).exists()
 
     def get_disclosures(self) -> dict[int, dict[tuple[str, UUID], list[str]]]:
-        """Return the application's record of the contacts and columns that each partner may have received.
+        """Return the contacts and columns that each partner may have received, according to the application.
 
         The result has the form `{partner index: {(contact ID, export ID): column headers}}`.
         """
@@ -314,12 +314,12 @@ class ApplicationDriver:
         return status
 
     def correct(self, job_id: UUID, *, is_delivered: bool) -> str:
-        """Try to correct an export's outcome, and return the export's status afterwards.
+        """Try to correct an export's outcome, and return the export's resulting status.
 
-        The application may refuse the correction in only two cases. Any other refusal fails the test.
+        The test fails if the application refuses the correction, except in these cases:
 
-        - Two replacements of the same export would both count as delivered.
-        - Another export's file has the same name and content.
+        - The correction would make two replacements of the same export count as delivered.
+        - Another export has a file with the same name and content.
         """
         correct = decisions.correct_to_delivered if is_delivered else decisions.correct
         result = correct(get_export(job_id))

@@ -71,7 +71,7 @@ class Terms:
 
     @property
     def may_reject(self) -> bool:
-        """Whether the partner can report that it rejected a file. Such reports require unique file names."""
+        """Whether the partner can report a rejected file. This is possible only if file names are unique."""
         return self.reports_rejections and self.has_unique_names
 
     def matches(self, values: Values) -> bool:
@@ -144,8 +144,8 @@ class TenantModel:
     def search(self, text: str) -> set[str]:
         """Return the contacts that match `text`, which is a contact ID or an email address.
 
-        Former email addresses also match. For a contact ID, the result includes every contact that has or had
-        one of that contact's addresses.
+        An address matches every contact that has ever had it. An ID matches its own contact, plus every
+        contact that has ever had that contact's current address.
         """
         addresses = {EMAILS[text]} if text in EMAILS else self.get_addresses([text])
         return {person for person, known in self.known_addresses.items() if person == text or known & addresses}
@@ -153,9 +153,8 @@ class TenantModel:
     def suppress(self, text: str, confirmed: set[str], *, is_erasure: bool) -> Request:
         """Record a privacy request in the reference model.
 
-        `text` is the contact ID or email address that identifies a person. `confirmed` contains the IDs of
-        the contacts that were confirmed to match this person. The request covers the ID or address in `text`
-        as well as the contacts in `confirmed`.
+        The request applies to both `text` and `confirmed`. `text` is a person's contact ID or email address.
+        `confirmed` contains the IDs of the contacts that were confirmed to match this person.
         """
         addresses = (self.get_addresses(confirmed) | {EMAILS.get(text, "")}) - {""}
         request = Request(confirmed | ({text} & set(IDS)), addresses, is_erasure)
@@ -175,8 +174,8 @@ class TenantModel:
     def select(self, terms: Terms) -> dict[str, Row]:
         """Return the rows that a partner should have, keyed by contact ID.
 
-        A partner that receives deltas needs a unique row key in each row. For such a partner, rows with an empty key
-        are omitted. If several rows share a key, only the first is kept.
+        If the partner receives delta files, a row is omitted if its key column is empty or has the same value
+        as in an earlier row.
         """
         rows: dict[str, Row] = {}
         for person in self.known_addresses:

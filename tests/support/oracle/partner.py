@@ -40,7 +40,7 @@ class ExportModel:
 
     @property
     def keys(self) -> set[str]:
-        """The identifiers of all contacts in the exported file, including those that the partner must remove."""
+        """The row keys of all contacts in the exported file, including contacts marked as removed."""
         return self.removed | {row[self.terms.key] for row in self.rows.values()}
 
     @property
@@ -106,14 +106,14 @@ class Partner:
         self.terms = terms
         self.exports: list[ExportModel] = []
         self.held: dict[str, tuple[str, Row]] = {}
-        """The simulated partner's contact list, as a dictionary of (person, row) pairs.
+        """The simulated partner's contact list. Each value is a `(person, row)` pair.
 
-        It is keyed by the row's identifier if the partner receives delta files, and by the person otherwise.
+        The key is the row's identifier if the partner receives delta files. Otherwise, the key is the person.
         """
         self.notified: set[tuple[str, str]] = set()
         """The contact identifiers that the partner has received in privacy notices, as (column header, value) pairs."""
         self.excused: set[str] = set()
-        """The IDs of erased contacts that are allowed to remain in the partner's list.
+        """The IDs of erased contacts that may remain in the simulated partner's contact list.
 
         A delta file normally removes an erased contact from the list. The contact may remain in two cases:
 
@@ -138,9 +138,9 @@ class Partner:
         self.terms = terms
 
     def check_name(self, export: ExportModel, name: str) -> bool:
-        """Check the name of a file that the partner received. Return whether the file is a repeated delivery.
+        """Check the name of a received file, and return whether the file was delivered before.
 
-        A repeated delivery must have the same file name as the first, so that the partner can recognize it
+        A repeated delivery must reuse the original file name, so that the partner can recognize the duplicate
         (invariant I8).
         """
         names = {known for known, key in self._delivery_keys.items() if key == export.delivery_key}
@@ -178,7 +178,8 @@ class Partner:
     def apply(self, export: ExportModel) -> None:
         """Update the simulated partner's contact list from a received file.
 
-        A full file replaces the list. A delta, or a file limited to certain contacts, is merged into the list.
+        A full file replaces the list. If the file is a delta or covers only certain contacts, it is merged
+        into the list.
         """
         if not self.terms.is_delta and export.only is None:
             self.held = {}
@@ -223,7 +224,7 @@ class Partner:
             self.notified |= cells.items()
 
     def check_disclosures(self, records: dict[tuple[str, UUID], list[str]]) -> None:
-        """Check that the application's disclosure records match the files that the partner received (invariant I14).
+        """Check that the recorded disclosures match the files that the partner received (invariant I14).
 
         A record may be missing only if its retention period has ended.
         """
@@ -238,8 +239,8 @@ class Partner:
             assert not forgotten, f"I14: no record shows that the partner holds {forgotten}"
 
     def _was_sent(self, cells: Row) -> set[str]:
-        """Return the IDs of the contacts that were sent to this partner in a row that matches `cells`.
+        """Return the IDs of the contacts whose row matched `cells` in any export to this partner.
 
-        A row matches if it contains all the values in `cells`. The rows of all exports are searched.
+        A row matches if it contains all the values in `cells`.
         """
         return {who for each in self.exports for who, row in each.rows.items() if cells.items() <= row.items()}

@@ -63,11 +63,14 @@ TERMS: dict[str, tuple[Any, ...]] = {
     "quotes_all": (False, True),
     "packaging": ("none",) * 7 + ("gzip", "zip", "pgp"),
 }
-"""The values that the randomized test can choose for each contract term. Repeating a value makes it more likely."""
-BASELINE_TERMS = ("key", "account", "folder")
-"""The contract terms that have the greatest effect on how delta files are computed.
+"""The values that the randomized test can choose for each contract setting.
 
-When the randomized test changes a contract, it chooses from these terms about half of the time.
+A value that is listed more than once is chosen more often.
+"""
+BASELINE_TERMS = ("key", "account", "folder")
+"""The contract terms that affect delta files the most.
+
+In the randomized test, about half of all contract changes are drawn from this list.
 """
 FIELDS = {"email": list(EMAILS), "phone": list(PHONES), "country": list(COUNTRIES), "notes": list(NOTES)}
 FAULTS = (Outcome.UNKNOWN_ARRIVED, Outcome.UNKNOWN_LOST, Outcome.FAILED, Outcome.LOST_BY_PARTNER)
@@ -76,10 +79,10 @@ FAULTS = (Outcome.UNKNOWN_ARRIVED, Outcome.UNKNOWN_LOST, Outcome.FAILED, Outcome
 `REJECTED` is not listed, because the contract determines whether a partner can reject files.
 """
 PARTNER_INDEXES = (0, 0, 0, 0, 1)
-"""The choices from which the randomized test picks a partner: 0 is the first and 1 is the second.
+"""The partner indexes from which the randomized test picks.
 
-The first partner is picked more often, because most bugs appear only after several operations on the
-same partner. The second is included to check that partners do not affect each other.
+Partner 0 is picked more often, because most bugs appear only after several operations on the same
+partner. Partner 1 is included to check that partners do not affect each other.
 """
 
 people = st.sampled_from(IDS)
@@ -205,7 +208,7 @@ class Oracle(RuleBasedStateMachine):
     def suppress(self) -> None:
         """Search for a person, and record an objection or an erasure request for the matching contacts.
 
-        A random choice may exclude one of the matching contacts from the request.
+        One of the matching contacts may be left out at random.
         """
         text = self._choose("search", [*IDS, *list(EMAILS)[:4]])
         found = self.product.search(text)
@@ -229,7 +232,7 @@ class Oracle(RuleBasedStateMachine):
         self.product.lift(self.request_ids[self.company.requests.pop(0)])
 
     def run_retention(self) -> None:
-        """Age all exports past their retention period, and run the retention job."""
+        """Make all exports older than the retention period, and run the retention job."""
         expire_retention_period()
         for partner in self.partners:
             for export in partner.exports:
@@ -238,7 +241,7 @@ class Oracle(RuleBasedStateMachine):
     # Contracts and exports
 
     def change_contract(self) -> None:
-        """Change up to three random terms of a partner's contract, and approve the new version."""
+        """Make up to three random changes to a partner's contract, and approve the new version."""
         index = self._choose("partner", PARTNER_INDEXES)
         old = self.partners[index].terms
         changes = {}

@@ -43,7 +43,7 @@ PROXIED_API = "proxied_api"
 
 
 def pytest_configure() -> None:
-    """Register the proxied database aliases before the test database is created."""
+    """Add the database aliases that use the fault proxy. This runs before the test database is created."""
     for alias, role in ((PROXIED_WORKER, "worker"), (PROXIED_API, "api")):
         if alias not in django_settings.DATABASES:
             django_settings.DATABASES[alias] = deepcopy(django_settings.DATABASES[role])

@@ -1,7 +1,8 @@
 """A pytest plugin that starts the embedded servers before Django reads its settings.
 
-Each pytest process has its own servers in a temporary directory. None are started when only tests/unit is selected.
-Set EXPORT_TEST_POSTGRES_BIN to a directory of executables to test another PostgreSQL version.
+Each pytest process has its own servers in a temporary directory. No servers are started if only
+unit tests are selected. To test another PostgreSQL version, set EXPORT_TEST_POSTGRES_BIN to that
+version's `bin` directory.
 """
 
 import contextlib

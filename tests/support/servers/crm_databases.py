@@ -22,7 +22,7 @@ from tests.support.dependencies import require_program, skip_or_fail
 class CrmDatabase:
     """A test database server that hosts the database `crm`.
 
-    The database user has write access, so that tests can verify that contact syncs are read-only.
+    The database user deliberately has write access. Tests verify that a contact sync still cannot write.
     """
 
     engine: str

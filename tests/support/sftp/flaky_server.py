@@ -168,7 +168,7 @@ async def _stop(server: Any) -> None:
 
 @contextmanager
 def collect_files_immediately(root: Path) -> Iterator[Counter[str]]:
-    """Simulate a partner that removes each file from its server within milliseconds of its publication.
+    """Simulate a partner that removes each file within milliseconds after it is published.
 
     Yield a `Counter` of the removed files, by file name.
     """

@@ -187,7 +187,10 @@ class _Session(asyncssh.SSHServerSession[bytes]):
         return response[:1] + struct.pack(">I", number) + response[1:]
 
     async def _send(self, packet: bytes, *, hold: bool) -> None:
-        """Send an SFTP packet. With the `REORDERS` quirk, responses to writes are batched and sent in reverse order."""
+        """Send an SFTP packet.
+
+        With the `REORDERS` quirk, WRITE responses are collected and then sent in reverse order.
+        """
         framed = struct.pack(">I", len(packet)) + packet
         if self._quirk is Quirk.ANNOUNCES_GIGABYTES and packet[0] == ATTRS:
             framed = struct.pack(">I", 0x7FFFFFFF) + packet

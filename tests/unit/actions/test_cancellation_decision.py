@@ -29,5 +29,5 @@ def test_export_status_determines_the_cancellation_outcome(status: Status, outco
     assert decide(status, stop_requested=False) is outcome
 
 
-def test_second_stop_request_reports_that_a_stop_was_already_requested() -> None:
+def test_second_stop_request_returns_stop_already_requested() -> None:
     assert decide(Status.RUNNING, stop_requested=True) is CancellationOutcome.STOP_ALREADY_REQUESTED

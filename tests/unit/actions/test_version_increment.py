@@ -32,11 +32,11 @@ def test_editing_an_export_always_increments_its_version(name: str) -> None:
     assert not writes_terms_without_increment(STATEMENTS[name].text)
 
 
-def test_version_increment_check_covers_the_reconciliation_statements() -> None:
+def test_reconciliation_sql_is_included_in_the_check_for_version_increments() -> None:
     assert {"change_terms", "sweep", "requeue", "correct"} <= STATEMENTS.keys()
 
 
-def test_sql_check_flags_an_update_that_leaves_the_export_version_unchanged() -> None:
+def test_update_is_flagged_if_it_does_not_increment_the_export_version() -> None:
     """Negative control: the check must detect a `change_terms` statement that does not increment `version`."""
     text = STATEMENTS["change_terms"].text
     assert writes_terms_without_increment(text.replace("version = j.version + 1, ", ""))

@@ -1,4 +1,4 @@
-"""Tests that the process list and the list of periodic jobs are complete and consistent."""
+"""Tests for the completeness and consistency of the process list and the list of periodic jobs."""
 
 import re
 

@@ -23,7 +23,7 @@ MINIMAL: dict[str, Any] = {
 
 
 def get_errors(**fields: object) -> dict[str, list[str]]:
-    """Validate the `MINIMAL` contract with `fields` overriding its values, and return the errors."""
+    """Merge `fields` into the `MINIMAL` contract, and return the validation errors."""
     with pytest.raises(ValidationError) as caught:
         Contract.model_validate(MINIMAL | fields)
     return list_problems(caught.value)

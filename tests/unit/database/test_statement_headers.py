@@ -43,7 +43,7 @@ def test_sql_file_headers_match_the_transition_table() -> None:
 
 
 @pytest.mark.parametrize("name", sorted(STATEMENTS))
-def test_sql_statement_inserts_only_events_that_its_roles_may_write(name: str) -> None:
+def test_statement_inserts_an_event_only_if_its_database_roles_have_permission(name: str) -> None:
     statement = STATEMENTS[name]
     for kind, writers in EVENT_WRITERS.items():
         if f"'{kind}', " in statement.text and "INTO export_attempt_events" in statement.text:

@@ -30,7 +30,7 @@ WRITES_SQL = re.compile(
 RETENTION = re.compile(r"\$retention\$.*?\$retention\$", re.DOTALL)
 """A regex that matches the SQL of the data retention functions.
 
-No other code may delete expired history.
+Only those functions may delete expired history.
 """
 DEMO_HISTORY = PROJECT / "config" / "dev" / "demo" / "backdate.sql"
 """The SQL script that builds the demo's history as the schema owner. The production image omits this script."""

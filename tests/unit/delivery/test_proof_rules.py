@@ -1,7 +1,7 @@
-"""Tests for the proof rules, which decide from the recorded evidence whether a file was delivered.
+"""Tests for the proof rules, which use the recorded evidence to decide whether a file was delivered.
 
-The tests cover every combination of `Facts`. They also cover partners' acknowledgments and rejections, and each
-`Evaluator`.
+The tests cover every combination of `Facts`, each `Evaluator`, and the acknowledgments and
+rejections that partners send.
 """
 
 from dataclasses import replace
@@ -76,12 +76,12 @@ def expect(facts: Facts) -> Conclusion:
     return Conclusion.COMPLETED if any(proofs) else Conclusion.OUTCOME_UNKNOWN
 
 
-def test_proof_rules_agree_with_a_reference_implementation_for_every_input() -> None:
+def test_delivery_conclusions_match_a_reference_implementation_for_every_input() -> None:
     assert [each for each in EVERY_COMBINATION if apply_rules(each).conclusion is not expect(each)] == []
 
 
 @pytest.mark.parametrize("rule", proof_rules.RULES, ids=lambda rule: rule.name)
-def test_removing_any_proof_rule_causes_a_wrong_conclusion(
+def test_proof_rules_reach_a_wrong_conclusion_if_any_rule_is_removed(
     rule: proof_rules.Rule, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(proof_rules, "RULES", tuple(each for each in proof_rules.RULES if each is not rule))
@@ -156,7 +156,7 @@ def test_recorded_evidence_determines_whether_a_file_counts_as_delivered(
         (LaterCheck(files={FILE.name: OURS_BY_CONTENT}), "people.csv", UNKNOWN),
     ],
 )
-def test_ambiguous_evidence_proves_delivery_only_if_recorded_before_fencing(
+def test_ambiguous_evidence_is_trusted_only_if_recorded_before_fencing(
     proof: Evidence, pattern: str, after_fence: Conclusion
 ) -> None:
     fence = Fenced(by_job_id=UUID(int=1))
@@ -172,13 +172,13 @@ def test_ambiguous_evidence_proves_delivery_only_if_recorded_before_fencing(
         (Reply.ACCEPTED, OURS, UNKNOWN),
     ],
 )
-def test_overwriting_identical_content_requires_a_successful_rename_and_matching_hash(
+def test_identical_overwrite_is_proven_only_by_accepted_rename_and_matching_hash(
     reply: Reply, after: StatResult, outcome: Conclusion
 ) -> None:
     assert conclude(plan(OURS_BY_CONTENT), result(reply, after), if_name_taken=IfNameTaken.OVERWRITE) is outcome
 
 
-def test_pickup_is_inferred_from_a_missing_file_only_within_one_hour() -> None:
+def test_missing_file_no_longer_proves_pickup_after_one_hour() -> None:
     gone: list[Evidence] = [plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT, seconds=3_600)]
     late: list[Evidence] = [plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT, seconds=3_601)]
 
@@ -186,7 +186,7 @@ def test_pickup_is_inferred_from_a_missing_file_only_within_one_hour() -> None:
     assert conclude(*late, immediate_pickup=True) is UNKNOWN
 
 
-def test_accepted_rename_is_sufficient_proof_only_if_the_contract_allows_it() -> None:
+def test_successful_rename_proves_delivery_only_if_the_contract_allows_it() -> None:
     hidden: list[Evidence] = [plan(HIDDEN), result(Reply.ACCEPTED, HIDDEN)]
 
     assert conclude(*hidden) is UNKNOWN
@@ -234,7 +234,7 @@ REJECTED = Acknowledged(binding=Binding.ATTEMPT, accepted=False)
         ([plan(), result(Reply.REFUSED, ABSENT, PRESENT), VAGUE], UNKNOWN),
     ],
 )
-def test_partner_response_decides_the_outcome_only_if_conclusive_and_uncontradicted(
+def test_partner_response_is_proof_only_if_conclusive_and_not_contradicted(
     evidence: list[Evidence], outcome: Conclusion
 ) -> None:
     assert conclude(*evidence, evaluator=Evaluator.USER, acknowledgment_name="{name}.ok") is outcome
@@ -263,7 +263,7 @@ def test_partner_response_decides_the_outcome_only_if_conclusive_and_uncontradic
         (Evaluator.USER, [NotPublished(reason=NotPublishedReason.NAME_TAKEN)], {}, UNKNOWN),
     ],
 )
-def test_same_evidence_gives_different_delivery_verdicts_for_different_evaluators(
+def test_delivery_verdict_depends_on_who_evaluates_the_evidence(
     evaluator: Evaluator, evidence: list[Evidence], changes: dict[str, object], outcome: Conclusion
 ) -> None:
     assert conclude(*evidence, evaluator=evaluator, **changes) is outcome
@@ -282,7 +282,7 @@ def test_same_evidence_gives_different_delivery_verdicts_for_different_evaluator
         (ABSENT, {"original_acknowledged": True}, NotPublishedReason.ORIGINAL_DELIVERED),
     ],
 )
-def test_existing_remote_file_determines_whether_publishing_is_allowed(
+def test_publishing_is_allowed_or_refused_based_on_existing_remote_files(
     found: StatResult, changes: dict[str, object], reason: NotPublishedReason | None
 ) -> None:
     case = replace(Case(CONTRACT, (FILE,)), **changes)  # type: ignore[arg-type]
@@ -298,14 +298,14 @@ def test_replacement_is_blocked_if_the_partner_acknowledges_the_original() -> No
     assert find_obstacle(replace(case, evidence=[]), {}) is None
 
 
-def test_replacement_is_not_completed_by_a_confirmation_that_matches_the_original() -> None:
+def test_replacement_is_not_completed_if_the_confirmation_also_matches_the_original() -> None:
     case = Case(CONTRACT, (FILE,), [*INCONCLUSIVE, RECEIVED])
 
     assert evaluate(replace(case, original=FILE), Evaluator.USER).conclusion is UNKNOWN
     assert evaluate(replace(case, original=replace(FILE, sha256="dd" * 32)), Evaluator.USER).conclusion is COMPLETED
 
 
-def test_verdict_uses_the_default_reason_if_no_details_apply() -> None:
+def test_verdict_uses_the_default_reason_without_more_specific_evidence() -> None:
     both = Case(CONTRACT, (FILE, MARKER), [plan()])
     interrupted = Case(CONTRACT, (FILE,), [Interrupted(step="writing")])
 
@@ -313,7 +313,7 @@ def test_verdict_uses_the_default_reason_if_no_details_apply() -> None:
     assert evaluate(interrupted, Evaluator.ATTEMPT).reason == proof_rules.RULES[0].verdict.reason
 
 
-def test_outcome_is_unknown_if_the_file_is_missing_after_direct_upload() -> None:
+def test_outcome_is_unknown_if_a_directly_uploaded_file_is_missing() -> None:
     contract = CONTRACT.model_copy(update={"publishing": Publishing.DIRECT})
     case = Case(contract, (FILE,), [plan(directly=True), result(Reply.ACCEPTED, ABSENT)])
 

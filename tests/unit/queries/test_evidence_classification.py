@@ -48,7 +48,7 @@ def make_published(reply: seen.Reply, after: seen.StatResult | None = None) -> s
         (seen.Unreadable(), EvidenceSide.INCONCLUSIVE),
     ],
 )
-def test_evidence_is_classified_as_supporting_delivery_contradicting_it_or_inconclusive(
+def test_evidence_is_classified_as_supporting_contradicting_or_inconclusive(
     record: seen.Evidence, side: EvidenceSide
 ) -> None:
     assert classify_evidence(record, EXPECTED) is side

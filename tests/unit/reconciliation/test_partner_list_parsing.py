@@ -1,4 +1,4 @@
-"""Tests for parsing of a partner's list of received files."""
+"""Tests for parsing the list of files that a partner has received."""
 
 import pytest
 
@@ -55,7 +55,7 @@ def test_parser_rejects_an_invalid_size_or_hash(content: bytes, message: str) ->
         read_partner_list(content, ["a.csv"])
 
 
-def test_bulk_reconciliation_maps_all_groups_to_statuses_except_the_unclear_group() -> None:
+def test_every_bulk_reconciliation_group_has_a_status_except_unclear() -> None:
     assert set(bulk_reconciliation.STATUS_BY_GROUP) == set(bulk_reconciliation.Group) - {
         bulk_reconciliation.Group.UNCLEAR
     }

@@ -11,7 +11,7 @@ if TYPE_CHECKING:
     import pytest
 
 
-def test_stop_signal_keeps_the_first_reason_if_it_is_set_twice() -> None:
+def test_stop_signal_keeps_the_first_reason_when_set_twice() -> None:
     stop = StopSignal()
     assert (stop.is_set, stop.reason) == (False, None)
 
@@ -45,7 +45,7 @@ def test_callback_runs_immediately_if_the_stop_signal_is_already_set() -> None:
     assert calls == [True]
 
 
-def test_unregistered_callback_does_not_run() -> None:
+def test_callback_does_not_run_after_it_is_unregistered() -> None:
     stop = StopSignal()
     calls = list[str]()
     unregister = stop.on_set(lambda: calls.append("taken back"))
