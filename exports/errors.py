@@ -35,11 +35,8 @@ class BuildInterruptedError(ExportError):
 
 
 class BuildStoppedError(ExportError):
-    """A stop signal interrupted the building of an export file. The partial file has been removed."""
+    """The build was stopped on request; its partial file is removed."""
 
 
 class DirectWriteError(ExportError):
-    """Raised when save() or delete() is called on a model that only dedicated SQL statements may change.
-
-    Use the methods of the model's manager instead.
-    """
+    """This table cannot be written with save() or delete(). Use the statement methods of its manager."""

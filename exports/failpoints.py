@@ -22,7 +22,7 @@ _lock = threading.Lock()
 
 
 class FailpointError(ExportError):
-    """Raised when execution reaches a failpoint that is configured with the `raise` action."""
+    """An armed failpoint was reached."""
 
 
 def failpoint(name: str) -> None:

@@ -36,11 +36,7 @@ class InvalidLinkError(ExportError):
 
 
 class UnconfirmedAccountError(ExportError):
-    """Raised when a user cannot be given more access because their email address is unconfirmed.
-
-    Until an owner confirms the address, the inviter might control the account. The account is therefore
-    limited to access that the inviter may grant.
-    """
+    """The inviter might control this account. An owner must confirm its email address before granting more access."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -18,11 +18,11 @@ class ConnectionTerms(Terms):
     host: Host
     """Host name or IP address of the partner's SFTP server."""
     port: int = Field(22, ge=1, le=65_535)
-    """The server's SSH port, usually 22."""
+    """Usually 22."""
     user: Line = Field(min_length=1)
     """Our user name on the partner's server."""
     credential_id: UUID | None = Field(None, title="Password or key")
-    """The password or private key. It is stored encrypted, and the contract contains only its ID."""
+    """The stored password or private key. It is encrypted and kept outside the contract."""
     host_keys: Annotated[tuple[HostKey, ...], BeforeValidator(checks.drop_comments)] = Field(
         min_length=1, max_length=10
     )
@@ -30,12 +30,9 @@ class ConnectionTerms(Terms):
     folder: Folder = Field(min_length=1)
     """The folder in which the partner expects the files."""
     contact: Line = Field("", title="Contact at the partner")
-    """The partner's contact person. Operators see this when they need the partner's help with a problem."""
+    """Shown to operators when a problem needs the partner's help."""
     test_writes_files: bool = Field(default=True, title="The connection test uploads files")
-    """Whether files are uploaded during a connection test. If this is off, the test only logs in.
-
-    Turn it off if the partner processes every upload and has no test folder.
-    """
+    """Clear this if the partner processes every upload and has no test folder. The test then only authenticates."""
     test_folder: Folder = ""
     """The folder for the connection test's files. Leave empty to use the delivery folder."""
     timeout_seconds: int = Field(60, ge=1, le=600, title="Response timeout (seconds)")

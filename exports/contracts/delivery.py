@@ -95,67 +95,45 @@ class DeliveryTerms(Terms):
     """How files are published and acknowledged. The defaults suit an ordinary OpenSSH server."""
 
     publishing: Publishing = Publishing.RENAME
-    """Whether a file is uploaded under a temporary name and renamed, or written directly to its final name.
-
-    Use a direct write if the server cannot rename files, or if the partner picks up each file as soon as
-    its upload ends.
-    """
+    """Write directly if the server cannot rename files, or if the partner collects each file when its upload ends."""
     temporary_folder: Folder = ""
-    """A folder for incomplete uploads. Leave empty to use the delivery folder.
-
-    This folder must be on the same file system as the delivery folder.
-    """
+    """A folder for incomplete uploads, on the same file system. Leave empty to use the delivery folder."""
     temporary_name: Annotated[str, AfterValidator(checks.check_temporary_name)] = ".{name}.part"
-    """The name that a file has while it is being uploaded. The partner must ignore files with such names."""
+    """The name of an incomplete upload. The partner must ignore such names."""
     existence_check: ExistenceCheck = Field(ExistenceCheck.STAT, title="Checking for files")
-    """How to check that a file exists on the partner's server.
-
-    Some upload-only servers do not allow reading a file's attributes (`stat`) or listing a folder.
-    """
+    """How to check that a file exists. Some upload-only servers allow neither a stat request nor a listing."""
     immediate_pickup: bool = Field(default=False, title="Immediate pickup")
-    """Whether the partner downloads and removes files as soon as they appear on its server."""
+    """The partner collects files as soon as they appear."""
     may_read: bool = Field(default=False, title="Read files back")
-    """Whether each delivered file is downloaded to verify its content. If false, only its size is checked."""
+    """Verify the content of a delivered file as well as its size."""
     may_remove: bool = Field(default=True, title="Remove temporary files")
-    """Whether the server allows this application to remove its own temporary files."""
+    """The server allows us to remove our own temporary files."""
     accepted_is_delivered: bool = Field(default=False, title="The server's response proves delivery")
-    """Treat a file as delivered once the server accepts it.
-
-    Use this option if you cannot check that files arrived because the server hides them after upload.
-    """
+    """Count a file as delivered once the server accepts it. Use this if the server hides delivered files."""
     size_identifies: bool = Field(default=False, title="Name and size identify a file")
-    """Whether the partner agrees that two different files never have both the same name and the same size."""
+    """The partner agrees that no other file can have the same name and size."""
     control_files: tuple[ControlFile, ...] = Field((), max_length=MAX_CONTROL_FILES)
-    """Small files that are published after the data file. They are published in the order listed."""
+    """Small files that are published after the data file, in this order."""
     if_name_taken: IfNameTaken = Field(IfNameTaken.WAIT, title="If a reusable name is taken")
-    """What to do if the server still has an earlier file of the same name.
-
-    Either wait for the partner to remove that file, or overwrite it.
-    """
+    """Whether to wait until the partner collects the previous file of the same name, or to overwrite that file."""
     overwrite_agreement: Line = ""
-    """A note of who gave the partner's permission to overwrite files, and where it is recorded."""
+    """Who at the partner agreed that files may be overwritten, and where that is recorded."""
 
     acknowledgment_name: ResponseName = Field("", title="Acknowledgment file")
-    """The name of the file that the partner uses to confirm receipt, such as done/{name} or {stem}.ok.
-
-    {name} is the name of the delivered file. {stem} is that name without its extension.
-    """
+    """The file with which the partner confirms receipt, such as done/{name}, or {stem}.ok to drop the extension."""
     acknowledged_by: AcknowledgedBy = Field(AcknowledgedBy.APPEARS, title="Acknowledged when that file")
-    """How the partner confirms receipt: by creating the acknowledgment file, or by removing it."""
+    """Whether the acknowledgment file appears or disappears on receipt."""
     rejection_name: ResponseName = Field("", title="Rejection file")
-    """The name of the file that the partner creates to reject a delivery, such as {name}_rejected."""
+    """The file with which the partner rejects a delivery, such as {name}_rejected."""
     acknowledgment_hours: int = Field(24, ge=1, le=720, title="Acknowledgment deadline (hours)")
     """How long the partner may take to acknowledge a file."""
     acknowledgment_completes: bool = Field(default=False, title="Acknowledgments reconcile unknown outcomes")
-    """Whether an acknowledgment automatically changes an export from `OutcomeUnknown` to `Completed`."""
+    """An acknowledgment automatically completes an export whose outcome is unknown."""
 
     console_cancellation_seconds: int = Field(60, ge=0, le=86_400, title="Cancellation window in the console (seconds)")
-    """How long an export created in the console waits before it starts, so that a user can cancel it."""
+    """How long an export created in the console waits before it starts, so that a mistake can be canceled."""
     cancellation_seconds: int = Field(0, ge=0, le=86_400, title="Cancellation window for API and schedules (seconds)")
-    """The delay before an export starts, which leaves time to cancel it.
-
-    The delay applies to exports created by an API client or a schedule.
-    """
+    """How long an export created by an API client or a schedule waits before it starts."""
 
     max_running: int = Field(4, ge=1, le=1_000, title="Concurrent exports")
     """The maximum number of simultaneous exports to this partner. Many servers limit connections."""
@@ -163,11 +141,10 @@ class DeliveryTerms(Terms):
     """How long a delivery may take, including reconnections."""
 
     keep_days: int = Field(1_095, ge=30, le=36_500, title="Retention (days)")
-    """How many days to keep each file's delivery evidence and the record of which contacts it contained."""
+    """How long to keep a file's delivery evidence and the record of which contacts the file contained."""
     notices_to: Annotated[Line, AfterValidator(checks.check_notices_to)] = Field("", title="Privacy notices")
-    """Where to notify the partner of a person's objection or erasure request (GDPR, Article 19).
-
-    Enter an email address, an https:// webhook URL, or a folder on the partner's server, such as /privacy.
+    """Where to report objections and erasures (GDPR, Article 19): an email address, an https:// webhook URL, or a
+    folder on the partner's server, such as /privacy.
     """
 
     @property

@@ -59,24 +59,18 @@ class FileTerms(Terms):
     """How files are named and written."""
 
     file_name: Annotated[str, AfterValidator(checks.check_file_name)] = "contacts-{key}.csv"
-    """The pattern for the file name.
-
-    Placeholders: {key} (delivery key), {nnn} (sequence number), {yyyy} {yy} {mm} {dd} (date),
-    {hh} {mi} {ss} (time) and {unix}. If the pattern has neither {key} nor a sequence number, files are
-    sent one at a time, because two files can get the same name.
+    """Placeholders: {key} (delivery key), {nnn} (sequence number), {yyyy} {yy} {mm} {dd} (date), {hh} {mi} {ss} (time)
+    and {unix}. A name without {key} or a number is reusable, so files are sent one at a time.
     """
     time_zone: Annotated[str, AfterValidator(checks.check_time_zone)] = "UTC"
-    """The time zone for dates and times in the file name, such as Europe/Berlin.
-
-    It also determines the current date for header records, trailer records and date filters.
-    """
+    """The time zone of the file's date and time, such as Europe/Berlin."""
 
     delimiter: Delimiter = Delimiter.COMMA
     """The character between columns."""
     encoding: Encoding = Encoding.UTF_8
-    """The file's character encoding. An export fails if a value cannot be represented in this encoding."""
+    """An export fails if a value cannot be represented in this encoding."""
     line_end: LineEnd = Field(LineEnd.LF, title="Line ending")
-    """The characters that end each line. Windows programs usually expect CRLF."""
+    """Windows programs usually expect CRLF."""
     header: bool = Field(default=True, title="Header row")
     """Write the column names above the data."""
     quote_all: bool = Field(default=False, title="Quote every value")
@@ -84,21 +78,18 @@ class FileTerms(Terms):
     unquoted_header: bool = Field(default=False, title="Do not quote the header row")
     """Leave the column names unquoted, even if every value is quoted."""
     line_breaks: LineBreaks = Field(LineBreaks.KEEP, title="Line breaks in values")
-    """Whether line breaks in values are kept, or replaced with a space or a comma.
-
-    Replace them if the partner reads the file line by line.
-    """
+    """Replace line breaks inside values if the partner reads the file line by line."""
     header_record: Record = ""
-    """An extra first line, such as HDR|{yyyy}{mm}{dd}. You can also use {name}, {rows} and {tab}."""
+    """An extra first line, such as HDR|{yyyy}{mm}{dd}. It may also contain {name}, {rows} and {tab}."""
     trailer_record: Record = ""
-    """An extra last line, such as TRL|{rows}. Use {rows} for the data row count, or {rows:9} to zero-pad it."""
+    """An extra last line, such as TRL|{rows}. {rows} counts data rows; {rows:9} pads the count with zeros."""
     spreadsheet_safe: bool = Field(default=False, title="Safe for spreadsheets")
     """Put an apostrophe before values that a spreadsheet would run as formulas."""
 
     compression: Compression = Compression.NONE
-    """How the file is compressed. The file name needs a matching extension, such as .csv.gz or .zip."""
+    """Give the file name the matching extension, such as .csv.gz or .zip."""
     pgp_keys: Annotated[str, AfterValidator(check_keys)] = Field("", title="The partner's PGP keys")
-    """The public keys used to encrypt files. Verify each key's fingerprint with the partner."""
+    """Files are encrypted to these public keys. Verify the fingerprint with the partner."""
     signed: bool = Field(default=False, title="Sign with our key")
     """Sign encrypted files, so that the partner can verify their origin."""
 

@@ -162,37 +162,26 @@ class SelectionTerms(Terms):
     """The contract terms that select contacts and columns, and that configure the safety checks."""
 
     filters: tuple[Condition, ...] = Field((), max_length=MAX_CONDITIONS, title="Conditions")
-    """A contact is sent only if it matches all of these conditions."""
+    """Only contacts that match all conditions are sent."""
     columns: tuple[Column, ...] = Field(min_length=1, max_length=MAX_COLUMNS)
     """The columns of the file, in order. No other field is ever sent."""
     only_changes: bool = Field(default=False, title="Send deltas")
-    """Send only the contacts that were added, changed or removed since the last delivery.
-
-    Removals are sent only if the file has a column that marks each contact as added, changed or removed.
+    """Send only contacts that were added, changed or removed since the last delivery. Removals need a change marker
+    column.
     """
     key_column: Line = ""
-    """The header of the column that identifies each contact to the partner. Used only for delta files."""
+    """For deltas: the header of the column by which the partner identifies a contact."""
 
     send_empty: bool = Field(default=False, title="Send empty files")
     """Send a file even if no contacts are selected. By default, such an export is held for review."""
     check_size_change: bool = Field(default=True, title="Hold on a large change in size")
-    """Hold an export if the number of contacts falls by more than half or more than doubles.
-
-    The number of contacts that the contract selects now is compared with the number that it selected for
-    the previous delivery.
-    """
+    """Hold an export if it selects less than half or more than twice as many contacts as the last delivery."""
     max_contacts: int | None = Field(None, ge=1, title="Maximum contacts in a file")
     """An export with more contacts than this is held for review. Leave empty for no limit."""
     max_removed_percent: int = Field(20, ge=0, le=100, title="Maximum removals in a delta (%)")
-    """The largest percentage of the partner's contacts that one delta file may remove without a review.
-
-    If a delta file removes more, its export is put on hold. A value of 100 turns this check off.
-    """
+    """Hold a delta for review if it removes more than this share of the partner's list. 100 turns the check off."""
     max_invalid_percent: int = Field(10, ge=0, le=100, title="Maximum invalid values in a column (%)")
-    """An export is held for review if a column's percentage of invalid values exceeds this limit.
-
-    Enter 100 to turn the check off.
-    """
+    """Hold an export for review if the share of invalid values exceeds this limit. 100 turns the check off."""
     max_import_age_hours: int | None = Field(None, ge=1, title="Maximum age of the last import (hours)")
     """Hold an export for review if the last import is older than this. Leave empty for no limit."""
 
