@@ -7,7 +7,6 @@ with `ix_x_` exist only to speed up queries.
 
 import uuid
 from collections.abc import Iterable
-from enum import StrEnum
 
 from django.conf import settings
 from django.contrib.postgres.fields import ArrayField
@@ -16,14 +15,43 @@ from django.contrib.postgres.search import SearchVectorField
 from django.db import migrations, models
 
 from exports.models.base import ClockTimestamp, unconstrained_foreign_key
-from exports.states import Approval, EventKind, FieldType, HoldCause, Status
 
 NOW = ClockTimestamp()
 
+# Copies of the enums in exports.states, so that `makemigrations` detects changes to them.
+APPROVALS = ("Confirmed", "Declined")
+EVENT_KINDS = (
+    "Claimed",
+    "DeliveryAuthorized",
+    "Stopped",
+    "Failed",
+    "Finished",
+    "RequeuedByRecovery",
+    "StoppedByRecovery",
+    "AttemptsExhausted",
+    "ResolvedByRecovery",
+    "Reconciled",
+    "Corrected",
+    "DeliveryEvidence",
+)
+FIELD_TYPES = ("text", "email", "phone", "country", "date", "number", "boolean")
+HOLD_CAUSES = ("Paused", "Frozen", "Rewound", "Full", "Unreachable", "Refused", "Guard", "Delayed", "Uncollected")
+STATUSES = (
+    "Queued",
+    "Running",
+    "Delivering",
+    "Canceled",
+    "Rejected",
+    "Stopped",
+    "Failed",
+    "Completed",
+    "OutcomeUnknown",
+)
 
-def choices_of(values: Iterable[StrEnum]) -> list[tuple[str, str]]:
-    """Return field choices for the members of an enum."""
-    return [(each.value, each.value) for each in values]
+
+def choices_of(values: Iterable[str]) -> list[tuple[str, str]]:
+    """Return field choices whose labels equal their values."""
+    return [(value, value) for value in values]
 
 
 EXPORTS = """
@@ -437,7 +465,7 @@ class Migration(migrations.Migration):
                         related_name="decision",
                     ),
                 ),
-                ("decision", models.TextField(choices=choices_of(Approval))),
+                ("decision", models.TextField(choices=choices_of(APPROVALS))),
                 ("proposed_by", models.TextField()),
                 ("decided_by", models.TextField()),
                 ("is_self_approved", models.BooleanField(default=False)),
@@ -534,7 +562,7 @@ class Migration(migrations.Migration):
                 ),
                 ("key", models.CharField(max_length=60)),
                 ("label", models.CharField(max_length=100)),
-                ("type", models.CharField(max_length=10, choices=choices_of(FieldType))),
+                ("type", models.CharField(max_length=10, choices=choices_of(FIELD_TYPES))),
                 ("position", models.SmallIntegerField()),
             ],
             options={
@@ -793,7 +821,7 @@ class Migration(migrations.Migration):
                         ("tenant", unconstrained_foreign_key("exports.tenant")),
                         (
                             "status",
-                            models.TextField(choices=choices_of(Status)),
+                            models.TextField(choices=choices_of(STATUSES)),
                         ),
                         ("version", models.IntegerField()),
                         ("destination", unconstrained_foreign_key("exports.destination")),
@@ -867,7 +895,7 @@ class Migration(migrations.Migration):
                         ("attempt_id", models.UUIDField()),
                         (
                             "kind",
-                            models.TextField(choices=choices_of(EventKind)),
+                            models.TextField(choices=choices_of(EVENT_KINDS)),
                         ),
                         ("version", models.IntegerField(null=True)),
                         ("worker_id", models.TextField(null=True)),
@@ -1125,7 +1153,7 @@ class Migration(migrations.Migration):
                     "cause",
                     models.TextField(
                         default="Paused",
-                        choices=choices_of(HoldCause),
+                        choices=choices_of(HOLD_CAUSES),
                     ),
                 ),
                 ("reason", models.TextField()),
