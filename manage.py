@@ -31,7 +31,7 @@ ROLE_OF_COMMAND = {
     "audit_exports": "auditor",
     "remove_expired": "retention",
 }
-"""The database role of each command. Commands that are not listed use `api`."""
+"""Maps each management command to the database role that it uses. The default role is `api`."""
 
 LAUNCHERS = {"devstack", "demo", "run", "serve"}
 """Commands that only start other processes, and therefore do not load the application."""

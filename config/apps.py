@@ -19,7 +19,7 @@ class ConsoleAdminConfig(SimpleAdminConfig):
     def ready(self) -> None:
         """Load the console's pages, and connect a `post_migrate` handler that creates the user roles.
 
-        Processes that serve no pages skip loading them, which saves a third of the startup time.
+        The pages are not loaded in processes that do not serve them. This saves a third of the startup time.
         """
         from exports.access import create_groups  # noqa: PLC0415 - requires loaded apps
 

@@ -134,7 +134,10 @@ app.add_defaults(configure)
 
 @signals.setup_logging.connect
 def configure_logging(**_: object) -> None:
-    """Apply Django's LOGGING setting. Without this signal handler, Celery would set the root log level to WARNING."""
+    """Apply Django's LOGGING setting.
+
+    Without this signal handler, Celery would set the root log level to WARNING.
+    """
     logging.config.dictConfig(settings.LOGGING)
 
 

@@ -54,9 +54,9 @@ def read_variable(name: str) -> str:
 
 
 class _VariableSource(PydanticBaseSettingsSource):
-    """A settings source for environment variables that supports NAME_FILE and comma-separated tuples.
+    """Reads settings from environment variables.
 
-    An empty variable counts as unset.
+    NAME_FILE variables and comma-separated tuples are supported. An empty variable counts as unset.
     """
 
     def get_field_value(self, field: FieldInfo, field_name: str) -> tuple[str, str, bool]:

@@ -14,9 +14,9 @@ from django.core.exceptions import ImproperlyConfigured
 from config.env import BASE_DIR
 
 DIRECTORIES = {"RUN_DIR": "run-data", "DEMO_DIR": "demo-data"}
-"""Maps each environment variable that specifies a data directory to its default value.
+"""The default data directories, keyed by environment variable.
 
-If both variables are set, `RUN_DIR` takes precedence.
+`RUN_DIR` takes precedence over `DEMO_DIR` if both are set.
 """
 
 

@@ -1,7 +1,7 @@
 """The list of all periodic jobs.
 
-This list is used to build the Celery beat schedule, as well as the tasks, threads and commands that
-run the jobs.
+The Celery beat schedule is built from this list. So are the tasks, threads and commands that run
+the jobs.
 """
 
 from exports.conf import ExportSettings

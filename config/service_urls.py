@@ -40,7 +40,7 @@ def parse_database_url(url: str) -> dict[str, Any]:
 
 
 def database_options(url: str) -> dict[str, Any]:
-    """Return an entry of Django's DATABASES. Options in the URL override LIBPQ_DEFAULTS."""
+    """Convert a database URL to a `DATABASES` entry. Options in the URL override `LIBPQ_DEFAULTS`."""
     parameters = parse_database_url(url)
     return {
         "ENGINE": "django.db.backends.postgresql",

@@ -21,7 +21,10 @@ Rows = TypeVar("Rows", bound=QuerySet[Any])
 
 @dataclass(frozen=True, slots=True)
 class TenantScope:
-    """The tenants that a user or API client may access. For owners, `tenant_ids` is None, meaning all tenants."""
+    """The tenants that a user or API client may access.
+
+    `tenant_ids` is None for a user with the owner role, who may access all tenants.
+    """
 
     tenant_ids: frozenset[UUID] | None
 

@@ -15,7 +15,7 @@ from django.conf import settings
 from pydantic import Field, NonNegativeInt, PositiveFloat, PositiveInt
 
 MIN_RENEWALS_PER_LEASE = 3
-"""A lease must last at least this many renewal intervals, so that it survives two failed renewals in a row."""
+"""The minimum number of renewal intervals in a lease, so that it survives two failed renewals in a row."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,9 +58,9 @@ class ExportSettings:
     recover_every_seconds: PositiveFloat = 10.0
     """Interval between recovery runs."""
     resolve_after_seconds: PositiveFloat = 900.0
-    """How long the recovery job waits for an unreachable SFTP server after an export's lease expires.
+    """How long the recovery job keeps trying to reach the SFTP server after an export's lease expires.
 
-    The export's outcome is then recorded as unknown.
+    If the server is still unreachable, the export's outcome is recorded as unknown.
     """
     sweep_after_seconds: PositiveFloat = 1800.0
     """If an export stays queued for this long, the sweeper sends a new wake-up message for it."""

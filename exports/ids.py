@@ -1,8 +1,7 @@
 """Deterministic IDs for records that the application creates, such as scheduled exports.
 
-These IDs are predictable, and API clients choose the IDs of their own requests. A client could
-therefore take an ID before the application needs it. To prevent that, the deterministic IDs come from
-a range that clients may not use.
+API clients choose the IDs of their own requests. A client could therefore predict a deterministic ID
+and use it first. To prevent this, deterministic IDs come from a range that clients may not use.
 """
 
 from typing import Final

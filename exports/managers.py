@@ -37,7 +37,7 @@ class StatementManager(models.Manager[Model]):
         return execute(STATEMENTS[name].text, params, prepare=prepare, using=self.db)
 
     def _write(self, name: str, /, **params: object) -> WriteResult:
-        """Run the named conditional SQL statement. Return `APPLIED` if it returns a row, and `REFUSED` otherwise."""
+        """Run the SQL statement `name`. Return `APPLIED` if it returns a row, and `REFUSED` otherwise."""
         return WriteResult.APPLIED if self._execute(name, prepare=True, **params) else WriteResult.REFUSED
 
 
@@ -76,8 +76,8 @@ class ExportJobManager(StatementManager[Model]):
     ) -> WriteResult:
         """Create an export, together with its delivery key, its creation request and its first outbox message.
 
-        The export cannot start until `window_seconds` have passed and `not_before` has been reached. The
-        window leaves time to cancel the export.
+        The export waits for `window_seconds`, which leaves time to cancel it. It never starts earlier than
+        `not_before`.
 
         Raises:
             IntegrityError: The ID or the delivery key is already in use.
@@ -189,7 +189,7 @@ class ExportJobManager(StatementManager[Model]):
         return job
 
     def authorized_for_key(self, original_id: UUID) -> models.QuerySet[Model]:
-        """Return the exports authorized for delivery among the export `original_id` and its replacements."""
+        """Return an original export and its replacements, excluding any never authorized for delivery."""
         same_key = models.Q(id=original_id) | models.Q(replaces_job_id=original_id)
         return self.filter(same_key, delivery_authorized_at__isnull=False)
 
@@ -245,7 +245,7 @@ class ExportJobManager(StatementManager[Model]):
     def return_lease(self, *, job_id: UUID, attempt_id: UUID) -> WriteResult:
         """Release the lease of a running attempt, so that the recovery job requeues the export.
 
-        This attempt does not count toward the export's attempt limit.
+        An attempt that ends this way does not count toward the attempt limit.
         """
         return self._write("return_lease", job_id=job_id, attempt_id=attempt_id)
 
@@ -402,8 +402,8 @@ class AttemptEventManager(StatementManager[Model]):
     ) -> PublishingResult:
         """Record that an export attempt is about to publish its files.
 
-        If an attempt is interrupted and this evidence is missing, the recovery job concludes that no files
-        reached the partner.
+        If an interrupted attempt has no such record, the recovery job concludes that no files reached the
+        partner.
 
         Nothing is recorded if the delivery was authorized more than `deadline_seconds` ago. `detail` is an
         encoded `AboutToPublish` object.
@@ -460,7 +460,7 @@ class CancellationRequestManager(StatementManager[Model]):
 
 
 class HoldManager(StatementManager[Model]):
-    """The model manager for holds, which automatically pause a destination's exports."""
+    """The model manager for holds. A hold pauses exports."""
 
     def open_hold(
         self,
@@ -489,7 +489,10 @@ class HoldManager(StatementManager[Model]):
 
 
 class WakeUp(NamedTuple):
-    """An unpublished wake-up message in the outbox. The broker uses the same `message_id`."""
+    """A wake-up message in the outbox that has not yet been published.
+
+    The message keeps its `message_id` when it is published to the broker.
+    """
 
     message_id: UUID
     job_id: UUID
@@ -497,7 +500,7 @@ class WakeUp(NamedTuple):
 
 
 class OutboxManager(StatementManager[Model]):
-    """The dispatcher uses this model manager to lock outbox messages and mark them as published."""
+    """Locks outbox messages and marks them as published. Used by the dispatcher."""
 
     def take(self, *, batch: int, after_tenant: UUID) -> list[WakeUp]:
         """Return up to `batch` unpublished outbox messages, and lock them until the transaction ends.

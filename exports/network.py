@@ -129,7 +129,7 @@ class OutboundConnection:
         return max(MIN_TIMEOUT_SECONDS, self._deadline - time.monotonic())
 
     def connect(self, addresses: Sequence[str], port: int, *, tls_hostname: str = "") -> socket.socket:
-        """Connect to the first reachable address, through the proxy unless `proxy_url` is empty.
+        """Connect to the first reachable address. Use a proxy if `proxy_url` is set.
 
         Args:
             addresses: IP addresses returned by `resolve()`.
@@ -138,7 +138,6 @@ class OutboundConnection:
 
         Raises:
             OSError: No address is reachable, the proxy failed (ProxyError), or the TLS handshake failed.
-
         """
         connection = self._connect_to_any(addresses, port, self.remaining_seconds, self._proxy_url)
         connection.settimeout(self.remaining_seconds)

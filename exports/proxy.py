@@ -15,7 +15,7 @@ import h11
 from socksio import ProtocolError, socks5
 
 _SOCKS_ADDRESS_BYTES: Final = {1: 4, 4: 16}
-"""Maps the SOCKS5 address types for IPv4 and IPv6 to the length of the address in bytes."""
+"""The length in bytes of an IPv4 or IPv6 address, keyed by SOCKS5 address type."""
 
 
 class ProxyError(OSError):

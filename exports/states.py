@@ -13,9 +13,9 @@ from uuid import UUID, uuid5
 def derive_delivery_key(job_id: UUID) -> str:
     """Return the delivery key for an export that is not a replacement.
 
-    The delivery key depends only on the export's ID. If an export is lost when the database is restored
-    and a client requests it again, it gets the same key. The worker then recognizes the file on the
-    partner's server and sends no duplicate (invariant I8).
+    The key depends only on the export's ID. If a database restore loses an export and a client repeats the
+    request, the new export has the same key. The worker then recognizes the file on the partner's server
+    and sends no duplicate (invariant I8).
     """
     return str(uuid5(job_id, "delivery-key"))
 
@@ -55,7 +55,7 @@ class EventKind(StrEnum):
 
 
 RETURNED = "returned"
-"""The `detail` of a `RequeuedByRecovery` event, indicating that the worker released its lease voluntarily.
+"""The `detail` value of a `RequeuedByRecovery` event when the worker released its lease voluntarily.
 
 An export attempt that ends this way does not count toward the attempt limit.
 """
@@ -207,7 +207,7 @@ class Authorization(StrEnum):
     """
     FROZEN = "Frozen"
     CONTACT_SUPPRESSED = "ContactSuppressed"
-    """The file must be rebuilt, because one of its contacts was suppressed after the build started."""
+    """The file must be rebuilt, because it includes a contact that was suppressed after the build started."""
     STOP_RECORDED = "StopRecorded"
     ORIGINAL_COMPLETED = "OriginalCompleted"
     LEASE_LAPSED = "LeaseLapsed"
@@ -220,9 +220,9 @@ class Authorization(StrEnum):
 
 
 class PublishingResult(StrEnum):
-    """The result of the database write that a worker makes just before it publishes a file.
+    """The result of recording that a worker is about to publish a file.
 
-    The worker may rename the file to its final file name only if the result is `RECORDED`.
+    The worker may give the file its final name only if the result is `RECORDED`.
     """
 
     RECORDED = "Recorded"
@@ -280,7 +280,7 @@ class HoldCause(StrEnum):
 
 
 AUTOMATIC_HOLDS = frozenset({HoldCause.FULL, HoldCause.UNREACHABLE, HoldCause.REFUSED})
-"""The causes of holds that start and end automatically. Each such hold applies to one partner.
+"""The hold causes for which a partner is automatically put on hold and later released.
 
 A partner has at most one active hold for each of these causes.
 """
@@ -306,8 +306,8 @@ class BaselineChoice(StrEnum):
 class FeedKind(StrEnum):
     """The event types of the notification feed.
 
-    A value has the form `subject.Name`, such as `export.Completed`. For status changes and holds, a database trigger
-    derives `Name` from the export's status or the hold's cause.
+    Each type has the form `subject.Name`, such as `export.Completed`. For status changes and holds, a
+    database trigger derives `Name` from the status of the export or the cause of the hold.
     """
 
     COMPLETED = "export.Completed"

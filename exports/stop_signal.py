@@ -29,7 +29,7 @@ class StopReason(StrEnum):
 
 
 class StopSignal:
-    """A thread-safe, one-shot event with a reason and callbacks."""
+    """A thread-safe signal that can be set once. Setting it stores a reason and runs the callbacks."""
 
     def __init__(self) -> None:
         self._lock: Final = threading.Lock()

@@ -50,7 +50,7 @@ MAX_RESPONSE_BYTES: Final = 16_384
 A file within the limit is searched for SHA-256 hashes. The content of a larger file is ignored.
 """
 COLLECTOR: Final = "rule:acknowledgment"
-"""The name that identifies this module in the `observed_by` and `reconciled_by` fields."""
+"""The value that this module writes to the `observed_by` and `reconciled_by` fields."""
 
 _HASH: Final = re.compile(rb"(?<![0-9A-Za-z])[0-9A-Fa-f]{64}(?![0-9A-Za-z])")
 
@@ -126,7 +126,7 @@ def collect_responses(session: SftpSession, responses: list[AwaitedResponse]) ->
 
 
 def _has_response(**fields: object) -> Exists:
-    """Return a query filter for exports that have an `Acknowledged` evidence record matching `fields`."""
+    """Return a filter for exports that have `Acknowledged` evidence with the given field values."""
     events = ExportAttemptEvent.objects.filter(job_id=OuterRef("id"), attempt_id=OuterRef("attempt_id"))
     evidence = events.filter(kind=EventKind.DELIVERY_EVIDENCE).alias(record=EvidenceJSON("detail"))
     return Exists(evidence.filter(Q(record__contains={"kind": "acknowledged", **fields})))
@@ -135,9 +135,8 @@ def _has_response(**fields: object) -> Exists:
 def _list_awaited(job: ExportJob, case: Case, now: datetime) -> Iterator[ResponseFile]:
     """Yield the acknowledgments and rejections that are still expected from the partner for an export.
 
-    Some partners respond by removing the delivered file from their server. A removal is expected only if
-    the file was published and the acknowledgment deadline has not passed. A later removal may just be
-    routine cleanup.
+    Some partners respond by removing the delivered file. A removal counts as a response only if the file
+    was published and the acknowledgment deadline has not passed. A later removal may be routine cleanup.
     """
     cutoff = now - timedelta(hours=case.contract.acknowledgment_hours)
     is_in_time = job.delivery_authorized_at is not None and job.delivery_authorized_at > cutoff
@@ -199,7 +198,7 @@ def _read_hashes(session: SftpSession, awaited: AwaitedResponse, stat: StatResul
 def _is_stale(session: SftpSession, awaited: AwaitedResponse, hashes: set[str]) -> bool:
     """Return whether an acknowledgment or rejection file is left over from before this delivery.
 
-    The file is not stale if the partner has since rewritten it with the hash of the delivered data file.
+    The file is not stale if it has changed since then and now contains the hash of the delivered file.
     """
     case = awaited.case
     file = awaited.file

@@ -57,7 +57,7 @@ class DecisionResult(Enum):
     SAME_USER = auto()
     """A user cannot correct their own reconciliation, unless the tenant allows self-approval."""
     REPLACEMENT_EXISTS = auto()
-    """The outcome of this replacement export was not changed, because of a conflict.
+    """The outcome was not changed, because two replacement exports would conflict.
 
     Another replacement for the same original export is in progress or was delivered.
     """
@@ -166,9 +166,9 @@ def append_record(job_id: UUID, attempt_id: UUID, record: UserEvidence) -> bool:
 
 
 def find_other_replacement(job: ExportJob) -> ExportJob | None:
-    """Return another replacement for the export that `job` replaces, or None.
+    """Return another export that replaces the same original as `job`, or None.
 
-    Only exports that are in progress or may have been delivered are considered.
+    The other export must be in progress or possibly delivered.
     """
     others = ExportJob.objects.filter(tenant_id=job.tenant_id, replaces_job_id=job.replaces_job_id)
     return others.exclude(id=job.id).exclude(status__in=UNDELIVERED).first()
@@ -180,7 +180,7 @@ def find_export(tenant_id: UUID, job_id: UUID) -> ExportJob | None:
 
 
 def evaluate_for_user(job: ExportJob) -> Verdict | None:
-    """Evaluate an export's delivery evidence as `Evaluator.USER`, and return the verdict.
+    """Return the verdict on an export's delivery evidence, using the rules for `Evaluator.USER`.
 
     Return None if the current attempt has no recorded file, or if the attempt's contract is missing or
     cannot be parsed.
@@ -261,9 +261,9 @@ def _correct(decision: Decision) -> WriteResult:
 
 
 def _read_result(decision: Decision, kind: EventKind) -> DecisionResult:
-    """Reread the database to find out whether a decision about an export's outcome was saved.
+    """Check whether a decision about an export's outcome was saved.
 
-    Return `RECORDED` if it was saved. Otherwise, return a `DecisionResult` that indicates why not.
+    Return `RECORDED` if it was. Otherwise, return a `DecisionResult` that indicates why not.
     """
     # After a lost response, only the reconciler's connection is reopened. The default connection may still be broken.
     job = ExportJob.objects.using(ALIAS).get(id=decision.job_id)

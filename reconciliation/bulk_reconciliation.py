@@ -53,7 +53,7 @@ STATUS_BY_GROUP: Final = {
 Exports in the `UNCLEAR` group are skipped.
 """
 PROVED: Final = frozenset({Group.DELIVERED, Group.NOT_DELIVERED})
-"""The bulk reconciliation groups whose exports have a proven outcome.
+"""The groups of exports whose outcome is proven in a bulk reconciliation.
 
 Exports in the `NAMED` and `MISSING` groups lack proof, so the user must confirm them explicitly.
 """
@@ -130,7 +130,8 @@ def _propose(
 def _classify(case: Case, entries: set[ListedFile], statement: PartnerStatement | None) -> tuple[Group, str]:
     """Return an export's `Group` in a bulk reconciliation, and the reason for choosing that group.
 
-    `entries` contains each line of the partner's list that matches the export's file name.
+    The partner provides a list of received files. `entries` contains the lines that match the export's
+    file name.
     """
     if len(entries) > 1:
         return Group.UNCLEAR, "The partner's list names this file twice, with different sizes or content."
@@ -175,12 +176,12 @@ def _make_statement(file: ListedFile, action: BulkAction, reference: str, *, rec
 
 
 def choose_groups(action: BulkAction, groups: Sequence[Group]) -> None:
-    """Limit a bulk reconciliation to the exports in the given groups, and mark the rest as skipped."""
+    """Skip the exports in a bulk reconciliation that are not in one of the given groups."""
     action.items.exclude(proposal__group__in=groups).update(outcome=SKIPPED)
 
 
 def reconcile_item(item: BulkActionItem) -> str:
-    """Apply a bulk reconciliation to one export by recording the outcome in `item.proposal`.
+    """Record the proposed outcome for one export in a bulk reconciliation.
 
     Return the export's new status, or the reason why the status was not changed. This function is
     idempotent.
@@ -218,12 +219,12 @@ def reconcile_item(item: BulkActionItem) -> str:
 
 
 def _make_record(group: Group, action: BulkAction, proposal: Proposal) -> PartnerStatement | Document:
-    """Build the delivery evidence to store for one export in a bulk reconciliation.
+    """Build the delivery evidence for one export in a bulk reconciliation.
 
     The evidence is normally a `PartnerStatement`, based on the partner's list of received files.
 
-    If the export's outcome is already proved and the list has no size or hash for the file, return a
-    `Document` instead. The `Document` holds only a reference to the list, such as a ticket number.
+    If the export's outcome is already proved and the partner listed neither a size nor a hash, return a
+    `Document` instead. It contains only a reference, such as a ticket number.
     """
     file = ListedFile(proposal["size"], proposal["sha256"])
     if group is Group.NAMED or file != ListedFile():

@@ -1,4 +1,4 @@
-"""Runs the connection tests that users request. The console cannot run them, because it cannot decrypt credentials."""
+"""Runs connection tests on behalf of the console, which cannot decrypt credentials."""
 
 import logging
 from datetime import timedelta
@@ -43,7 +43,7 @@ def _save_report(test: ConnectionTest, report: ConnectionReport) -> None:
 
 
 def end_interrupted_tests() -> None:
-    """Mark connection tests as failed if their worker crashed, so that users can run them again."""
+    """Mark interrupted connection tests as failed, so that users can run them again."""
     cutoff = ClockTimestamp() - timedelta(seconds=2 * MAX_TEST_SECONDS)
     report = ConnectionReport(problem="The test was interrupted. Start it again.").model_dump(mode="json")
     interrupted = ConnectionTest.objects.filter(finished_at=None, started_at__lt=cutoff)

@@ -30,7 +30,7 @@ def are_control_files_missing(case: Case | None) -> bool:
     The report is ignored in either of these cases:
 
     - The control files were checked or published after the report.
-    - A later export has fenced the delivery, which prevents the delivery from publishing files.
+    - The delivery can no longer publish files, because a later export has fenced it.
     """
     records = case.evidence if case and not case.is_fenced else ()
     relevant = [each for each in records if isinstance(each, PartnerStatement | Published | LaterCheck)]

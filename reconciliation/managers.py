@@ -9,10 +9,10 @@ from exports.states import FailureReason, Status, WriteResult
 
 
 class OutcomeManager(StatementManager[ExportJob]):
-    """The model manager that the recovery job and reconciliation staff use to update exports.
+    """The model manager for recovering and reconciling exports.
 
-    Its methods take over an export attempt whose lease has expired (invariant I3), and reconcile or correct
-    an export's outcome.
+    The recovery job uses it to take over attempts whose leases have expired (invariant I3). Staff use it
+    to reconcile or correct an export's outcome.
 
     Some methods have an `evidence_count` argument: the number of evidence records that the caller has read.
     If the export now has a different number of records, these methods return `REFUSED`, so that new

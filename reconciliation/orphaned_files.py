@@ -23,7 +23,7 @@ from exports.states import EventKind, Status
 logger = logging.getLogger(__name__)
 
 MAX_REMOVALS_PER_POLL: Final = 200
-"""The maximum number of files that one poll removes, to limit the load on the partner's server."""
+"""The maximum number of files to remove per poll. This limits the load on the partner's server."""
 
 
 def remove_orphaned_files(session: SftpSession, contract: Contract, destination: Destination) -> None:
@@ -46,13 +46,13 @@ def remove_orphaned_files(session: SftpSession, contract: Contract, destination:
 
 
 def _has_ended(attempt_id: UUID, contract: Contract, destination: Destination) -> bool:
-    """Return whether an export attempt has ended and its temporary files can be removed.
+    """Return whether an export attempt has ended, so that its temporary files can be removed.
 
-    The attempt must belong to the destination's tenant. The time since its last event must exceed the
-    contract's `deadline_seconds` plus `GRACE_SECONDS`.
+    The attempt must belong to the destination's tenant. Its last event must be older than the contract's
+    `deadline_seconds` plus `GRACE_SECONDS`.
 
-    Return False while the attempt is running or delivering. Also return False while its outcome is
-    unknown, because its temporary file is needed as delivery evidence.
+    Return False while the attempt is running or delivering. Also return False while the outcome is
+    unknown, because the temporary files are needed as delivery evidence.
     """
     attempt_events = ExportAttemptEvent.objects.filter(attempt_id=attempt_id)
     jobs = attempt_events.filter(kind=EventKind.CLAIMED, job__tenant_id=destination.tenant_id).values("job_id")

@@ -68,7 +68,7 @@ MAX_AUTHENTICATION_RETRY_DELAY: Final = timedelta(minutes=15)
 It is long because many servers block an IP address after repeated failures.
 """
 HOLD_EXTENSION_MARGIN: Final = timedelta(seconds=5)
-"""The partner is polled and its `Unreachable` hold is extended when the hold has less than this time left."""
+"""How long before an `Unreachable` hold expires to poll the partner and extend the hold."""
 MAX_DUE_DESTINATIONS: Final = 100
 """The maximum number of partners that are polled in one cycle."""
 

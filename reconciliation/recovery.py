@@ -44,9 +44,9 @@ The job starts by listing the attempts whose leases have expired. That list beco
 within one lease duration, so the limit equals the default lease duration.
 """
 LOCK_TIMEOUT_MS = 100
-"""How long recovery waits to lock an export's row.
+"""How long the recovery job waits to lock an export's row.
 
-If the wait times out, the export is skipped until recovery runs again. A short wait is enough, because
+If the wait times out, the export is skipped until the next run. A short wait is enough, because
 a cancellation locks the row only for milliseconds.
 """
 RETURNED_LEASE = datetime.fromtimestamp(0, UTC)
@@ -145,7 +145,7 @@ class _Run:
         return time.monotonic() < self._deadline
 
     def _process(self, jobs: list[ExportJob]) -> list[ExportJob]:
-        """Try to take over each export in `jobs`. The leases of these exports have expired.
+        """Try to take over the given exports, whose leases have expired.
 
         Return the exports that cannot be resolved until the partner's server has been checked.
         """
@@ -205,7 +205,7 @@ class _Run:
         )
 
     def _resolve(self, job: ExportJob) -> Result:
-        """End an export attempt that was interrupted while the export's status was `Delivering`.
+        """End an attempt that was interrupted during delivery.
 
         The delivery evidence determines the outcome: delivered, not delivered or unknown (invariant I6).
         """
@@ -229,7 +229,7 @@ class _Run:
     def _record_lost_history(self, job: ExportJob, case: Case) -> Case:
         """Add `HistoryLost` evidence if a database rewind was detected after the delivery was authorized.
 
-        The rewind may have erased evidence, so the file may have been published even if no record shows it.
+        The rewind may have erased the evidence that the file was published.
         """
         record = HistoryLost()
         rewinds = DatabaseRewind.objects.filter(detected_at__gt=job.delivery_authorized_at)

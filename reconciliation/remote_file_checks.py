@@ -28,7 +28,7 @@ from reconciliation.control_files import are_control_files_missing, deliver_miss
 logger = logging.getLogger(__name__)
 
 MAX_WAIT_SECONDS = 10.0
-"""How many seconds the recovery job waits for the checks that look for files on partners' servers.
+"""How many seconds the recovery job waits while partners' servers are checked for files.
 
 This time is much shorter than an export attempt's lease, and much longer than a server's normal
 response time.
@@ -115,12 +115,10 @@ def _check_destination(jobs: list[ExportJob], observed_by: str) -> None:
 
 
 def _record_intent(job: ExportJob, record: AboutToPublish, observed_by: str) -> bool:
-    """Save `record` (the intent to publish a file), and return whether publishing is still allowed.
+    """Record the intent to publish a file, and return whether publishing is still allowed.
 
-    Publishing is not allowed if a later export has fenced this attempt.
-
-    The record is saved before that check. If a later export starts fencing after the check, it will
-    therefore find the record and can remove the temporary file.
+    The record is saved first. The function then checks that no later export has fenced this attempt.
+    An export that starts fencing after this check will find the record and can remove the temporary file.
     """
     _append(job, record, observed_by)
     case = load_case(job)

@@ -64,9 +64,10 @@ def find_due_scans() -> QuerySet[RewindScan]:
 
 
 def run_scans(destination_id: UUID) -> None:
-    """Search a partner's server for exported files, and record the results on each pending scan.
+    """Run a destination's pending scans, and save the results.
 
-    Scans are requested after a database rewind, such as a restore from backup.
+    A scan searches the partner's server for exported files after a database rewind, such as a restore
+    from backup.
     """
     due = find_due_scans().filter(destination_id=destination_id)
     while scan := claim_next(due.select_related("destination", "rewind"), started_at=ClockTimestamp()):
@@ -141,9 +142,9 @@ def _list_locations(contract: Contract) -> list[tuple[str, str]]:
 
 
 def _predict_names(scan: RewindScan, contract: Contract) -> list[str]:
-    """Predict the file names of a partner's unfinished exports and missed scheduled runs.
+    """Predict the file names for a partner's unfinished exports and for its missed scheduled runs.
 
-    Return an empty list unless the delivery key is the only variable in the file name pattern.
+    Return an empty list if the file name pattern does not depend on the delivery key alone.
     """
     if not depends_only_on_key(contract.file_name):
         return []
@@ -155,13 +156,11 @@ def _predict_names(scan: RewindScan, contract: Contract) -> list[str]:
 
 
 def _filter_unrecorded(names: Iterable[str], scan: RewindScan, contract: Contract) -> set[str]:
-    """Return the file names that do not belong to a completed export.
+    """Return the file names that may belong to exports lost in a database rewind.
 
-    Names that do not match the contract's file name pattern are ignored.
-
-    If the pattern allows names to be reused, an export lost in a database rewind may have used the same
-    name as a completed export. Such a name is also returned, unless it contains a date well before the
-    period that was lost.
+    A name must match the contract's file name pattern. The names of completed exports are normally
+    omitted. If the pattern allows reuse, they are omitted only if they contain a date well before the
+    lost period.
     """
     days = {name: parsed.day for name in names if (parsed := parse_name(contract.file_name, name))}
     completed = ExportJob.objects.filter(status=Status.COMPLETED, expected_file_name__in=days)

@@ -1,4 +1,4 @@
-"""Ends holds on exports that are waiting for a file name to become available.
+"""Releases exports that are on hold because their file name is in use.
 
 An export is put on hold if a file with the same name is already on the partner's server. The name
 becomes available when the partner downloads and removes that file.
@@ -23,16 +23,16 @@ POLL_INTERVAL: Final = timedelta(seconds=15)
 
 
 def find_waiting_exports(destination_id: UUID | OuterRef) -> QuerySet[ExportJob]:
-    """Return a partner's exports that are waiting for their file name to become free, oldest first.
+    """Return a partner's exports that are waiting for a file name to become free, oldest first.
 
-    The name is still in use by an earlier file. It becomes free when the partner downloads and removes that file.
+    A name becomes free when the partner downloads and removes the earlier file with that name.
     """
     jobs = ExportJob.objects.filter(id__in=_find_holds().values("job_id"))
     return jobs.filter(destination_id=destination_id).order_by("created_at")
 
 
 def release_waiting_exports(session: SftpSession, destination_id: UUID, contract: Contract) -> None:
-    """End the holds on exports that no longer need to wait for a file name.
+    """End the holds on exports whose file name is no longer in use.
 
     An export is on hold while the partner's server has an earlier file with the same name. Once the name
     is free, only the oldest waiting export is released, because its file will occupy the name again.

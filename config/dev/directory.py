@@ -1,4 +1,4 @@
-"""The directory that stores the data, passwords, ports and process IDs of the embedded servers."""
+"""The directory for the embedded servers. It stores their data, passwords, ports and process IDs."""
 
 import contextlib
 import fcntl

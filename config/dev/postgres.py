@@ -141,8 +141,8 @@ class Postgres:
     def _find_runnable_programs(self, root: Path, account: dict[str, Any]) -> Path:
         """Return the directory that contains the PostgreSQL executables.
 
-        `account` specifies the operating system user that runs PostgreSQL. If that user cannot run the
-        installed executables, copy them into `root` and return the directory of the copies.
+        If the operating system user in `account` cannot run them, copy them into the `root` directory and
+        return the location of the copies.
         """
         programs = find_postgres_programs()
         if can_run([programs / "postgres", "--version"], account):

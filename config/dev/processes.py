@@ -1,7 +1,7 @@
 """Starts and stops child processes.
 
-Each child is recorded on disk before it runs. If the parent process is killed, it stops the
-orphaned children the next time it starts.
+Each child is recorded on disk before it runs. If the parent is killed, its orphaned children are
+stopped at the next startup.
 """
 
 import contextlib
@@ -99,7 +99,7 @@ class Process:
         return self.log.read_text(errors="replace")
 
     def read_last_lines(self) -> str:
-        """Return the log's path and last lines, for use in an error message."""
+        """Return the path of the log file and its last few lines, for use in an error message."""
         return "\n".join([f"(from {self.log})", *self.read_output().splitlines()[-_MAX_SHOWN_LINES:]])
 
 
@@ -173,7 +173,7 @@ class Processes:
             self._get_record(name).unlink(missing_ok=True)
 
     def stop_all(self) -> None:
-        """Stop all recorded processes, including orphans of an earlier run. Servers are stopped last."""
+        """Stop all devstack processes, including orphans from an earlier run. Servers are stopped last."""
         names = {record.stem for record in self.directory.glob("processes/*.json")} | set(self._started)
         self.stop(names - SERVERS)
         self.stop(names & SERVERS)
@@ -199,7 +199,8 @@ class Processes:
     def _wait_for_exit(self, names: Iterable[str], seconds: float) -> None:
         """Wait up to `seconds` for the named processes to exit.
 
-        Stop signals do not interrupt the wait, so a second Ctrl-C cannot leave child processes running.
+        The wait continues even after a second Ctrl-C or another stop signal, so that no child processes
+        are left running.
         """
         deadline = time.monotonic() + seconds
         while time.monotonic() < deadline and any(self._find(name) for name in names):

@@ -31,12 +31,12 @@ logger = logging.getLogger(__name__)
 MAX_EXPORTS = 5_000
 """The maximum number of exports in one bulk action."""
 BUSY = "Busy"
-"""A bulk action item's outcome if the export was locked for too long or the database did not respond.
+"""The outcome of a bulk action item if its export stayed locked or the database did not respond.
 
 The item can be retried.
 """
 ERROR = "Error"
-"""The outcome of a bulk action item that raised an exception. The item can be retried."""
+"""The outcome recorded when one item of a bulk action raises an exception. The item can be retried."""
 DISMISSED = "Dismissed"
 NOTHING_TO_DO = "NothingToDo"
 REPLACED = "Replaced"
@@ -143,8 +143,8 @@ def plan(
 def confirm(action: BulkAction, reason: str, proposal: dict[str, Any] | None = None) -> None:
     """Confirm and queue a bulk action. Idempotent.
 
-    `proposal` is optional input that is stored on every item for use during processing. For example, in a
-    bulk replacement it contains the approver's answers about the risk of a duplicate delivery.
+    If `proposal` is given, it is stored on each of the action's items. For a bulk replacement, it contains
+    the approver's answers about the risk of a duplicate delivery.
     """
     unconfirmed = BulkAction.objects.filter(id=action.id, confirmed_at=None)
     with transaction.atomic():
@@ -192,7 +192,7 @@ def run_batch() -> bool:
 def _run_item(item: BulkActionItem) -> str:
     """Process one item of a bulk action and return its outcome.
 
-    An exception is logged and returned as `ERROR`, so that it cannot block later items.
+    If processing raises an exception, log it and return `ERROR`, so that later items can still run.
     """
     try:
         return HANDLERS[item.action.kind](item)

@@ -98,10 +98,11 @@ class ApprovalResult(Enum):
     SAME_USER = auto()
     """The user is an author of this contract version, and therefore may not approve it.
 
-    The authors include anyone who wrote an earlier, undecided version on which this version is based.
+    If this version is based on an earlier version that was neither approved nor declined, the authors
+    of that version also count.
     """
     BASELINE_NOT_CHOSEN = auto()
-    """The approver must choose whether to keep or reset the delta baseline, but made no valid choice."""
+    """The approver did not make a valid choice between keeping and resetting the delta baseline."""
     NOT_TESTED = auto()
     """The contract version has not passed a connection test."""
 
@@ -196,8 +197,7 @@ def is_tested(version: DestinationContract) -> bool:
 def _lock_versions(destination: Destination) -> Versions:
     """Lock a destination and return its contract versions.
 
-    Exports can still be created while the destination is locked, because the foreign key check needs only
-    a FOR KEY SHARE lock.
+    The lock does not block new exports, because their foreign key check needs only FOR KEY SHARE.
     """
     rows = Destination.objects.select_for_update(no_key=True)
     return load_versions(rows.get(id=destination.id))

@@ -180,7 +180,7 @@ def _write(request: _Request) -> CreationResult:
 
 
 def _reread(request: _Request) -> CreationResult:
-    """Check whether an INSERT created the export even though the response was lost."""
+    """Check whether an INSERT created the export. Call this if the database's response was lost."""
     found = _check_replay(request)
     if isinstance(found, Repeated):
         recorded = CreationRequest.objects.get(job_id=request.job_id)

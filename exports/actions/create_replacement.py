@@ -73,9 +73,9 @@ class ReplacementRequest:
     decided_by: str
     reason: str
     answers: Answers | None
-    """The approver's answers to the questions that assess the risk of a duplicate delivery.
+    """The approver's answers about the risk of a duplicate delivery.
 
-    Required unless the records prove that nothing was sent.
+    They are required unless there is proof that nothing was sent.
     """
     overwrite_agreement_ref: str | None = None
     job_id: UUID | None = None
@@ -271,10 +271,7 @@ class _PlannedReplacement:
         return Created(ExportJob.objects.get(id=self.job_id))
 
     def reread(self) -> ReplacementResult:
-        """Check whether the replacement was created.
-
-        This method is called when the database's response to the INSERT statement was lost.
-        """
+        """Check whether the replacement export was created, after the response to the INSERT was lost."""
         return self._check_replay() if ExportJob.objects.filter(id=self.job_id).exists() else ResultUnknown(self.job_id)
 
     def _handle_conflict(self, error: IntegrityError) -> ReplacementResult:
@@ -287,8 +284,8 @@ class _PlannedReplacement:
     def _find_existing_replacement(self) -> UUID | None:
         """Return the ID of an existing replacement that prevents a new one, or None.
 
-        A replacement that ended without a delivery is ignored, unless it failed because the original
-        export had already been delivered.
+        Replacements that ended without a delivery are ignored, unless their failure reason is
+        `ORIGINAL_DELIVERED`.
         """
         others = ExportJob.objects.filter(tenant_id=self.original.tenant_id, replaces_job_id=self.original.id)
         found_original = others.filter(failure_reason=FailureReason.ORIGINAL_DELIVERED)
@@ -304,10 +301,9 @@ class _PlannedReplacement:
         )
 
     def _check_replay(self) -> ReplacementResult:
-        """Return the result for a request whose `job_id` belongs to an existing export.
+        """Handle a request that uses the `job_id` of an existing export.
 
-        Return `Repeated` if this is a retry of the request that created that export. Otherwise, return
-        `IdReused`.
+        Return `Repeated` if the request is a retry of the one that created the export, or `IdReused` if not.
         """
         recorded = CreationRequest.objects.filter(
             job_id=self.job_id,
@@ -319,9 +315,9 @@ class _PlannedReplacement:
 
 
 def _format_reason(request: ReplacementRequest) -> str:
-    """Return the reason for a replacement export and the approver's answers about duplicate risk, as text.
+    """Format the reason for a replacement, followed by the approver's answers.
 
-    Each question gets one line, with "yes" or "no" and any source that the approver cited.
+    Each answer is one line, with "yes" or "no" and the cited source, if any.
     """
     answers = request.answers
     if answers is None:

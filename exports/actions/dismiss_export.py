@@ -9,7 +9,7 @@ from exports.states import Status
 DISMISSIBLE_STATUSES: Final = frozenset({Status.FAILED, Status.OUTCOME_UNKNOWN, Status.COMPLETED})
 """The statuses in which an export can be dismissed from the "Needs attention" list.
 
-`Completed` is included because a completed export needs attention if later evidence contradicts its delivery.
+`Completed` is included because later evidence may suggest that a completed export was not delivered.
 """
 
 

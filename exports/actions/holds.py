@@ -28,10 +28,10 @@ immediately.
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PauseRequest:
-    """A request to pause the exports of a tenant, of a destination, or of the whole installation.
+    """A request to pause exports for a tenant, a destination or the whole installation.
 
-    If neither `tenant_id` nor `destination_id` is given, all exports are paused, which is called a freeze.
-    `id` becomes the ID of the new hold.
+    Omit both `tenant_id` and `destination_id` to pause all exports (a freeze). The new hold uses `id` as
+    its ID.
     """
 
     id: UUID
@@ -127,9 +127,7 @@ def end_hold(request: EndHoldRequest) -> HoldEnded | AlreadyEnded | NotEndable:
 def send_now(job: ExportJob, requested_by: str) -> bool:
     """Let a delayed export start now instead of at its planned start time.
 
-    Only the delay is ended. Any other holds on the export still apply.
-
-    Return whether the export was waiting for its start time.
+    Any other holds on the export still apply. Return whether the export was waiting for its start time.
     """
     if job.status != Status.QUEUED:
         return False

@@ -1,4 +1,4 @@
-"""Records a partner's consent to overwriting a file on their server (invariant I8)."""
+"""Records that a partner has agreed to let an export overwrite a remote file (invariant I8)."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ class Agreement:
 
 @dataclass(frozen=True, slots=True)
 class AgreementRecorded:
-    """Returned when a partner's agreement to have a file overwritten has been saved.
+    """Returned when the agreement has been saved.
 
     Calling `record_agreement()` again with the same agreement returns the same result.
     """
@@ -47,7 +47,7 @@ class AgreementRecorded:
 class ReferenceReused:
     """Returned when a different agreement already uses this `ref`. Nothing was saved.
 
-    An agreement records a partner's consent to have a file overwritten.
+    An agreement records that a partner allows a file to be overwritten.
     """
 
 

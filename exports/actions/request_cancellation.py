@@ -1,10 +1,10 @@
 """Handles requests to cancel an export (invariant I9).
 
-The export's row is locked while the outcome of a request is decided. The request and its outcome are
-recorded together.
+Each request is decided while the export's row is locked. The request and its outcome are recorded
+together.
 
-Workers must wait for this lock, so the transaction is kept short. It locks the row with a SELECT,
-checks for an earlier request with the same ID, and runs at most one UPDATE and one INSERT.
+The row lock blocks workers, so the transaction is kept short: a locking SELECT, a check for an earlier
+request with the same ID, and at most one UPDATE and one INSERT.
 """
 
 from __future__ import annotations

@@ -1,10 +1,10 @@
-"""Actions for first-run setup, inviting console users and changing their access.
+"""Actions for completing first-run setup, inviting console users and changing their access.
 
 Users can grant only the permissions and tenant access that they have themselves. An owner (a Django
-superuser) has every permission and access to every tenant.
+superuser) has all permissions and can access all tenants.
 
 A lock ensures that changes are made one at a time. Each change is checked against the acting user's
-current access and written to the audit log.
+current access, and is then written to the audit log.
 """
 
 from collections.abc import Collection, Iterator
@@ -62,7 +62,7 @@ class InvitationLink:
 
 @dataclass(frozen=True, slots=True)
 class Access:
-    """A user's roles, and the tenants in which all of those roles apply."""
+    """A user's roles and tenants. Every role applies in each of these tenants."""
 
     roles: Collection[Group]
     tenants: Collection[Tenant]
@@ -100,7 +100,7 @@ def get_grantable_roles(user: User) -> QuerySet[Group]:
 
 
 def may_grant(user: User, access: Access) -> bool:
-    """Return whether `user` may give `access` to another user."""
+    """Return whether `user` may grant the roles and tenants in `access` to another user."""
     scope = find_tenant_scope(user)
     return (
         user.has_perm("exports.add_membership")
@@ -113,8 +113,8 @@ def may_grant(user: User, access: Access) -> bool:
 def may_manage(user: User, member: User) -> bool:
     """Return whether `user` may change the roles and tenants of `member`.
 
-    `user` must be allowed to grant all the access that `member` already has. This is because all of a
-    member's roles apply in all of their tenants, including any role or tenant that is added.
+    `user` must be allowed to grant all the access that `member` already has. The reason is that a new role
+    applies in all of the member's tenants, and the member's existing roles apply in any new tenant.
     """
     return may_grant(user, Access.of_user(member)) and (user.is_superuser or not member.user_permissions.exists())
 
@@ -212,12 +212,11 @@ def read_invitation_token(token: str) -> InvitationLink:
 def accept_invitation(token: str, user: User) -> None:
     """Create the invited user with the invitation's roles and tenants, or raise InvalidLinkError.
 
-    An invitation has two links: one that is emailed, and one that the inviter can copy. The copied link
-    does not prove that the new user owns the invited email address, because the inviter can also open it.
+    An invitation has two links: one is emailed, and the other is shown to the inviter. Using the second
+    link does not prove that the new user owns the email address. The account is then created without an
+    address, unless the inviter is an owner.
 
-    If the copied link is used, the account is created without an email address, unless the inviter is an
-    owner. Without an address, the account cannot be matched by single sign-on, and the invited address can
-    still receive another invitation.
+    Single sign-on cannot find an account that has no address. The address can still be invited again.
     """
     with lock_team():
         link = read_invitation_token(token)

@@ -76,8 +76,7 @@ def selected_tenant(request: HttpRequest) -> Tenant | None:
     A tenant in the posted form takes precedence over the tenant in the session.
 
     Raises:
-        Http404: The form names a tenant that the user may not access.
-
+        Http404: The user may not access the tenant in the posted form.
     """
     tenants = {str(tenant.id): tenant for tenant in available_tenants(request)}
     posted = request.POST.get(TENANT_FIELD)

@@ -62,7 +62,7 @@ _CHOICE_LABELS: Final[dict[StrEnum, str]] = {
 
 
 def get_label(name: str) -> str:
-    """Return the label of a contract term."""
+    """Return the label of a `Contract` field."""
     return Contract.model_fields[name].title or name.replace("_", " ").capitalize()
 
 
@@ -166,10 +166,7 @@ def list_changes(
 
 
 def describe_counts(counts: BuildCounts, fields: Fields) -> Iterator[str]:
-    """Yield lines that report how many contacts were left out and how many values were invalid.
-
-    The counts are for one export file (invariant I13). Example: "3 left out: duplicate key".
-    """
+    """Yield lines that count the omitted contacts and invalid values in one export (invariant I13)."""
     reasons = (
         (counts.suppressed, "suppressed"),
         (counts.unmatched_invalid, "a condition tests an invalid value"),

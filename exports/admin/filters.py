@@ -40,7 +40,7 @@ class ChoiceFilter(SimpleListFilter):
             self.lookup_choices.append((value, value))
 
     def queryset(self, _request: HttpRequest, queryset: Rows) -> Rows:
-        """Apply the selected value, if any."""
+        """Filter the queryset by the selected value, if any."""
         value = (self.value() or "").strip()
         return self.filter_by(queryset, value) if value else queryset
 
@@ -50,7 +50,7 @@ class ChoiceFilter(SimpleListFilter):
 
 
 class KindFilter(ChoiceFilter):
-    """A list filter for choosing one kind of attempt event."""
+    """Filters the events of export attempts by kind."""
 
     title = gettext_lazy("kind")
     parameter_name = "kind"

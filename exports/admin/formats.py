@@ -41,7 +41,7 @@ def time_tag(at: datetime) -> SafeString:
 
 
 def moment_tag(at: datetime) -> SafeString:
-    """Format a time in the user's time zone, to the minute. The date is omitted for times on the current day."""
+    """Format a time in the user's time zone, to the minute. Omit the date if it is today."""
     local = timezone.localtime(at)
     return _wrap_time(at, date_format(local, "H:i" if local.date() == timezone.localdate() else "j M Y, H:i"))
 
@@ -82,7 +82,7 @@ def format_count(count: int, limit: int) -> str:
 
 
 def format_row_count(rows: QuerySet[Model], limit: int) -> str:
-    """Count at most `limit` rows, and return the count as text for display."""
+    """Return the number of rows as text. Counting stops at `limit`."""
     return format_count(rows.order_by().values("pk")[:limit].count(), limit)
 
 

@@ -33,10 +33,7 @@ INCOMPLETE_FORM = gettext_lazy("This page is incomplete. Nothing was changed. Re
 
 
 class FormStep(Enum):
-    """The steps of a form that has a confirmation page.
-
-    The user fills in the form and then reviews it. Finally, the action is executed.
-    """
+    """The steps of a form that has a confirmation page."""
 
     FILL_IN = auto()
     REVIEW = auto()

@@ -92,7 +92,7 @@ def _fingerprint(query: ContactQuery, conditions: Sequence[Condition]) -> str:
 
 
 def _describe(query: ContactQuery, conditions: Sequence[Condition], fingerprint: str) -> str:
-    """Return the audit log text for a selection: the fields that it filters on, and its fingerprint."""
+    """Describe a selection for the audit log, using its fingerprint and the names of the filtered fields."""
     criteria = [each.field for each in conditions]
     if query.numbers is not None:
         criteria.append(f"an ID list of length {len(query.numbers)}")

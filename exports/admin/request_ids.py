@@ -10,7 +10,7 @@ from exports.admin.keyed_hashes import make_keyed_hash
 REQUEST_NUMBER = "request"
 """The name of the query parameter that holds a console page's request number.
 
-Submitting the page again with the same number is a retry. A different number starts a new request.
+Submissions with the same number count as one request. A different number starts a new request.
 """
 MAX_REQUEST_NUMBER_DIGITS = 3
 

@@ -19,7 +19,7 @@ These pages use libraries that parse submitted URLs, such as `next` and a passke
 quadratic time on a host name made of Unicode combining marks, and holds the GIL throughout.
 """
 MAX_FORM_BYTES: Final = 32 * 1024 * 1024
-"""The maximum request size for a form with file uploads. Django writes the uploads to disk.
+"""The maximum request size for a form with file uploads.
 
 For users who may import contacts, the limit is this value plus `MAX_FILE_BYTES`.
 """

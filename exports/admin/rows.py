@@ -21,9 +21,10 @@ Row = dict[str, Any]
 
 
 class TypedSelect(forms.Select):
-    """A select widget that tags each option with the contact field types that support it.
+    """A select widget whose options depend on the type of a contact field.
 
-    rows.js uses the tags to hide the options that do not apply to the chosen field.
+    Each option is tagged with the types that it applies to. rows.js uses the tags to hide the options
+    that do not apply to the chosen field.
     """
 
     def __init__(self, types: Mapping[str, Sequence[str]]) -> None:

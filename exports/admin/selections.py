@@ -31,11 +31,8 @@ MAX_SHOWN_IDS: Final = 50
 def describe_selection(selection: Selection) -> list[str]:
     """Describe a contact selection as lines of text.
 
-    There is one line for each condition. Up to three more lines give the number of:
-
-    - contacts that are listed by ID
-    - IDs that matched no contact
-    - values that were removed from the selection because a person was erased
+    There is one line for each condition. Further lines give the numbers of listed contacts, unknown IDs
+    and erased values, if any.
     """
     fields = get_fields(selection.tenant_id)
     try:
@@ -69,12 +66,13 @@ class PartnerField(DestinationField):
 
 
 class SelectionForm(ActionForm):
-    """The form for choosing a partner and, optionally, narrowing the contacts by conditions or IDs.
+    """The form for choosing a partner, with optional conditions and IDs to filter the contacts.
 
     Render the form with components/selection_fields.html.
 
     Attributes:
-        partner: The chosen partner, if it is among `partners`. Its tenant determines the available fields.
+        partner: The chosen partner, if it is among `partners`. The partner's tenant determines which
+            contact fields are available.
         conditions: The formset of conditions.
         selection: After validation, the unsaved selection, or None for all contacts.
         unknown_ids: After validation, the listed IDs that match no contact.
@@ -110,7 +108,7 @@ class SelectionForm(ActionForm):
 
     @property
     def unknown_ids_message(self) -> str:
-        """An error message about entered IDs that match no contact. It lists the first few of them."""
+        """An error message that lists the first few unknown contact IDs."""
         shown = ", ".join(self.unknown_ids[:MAX_SHOWN_IDS]) + (", …" if len(self.unknown_ids) > MAX_SHOWN_IDS else "")
         return _("Unknown IDs ({:,}): {}").format(len(self.unknown_ids), shown)
 
@@ -136,8 +134,8 @@ class SelectionForm(ActionForm):
     def _get_external_ids(self, partner: Destination) -> set[str] | None:
         """Return the IDs of the contacts to export, or None if the export is not restricted by ID.
 
-        The user may reuse the list of IDs from an earlier selection. If all of those contacts have since been
-        deleted and no other IDs were entered, the result is an empty set, not None.
+        If the user reuses an earlier list of IDs, deleted contacts are omitted. The result can therefore be an
+        empty set, which selects no contacts.
         """
         ids = {line.strip() for line in self.cleaned_data["external_ids"].splitlines()} - {""}
         if self.previous is not None and self.cleaned_data.get("keep_list"):
@@ -172,7 +170,7 @@ class SelectionFormView(ConsoleFormView):
         return {"destination": self.request.GET.get("destination", ids[0] if len(ids) == 1 else None)}
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Pass the partners and the previous selection to the form."""
+        """Pass the form a list of partners and the contact selection to prefill."""
         return super().get_form_kwargs() | {"partners": self.get_partners(), "previous": self.get_previous_selection()}
 
     def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:

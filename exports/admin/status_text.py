@@ -85,7 +85,7 @@ class StatusText:
 
 
 def describe_status(history: History, held: ActiveHold | None = None) -> StatusText:
-    """Describe an export's status, given the hold that applies to it, if any."""
+    """Describe an export's status. If the export is on hold, pass the hold as `held`."""
     status = Status(history.job.status)
     badge = BADGES[history.job.status]
     match status:
@@ -268,10 +268,7 @@ CANCEL_PROMPTS: Mapping[CancellationOutcome, tuple[Promise, Promise]] = {
         gettext_lazy("Record my request"),
     ),
 }
-"""The message and button label shown before a user cancels an export.
-
-Each key is the predicted outcome of the cancellation.
-"""
+"""Maps each predicted outcome of a cancellation to a confirmation message and a button label."""
 
 OUTCOMES: Mapping[str, Promise] = {
     CancellationOutcome.CANCELED_WHILE_QUEUED: gettext_lazy("Cancelled while waiting"),
@@ -292,7 +289,7 @@ REQUEST_ID_REUSED = gettext_lazy("This request ID was already used for another r
 
 
 def describe_cancellation(request: CancellationRequest, history: History) -> Notice:
-    """Return a notice that shows a user the recorded outcome of their cancellation request (invariant I9)."""
+    """Return a notice that describes the recorded outcome of a cancellation request (invariant I9)."""
     warning = _describe_lost_delivery(history)
     match CancellationOutcome(request.outcome):
         case CancellationOutcome.CANCELED_WHILE_QUEUED | CancellationOutcome.STOP_REQUESTED if warning:
@@ -347,9 +344,9 @@ END_HOLD: Mapping[HoldCause, Promise] = {
     HoldCause.UNREACHABLE: gettext_lazy("Try again now"),
     HoldCause.GUARD: gettext_lazy("Release"),
 }
-"""The labels of the buttons that end a hold, keyed by cause.
+"""Maps a hold's cause to the label of the button that ends the hold.
 
-Users cannot end holds with any other cause.
+If a cause is not listed, users cannot end the hold.
 """
 
 

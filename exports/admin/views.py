@@ -143,5 +143,5 @@ class ConsoleFormView(ConsoleMixin, FormView):  # type: ignore[type-arg] # gener
         return buttons | super().get_context_data(**kwargs)
 
     def form_invalid(self, form: BaseForm) -> HttpResponse:
-        """Show the form with its errors, with status 400."""
+        """Show the form and its errors in an HTTP 400 response."""
         return self.render_to_response(self.get_context_data(form=form), status=400)

@@ -105,7 +105,10 @@ class ContactViewSet(ClientViewSet):
 
     @schema.operation("put_contact", PUT_RESPONSES, PATH_ID, ParseQuery, request=ContactBody)
     def update(self, _request: Request, external_id: str) -> Response:
-        """Add a contact, or replace all its values. Unparsable values are stored but listed as invalid."""
+        """Add a contact, or replace all its values.
+
+        A value that cannot be parsed is still stored. The response lists its field under `invalid`.
+        """
         if not is_valid_id(external_id):
             message = f"Use up to {MAX_ID_LENGTH} printable characters, without surrounding spaces."
             raise exceptions.ValidationError({EXTERNAL_ID: [message]})

@@ -1,4 +1,4 @@
-"""The API endpoint that lists the partners to which a client can export."""
+"""The API endpoint that lists the partners available to a client."""
 
 from typing import ClassVar
 

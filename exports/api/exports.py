@@ -176,7 +176,7 @@ class ExportViewSet(ClientViewSet):
 
     @schema.SEND_NOW
     def send_now(self, _request: Request, job_id: str) -> Response:
-        """Skip an export's wait for its start time or for the end of its cancellation window.
+        """Let an export start now, instead of at its start time or after its cancellation window.
 
         Pauses and other holds still apply.
         """
@@ -215,7 +215,7 @@ class ExportViewSet(ClientViewSet):
 
     @schema.CHANGE_TERMS
     def change_terms(self, _request: Request, job_id: str) -> Response:
-        """Change the destination of a queued export, unless the export is a replacement."""
+        """Change the destination of a queued export. The destination of a replacement cannot be changed."""
         job = self.find(job_id)
         body = self.read_body(TermsBody)
         edit = TermsEdit(

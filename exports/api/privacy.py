@@ -77,7 +77,7 @@ class PrivacyRequestViewSet(ClientViewSet):
 
     @schema.operation("find_person", {200: PersonSerializer, **schema.WRITE_ERRORS}, TenantQuery, request=SubjectBody)
     def search(self, _request: Request) -> Response:
-        """Find the contacts that match a person, and the partners that received those contacts.
+        """Find a person's contact records, and the partners that received them.
 
         The endpoint uses POST to keep personal data out of URLs.
         """
@@ -130,8 +130,9 @@ class PrivacyRequestViewSet(ClientViewSet):
 def _choose_contacts(kind: str, matches: list[Match]) -> list[int] | None:
     """Choose the contacts for a privacy request when the API client did not list any.
 
-    An objection applies to all matching contacts. An erasure cannot be undone, so it needs an unambiguous
-    match. If the match is ambiguous, return None. The client must then list the contacts explicitly.
+    An objection request applies to all matching contacts. An erasure request needs an unambiguous match,
+    because it cannot be undone. If the match is ambiguous, return None. The client must then list the
+    contacts explicitly.
     """
     if kind == RequestKind.OBJECTION:
         return [each.contact.id for each in matches]

@@ -35,7 +35,7 @@ class PrivacyRequestBody(SubjectBody):
 
 
 class MatchSerializer(serializers.Serializer[Any]):
-    """A contact that matches a person by ID, or by a current or former email address."""
+    """A contact that was found by its ID, or by a current or former email address."""
 
     number = serializers.IntegerField(source="contact.id")
     external_id = serializers.CharField(source="contact.external_id", allow_null=True, help_text="Null if deleted.")
@@ -43,7 +43,7 @@ class MatchSerializer(serializers.Serializer[Any]):
 
 
 class DisclosedColumnSerializer(serializers.Serializer[Any]):
-    """One column of a file in which a person's data was exported."""
+    """One column of an exported file that contained the person's data."""
 
     field = serializers.CharField()
     header = serializers.CharField(source="title")

@@ -116,7 +116,7 @@ class TermsBody(StrictSerializer):
 
 
 class AnswerBody(StrictSerializer):
-    """An answer to one of the yes-or-no questions that are required to replace an export.
+    """An answer to a yes-or-no question that must be answered before an export is replaced.
 
     `source` describes what the answer is based on.
     """
@@ -229,7 +229,7 @@ class ExportSerializer(serializers.ModelSerializer[ExportJob]):
 
     @extend_schema_field(_one_of(CancellationOutcome))
     def get_cancellable(self, job: ExportJob) -> str:
-        """Return the outcome that a cancellation request would have if it arrived now."""
+        """Predict the outcome of a request to cancel the export now."""
         return decide(Status(job.status), stop_requested=job.stop_request_id is not None).value
 
     @extend_schema_field(HeldSerializer(allow_null=True))
@@ -246,9 +246,9 @@ class ExportDetailSerializer(ExportSerializer):
 
     @extend_schema_field(serializers.CharField(allow_null=True, help_text="The cause of a failure, and its remedy."))
     def get_failure_detail(self, job: ExportJob) -> str | None:
-        """Return why the export failed or why its outcome is unknown, and a suggested next step.
+        """Explain a failed export or an unknown outcome, and suggest a next step.
 
-        The value is null if the export has any other status.
+        The value is null for any other export status.
         """
         return failure_detail(job) or None
 
@@ -300,9 +300,9 @@ class EventSerializer(serializers.ModelSerializer[ExportAttemptEvent]):
         fields = ("id", "attempt_id", "kind", "version", "worker_id", "observed_by", "detail", "recorded_at")
 
     def to_representation(self, instance: ExportAttemptEvent) -> dict[str, Any]:
-        """Serialize the event. If it records a user's decision, append a remark to `detail`.
+        """Serialize the event. If the event records a user's decision, append a note to `detail`.
 
-        The remark either summarizes the delivery evidence or marks a correction as self-approved.
+        The note either summarizes the delivery evidence or states that a user approved their own correction.
         """
         return super().to_representation(instance) | {"detail": instance.detail and format_detail(instance)}
 
@@ -342,7 +342,7 @@ class CancellationRequestSerializer(serializers.ModelSerializer[CancellationRequ
 class DigitsField(serializers.IntegerField):
     """An integer field that accepts only digits.
 
-    The base class also accepts `1.0` and `1_0`, which the OpenAPI schema does not allow.
+    DRF's `IntegerField` also accepts `1.0` and `1_0`, which the OpenAPI schema does not allow.
     """
 
     def to_internal_value(self, data: float | str) -> int:

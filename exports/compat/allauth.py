@@ -55,7 +55,7 @@ class LockoutAdapter(DefaultAccountAdapter):
         raise NotImplementedError
 
     def pre_authenticate(self, request: HttpRequest, **credentials: Any) -> None:
-        """Enforce the rate limit on failed sign-ins, using the rate limit key from `get_lockout_key()`."""
+        """Enforce the rate limit on failed sign-ins. Failures are counted per `get_lockout_key()` value."""
         key = self.get_lockout_key(request, credentials.get("username", ""))
         # The library adds the Host header to the key, and ALLOWED_HOSTS accepts any port and spelling of the host.
         request = copy(request)

@@ -39,7 +39,7 @@ class CursorChangeList(ChangeList):
     def load_page(self, request: HttpRequest, rows: QuerySet[Model]) -> list[Model]:
         """Return the requested page of `rows`.
 
-        The filters and search terms have already been applied to `rows`, but it is not sorted yet.
+        The `rows` queryset is already narrowed by the filters and search terms, but is not yet sorted.
         """
         raise NotImplementedError
 

@@ -21,5 +21,5 @@ def get_connection_params(connection: BaseDatabaseWrapper) -> dict[str, Any]:
 
 
 def get_role_name(connection: BaseDatabaseWrapper) -> str:
-    """Return the name of the database role that a connection signs in as, without connecting."""
+    """Return the database role name from a connection's settings. No connection is opened."""
     return str(get_connection_params(connection).get("user", ""))

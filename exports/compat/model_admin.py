@@ -32,7 +32,7 @@ class RecordAdmin(_ModelAdmin):
         return f"{self.opts.app_label}.view_{self.opts.model_name}"
 
     def get_record_context(self, request: HttpRequest, obj: Any) -> dict[str, Any]:
-        """Return additional context for a record's page. `obj` is None on the page that adds a record."""
+        """Return extra context for the add and change pages. On the add page, `obj` is None."""
         raise NotImplementedError
 
     def render_change_form(

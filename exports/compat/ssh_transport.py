@@ -63,7 +63,7 @@ class Transport(paramiko.ServiceRequestingTransport):  # type: ignore[name-defin
         position = options.kex.index("curve25519-sha256@libssh.org")
         options.kex = (*options.kex[:position], "curve25519-sha256", *options.kex[position:])
         self.server_algorithms: dict[str, list[str]] = {}
-        """The algorithms that the server offers. Keys are attribute names of `paramiko.SecurityOptions`."""
+        """The algorithms that the server offers, keyed by `paramiko.SecurityOptions` attribute name."""
         self._service_accepted = threading.Event()
 
     def ensure_session(self) -> None:

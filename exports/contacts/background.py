@@ -28,7 +28,7 @@ def run_queued_imports() -> None:
 
 
 def schedule_imports() -> None:
-    """Recover interrupted imports, expire abandoned ones, and queue each `DatabaseSync` that is due."""
+    """Recover interrupted imports, expire abandoned imports, and queue each `DatabaseSync` that is due."""
     _recover_interrupted()
     abandoned = ContactImport.objects.filter(status__in=PAUSED_STATUSES, created_at__lt=ClockTimestamp() - MAX_PAUSE)
     finish_imports(abandoned, ImportStatus.FAILED, detail=f"The import was not confirmed within {MAX_PAUSE.days} days.")

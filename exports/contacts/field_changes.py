@@ -73,7 +73,7 @@ def rename_field(field: ContactField, key: str) -> None:
 def request_conversion(
     field: ContactField, field_type: FieldType, settings: ImportSettings, created_by: str
 ) -> ContactImport:
-    """Queue and return a `ContactImport` that previews the conversion of a contact field to `field_type`.
+    """Queue a preview of converting a contact field to `field_type`, and return its `ContactImport`.
 
     `settings` specifies how to parse the field's stored values.
     """
@@ -82,7 +82,7 @@ def request_conversion(
 
 
 def request_deletion(field: ContactField, created_by: str) -> ContactImport:
-    """Queue a preview of deleting a contact field, and return the preview's `ContactImport`.
+    """Queue a `ContactImport` that previews the deletion of a contact field, and return it.
 
     Raise ContactDataError if the field is in use.
     """
@@ -182,7 +182,7 @@ def _queue_preview(field: ContactField, name: str, settings: ImportSettings, cre
 
 
 def _remap_columns(field: ContactField, key: str) -> None:
-    """Update the column mappings saved by earlier imports to use `key` as the new key of `field`.
+    """Replace `field.key` with `key` in the column mappings that earlier imports saved.
 
     If `key` is empty, later imports will ignore the columns that were mapped to this field.
     """

@@ -76,8 +76,7 @@ def original_sql(field: ContactField, table: str = "contact") -> sql.Composable:
 def normalized_sql(field: ContactField, table: str = "contact") -> sql.Composable:
     """Return the SQL expression for a contact field's normalized value.
 
-    The expression is NULL if the stored value is empty or invalid. For `external_id`, the value keeps its original
-    letter case.
+    The expression is NULL if the stored value is empty or invalid. `external_id` is used unchanged.
     """
     return _element_sql("normalized", field, table)
 

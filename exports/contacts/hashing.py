@@ -43,8 +43,7 @@ def get_hasher(tenant_id: UUID) -> Hasher:
     """Return a tenant's hasher.
 
     Raises:
-        SecretError: None of CREDENTIAL_KEYS decrypts the hash key.
-
+        SecretError: The tenant's hash key cannot be decrypted with any key in CREDENTIAL_KEYS.
     """
     secret = decrypt(bytes(get_store(tenant_id).ciphertext), get_settings().credential_keys)
     return Hasher(bytes.fromhex(secret.password))

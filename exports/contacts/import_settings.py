@@ -38,7 +38,7 @@ class ImportSettings(BaseModel):
     columns: dict[str, str] = {}
     """Maps each column header to a field key. A column that maps to an empty key is ignored."""
     field_types: dict[str, FieldType] = {}
-    """Maps field keys to types, for the contact fields that the import creates or converts."""
+    """The type of each contact field that the import creates or converts, by field key."""
     deletes_field: bool = False
     """Whether this import exists only to delete a contact field.
 

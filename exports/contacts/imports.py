@@ -241,10 +241,10 @@ def _add_fields(tenant_id: UUID, table: Table, settings: ImportSettings) -> None
 
 
 def _find_confirmation_warning(record: ContactImport, result: _Result) -> str | None:
-    """Decide whether a contact import must wait for a user's confirmation.
+    """Return the warning to show if a contact import must wait for a user's confirmation.
 
-    Return None if the import may commit now. If it must wait, return the warning to show to the user,
-    which may be an empty string.
+    An empty string means that the import must wait, but there is no warning. None means that the import
+    may commit now.
     """
     risk = _describe_risk(result)
     if not record.confirmed_by:

@@ -172,10 +172,9 @@ def _make_key(name: str) -> str:
 
 
 def _get_earlier_imports(record: ContactImport) -> QuerySet[ContactImport]:
-    """Return the completed imports that are comparable to the import `record`, newest first.
+    """Return the completed imports from the same source as `record`, newest first.
 
-    If `record` is a run of a database sync, these are the other runs of that sync. Otherwise, they are the
-    tenant's file imports.
+    Each database sync is a separate source. All of a tenant's file imports count as one source.
     """
     completed = ContactImport.objects.filter(tenant_id=record.tenant_id, status=ImportStatus.COMPLETED)
     if record.sync_id:
@@ -184,7 +183,7 @@ def _get_earlier_imports(record: ContactImport) -> QuerySet[ContactImport]:
 
 
 def _find_earlier_settings(record: ContactImport, header: Sequence[str]) -> ImportSettings:
-    """Return the settings of the recent import whose columns best match `header`."""
+    """Find the recent import whose columns best match `header`, and return its settings."""
     stored = _get_earlier_imports(record).values_list("settings", flat=True)[:MAX_EARLIER_IMPORTS]
     candidates = [each for each in map(ImportSettings.model_validate, stored) if each.id_column in header]
     return max(candidates, key=lambda each: len({*each.columns, each.id_column} & set(header)), default=AUTOMATIC)

@@ -1,9 +1,9 @@
-"""Imports rows into a tenant's contacts in two steps: first find the changed rows, then save them.
+"""Imports rows into a tenant's contacts in two steps.
 
-Each contact stores a hash of the row that it was imported from. The first step discards every row whose hash
-is unchanged, and writes the remaining rows to a temporary file.
+Each contact stores a hash of the row that it was imported from. The first step compares the hashes and
+writes the new and changed rows to a temporary file. The second step saves those rows to the database.
 
-A daily import therefore costs little more than reading the imported file, and it locks the contacts only
+A daily import therefore takes little longer than reading the file, and contacts are locked only
 briefly. Memory use is limited to a few batches of rows, plus a few bits per contact.
 """
 
@@ -87,8 +87,8 @@ class Report:
     def reject(self, line: int, reason: str) -> None:
         """Count an unreadable row as skipped, and record it as a problem.
 
-        An unreadable row can cause data loss. If it belongs to an existing contact, a full import would treat
-        that contact as missing and delete it.
+        Skipping a row can cause data loss, because a full import deletes contacts that appear to be missing
+        from the file.
         """
         self.counts["skipped"] += 1
         self.add_problem("unreadable", line, f"Unreadable: {reason}.")

@@ -117,7 +117,7 @@ class _Stored(NamedTuple):
 
 
 class _ContactRow(TypedDict):
-    """A row of `contacts` as it is sent to PostgreSQL in JSON. Hashes are in the text format of `bytea`."""
+    """A row of the `contacts` table, sent to PostgreSQL as JSON. Hashes use the `bytea` text format."""
 
     id: int | None
     external_id: str
@@ -192,7 +192,7 @@ class ContactWriter:
     def _prepare(self, change: Change, id_hash: bytes, stored: _Stored) -> tuple[Saved, _ContactRow]:
         """Compute a contact's new values from `change`, without saving them.
 
-        Return a tuple of a `Saved` object, which describes the outcome, and the database row to write.
+        Return the outcome (a `Saved` object) and the database row to write.
         """
         originals, normalized = self._parse(change.values, stored)
         if not stored.is_live:
@@ -229,7 +229,7 @@ class ContactWriter:
             yield address
 
     def _parse(self, values: Mapping[str, str], stored: _Stored) -> tuple[Values, Values]:
-        """Apply new `values` to a stored contact, and return the resulting pair `(originals, normalized)`."""
+        """Merge `values` into the stored values of a contact, and return `(originals, normalized)`."""
         if unknown := values.keys() - self._fields.keys():
             raise ContactDataError(f"Unknown fields: {', '.join(sorted(unknown))}.")
         originals = self._pad(stored.originals)
@@ -268,7 +268,7 @@ class ContactWriter:
 
 
 def _make_parser(field_type: str, options: ParseOptions) -> Parser:
-    """Return the parser for a field type, with a cache if values of that type often repeat."""
+    """Return the parser for a field type. For types with repetitive values, the parser caches its results."""
     parser = get_parser(field_type, options)
     return lru_cache(MAX_CACHED_VALUES)(parser) if field_type in _REPETITIVE_TYPES else parser
 

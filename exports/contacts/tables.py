@@ -1,4 +1,4 @@
-"""Finds the header row and data rows in an imported file, and any title or footer lines around them."""
+"""Splits an imported file into title lines, a header row, data rows and footer lines."""
 
 import io
 import re
@@ -88,10 +88,9 @@ class Table:
         return start
 
     def _is_footer(self, cells: list[str], id_index: int) -> bool:
-        """Return whether a row is a footer row, such as a total or a remark.
+        """Return whether a row is a footer, such as a total or a remark.
 
-        A row is not treated as a footer just because it has too few cells. A short row may be a contact that
-        was cut off when the file was truncated.
+        Missing cells alone do not make a row a footer. It could be the last contact in a truncated file.
         """
         filled = _get_filled(cells)
         if not filled:
@@ -103,7 +102,7 @@ class Table:
 
 
 def _is_separated(above: Row, below: Row) -> bool:
-    """Return whether the row `above` is blank or is separated from `below` by a blank line."""
+    """Return whether there is a blank line between two rows, or the upper row is itself blank."""
     line, cells = above
     last_line = line + sum(cell.count("\n") for cell in cells)
     return below[0] > last_line + 1 or not _get_filled(cells)
@@ -189,7 +188,7 @@ def _find_header(rows: Sequence[Row], settings: ImportSettings) -> int:
 def _is_contact(header: Sequence[str], sample: Sequence[list[str]], settings: ImportSettings) -> bool:
     """Return whether `header` appears to contain personal data rather than column names.
 
-    The header row is saved in the import history, which must not contain personal data.
+    Personal data must not be saved in the import history, which stores each file's header row.
     """
     known_count = len(KNOWN_HEADERS.intersection(map(simplify, header)))
     if known_count > 1:

@@ -47,7 +47,7 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
     """
 
     def find_conflicts(self) -> Iterator[tuple[str, str]]:
-        """Yield the conflicts between contract terms, including terms from different base classes."""
+        """Yield a (field name, error message) pair for each conflict between the contract's terms."""
         yield from super().find_conflicts()
         yield from self._find_name_conflicts()
         written = "".join(column.value + (column.title if self.header else "") for column in self.columns)

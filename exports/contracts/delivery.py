@@ -159,10 +159,10 @@ class DeliveryTerms(Terms):
 
     @property
     def can_fence(self) -> bool:
-        """Whether the contract makes it possible to fence an interrupted export attempt.
+        """Whether the contract allows an interrupted export attempt to be fenced.
 
-        Fencing removes the attempt's temporary files, so that the attempt cannot publish anything if it
-        resumes. The contract must allow file removal, and it must specify that files are published by renaming.
+        Fencing removes the attempt's temporary files, so the attempt has nothing to publish if it resumes.
+        This requires `may_remove` and `Publishing.RENAME`.
         """
         return self.may_remove and self.publishing is Publishing.RENAME
 

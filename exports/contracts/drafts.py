@@ -66,10 +66,10 @@ class Draft:
         return hashlib.sha256(content.encode()).hexdigest()
 
     def save(self, terms: Mapping[str, Any]) -> None:
-        """Save `terms` as a set of changes to the contract version that the draft is based on.
+        """Save the terms that differ from the draft's base version.
 
         Any term missing from `terms` is reset to its default. If the credential has changed, the terms that
-        identify the server are also stored, even if they are unchanged.
+        identify the server are also saved, even if they are unchanged.
         """
         values = {name: _normalize(name, terms.get(name, default)) for name, default in DEFAULTS.items()}
         changes = {name: value for name, value in values.items() if value != self._base[name]}

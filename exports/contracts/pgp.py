@@ -18,9 +18,9 @@ from pysequoia.packet import Packet, PacketPile, PublicKeyAlgorithm, SignatureTy
 EXPIRY_WARNING_PERIOD: Final = timedelta(days=30)
 """How many days in advance to warn that a PGP key will expire, so that a new key can be obtained and approved."""
 MAX_CHARACTERS: Final = 100_000
-"""The maximum length of the key text.
+"""The maximum length of a PGP public key, in characters.
 
-Keys are passed to the encryption process as arguments, and the operating system limits their size.
+Keys are passed to the encryption process as arguments, and the operating system limits argument size.
 """
 _NEVER: Final = datetime.max.replace(tzinfo=UTC)
 _ENCRYPTION_ALGORITHMS: Final = (
@@ -36,7 +36,8 @@ _REVOCATIONS: Final = (SignatureType.KeyRevocation, SignatureType.SubkeyRevocati
 class RecipientKey:
     """A partner's public key.
 
-    `is_legacy` marks a key that only GnuPG accepts, such as one with SHA-1 self-signatures or without key flags.
+    `is_legacy` is true if only GnuPG accepts the key, for example because the key has SHA-1
+    self-signatures or lacks key flags.
     """
 
     armored: str
@@ -156,9 +157,9 @@ def describe_keys(text: str) -> Iterator[str]:
 
 
 def find_expiry(text: str) -> datetime | None:
-    """Return the time when the last of the PGP keys expires, if that time is near or has passed.
+    """Return the latest expiry time among the PGP keys.
 
-    Return None if at least one key stays valid for longer than EXPIRY_WARNING_PERIOD.
+    Return None if that time is more than EXPIRY_WARNING_PERIOD in the future.
     """
     last = max((key.expires_at for key in read_keys(text)), default=_NEVER)
     return last if last < datetime.now(UTC) + EXPIRY_WARNING_PERIOD else None

@@ -193,10 +193,7 @@ class SelectionTerms(Terms):
 
     @property
     def key_index(self) -> int:
-        """The key column's index in `columns`. Valid only for delta contracts.
-
-        The key column is the column that identifies each contact.
-        """
+        """The index in `columns` of the column that identifies each contact. For delta contracts only."""
         return [column.title for column in self.columns].index(self.key_column)
 
     def find_conflicts(self) -> Iterator[tuple[str, str]]:

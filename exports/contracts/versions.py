@@ -61,8 +61,7 @@ class Versions:
     def authors(self) -> tuple[str, ...]:
         """The authors of the proposed contract version, newest first.
 
-        This includes the authors of any earlier proposals that it builds on, if those are still awaiting
-        approval.
+        If the proposal builds on earlier proposals that still await approval, their authors are included.
         """
         return tuple(dict.fromkeys(version.created_by for version in takewhile(self._is_undecided, self.all)))
 
@@ -78,8 +77,8 @@ class Versions:
     def redirects_credential(self, terms: Mapping[str, Any]) -> bool:
         """Return whether using `terms` would send a stored credential to a different server or account.
 
-        Compare the host, port, user and host keys with those of the active contract version. If the active
-        version does not use this credential, compare them with the earliest version that does.
+        The host, port, user and host keys are compared with those of the active contract version. If that
+        version does not use the credential, the earliest version that does is used instead.
         """
         credential_id = terms.get("credential_id")
         with_credential = [version for version in self.all if version.terms.get("credential_id") == credential_id]
@@ -92,8 +91,8 @@ class Versions:
     def may_test(self, version: DestinationContract) -> bool:
         """Return whether a connection test is allowed for a contract version.
 
-        The version must be active or proposed. It must not send a stored credential to a server or account
-        other than the one that the credential belongs to.
+        The version must be active or proposed, and must not redirect a stored credential to a different
+        server or account.
         """
         return version in (self.active, self.proposed) and not self.redirects_credential(version.terms)
 

@@ -92,7 +92,7 @@ def apply_grants(connection: Connection) -> list[str]:
 def _compare(connection: Connection) -> tuple[list[Grant], list[Grant]]:
     """Return the missing privileges and the excess privileges.
 
-    Any privilege that has the `GRANT OPTION` is treated as excess.
+    A privilege granted `WITH GRANT OPTION` always counts as excess.
     """
     rows = connection.execute(_ACTUAL, {"tables": list(TABLES), "roles": list(GRANTS)}).fetchall()
     # A hosting provider's grants to PUBLIC on its own database or schema cannot be revoked, and need not be repeated.

@@ -33,10 +33,7 @@ PAUSE_SECONDS = 0.1
 
 
 class Failure(Enum):
-    """The kinds of failure that can occur when writing to the database.
-
-    The kind indicates whether the write may have been applied.
-    """
+    """The kinds of database failure, classified by whether the write may have been applied."""
 
     NOT_APPLIED = auto()
     """The write was not applied because of a transient error, and can be retried."""
@@ -94,9 +91,9 @@ def write_or_reread(
 
 
 def reread_after_loss(reread: Callable[[], Result], *, unknown: Result, using: str = DEFAULT_DB_ALIAS) -> Result:
-    """Terminate the database session whose connection was lost, then call `reread` and return its result.
+    """Terminate the disconnected database session, then return the result of `reread()`.
 
-    Both steps are retried for up to REREAD_TIMEOUT_SECONDS. After that, return the `unknown` argument.
+    Both steps are retried for up to REREAD_TIMEOUT_SECONDS. On timeout, return `unknown`.
     """
     old = get_session(using)
     connections[using].close()

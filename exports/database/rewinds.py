@@ -48,9 +48,9 @@ Cancellations and lease renewals wait for this check. The timeout is short so th
 them only briefly.
 """
 CHECKED_ROLES = frozenset({Role.API, Role.WORKER, Role.ACKNOWLEDGER})
-"""The database roles that check for a database rewind, such as a restore from backup.
+"""The database roles whose connections are checked for a rewind, such as a restore from backup.
 
-These roles belong to the processes that create exports or connect to partners.
+These roles are used by the processes that create exports or connect to partners.
 """
 
 _CHECK = "SELECT * FROM exports_check_rewind(%(installation_id)s, %(checked_at)s, %(is_mark_read)s, %(is_synchronous)s)"
@@ -73,8 +73,8 @@ def check_on_connect(connection: BaseDatabaseWrapper, **_: object) -> None:
     This function receives Django's `connection_created` signal. If the check raises an exception, the
     connection is closed.
 
-    The check writes to the database, so on a standby server it always fails and the connection is closed.
-    After the standby is promoted, each process must therefore reconnect, which runs the check again.
+    The check always fails on a standby server, because it writes to the database. As a result, no process
+    stays connected to a standby. After a promotion, each process reconnects and runs the check again.
     """
     role = get_role_name(connection)
     if connection.alias != DEFAULT_DB_ALIAS or role not in CHECKED_ROLES:
@@ -124,9 +124,10 @@ def check_for_rewind() -> bool:
 
 
 def _read_mark() -> Mark | None:
-    """Read the time of the last check for a database rewind from Redis.
+    """Return a `Mark` with the time when the database was last checked for a rewind.
 
-    Return a `Mark`, which is empty if Redis has no valid value. Return None if Redis is unreachable.
+    The `Mark` is read from Redis, and is empty if no valid value is stored. Return None if Redis is
+    unreachable.
     """
     try:
         return Mark.model_validate_json(get_redis_client(_get_channel()).get(MARK_KEY) or "{}")

@@ -1,4 +1,6 @@
-"""Defines each database role's attributes and default session settings, and restores any that change.
+"""Defines the attributes and default session settings of each database role.
+
+Values that have been changed in the database are reset.
 
 No role is a member of another role, so a process cannot gain privileges with SET ROLE.
 """

@@ -27,7 +27,10 @@ After that, the response is treated as lost.
 FIRST_QUERY_TIMEOUT_SECONDS = 5.0
 """The timeout of the first query on a new database session. That query reads the `statement_timeout` setting."""
 TERMINATE_TIMEOUT_MS = 2_000
-"""How long to wait for a terminated session to exit. This is much shorter than a lease."""
+"""How long to wait for a terminated database session to exit.
+
+This timeout is much shorter than the duration of a lease.
+"""
 POOLER_PROBES = 5
 """How many times to check for a connection pooler. A single check may fail to detect one."""
 
@@ -62,11 +65,10 @@ _sessions: WeakKeyDictionary[BaseDatabaseWrapper, DatabaseSession] = WeakKeyDict
 
 
 def prepare_session(connection: BaseDatabaseWrapper, **_: object) -> None:
-    """Store the identity of a new connection's PostgreSQL session, and set the connection's response timeout.
+    """Set up a new database connection when the `connection_created` signal is sent.
 
-    The identity is needed to terminate the session later. If either step fails, the connection is closed.
-
-    This function is a receiver for the `connection_created` signal.
+    Store the identity of the PostgreSQL session, so that the session can be terminated later. Also set the
+    response timeout. If either step fails, close the connection.
     """
     raw = open_driver_connection(connection)
     try:

@@ -101,8 +101,7 @@ class _TestRun:
     def finish(self, **found: object) -> ConnectionReport:
         """Return the final report of the connection test.
 
-        Each keyword argument sets a field of the report. Pass either the test's findings or the error that
-        ended the test.
+        The keyword arguments set fields of the report: either the findings or the error that ended the test.
         """
         self._change(**found)
         return self._report
@@ -152,7 +151,7 @@ class _TestRun:
 
         The file may be visible to a `stat` request, visible only in a folder listing, or hidden.
 
-        Return False if the file is already gone, because the partner removes files as soon as they appear.
+        Return False if the file is already gone. This means that the partner collects files immediately.
         """
         found = self._find(session, self._first, self._temporary_folder)
         if found is Found.ABSENT:
@@ -202,10 +201,9 @@ class _TestRun:
             raise _TestAbortedError(f"{message} The partner has to repair the server.", StepName.READ)
 
     def _rename(self, session: SftpSession) -> bool:
-        """Test whether the server can rename files, by giving the uploaded test file an unused name.
+        """Rename the uploaded test file to check that the server supports renaming.
 
-        Return False if the rename fails. Also return False if the partner immediately downloads and removes the
-        renamed file.
+        Return False if renaming fails, or if the partner immediately downloads and removes the renamed file.
         """
         response = session.rename(self._first, self._renamed, replace=False)
         _check_connection(session)

@@ -105,7 +105,7 @@ class DeliveryConnection:
 
     @property
     def session(self) -> SftpSession:
-        """The most recently opened SFTP session. Its connection may have been lost since."""
+        """The most recently opened SFTP session, which may no longer be connected."""
         assert self._session is not None, "a delivery begins with an open connection"  # noqa: S101 - a caller's bug
         return self._session
 
@@ -178,7 +178,7 @@ class DeliveryConnection:
     def publishing(self) -> Iterator[None]:
         """Keep the SFTP session open inside the `with` block, even if the worker is shutting down.
 
-        The server's responses prove which files were published. They could be lost if the session were closed.
+        Closing the session could lose the server's responses, which prove that files were published.
         """
         self._is_publishing = True
         try:
@@ -195,7 +195,7 @@ class DeliveryConnection:
     def end_hold(self) -> None:
         """End the hold that this delivery created, if any.
 
-        A delivery creates a hold on the partner's other exports when the partner's server refuses a request.
+        When the server refuses a request, the delivery puts the partner on hold so that other exports wait.
         """
         if self._is_held:
             self._recorder.end_hold()

@@ -73,7 +73,7 @@ class FinalNames:
 
     @property
     def has_posix_rename(self) -> bool:
-        """Whether the server advertises the atomic rename extension and has not refused a request to use it."""
+        """Whether the server advertises atomic renames (`posix-rename`) and has not yet refused one."""
         return self._connection.session.has_posix_rename and not self._is_posix_rename_refused
 
     def publish(self, files: Sequence[File], progress: Progress) -> dict[str, ServerResponse]:
@@ -119,10 +119,10 @@ class FinalNames:
         return self.before[name].found is Found.PRESENT
 
     def _rename(self, file: File, all_files: Sequence[File]) -> ServerResponse:
-        """Rename a temporary file to its final file name.
+        """Rename a temporary file to its final name.
 
-        The atomic `posix-rename` extension is preferred in two cases: when the final file name is already taken, and
-        when the partner downloads and removes files as soon as they appear.
+        Prefer the atomic `posix-rename` extension if that name is already taken, or if the partner collects
+        files as soon as they appear.
         """
         session = self._connection.session
         is_posix = (self._was_taken(file.expected.name) or self._contract.immediate_pickup) and self.has_posix_rename

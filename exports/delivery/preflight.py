@@ -1,4 +1,4 @@
-"""The checks that run on the partner's server before a delivery is authorized. They send no contact data."""
+"""Checks the partner's server before a delivery is authorized. No contact data is sent."""
 
 import time
 from collections.abc import Collection, Sequence
@@ -63,7 +63,7 @@ def remove_earlier_files(
 
 
 def require_visibility(contract: Contract, results: Collection[StatResult]) -> None:
-    """Check that the partner's server does not hide files that the delivery needs to check.
+    """Check that the files needed for a delivery are not hidden on the partner's server.
 
     `results` contains the results of `stat` requests. Raise PartnerRefusedError in any of these cases:
 

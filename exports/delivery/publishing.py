@@ -104,7 +104,7 @@ class PartnerDelivery:
         self._published_at = 0.0
         self._last_error: RetryableError | None = None
         self.last_evidence: Published | None = None
-        """The `Published` evidence record that completes the delivery, or None until all files are delivered.
+        """The delivery's final `Published` record, or None until all files are delivered.
 
         The caller saves this record together with the export's outcome.
         """
@@ -153,10 +153,9 @@ class PartnerDelivery:
         method first waits briefly.
 
         Returns:
-            The verdict on the delivery. The caller must record it together with `last_evidence`.
+            The delivery's `Verdict`, which the caller must record together with `last_evidence`.
 
-            None if a retryable error occurred. The caller must then call this method again, and may do so
-            from another thread.
+            None if a retryable error occurred. The caller must then call this method again, from any thread.
         """
         try:
             if self._last_error is None:
@@ -223,10 +222,10 @@ class PartnerDelivery:
         return evaluate(self._case, Evaluator.ATTEMPT)
 
     def _hash_existing_file(self, session: SftpSession, observed: dict[str, StatResult]) -> None:
-        """If the data file's name is already taken on the server, hash the existing file.
+        """Hash any file on the server that has the same name as the data file.
 
-        The hash is added to `observed`. For a replacement export, the hash shows whether the existing file came from
-        the original export.
+        The hash is added to `observed`. For a replacement export, it shows whether that file came from the
+        original export.
         """
         data = self._case.files[0].name
         if data in observed and observed[data].found is Found.PRESENT:
@@ -355,10 +354,10 @@ class PartnerDelivery:
         self._case = self._case.with_evidence(record)
 
     def _record_end(self, reason: NotPublishedReason, text: str) -> None:
-        """Record why the delivery was aborted.
+        """Add an evidence record with the reason why the delivery was aborted.
 
-        Normally, add a `NotPublished` record. If the attempt already has an `AboutToPublish` record, add an
-        `Interrupted` record instead, because a file may have reached the partner.
+        The record is normally `NotPublished`. If the evidence already includes `AboutToPublish`, a file may
+        have reached the partner, so the record is `Interrupted` instead.
         """
         is_announced = any(isinstance(each, AboutToPublish) for each in self._case.evidence)
         self._record(Interrupted(step=reason, text=text) if is_announced else NotPublished(reason=reason, text=text))

@@ -17,19 +17,19 @@ from exports.sftp.packets import NO_SUCH_FILE
 def stat_final_names(session: SftpSession, contract: Contract, name: str) -> set[Found]:
     """Check whether the data file `name` and its control files exist on the partner's server.
 
-    Return the files' `Found` values as a set. For example, `{Found.ABSENT}` means that all are absent.
+    Return the set of results. For example, `{Found.ABSENT}` means that none of the files exists.
     """
     names = [name, *(control.get_name(name) for control in contract.control_files)]
     return {result.found for result in session.stat_many(names).values()}
 
 
 def find_existing_responses(session: SftpSession, contract: Contract, name: str) -> dict[str, StatResult]:
-    """Return the acknowledgment and rejection files that already exist for the data file `name`.
+    """Return any existing acknowledgment and rejection files for the data file `name`, keyed by path.
 
-    The result is keyed by path. Call this function before publishing the data file.
+    Call this function before publishing the data file.
 
-    Some servers do not reveal whether a file exists. In that case, if the contract reuses file names, the
-    acknowledgment or rejection file is assumed to exist, because an earlier delivery probably left one.
+    Some servers do not reveal whether a file exists. Such a file is assumed to exist if the contract
+    reuses file names, because an earlier delivery probably left one.
 
     Raises:
         RetryableError: The connection was lost.
@@ -46,7 +46,7 @@ def find_existing_responses(session: SftpSession, contract: Contract, name: str)
 
 
 def make_trash_name(contract: Contract, attempt_id: UUID) -> str:
-    """Return the name of an attempt's trash folder, into which the attempt moves old control files."""
+    """Return the name of the folder that an export attempt uses to discard old control files."""
     return contract.temporary_name.replace("{name}", f"trash.{attempt_id}")
 
 

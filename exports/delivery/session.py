@@ -71,13 +71,13 @@ class SftpSession:
 
     @property
     def has_posix_rename(self) -> bool:
-        """Whether the server offers an atomic rename that replaces its target."""
+        """Whether the server supports an atomic rename that overwrites an existing file."""
         return POSIX_RENAME in self._channel.extensions
 
     def inspect(self, name: str, folder: str = "") -> StatResult:
         """Return the `StatResult` for a remote file.
 
-        The result includes the file's SHA-256 hash if the contract allows files to be read from the server.
+        The result includes the file's SHA-256 hash if the contract allows reading from the server.
         """
         return self.add_hash(name, self.stat_many([name], folder)[name], folder)
 
@@ -136,10 +136,10 @@ class SftpSession:
                 self._requests.begin_close(wait())
 
     def stat_many(self, names: Sequence[str], folder: str = "") -> dict[str, StatResult]:
-        """Check whether several remote files exist, and return the results by file name.
+        """Check whether several remote files exist, and return the results keyed by file name.
 
-        The contract specifies how to check, for example by listing the folder. If the folder itself is missing,
-        the result for each file is `NO_RESPONSE` rather than `ABSENT`.
+        The contract's `existence_check` selects the method. If the folder itself is missing, every result is
+        `NO_RESPONSE` rather than `ABSENT`.
         """
         match self._contract.existence_check:
             case ExistenceCheck.STAT:
@@ -191,8 +191,7 @@ class SftpSession:
     def create(self, name: str, folder: str = "", *, replace: bool = False) -> OpenFile | ServerResponse:
         """Create an empty remote file, and return it as an `OpenFile`.
 
-        If the request fails, return the server's response. It fails if the file already exists, unless
-        `replace` is true.
+        On failure, return the server's response. An existing file causes a failure unless `replace` is true.
         """
         created = self._begin_create(name, folder, OPEN_WRITE_REPLACE if replace else OPEN_WRITE_NEW)()
         if replace or isinstance(created, OpenFile) or created.reply is not Reply.REFUSED:
@@ -211,12 +210,9 @@ class SftpSession:
     def stat_and_create(
         self, finals: Sequence[str], temporary: str
     ) -> tuple[dict[str, StatResult], OpenFile | ServerResponse]:
-        """Check which files already exist on the server, and create an empty temporary file.
+        """Check whether the names in `finals` are in use, and create an empty file named `temporary`.
 
-        `finals` contains the final file names to check. `temporary` is the name of the file to create.
-
-        If the contract's existence check is `stat`, the check and the file creation share one network
-        round trip.
+        If the contract's `existence_check` is `stat`, both operations share one network round trip.
         """
         if self._contract.existence_check is not ExistenceCheck.STAT:
             return self.stat_many(finals), self.create_unused(temporary, self._contract.temporary_folder)
@@ -231,11 +227,13 @@ class SftpSession:
     def write(
         self, file: OpenFile, source: BinaryIO, size: int, progress: Progress = lambda _: None
     ) -> Callable[[], ServerResponse]:
-        """Write all `size` bytes of `source`, fsync if the server supports it, and close the remote file.
+        """Write all `size` bytes of `source` to the remote file, and close that file.
+
+        If the server supports fsync, the file is flushed to disk before it is closed.
 
         Returns:
-            A function that waits for the server's responses to the write, fsync and close requests. That
-            function returns the first failure, or `ACCEPTED` if every request succeeded.
+            A function that waits for the server's responses and returns the first failure, or `ACCEPTED` if
+            every request succeeded.
 
         Raises:
             OSError: `source` cannot be read, or its length differs from `size`.
@@ -316,7 +314,7 @@ class SftpSession:
     def flush(self) -> None:
         """Send the buffered SFTP requests without waiting for their responses.
 
-        Otherwise, a request such as closing a downloaded file may stay in the buffer.
+        Without this call, a request may stay in the buffer (for example, a `close` after a download).
         """
         with suppress(ConnectionLostError):  # Reported by `is_broken`.
             self._channel.flush()
@@ -345,10 +343,11 @@ class SftpSession:
         return create
 
     def _probe_hidden(self, observed: dict[str, StatResult], folder: str) -> dict[str, StatResult]:
-        """Try to open each `HIDDEN` file to find out whether it exists, and return the updated results.
+        """Try to open each `HIDDEN` file to find out whether it exists.
 
-        `observed` maps file names to earlier results. A file is `HIDDEN` if the server or the contract
-        forbids existence checks. If the contract forbids reading files, return `observed` unchanged.
+        A file is `HIDDEN` if the server or the contract forbids existence checks.
+
+        Return `observed` updated with the new results, or unchanged if the contract forbids reading files.
         """
         if not self._contract.may_read:
             return observed
@@ -432,8 +431,8 @@ _open_sessions: Final[set[SftpSession]] = set()
 def _watch_deadlines() -> PeriodicThread:
     """Start the thread that closes SFTP sessions when their deadlines pass.
 
-    All sessions share this thread, because starting a timer for each deadline would be too slow: each
-    start takes as long as an SFTP request.
+    All sessions share this thread. A timer per deadline would be too slow, because starting one takes as
+    long as an SFTP request.
     """
     return PeriodicThread("partner-deadlines", _close_overdue, DEADLINE_POLL_SECONDS).start()
 

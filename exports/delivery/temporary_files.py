@@ -45,8 +45,8 @@ class File:
 
     Attributes:
         open: A function that opens the local content. It can raise OSError.
-        is_checked: Whether the upload has been verified. A verified upload is never repeated. If its
-            temporary file later disappears from the server, it is assumed to have been published.
+        is_checked: Whether the upload has been verified. A verified upload is never repeated. If the
+            temporary file later disappears from the server, the file is assumed to have been published.
     """
 
     expected: ExpectedFile
@@ -66,7 +66,10 @@ def list_local_files(
 
 
 class TemporaryFiles:
-    """The temporary files of one attempt. `upload_seconds` is the duration of the slowest upload."""
+    """Manages the temporary files that one attempt creates on the partner's server.
+
+    `upload_seconds` is the duration of the slowest upload.
+    """
 
     def __init__(self, contract: Contract, attempt_id: UUID) -> None:
         self.upload_seconds = 0.0
@@ -79,7 +82,7 @@ class TemporaryFiles:
 
     @property
     def has_leftovers(self) -> bool:
-        """Whether the server may still have temporary files that this delivery is allowed to remove."""
+        """Whether temporary files may remain on the server and the contract allows removing them."""
         return bool(self._leftovers) and self._contract.may_remove
 
     def create_first(
@@ -87,7 +90,7 @@ class TemporaryFiles:
     ) -> tuple[dict[str, StatResult], ServerResponse | None]:
         """Create an empty temporary file on the server. The data file is later uploaded into it.
 
-        Also send `stat` requests to check whether the final names of `files` are already in use.
+        Also check whether the final name of each file in `files` is already in use.
 
         Returns:
             A pair. The first item maps each final name to a `StatResult`. The second item is the server's
@@ -105,8 +108,7 @@ class TemporaryFiles:
         """Upload and verify each file that is not yet complete on the server.
 
         Returns:
-            A dictionary that maps each file's final name to a `StatResult`. The result shows whether that name
-            is already in use on the server.
+            A `StatResult` for each final file name, showing whether the name already exists on the server.
 
         Raises:
             RetryableError: A request failed, or an uploaded file is damaged.
@@ -133,12 +135,12 @@ class TemporaryFiles:
         progress: Progress,
         opened: dict[str, Callable[[], bytes]],
     ) -> dict[str, StatResult]:
-        """Upload the files that are not yet written, then call `stat` on each temporary and final name.
+        """Upload any unwritten files, then call `stat` on each file's temporary name and final name.
 
         Return the `stat` results, keyed by name.
 
         To save time, this method may also start opening the files that still need verification. For each
-        such file, a function that waits for the file handle is added to `opened`.
+        such file, it adds a function to `opened`. That function waits for the file handle.
         """
         with ExitStack() as writing:  # Started uploads are finished even if a later file is refused.
             for file in files:
@@ -211,9 +213,9 @@ class TemporaryFiles:
         return finish
 
     def _take_empty_file(self, session: SftpSession) -> OpenFile | None:
-        """Return the handle of the empty remote file that `create_first` opened.
+        """Return the handle of the empty remote file that `create_first()` opened.
 
-        Return None if the file was not opened in `session`, or if the handle has already been taken.
+        Return None if the file was not opened in `session`. The handle is returned at most once.
         """
         opened_in, opened = self._empty or (None, None)
         self._empty = None

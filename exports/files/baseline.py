@@ -27,11 +27,11 @@ WHERE f.id = r.file_id AND f.destination_id = %(destination_id)s AND r.row_hash 
 
 
 def list_choices(old: Contract | None, new: Contract) -> tuple[BaselineChoice, ...]:
-    """Return the available choices for the delta baseline when contract `new` replaces contract `old`.
+    """Return the choices for the delta baseline when the contract changes from `old` to `new`.
 
-    The user who approves `new` selects one of these choices. If `new` switches to delta files or changes
-    the key column, the only choice is to reset the baseline. Otherwise, if the account or folder changes,
-    the baseline can be kept or reset. The result is empty if no decision is needed.
+    The user who approves the change selects one. If the new contract switches to delta files or changes
+    the key column, the baseline must be reset. Otherwise, if the account or folder changes, the baseline
+    can be kept or reset. The result is empty if no decision is needed.
     """
     if old is None or not new.only_changes:
         return ()
@@ -61,7 +61,7 @@ def apply_contract_change(
 def resend_all(destination_id: UUID) -> None:
     """Make the partner's next delta file contain all selected contacts, including unchanged ones.
 
-    As usual, the file also lists previously sent contacts as removed if they are no longer selected.
+    As usual, the file also has a removal row for each previously sent contact that is no longer selected.
     """
     _flag_files(destination_id, needs_resend=True)
 

@@ -88,7 +88,7 @@ _INTERRUPTIONS: Final = {
     "55": "The contacts stayed locked by another session for too long.",
     "57": "The database was shut down, or ended the build's session.",
 }
-"""Maps the SQLSTATE class of each transient database error to the message for the interrupted file build."""
+"""The message to report when a transient database error interrupts a file build, by SQLSTATE class."""
 _DISK_FAILURES: Final = {
     errno.ENOSPC: "The disk of the spool directory is full.",
     errno.EDQUOT: "The disk quota of the spool directory is used up.",

@@ -19,7 +19,7 @@ from exports.models import ContactField
 from exports.states import FieldType, Operator
 
 Fields = Mapping[str, ContactField]
-"""A mapping of field keys to a tenant's contact fields."""
+"""A tenant's contact fields, indexed by field key."""
 
 MAX_DAYS: Final = 36_500
 

@@ -56,5 +56,8 @@ class ContactSet:
         return self._parts[part]
 
     def __iter__(self) -> Iterator[tuple[int, bytes]]:
-        """Yield (index, bitmap) for each non-empty part of the set. Bits are numbered as in PostgreSQL's get_bit()."""
+        """Yield (index, bitmap) for each non-empty 8 KiB part of the set.
+
+        Bits are numbered as in PostgreSQL's get_bit().
+        """
         return ((part, bytes(bits)) for part, bits in sorted(self._parts.items()))

@@ -1,4 +1,4 @@
-"""Counts of an export file's selected contacts, excluded contacts and invalid values (invariant I13)."""
+"""Statistics about an export: selected contacts, excluded contacts and invalid values (invariant I13)."""
 
 from datetime import datetime
 
@@ -26,13 +26,13 @@ class BuildCounts(BaseModel):
     suppressed: int = 0
     """The number of contacts that match the filters but are suppressed by a privacy request."""
     unmatched_invalid: int = 0
-    """The number of contacts that failed to match a filter only because they have an invalid value."""
+    """The number of contacts that the filters exclude only because of an invalid value."""
     invalid: dict[str, int] = {}
     """The number of invalid values in each exported field, counting only the selected contacts."""
     blanked: dict[str, int] = {}
     """For each contact field, the number of invalid values that were exported as empty cells.
 
-    This happens in columns that format or hash their values.
+    Invalid values are exported this way in formatted or hashed columns.
     """
     imported_at: datetime | None = None
     """The time of the tenant's last successful import."""

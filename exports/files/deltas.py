@@ -19,9 +19,9 @@ from exports.files.columns import compose_cell, compose_constant
 from exports.files.source import ContactQuery
 
 REMOVAL_NUMBER: Final = b"0" * 16
-"""The placeholder used instead of a contact's internal number in the removal rows of a delta file.
+"""The hexadecimal placeholder for the contact number in a delta row that removes a contact.
 
-The value is hexadecimal. Rows with this value are not recorded as exported contacts.
+These rows are not recorded as exported contacts.
 """
 
 SETTINGS: Final = {

@@ -60,7 +60,7 @@ def encrypt(target: IO[bytes], contract: Contract) -> Iterator[IO[bytes]]:
 def _prepare_gnupg(keys: Sequence[RecipientKey], signing_key: str) -> Iterator[list[str]]:
     """Import the keys into a temporary keyring, and yield a gpg command line that uses it.
 
-    The keyring is deleted when the `with` block ends, which also stops gpg-agent.
+    When the `with` block ends, the keyring is deleted and gpg-agent stops.
     """
     program = shutil.which("gpg")
     if program is None:

@@ -36,10 +36,10 @@ def find_file_time(job: ExportJob, contract: Contract) -> datetime:
     """Return the time to use for the date placeholders in an export's file name.
 
     A scheduled export uses the time when it was due, and a delayed export uses its planned start time. Any
-    other export uses its creation time. A replacement uses the same time as the original export.
+    other export uses its creation time. A replacement export uses the time of the original export.
 
-    The names of delta files must sort in the order in which the files are sent. If a delta file's time is
-    earlier than that of a file already sent, the current time is used instead.
+    Delta file names must sort in delivery order. If a file with a later time has already been sent, a delta
+    file uses the current time instead.
     """
     original = job
     # A worker's export already carries its start time, which saves a query for each attempt.
@@ -98,11 +98,13 @@ def reserve_name(job: ExportJob, attempt_id: UUID, contract: Contract, file_time
 
 
 def next_sequence_number(destination_id: UUID, contract: Contract, day: date) -> int:
-    """Return the next sequence number for a file name: the highest reserved or used number plus one.
+    """Return the next sequence number for a file name.
 
-    A destination's sequence continues across contract versions. Destinations share a sequence if they use
-    the same name pattern and remote location. If the pattern contains a full date, the sequence restarts
-    every day.
+    It is one more than the highest number that has been reserved or used.
+
+    A destination's sequence continues across contract versions. Destinations share a sequence if they
+    use the same name pattern and remote location. If the pattern contains a full date, the sequence
+    restarts every day.
     """
     shared = Q(location=contract.location, pattern=contract.file_name)
     names = FileName.objects.filter(Q(destination_id=destination_id) | shared)

@@ -19,7 +19,7 @@ MAX_ROWS: Final = 3
 MAX_LISTED_CONTACTS: Final = 10
 """The maximum number of contacts that a preview lists for each problem."""
 EXAMPLE_KEY: Final = "…"
-"""The text that replaces the delivery key in a preview of the file name. Each export has its own real key."""
+"""The placeholder for the delivery key when a file name is previewed."""
 
 _SAMPLE_VALUES: Final = {
     "email": "zoe@example.org",
@@ -43,14 +43,14 @@ class Preview:
     is_sample: bool
     """Whether the preview shows a fictitious contact instead of real contacts."""
     unmatched_invalid: int | None
-    """The number of contacts that fail to match the filter only because they have an invalid value."""
+    """The number of contacts that the filter excludes solely because of an invalid value."""
     invalid_contacts: list[ContactReference]
     """Examples of contacts that are left out of the file because they have an invalid value.
 
     The list is empty if the user may not view contacts.
     """
     has_unencodable: bool
-    """Whether any selected contact's data cannot be written in the contract's character encoding."""
+    """Whether the selected contacts contain characters that the contract's encoding does not support."""
     unencodable_contacts: list[ContactReference]
     """A sample of the contacts whose data cannot be encoded. Empty if the user may not view contacts."""
 

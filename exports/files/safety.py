@@ -26,8 +26,8 @@ MAX_SIZE_FACTOR: Final = 2
 class Check(StrEnum):
     """The safety checks that run before a file is sent.
 
-    A failed check produces a `Finding` with two numbers, `value` and `reference`. The inline comments below
-    give their meaning for each check.
+    A failed check produces a `Finding`. The comments below describe its `value` and `reference`, in
+    that order.
     """
 
     NO_CONTACTS = "no_contacts"
@@ -50,12 +50,12 @@ class Finding(BaseModel):
     field: str = ""
 
     def covers(self, other: Self) -> bool:
-        """Return whether a user who accepted this safety finding has also accepted `other`.
+        """Return whether accepting this safety finding also counts as accepting `other`.
 
         `other` is a finding from a later build of the file. Both findings must concern the same safety check
         and field, and `other.value` must be within `TOLERANCE_PERCENT` of `self.value`.
 
-        The `INVALID_VALUES` check compares percentages instead of counts, and any decrease is accepted.
+        For `INVALID_VALUES`, percentages are compared instead of counts, and any decrease is accepted.
         """
         if (self.check, self.field) != (other.check, other.field):
             return False

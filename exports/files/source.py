@@ -95,7 +95,7 @@ class ContactQuery:
         return query.format(expressions, self._in_scope(), self._matches(), SUPPRESSED.format(tenant=self.tenant_id))
 
     def select_ordered(self, expressions: sql.Composable) -> sql.Composed:
-        """Return the `select()` query ordered by external ID, so that the same contacts produce the same file."""
+        """Return a query that is sorted by external ID, so that the same contacts produce the same file."""
         return sql.SQL("{} ORDER BY contact.external_id").format(self.select(expressions))
 
     def validate(self) -> None:

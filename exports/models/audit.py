@@ -1,4 +1,4 @@
-"""The audit log model. It records only actions that have no dedicated history table."""
+"""The audit log model, for actions that have no history table of their own."""
 
 from uuid import UUID
 

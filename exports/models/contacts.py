@@ -121,17 +121,17 @@ class Contact(models.Model):
     normalized = ArrayField(models.TextField(null=True), db_default=[])
     has_invalid = models.BooleanField(db_default=False)
     email_hashes = ArrayField(models.BinaryField(), db_default=[])
-    """Keyed hashes of the contact's email addresses.
+    """The keyed hashes of the addresses in the contact's email fields.
 
-    The addresses come from the contact's email fields. The external ID is included too if it is an email address.
+    If the contact's external ID is an email address, its hash is included too.
     """
     known_email_hashes = ArrayField(models.BinaryField(), db_default=[])
     """Keyed hashes of the contact's current and former email addresses. They are used only for searching."""
     search_terms = SearchVectorField(null=True)
     row_hash = models.BinaryField(null=True)
-    """A hash of two inputs: the row from which the contact was last imported, and the import settings.
+    """A hash of the imported row and the import settings.
 
-    The hash is NULL if the contact's latest change did not come from an import.
+    NULL if the contact's latest change did not come from an import.
     """
     updated_at = models.DateTimeField(db_default=ClockTimestamp())
     deleted_at = models.DateTimeField(null=True)

@@ -1,6 +1,6 @@
-"""Models for bulk actions and dismissals.
+"""Models for bulk actions and for dismissing exports.
 
-A user can dismiss an export if it failed or if its outcome is unknown.
+A user can dismiss a `Failed` or `OutcomeUnknown` export to mark it as needing no further action.
 """
 
 import uuid

@@ -26,9 +26,9 @@ class Destination(models.Model):
     polled_at = models.DateTimeField(null=True, editable=False)
     """When the partner's server was last polled for acknowledgments and leftover files."""
     wake_requested_at = models.DateTimeField(null=True, editable=False)
-    """The time when new wake-up messages were requested for this partner's waiting exports.
+    """When new wake-up messages were requested for this partner's waiting exports.
 
-    The maintenance worker handles the request (invariant I5). The value is None if no request is pending.
+    The maintenance worker creates the messages (invariant I5), and then resets this field to None.
     """
 
     class Meta:
@@ -92,7 +92,7 @@ class ContractDraft(models.Model):
     destination = models.ForeignKey(Destination, on_delete=models.CASCADE, related_name="drafts", db_index=False)
     author = models.TextField()
     base_version = models.PositiveIntegerField()
-    """The number of the contract version that was the latest when this draft was created."""
+    """The contract's latest version number at the time this draft was created."""
     changes = models.JSONField(default=dict)
     offered_host_key = models.TextField(default="")
     """The SSH host key that was fetched from the draft contract's SFTP server.

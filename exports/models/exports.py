@@ -19,11 +19,11 @@ from exports.states import EventKind, Status
 class ExportJob(StatementOwned):
     """An export of a tenant's contacts to a destination.
 
-    The constraints and indexes are defined in SQL, in the first migration. `version` increases whenever the export
-    is moved to another destination.
+    The constraints and indexes are defined in SQL, in the first migration. `version` increases whenever
+    the export is moved to another destination.
 
-    An attempt does not end just because its lease expires. Expiry only allows the recovery job to take over. The
-    attempt ends when that takeover commits (invariant I3).
+    An attempt does not end when its lease expires. It ends when the recovery job then takes over the
+    export and commits (invariant I3).
     """
 
     id = models.UUIDField(primary_key=True)
@@ -99,9 +99,9 @@ class ExportJob(StatementOwned):
 
 
 class Delivery(StatementOwned):
-    """Links a delivery key to the original export. The link never changes.
+    """A permanent link from a delivery key to the first export that used it.
 
-    A delivery key is the identifier that an export shares with its replacements.
+    An export and its replacements share one delivery key.
     """
 
     pk = models.CompositePrimaryKey("tenant_id", "delivery_key")
@@ -130,7 +130,7 @@ class ExportAttemptEvent(StatementOwned):
     detail = models.TextField(null=True)
     """Either a human-readable message or data such as a file name, depending on `kind`.
 
-    Never parse a message. Use the fields below, which contain the same information.
+    Never parse a message. The same information is available in this model's other fields.
     """
     recorded_at = models.DateTimeField()
 
@@ -144,7 +144,7 @@ class ExportAttemptEvent(StatementOwned):
     evidence_ref = models.TextField(null=True)
     """A reference to the evidence for a reconciliation or correction, such as a ticket number."""
     evidence_conclusion = models.TextField(null=True)
-    """The conclusion that was drawn from the delivery evidence when a user reconciled the outcome.
+    """What the delivery evidence showed at the time of the reconciliation.
 
     None if the evidence could not be evaluated.
     """
@@ -193,7 +193,7 @@ class CancellationRequest(StatementOwned):
 
 
 NO_TENANT = UUID(int=0)
-"""The default tenant ID for an outbox message that is inserted without a tenant. It sorts before all real IDs."""
+"""The default for `OutboxMessage.tenant_id`. It sorts before all real tenant IDs."""
 
 
 class OutboxMessage(StatementOwned):
@@ -246,7 +246,7 @@ class CreationRequest(StatementOwned):
 
 
 class TermsChange(StatementOwned):
-    """A record that a queued export was moved to another destination."""
+    """A record of moving a queued export to another destination."""
 
     id = models.BigAutoField(primary_key=True)
     job = unconstrained_foreign_key("exports.ExportJob")
@@ -309,7 +309,7 @@ class AuthorizedFile(StatementOwned):
     job = unconstrained_foreign_key("exports.ExportJob")
     rows = models.BigIntegerField()
     revision = models.BigIntegerField(db_default=0)
-    """The contact store's revision when the file was built."""
+    """The revision of the contact store from which the file was built."""
     counts = models.JSONField(db_default={})
     """The file's statistics: an `exports.files.counts.BuildCounts` object stored as JSON (invariant I13)."""
 

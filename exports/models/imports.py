@@ -116,15 +116,15 @@ class ContactImport(models.Model):
     settings = models.JSONField(default=dict)
     """An `exports.contacts.import_settings.ImportSettings` object, serialized as JSON."""
     request_digest = models.TextField(default="")
-    """A digest of the API request, used to distinguish a retry from a different request with the same ID."""
+    """A digest of the API request. It distinguishes a retry from a different request with the same ID."""
     size = models.BigIntegerField(null=True)
     """The size of the stored file in bytes, or None if the file was never stored."""
     sample = models.JSONField(default=list)
     """The header and first rows of the imported file, shown on the column mapping page."""
     needs_review = models.BooleanField(default=False)
-    """Whether the import always waits for a user to confirm its preview.
+    """Whether a user must always confirm the import's preview.
 
-    If False, the import can still require confirmation, for example if it would delete many contacts.
+    Even if this is False, confirmation may be needed, for example before many contacts are deleted.
     """
 
     added = models.IntegerField(default=0)

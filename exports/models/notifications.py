@@ -97,8 +97,8 @@ class Subscription(models.Model):
     recent_attempts = models.JSONField(default=list, editable=False)
     """Recent attempts to send a notification, newest first.
 
-    One notification can cover several events. Each entry contains the time of the attempt, any error,
-    the event count, and the number and kind of the first event.
+    Each entry contains the time, any error, and how many events the notification covered. It also
+    identifies the first of those events by number and kind.
     """
 
     class Meta:

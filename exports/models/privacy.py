@@ -27,18 +27,18 @@ class PrivacyRequest(models.Model):
     kind = models.TextField(choices=RequestKind)
     reference = models.TextField(default="")
     subject_hash = models.BinaryField()
-    """The keyed hashes of the submitted contact ID and email address, joined into one value.
+    """A value that identifies retries of this privacy request.
 
-    This value is used to recognize a retry of the same privacy request.
+    It combines the keyed hashes of the submitted contact ID and email address.
     """
     contact_ids = ArrayField(models.BigIntegerField(), default=list)
     """The primary keys of the contacts that are confirmed to belong to the person who made the request."""
     created_by = models.TextField()
     created_at = models.DateTimeField(db_default=ClockTimestamp())
     process_at = models.DateTimeField(db_default=ClockTimestamp(), null=True)
-    """When a worker should next process this privacy request, or None if processing is complete."""
+    """The time at which this privacy request is next due for processing, or None if it is fully processed."""
     planned_at = models.DateTimeField(null=True)
-    """When a worker finished creating this privacy request's notices to partners.
+    """When a worker finished creating the partner notices for this privacy request.
 
     The notices cover every export that began before the request was recorded.
     """
@@ -48,7 +48,7 @@ class PrivacyRequest(models.Model):
     That data cannot be erased, because contract versions are immutable.
     """
     dismissed_removals = ArrayField(models.UUIDField(), default=list)
-    """The IDs of the partners that a user has chosen to stop waiting for.
+    """The IDs of the partners that this erasure no longer waits for, because a user dismissed them.
 
     An erasure normally waits until each partner has received a delta file that removes the person.
     """
@@ -146,9 +146,9 @@ class PrivacyNotice(models.Model):
 class FormerIdentifiers(models.Model):
     """The identifiers that a contact had in the past. A database trigger writes these rows.
 
-    Each tenant has one revision number, which increases whenever the tenant's contacts change. Each row
-    holds values that were valid up to and including revision `last_revision`. The array columns have the
-    same layout as in `Contact`, but contain values only for the fields that identify the person.
+    The values in a row were valid up to and including `last_revision`. A revision is a per-tenant number
+    that increases whenever the tenant's contacts change. The array columns have the same layout as in
+    `Contact`, but contain only the values that identify the person.
 
     To find the identifiers that a contact had in a file built at revision R, use the earliest row for that
     contact where `last_revision` >= R. If there is no such row, use the contact's current values.

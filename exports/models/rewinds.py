@@ -36,7 +36,7 @@ class DatabaseIdentity(models.Model):
 
 
 class RewindSignal(models.TextChoices):
-    """A sign that a database restore or failover has occurred and that transactions may have been lost."""
+    """A sign of a database restore or failover, which may have lost transactions."""
 
     SYSTEM_IDENTIFIER = "system_identifier", gettext_lazy("The data is in a different PostgreSQL cluster.")
     TIMELINE = "timeline", gettext_lazy("A replica was promoted, or the server was recovered to a point in time.")
@@ -98,7 +98,7 @@ class RewindScan(models.Model):
 
 
 class RewindRelease(models.Model):
-    """A user's decision to send an export that was unfinished after a database restore or failover.
+    """A user's decision to send an export that a database restore or failover left unfinished.
 
     The table is append-only.
     """

@@ -73,7 +73,7 @@ class DeltaFile(models.Model):
     needs_resend = models.BooleanField(db_default=False)
     is_discarded = models.BooleanField(db_default=False)
     is_compacted = models.BooleanField(db_default=False)
-    """Whether the older `DeltaRow` records that this file supersedes have been deleted."""
+    """Whether the `DeltaRow` objects superseded by this file have been deleted."""
 
     class Meta:
         db_table = "delta_files"
@@ -98,7 +98,7 @@ class DeltaRow(models.Model):
     key_hash = models.BigIntegerField()
     """A hash of `key`. It is used for sorting and lookups, because `key` can be too long to index."""
     row_hash = models.BigIntegerField(null=True)
-    """A hash of the row's cells, or None if the delta file lists the contact as removed."""
+    """A hash of the row's values, or None if the contact is marked as removed in the delta file."""
     is_addition = models.BooleanField()
     key = models.TextField(db_collation="C")
     """The value by which the partner identifies the contact, exactly as written to the delta file.

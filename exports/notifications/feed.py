@@ -1,4 +1,4 @@
-"""Maintains the event feed: numbers its events, and reports exports that stay queued too long.
+"""Assigns sequence numbers to feed events, and adds an event when an export stays queued too long.
 
 A database trigger writes each event in the same transaction as the change that caused it. Transactions
 can commit in any order, so an event gets its sequence number only after it has been committed. The
@@ -75,7 +75,7 @@ def number_events() -> int:
 
 @contextmanager
 def lock_numbering() -> Iterator[int]:
-    """Acquire the lock for assigning numbers to feed events, and yield the highest number so far.
+    """Lock the numbering of feed events, and yield the highest number so far.
 
     No new events are numbered until the transaction ends.
     """

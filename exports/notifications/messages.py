@@ -99,7 +99,11 @@ class Summary:
 
 
 def summarize_events(events: Sequence[FeedEvent], names: Mapping[UUID | None, str]) -> list[Summary]:
-    """Return one summary per event kind and destination, most urgent first. `names` maps destination IDs to names."""
+    """Group events by kind and destination, and return a summary of each group.
+
+    Return at most `MAX_SUMMARIES` summaries, most urgent first. The `names` argument maps destination IDs
+    to display names.
+    """
     groups: dict[tuple[FeedKind, UUID | None], list[FeedEvent]] = {}
     for event in events:
         groups.setdefault((FeedKind(event.kind), event.destination_id), []).append(event)
@@ -148,7 +152,7 @@ def _get_url(kind: FeedKind, events: Sequence[FeedEvent]) -> str:
 
 
 def get_subject(summaries: Sequence[Summary]) -> str:
-    """Return the subject of a notification email: the most urgent headline, then a count such as "and 2 more"."""
+    """Return the email subject: the first summary's headline, plus "and N more" if there are others."""
     more = len(summaries) - 1
     return summaries[0].headline + (ngettext(" and {} more", " and {} more", more).format(more) if more else "")
 

@@ -28,10 +28,10 @@ MAX_REFUSED_EVENTS: Final = 100
 If the queue is full, the next rejected event blocks all later events.
 """
 SLOW_RESPONSE: Final = timedelta(seconds=1)
-"""The response time above which a webhook receiver is throttled.
+"""A webhook receiver is throttled if it takes longer than this to respond.
 
-The next message to that receiver is delayed by the response time. For example, a 3-second response is
-followed by a 3-second delay. As a result, a slow receiver uses at most half of a worker's time.
+For example, after a 3-second response, the next message to that receiver is delayed by 3 seconds. A
+slow receiver therefore uses at most half of a worker's time.
 """
 
 

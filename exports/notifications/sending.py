@@ -37,11 +37,11 @@ logger = logging.getLogger(__name__)
 MAX_RUN_SECONDS = 20.0
 """The time limit for one run of the task that sends notifications.
 
-The task numbers new events when it starts, and sends only numbered events. An event that occurs
-while the task is running therefore waits for the next run.
+Each run first assigns numbers to new events, and then sends only events that have a number. Events
+that occur during a run therefore wait for the next run.
 """
 LEASE = timedelta(minutes=2)
-"""How long a worker has exclusive use of a notification subscription.
+"""How long a worker reserves a subscription while sending its notifications.
 
 This is several times longer than the timeout for sending one message.
 """
@@ -96,7 +96,7 @@ def send_next() -> bool:
 
 
 def _lease_subscription() -> Subscription | None:
-    """Take a lease on the most overdue notification subscription.
+    """Take a lease on the subscription whose next notification is the most overdue.
 
     A user's subscription is skipped if that user no longer has permission to view the tenant's exports.
     """

@@ -56,7 +56,7 @@ def issue_secret(subscription: Subscription) -> str:
 
 
 def redeliver(webhook: Subscription, event: FeedEvent) -> None:
-    """Queue an event to be sent to a webhook again immediately. The event keeps its ID."""
+    """Queue an event for immediate redelivery to a webhook. The event keeps its ID."""
     schedule = {"since": ClockTimestamp(), "due_at": ClockTimestamp()}
     RefusedEvent.objects.update_or_create(subscription=webhook, event=event, defaults=schedule)
     Subscription.objects.filter(id=webhook.id).update(due_at=ClockTimestamp())

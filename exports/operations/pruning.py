@@ -18,7 +18,7 @@ def apply_retention() -> dict[str, int]:
 def remove_expired() -> dict[str, int]:
     """Delete expired delivery evidence and expired lists of exported contacts.
 
-    Return the number of rows deleted, under the keys `evidence` and `lists`.
+    Return the numbers of deleted rows as `{"evidence": ..., "lists": ...}`.
     """
     ((lists, evidence),) = sql.execute("SELECT * FROM exports_remove_expired()")
     removed = {"lists": lists, "evidence": evidence}

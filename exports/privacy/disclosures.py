@@ -34,7 +34,7 @@ class Disclosure:
 
     export: ExportJob
     contract: DestinationContract
-    """The contract version that the file was built under."""
+    """The contract version that was used to build the file."""
     revision: int
     """The revision number of the tenant's contact data at the time the export file was built."""
     contact_ids: list[int]

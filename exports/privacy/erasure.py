@@ -1,8 +1,7 @@
 """Erases a person's data.
 
-The contact's values are deleted immediately. The person's identifiers are kept longer, because privacy notices
-and delta files must identify the person to the partners. The identifiers are deleted after those notices and
-files have been sent.
+Contact field values are deleted immediately. Identifiers are kept until the privacy notices and delta
+files have been sent, because both must identify the person to partners.
 """
 
 from typing import Final
@@ -38,7 +37,7 @@ def stop_imports(tenant_id: UUID) -> None:
 
 
 def start_erasure(request: PrivacyRequest) -> None:
-    """Begin an erasure by deleting the person's contacts and the tenant's uploaded import files.
+    """Begin erasing a person's data by deleting their contact records and the tenant's import files.
 
     This runs in the transaction that saves the privacy request.
     """
@@ -65,9 +64,9 @@ def continue_erasure(request: PrivacyRequest) -> bool:
 
 
 def find_pending_removals(request: PrivacyRequest) -> list[Destination]:
-    """Return the partners that still need a delta file that removes the erased person.
+    """Return the partners that are still waiting for a delta file to remove the erased person.
 
-    A delta file identifies the person by row key, so the key is kept until the file has been delivered.
+    The person's row key is kept until that file is delivered, because the file must contain the key.
     """
     if request.kind != RequestKind.ERASURE or request.erased_at or request.lifted_at:
         return []

@@ -39,11 +39,10 @@ LATERAL (SELECT last_revision, external_id, originals, normalized FROM former_id
 def find_identifiers(tenant_id: UUID, disclosures: Iterable[Disclosure]) -> list[Identifiers]:
     """Return a person's identifiers, such as email addresses, as they appeared in exported files.
 
-    The identifiers in each file are reconstructed from the contact values and column formats that applied
-    when the file was built. Duplicates are removed.
+    The identifiers are reconstructed from the contact's data and the column formats at the time each file
+    was built. Duplicates are removed.
 
-    The list is empty if the files contained no valid identifier, or if the contact's values have since been
-    erased.
+    The list is empty if the files contained no valid identifier, or if the contact's data has been erased.
     """
     rows_by_contract: dict[UUID, list[tuple[int, int]]] = defaultdict(list)
     for each in disclosures:

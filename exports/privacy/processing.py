@@ -29,9 +29,9 @@ The delay grows with the request's age: a request that is ten minutes old waits 
 delay always stays between MIN_DELAY and MAX_DELAY.
 """
 COMMIT_MARGIN: Final = timedelta(minutes=1)
-"""The longest time that a new privacy request is assumed to remain uncommitted.
+"""The maximum time that a new privacy request is expected to take to commit.
 
-During this time, the request may not be visible to a newly started export or correction.
+An export or correction that starts during this time may not see the request.
 """
 
 

@@ -134,7 +134,7 @@ def lift_request(request: PrivacyRequest, actor: str, reason: str) -> None:
 
 
 def dismiss_notices(request: PrivacyRequest, destination: Destination, actor: str, reason: str) -> None:
-    """Dismiss the notices about a privacy request that have not yet been sent to the given partner.
+    """Dismiss a privacy request's unsent notices to the given partner.
 
     An operator usually does this after informing the partner in another way.
     """
@@ -147,11 +147,11 @@ def dismiss_notices(request: PrivacyRequest, destination: Destination, actor: st
 
 
 def dismiss_removal(request: PrivacyRequest, destination: Destination, actor: str, reason: str) -> None:
-    """Allow a person's erasure to finish without waiting for the given partner.
+    """Allow an erasure request to finish without waiting for the given partner.
 
-    Normally, the person's identifier stays in the delta baseline (the record of the partner's contacts)
-    until a delta file removes the person from the partner's list. After this call, the erasure can delete
-    the identifier without waiting for that file.
+    Normally, a person's identifier stays in the delta baseline (the record of the partner's contacts)
+    until a delta file reports the removal to the partner. After this call, the identifier can be erased
+    before that file is sent.
     """
     with transaction.atomic():
         in_force = PrivacyRequest.objects.filter(id=request.id, lifted_at=None)

@@ -64,7 +64,7 @@ class Match:
     has_id: bool = False
     """Whether the contact's external ID matches the ID in the privacy request.
 
-    If so, the request always applies to this contact.
+    A privacy request always applies to the contact with the matching ID.
     """
     has_address: bool = False
     """Whether the contact currently has the email address given in the privacy request."""
@@ -114,8 +114,8 @@ def is_placeholder(address: bytes) -> bool:
 def find_named_contacts(request: PrivacyRequest) -> list[Contact]:
     """Return the contacts whose external IDs are suppressed by a privacy request.
 
-    These include the request's confirmed matches. A contact that was imported later is also included if
-    it has the external ID given in the request.
+    The result includes the contacts that were confirmed as matches, and any contact imported later with
+    the request's external ID.
     """
     named = Contact.all_objects.filter(tenant_id=request.tenant_id, id_hash__in=request.suppressions.values("hash"))
     return sorted(named, key=lambda contact: contact.id)

@@ -27,10 +27,10 @@ from exports.states import EventKind, HoldCause, Status
 
 MAX_EXPORTS = 5_000
 MAX_RECENT_EVIDENCE = 5_000
-"""The maximum number of recent evidence records that are checked for contradictions.
+"""The maximum number of recent evidence records to check for contradictions.
 
-A contradiction is delivery evidence that disagrees with an export's recorded outcome. Records of
-ordinary delivery steps and of positive acknowledgments do not count toward this limit.
+A contradiction is delivery evidence that disagrees with an export's recorded outcome. Ordinary
+delivery steps and positive acknowledgments do not count toward this limit.
 """
 MAX_RECENT_DECISIONS = 1_000
 """The maximum number of recent manual decisions to check for contradictions with the delivery evidence.
@@ -80,7 +80,7 @@ def _is_not_dismissed() -> Coalesce:
 
 
 def _find_late_evidence() -> list[ExportAttemptEvent]:
-    """Return recent delivery evidence that was recorded after its export attempt last changed status."""
+    """Return recent delivery evidence that was recorded after the last status change of its attempt."""
     events = ExportAttemptEvent.objects.order_by("-id")
     evidence = events.filter(kind=EventKind.DELIVERY_EVIDENCE)
     # This is the predicate of the index ix_x_attempt_events_late.
@@ -131,8 +131,8 @@ class Waiting:
 def find_waiting(scope: TenantScope) -> list[Waiting]:
     """Return a summary of the waiting exports at each destination, longest wait first.
 
-    Exports that have their own hold are left out. Exports under a broader hold, such as a hold on the
-    whole destination, are included.
+    Omit exports that are on hold individually. Include those whose hold is broader, such as a hold on the
+    whole destination.
     """
     own_hold = Hold.objects.filter(job_id=OuterRef("id"), version=OuterRef("version"), ended_at=None)
     delay = Hold.objects.filter(job_id=OuterRef("id"), cause=HoldCause.DELAYED)

@@ -55,9 +55,9 @@ def load_cases(jobs: Sequence[ExportJob]) -> dict[UUID, Case | None]:
 
 
 def _load_replacement_files(jobs: Sequence[ExportJob]) -> dict[UUID | None, ExpectedFile]:
-    """Map the ID of each replaced export in `jobs` to the file of its replacement.
+    """Map each export ID in `jobs` to the file of the export that replaced it.
 
-    Only files that may have been delivered are included.
+    A file is included only if it may have been delivered.
     """
     replaceable = [job.id for job in jobs if job.status != Status.DELIVERING]
     replacements = ExportJob.objects.filter(replaces_job_id__in=replaceable).exclude(status=Status.FAILED)
@@ -77,11 +77,9 @@ def find_same_name_exports(job: ExportJob, contract: Contract) -> QuerySet[Expor
 
 
 def build_case(job: ExportJob, contract: Contract, file: ExpectedFile, evidence: tuple[Evidence, ...] = ()) -> Case:
-    """Build a `Case` that contains the facts about the delivery of `file`.
+    """Build a `Case` that contains the facts needed to determine whether `file` was delivered.
 
-    The proof rules use the `Case` to determine the outcome of the delivery.
-
-    If `job` is a replacement, the `Case` also records the original export's file and whether the partner
+    If `job` is a replacement, the `Case` also includes the original export's file and whether the partner
     acknowledged that file.
     """
     if file.rows is None and any(control.content is ControlContent.ROW_COUNT for control in contract.control_files):

@@ -140,8 +140,8 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
 def _describe_exhaustion(job: ExportJob, history: History) -> str:
     """Return the message for an export that failed because it used up all its attempts.
 
-    The message states that the worker was lost each time. However, if a worker stopped any attempt
-    deliberately (for example, because of a hold), no cause is given.
+    The message gives a lost worker as the cause. If any attempt was stopped deliberately (for example,
+    because of a hold), the message gives no cause.
     """
     if any(event.kind == EventKind.REQUEUED_BY_RECOVERY and event.detail == RETURNED for event in history.events):
         return _("None of its {} attempts reached delivery. Nothing was sent.").format(job.attempt_count)
@@ -204,7 +204,7 @@ def _find_cause(history: History) -> str:
 
 
 def describe_proof(history: History) -> str:
-    """Describe the proof that a completed export arrived."""
+    """Describe the evidence that an export's file was delivered."""
     transition = history.last_transition
     if transition is None:
         return ""
@@ -233,7 +233,7 @@ def explain_outcome(event: ExportAttemptEvent) -> str:
     If a user reconciled or corrected the export, the text can also include:
 
     - A reference cited by the user, such as a ticket number.
-    - A remark that shows what the evidence proved, or that the user approved their own correction.
+    - Either a summary of what the evidence proved or a "self-approved" label.
     """
     reference = "" if event.evidence_ref is None else f"{event.evidence_ref}; "
     return f"{reference}{event.explanation}{_format_remark(event)}"
@@ -242,8 +242,9 @@ def explain_outcome(event: ExportAttemptEvent) -> str:
 def format_detail(event: ExportAttemptEvent) -> str:
     """Return an event's `detail` as text for display.
 
-    If the event records a user's decision, append a note in brackets. A self-approved correction is
-    labeled as such. Any other note contains the conclusion drawn from the evidence and any justification.
+    If the event records a user's decision, append a note in brackets. For a self-approved correction, the
+    note reads "self-approved". Otherwise, it contains what the evidence proved and the user's
+    justification, if there is one.
     """
     return f"{event.detail or ''}{_format_remark(event)}"
 
@@ -269,7 +270,7 @@ def _format_remark(event: ExportAttemptEvent) -> str:
 
 
 class EvidenceSide(StrEnum):
-    """How an evidence record is classified: the file probably arrived, probably did not, or it is unclear."""
+    """Whether an evidence record suggests that the file arrived, suggests the opposite or is inconclusive."""
 
     FOR = "for"
     AGAINST = "against"
@@ -277,7 +278,7 @@ class EvidenceSide(StrEnum):
 
 
 def classify_evidence(record: evidence.Evidence, expected: ExpectedFile | None) -> EvidenceSide:
-    """Classify an evidence record by what it suggests about the delivery of the `expected` file."""
+    """Return whether an evidence record suggests that the file arrived, did not arrive, or neither."""
     match record:
         case evidence.Published(files=(data, *_others)):
             if data.response.reply is evidence.Reply.ACCEPTED:
@@ -311,9 +312,9 @@ def _classify_stat(stat: evidence.StatResult, expected: ExpectedFile | None) -> 
 def contradicts(job: ExportJob, event: ExportAttemptEvent, record: evidence.Evidence) -> bool:
     """Return whether newly added delivery evidence contradicts the export's recorded outcome.
 
-    Evidence that an earlier attempt delivered a file is always a contradiction.
+    Always return True if the evidence shows that an earlier attempt delivered a file.
 
-    A delivered file that later disappears is not a contradiction, because partners remove files after
+    It is not a contradiction if a delivered file later disappears, because partners remove files after
     downloading them.
     """
     side = classify_evidence(record, read_expected_file(job))

@@ -44,8 +44,8 @@ def visible_exports(scope: TenantScope) -> QuerySet[ExportJob]:
 def find_export(scope: TenantScope, job_id: UUID | None, *, actor: str) -> ExportJob | None:
     """Return an export, or None if it does not exist or belongs to a tenant outside `scope`.
 
-    The same query runs in both cases, so timing does not reveal whether the ID exists. The reason for
-    returning None is written only to the access log, together with `actor`.
+    The same query runs in both cases, so timing does not reveal whether the ID exists. Only the access log
+    distinguishes the two cases. The log entry includes `actor`.
     """
     rows = ExportJob.objects.select_related("tenant", "destination")
     job = rows.filter(id=job_id).first() if job_id else None
@@ -61,8 +61,8 @@ def find_export(scope: TenantScope, job_id: UUID | None, *, actor: str) -> Expor
 def search_exports(rows: QuerySet[ExportJob], text: str, scope: TenantScope) -> QuerySet[ExportJob]:
     """Filter exports by a search term.
 
-    The term is first matched as an ID, a delivery key or a file name, and the results include the replacements of
-    matching exports. If nothing matches, the term is matched as part of a partner's name.
+    Return the exports whose ID, delivery key or file name matches, along with their replacements. If
+    there are none, search by partner name instead.
     """
     ids = _find_originals(_extract_keys(text), scope) | _find_by_file_name(text.strip().rpartition("/")[2], scope)
     found = _UUID.search(text)
@@ -140,7 +140,7 @@ def _find_originals(keys: set[str], scope: TenantScope) -> set[UUID]:
 def _find_by_file_name(name: str, scope: TenantScope) -> set[UUID]:
     """Return the IDs of the exports whose file name is `name`.
 
-    File names that contain the export's delivery key are not searched, because they are not indexed.
+    An export is skipped if its file name contains its delivery key, because such names are not indexed.
     """
     has_no_key = Func(
         "delivery_key",

@@ -39,9 +39,9 @@ Row = TypeVar("Row", bound=Model)
 
 
 class History:
-    """The stored records of one export, oldest first.
+    """The database records of one export, oldest first.
 
-    Only the records needed by list pages are loaded in advance. The rest are loaded on first access.
+    Records that are shown on list pages are loaded in advance. The rest are loaded on first access.
     """
 
     def __init__(
@@ -104,15 +104,15 @@ class History:
 
     @cached_property
     def terms(self) -> list[TermsChange]:
-        """The most recent changes to this export's destination, oldest first."""
+        """The latest moves of this export from one destination to another, in chronological order."""
         rows = TermsChange.objects.select_related("from_destination", "to_destination").filter(job_id=self.job.id)
         return _newest(rows, "version")
 
     @cached_property
     def dismissals(self) -> list[Dismissal]:
-        """The records of each time the export was dismissed from the "Needs attention" list.
+        """This export's dismissals from the "Needs attention" list.
 
-        Undoing a dismissal also adds a record.
+        Undoing a dismissal adds a separate record, which is also included.
         """
         return _newest(Dismissal.objects.filter(job_id=self.job.id), "id")
 
@@ -136,9 +136,9 @@ class History:
 
     @property
     def replacement(self) -> ExportJob | None:
-        """The replacement export that is in progress or may have been delivered, or None.
+        """Another export that is a replacement and has the same delivery key, or None.
 
-        Only exports that share this export's delivery key are considered.
+        The replacement must be in progress or possibly delivered.
         """
         return next((job for job in self.related if job.replaces_job_id and job.status not in UNDELIVERED), None)
 
@@ -149,7 +149,7 @@ class History:
 
     @cached_property
     def related(self) -> list[ExportJob]:
-        """The other exports that share this export's delivery key: its original and any replacements."""
+        """The other exports with the same delivery key: the original export and its replacements."""
         original = self.job.original_id
         same_key = ExportJob.objects.filter(Q(id=original) | Q(replaces_job_id=original))
         return _newest(same_key.exclude(id=self.job.id), "created_at")

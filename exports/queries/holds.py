@@ -143,10 +143,10 @@ def find_hold(job: ExportJob) -> tuple[ActiveHold | None, tuple[str, ...]]:
 
 
 def _evaluate_policy(job: ExportJob) -> policy.Decision | None:
-    """Return the export policy's decision on whether `job` may start, or None if evaluation fails.
+    """Return the policy's decision on whether `job` may start, or None if the policy cannot be evaluated.
 
-    For the built-in policy, only the rejection rules are evaluated, because they need no database query.
-    Return None if none of them rejects the export.
+    For the built-in policy, evaluate only the rules that can reject an export, because they need no
+    database query. If the export passes these rules, return None.
     """
     try:
         configured = policy.get_policy()

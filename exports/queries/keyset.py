@@ -46,9 +46,9 @@ class Keyset:
 
     The ordering has one or two columns, sorted in the same direction. The last column must be unique.
 
-    Set `partitions` if an index sorts the rows only within groups, such as one group per status. Give
-    one condition per group. Each row must match exactly one condition. The groups are queried
-    separately, and the results are merged.
+    If an index sorts rows only within groups (for example, by status), set `partitions` to one condition
+    per group. Each row must match exactly one condition. The groups are queried separately, and the
+    results are merged.
     """
 
     columns: tuple[str, ...]
@@ -60,7 +60,7 @@ class Keyset:
         return tuple(f"-{name}" if self.descending != backwards else name for name in self.columns)
 
     def page(self, rows: QuerySet[ModelT], size: int, cursor: str | None = None) -> Page[ModelT]:
-        """Return up to `size` rows from the position in `cursor`, as a `Page`.
+        """Return a `Page` of up to `size` rows, starting from `cursor`.
 
         Raise InvalidCursorError if the cursor is invalid.
         """

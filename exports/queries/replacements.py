@@ -21,13 +21,13 @@ _UNSENT: Final = {Conclusion.NOT_DELIVERED, Conclusion.FINAL_NAME_OCCUPIED}
 
 
 def is_proven_unsent(original_ids: Collection[UUID]) -> bool:
-    """Return True if it is proven that neither the given exports nor their replacements published a file.
+    """Return whether it is proven that the given exports and their replacements published no files.
 
-    The status `Failed` is not proof. A user may have set that status without evidence, or later evidence
-    may contradict it.
+    The status `Failed` is not proof. A user may have set it without evidence, or later evidence may
+    contradict it.
 
-    Always return False if any given export predates a database rewind, such as a restore from backup. That
-    export may have had a replacement that is no longer in the database.
+    Return False if any of the exports was created before a database rewind, such as a restore from
+    backup. The record of its replacement may have been lost.
     """
     rewound_at = DatabaseRewind.objects.aggregate(latest=Max("detected_at"))["latest"]
     if rewound_at and ExportJob.objects.filter(any_of("id", original_ids), created_at__lt=rewound_at).exists():

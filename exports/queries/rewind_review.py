@@ -31,17 +31,17 @@ from exports.states import EventKind, Status, derive_delivery_key
 
 UNFINISHED = (Status.QUEUED, Status.RUNNING, Status.DELIVERING)
 MAX_LOST_DAYS = 14
-"""How many days the review of a database rewind looks back for lost daily sequence numbers.
+"""The number of recent days to review after a database rewind, such as a restore from backup.
 
-A restore from backup is one kind of rewind. Each day adds one form field for every partner whose
-sequence numbers restart daily.
+If a partner's sequence numbers restart daily, the review form has one field per day for that partner.
 """
 
 
 def find_scanned_destinations() -> QuerySet[Destination]:
-    """Return the destinations whose servers are scanned after a database rewind, such as a restore from backup.
+    """Return the destinations whose servers must be scanned after a database rewind.
 
-    Disabled partners are excluded, because they are never contacted.
+    Restoring a backup is one kind of rewind. Disabled partners are excluded, because they are never
+    contacted.
     """
     return Destination.objects.filter(is_enabled=True, tenant__is_active=True, active_contract__isnull=False)
 
@@ -71,9 +71,10 @@ def list_possible_versions(destination: Destination, rewind: DatabaseRewind) -> 
 
 
 def list_missed_runs(schedule: Schedule, rewind: DatabaseRewind) -> list[datetime]:
-    """Return the times of the runs missed because of a database rewind (a restore or failover), oldest first.
+    """Return the times of the runs that were missed because of a database rewind, oldest first.
 
-    A run is missed if it was due by the time the rewind was detected, but is not recorded in the database.
+    A rewind is a restore or failover. A run counts as missed if it was due when the rewind was detected
+    and the database has no record of the run.
     """
     first = schedule.next_run_at
     if first is None or first > rewind.detected_at:
@@ -106,10 +107,9 @@ class PartnerState:
 
     @cached_property
     def files(self) -> dict[str, ParsedName]:
-        """The files on the partner's server, as a dict that maps each file name to a `ParsedName`.
+        """A dict that maps the name of each file on the partner's server to a `ParsedName`.
 
-        A `ParsedName` contains the delivery key, date and number from the name. If a name matches the file
-        name patterns of several contract versions, the newest version's pattern is used.
+        If a name matches the patterns of several contract versions, the newest version is used to parse it.
         """
         if self.scan is None or not self.scan.files:
             return {}
@@ -144,17 +144,14 @@ class ReviewItem:
     def file(self) -> str | None:
         """The name of this export's file on the partner's server, or None if no file was found.
 
-        The file can be found even for a missed scheduled run, which has no export row in the database.
+        This also works for a scheduled run that has no export row in the database.
         """
         key = self.job.delivery_key if self.job else derive_delivery_key(self.export_id)
         return self.partner.scan.find_file(key) if self.partner.scan else None
 
     @property
     def is_absent(self) -> bool:
-        """Whether the partner's server is known to have no file for this export or missed scheduled run.
-
-        Always False until the server has been scanned completely.
-        """
+        """Whether a complete scan showed that the expected file is not on the partner's server."""
         scan = self.partner.scan
         is_complete = scan is not None and scan.finished_at is not None and not scan.error
         return is_complete and not self.file and not self.partner.has_unattributed_files
@@ -226,9 +223,9 @@ class Review:
 
     @cached_property
     def sequences(self) -> list[NumberSequence]:
-        """The sequences used for numbering partners' files, each with its highest number so far.
+        """The number sequences used in file names. Each item includes the highest number used so far.
 
-        Sequences that can no longer be used for new file names are omitted.
+        A sequence is omitted if new files can no longer use it.
         """
         return [sequence for partner in self.partners.values() for sequence in self._find_sequences(partner)]
 
@@ -272,9 +269,9 @@ class Review:
             yield NumberSequence(partner.destination, contract, day, is_daily, recorded, max(found, default=0))
 
     def _find_past_days(self, partner: PartnerState, contract: Contract) -> set[date]:
-        """Return the past dates for which a partner's file names might reuse a daily sequence number.
+        """Return the past dates whose daily sequence numbers might be reused in this partner's file names.
 
-        After a database rewind, such as a restore from backup, the record of used numbers is incomplete.
+        A database rewind, such as a restore from backup, can lose track of which numbers were used.
         Past dates matter because a delayed export keeps its original date in its file name.
         """
         zone = ZoneInfo(contract.time_zone)

@@ -18,10 +18,10 @@ def find_open_rewind() -> DatabaseRewind | None:
 
 @dataclass(frozen=True, slots=True)
 class DisclosureGap:
-    """A period whose delivery records may be incomplete because of a database restore or failover.
+    """A period in which deliveries may be unrecorded because of a database restore or failover.
 
-    After such an event, each partner's server is scanned for files. `scans` lists one tenant's scans that
-    found at least one file.
+    Afterward, each partner's server is scanned. `scans` contains the scans that found files, and is
+    limited to one tenant.
     """
 
     start: datetime
@@ -30,10 +30,10 @@ class DisclosureGap:
 
 
 def find_disclosure_gaps(tenant_id: UUID) -> list[DisclosureGap]:
-    """Return the periods in which contacts may have been exported without a record, newest first.
+    """Return the periods for which records of exports were lost, newest first.
 
-    There is one period for each database rewind, such as a restore from backup. The export records from
-    that period are lost, so the files that were sent may include any contact.
+    Each database rewind, such as a restore from backup, leaves one such period. Files sent during that
+    period may include any contact.
     """
     with_files = RewindScan.objects.filter(destination__tenant_id=tenant_id).exclude(files=[])
     scans = with_files.select_related("destination").order_by("destination__name")

@@ -1,4 +1,4 @@
-"""Loads details about exports from tables other than `ExportJob`."""
+"""Loads export details that are stored outside the `ExportJob` table."""
 
 from collections.abc import Sequence
 from typing import Final
@@ -39,7 +39,7 @@ def attach_summaries(jobs: Sequence[ExportJob]) -> None:
 
 
 class SelectionSerializer(serializers.Serializer[Selection]):
-    """The conditions or contact IDs that limit one export to a subset of the contract's contacts."""
+    """The conditions or contact IDs that further restrict which contacts an export includes."""
 
     conditions = serializers.ListField(child=serializers.DictField())
     listed_count = serializers.SerializerMethodField(help_text="Contacts in the ID list; null without a list.")

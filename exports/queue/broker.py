@@ -72,8 +72,8 @@ def count_waiting(producer: Producer, queue: str = EXPORTS_QUEUE) -> int:
 def publish(wake_ups: Sequence[WakeUp], producer: Any) -> None:
     """Publish wake-up messages to the broker in one batch. Each message carries the ID of its outbox row.
 
-    If this raises an exception, any of the messages may have been lost. The caller must then not mark their
-    outbox rows as published.
+    If an exception is raised, some or all of the messages may have been lost, so the caller must not mark
+    the outbox rows as published.
     """
     with producer.batch():  # The type stubs of Producer lack this method.
         for wake_up in wake_ups:

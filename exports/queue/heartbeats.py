@@ -172,10 +172,9 @@ class ProcessStatus:
 
 
 def read_heartbeats() -> tuple[list[ComponentStatus], list[ProcessStatus]]:
-    """Return the status of the system as two lists, `(components, processes)`.
+    """Return two lists: the status of each monitored component, and the status of each process.
 
-    `components` has one entry for each monitored component. `processes` has one entry for each process
-    that has recorded a heartbeat, starting with the most recent heartbeat.
+    A process is listed if it has recorded a heartbeat. The most recently seen process comes first.
     """
     rows = ProcessHeartbeat.objects.annotate(now=ClockTimestamp()).order_by("-seen_at", "process_id")
     ages: dict[str, float] = {}

@@ -51,10 +51,9 @@ IN_FLIGHT_WINDOW: Final = timedelta(seconds=30)
 During this time, the export counts toward its partner's concurrency limit.
 """
 MAX_BATCH_SIZE: Final = 500
-"""The maximum number of exports to wake at once if their destination has no concurrency limit.
+"""The maximum number of exports to wake at once for a destination that has no concurrency limit.
 
-The concurrency limit comes from the contract, so it does not apply if the destination has no valid
-contract or is disabled.
+A destination has no limit if it is disabled or lacks a valid contract.
 """
 MAINTENANCE: Final = "the maintenance worker"
 _IS_FULL: Final = """
@@ -96,10 +95,7 @@ def hold_destination(
 
 
 def record_connection_error(destination_id: UUID, contract: Contract, error: Exception) -> None:
-    """Update the reason shown on a destination's current `Unreachable` hold.
-
-    The connection error can change during an outage, so the reason is replaced with the latest error.
-    """
+    """Store the latest connection error as the reason for a destination's `Unreachable` hold."""
     holds = Hold.objects.filter(destination_id=destination_id, cause=HoldCause.UNREACHABLE, ended_at=None)
     holds.update(
         reason=contract.add_contact(str(error)),
@@ -110,8 +106,7 @@ def record_connection_error(destination_id: UUID, contract: Contract, error: Exc
 def hold_full(destination_id: UUID, created_by: str) -> None:
     """Put a `Full` hold on a destination that has reached its concurrency limit.
 
-    While the hold is active, a wake-up message is sent for the next waiting export whenever an attempt
-    ends.
+    While the hold is active, each attempt that ends triggers a wake-up message for the next waiting export.
     """
     reason = "The limit of concurrent exports is reached."
     hold_destination(destination_id, HoldCause.FULL, reason, created_by)
@@ -120,8 +115,8 @@ def hold_full(destination_id: UUID, created_by: str) -> None:
 def hold_for_review(job: ExportJob, findings: Sequence[Finding], created_by: str) -> None:
     """Put an export on hold because its file did not pass the safety checks.
 
-    The hold applies only to the export's current version. It lasts until a user reviews the findings and
-    releases the export.
+    The hold lasts until a user reviews the findings and releases the export. If the export's `version`
+    changes, the hold no longer applies.
     """
     Hold.objects.get_or_create(
         job_id=job.id,
@@ -140,8 +135,7 @@ def hold_for_review(job: ExportJob, findings: Sequence[Finding], created_by: str
 def hold_uncollected(job: ExportJob, name: str, created_by: str) -> None:
     """Put an export on hold because an earlier file with the same name is still on the partner's server.
 
-    The hold lasts until the partner has downloaded and removed that file. If the export's `version`
-    changes, the hold no longer applies.
+    The hold applies until the partner removes that file or the export's `version` changes.
     """
     Hold.objects.get_or_create(
         job_id=job.id,
@@ -159,7 +153,7 @@ def hold_uncollected(job: ExportJob, name: str, created_by: str) -> None:
 def end_refused_hold(destination_id: UUID, ended_by: str) -> None:
     """End the `Refused` hold on a destination.
 
-    Call this when a delivery succeeds after the partner's server initially refused it.
+    Call this after a successful delivery, which shows that the partner's server accepts files again.
     """
     held = Hold.objects.filter(destination_id=destination_id, cause=HoldCause.REFUSED, ended_at=None)
     held.update(ended_at=ClockTimestamp(), ended_by=ended_by, ended_reason="The partner accepts files again.")
@@ -187,7 +181,7 @@ class WakeResult:
 
 
 def run() -> WakeResult:
-    """End any holds that have expired, and wake the exports that are no longer on hold.
+    """End expired holds, and send wake-up messages for exports that are no longer on hold.
 
     Log the result if anything changed.
     """
@@ -198,10 +192,10 @@ def run() -> WakeResult:
 
 
 def run_once() -> WakeResult:
-    """End any holds that have expired, and send wake-up messages for exports that are no longer on hold.
+    """End expired holds, and send wake-up messages for exports that are no longer on hold.
 
-    Only as many exports are woken as each partner's concurrency limit allows. Any remaining exports are put
-    on hold with the cause `Full`.
+    The number of exports woken is capped by each partner's concurrency limit. The rest are put on hold
+    with the cause `Full`.
 
     A hold is marked as released only after its exports are woken. If the process crashes before then, the
     next run repeats the work.
@@ -262,8 +256,8 @@ def _wake_requested() -> int:
 def _wake_destination(destination: Destination, before: datetime) -> int:
     """Send wake-up messages for a destination's queued exports, and return the number sent.
 
-    An export is eligible only if its last wake-up message is older than the timestamp `before`. No more
-    messages are sent than the destination's concurrency limit allows. If eligible exports remain, the
+    An export is eligible only if its last wake-up message is older than the timestamp `before`. The
+    destination's concurrency limit caps the number of messages. If eligible exports remain, the
     destination gets a hold with the cause `Full`.
     """
     woken = _wake(destination.id, _count_free_slots(destination, before), before, None)
@@ -273,10 +267,10 @@ def _wake_destination(destination: Destination, before: datetime) -> int:
 
 
 def _extend_refused() -> None:
-    """Extend each `Refused` hold while a worker is still retrying a delivery to the partner.
+    """Extend a partner's `Refused` hold while a worker is still retrying a delivery to that partner.
 
-    A partner is put on hold when its server rejects an upload. Without the extension, the hold could
-    expire during a long upload.
+    This kind of hold is created when the partner's server rejects an upload. If it were not extended, it
+    could expire during a long upload.
     """
     now = ClockTimestamp()
     # A lease that expires after this time was renewed within the last one and a half renewal intervals.
@@ -301,7 +295,7 @@ def _find_wakeable(*conditions: Q) -> QuerySet[Destination]:
 
 
 def _find_waiting(hold: Hold, before: datetime | None) -> QuerySet[Destination]:
-    """Return the destinations in the hold's scope that have an export in need of a wake-up message.
+    """Return the destinations in the hold's scope where an export needs a wake-up message.
 
     If `before` is given, consider only exports whose last wake-up message was sent before that time.
     """
@@ -332,9 +326,9 @@ def _count_free_slots(destination: Destination, since: datetime) -> int:
 
 
 def _wake(destination_id: UUID, batch: int, woken_before: datetime | str, job_id: UUID | None) -> int:
-    """Add wake-up messages to the outbox for a destination's waiting exports.
+    """Add wake-up messages to the outbox for up to `batch` of a destination's waiting exports.
 
-    At most `batch` exports get a message, starting with those that have gone longest without one.
+    The least recently woken exports come first.
     """
     if batch == 0:
         return 0
@@ -350,10 +344,10 @@ def _wake(destination_id: UUID, batch: int, woken_before: datetime | str, job_id
 
 
 def _release(hold: Hold) -> int:
-    """Set `released_at` on a hold, and return the number of updated rows (0 or 1).
+    """Mark a hold as released, and return the number of updated rows (0 or 1).
 
-    If the hold has already ended, release it. If it is still active, end and release it only if it is
-    not blocking any export.
+    If the hold is still active, it is also marked as ended. An active hold is left unchanged if any export
+    is waiting for it.
     """
     unreleased = Hold.objects.filter(id=hold.id, released_at=None)
     if hold.ended_at is not None:

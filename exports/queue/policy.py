@@ -123,8 +123,8 @@ def find_rejection_reasons(*, is_active: bool | None, is_enabled: bool | None) -
 def evaluate_contract(contract_id: UUID | None) -> Allow | PolicyHold:
     """Return the policy decision for a partner's contract.
 
-    The decision is `PolicyHold` if the contract is missing, is invalid or has expired PGP keys. Otherwise it is
-    `Allow`.
+    Return `PolicyHold` if the contract is missing or invalid, or if all of its PGP keys have expired.
+    Otherwise, return `Allow`.
     """
     if contract_id is None:
         return PolicyHold(NO_CONTRACT)

@@ -26,17 +26,16 @@ from exports.queue.policy import PolicyHold, get_policy
 logger = logging.getLogger(__name__)
 
 MIN_SWEEPS_TO_WARN = 3
-"""The number of times the sweeper must wake an export before logging a warning about lost messages.
+"""The sweeper warns about lost messages after it has woken the same export this many times.
 
-No warning is logged if the outbox has a backlog or if the export is on a policy hold. In those
-cases, the delay has a known cause.
+No warning is logged if the delay has a known cause: an outbox backlog or a policy hold.
 """
 MAX_POLICY_CHECKS = 100
-"""The maximum number of exports that the sweeper checks against the export policy in one batch.
+"""The maximum number of exports per batch that the sweeper checks against the export policy.
 
-The sweeper checks exports that are still queued after many wake-up messages. If such an export is not
-on hold, its messages are probably being lost, so the sweeper logs a warning. Exports with the lowest
-`sweep_count` are checked first, so that newly stuck exports are reported.
+An export is checked if it is still queued after many wake-up messages. If it is not on hold, its
+messages are probably being lost, so the sweeper logs a warning. Exports with the lowest `sweep_count`
+are checked first, so that newly stuck exports are reported.
 """
 
 
@@ -57,7 +56,7 @@ class SweepResult:
 def run() -> SweepResult:
     """Write a wake-up message for each export that has been queued for too long, and log the result.
 
-    Exports are processed in batches. No new batch is started after one sweep interval has passed.
+    Exports are processed in batches. Once the run has lasted `sweep_every_seconds`, no new batch starts.
     """
     swept = run_once(get_settings().sweep_batch, time_budget_seconds=get_settings().sweep_every_seconds)
     if swept.woken or not swept.finished:
@@ -112,10 +111,11 @@ def _report_lost_wake_ups(woken: Sequence[UUID]) -> int:
 
 
 def _find_repeatedly_swept(woken: Sequence[UUID]) -> QuerySet[ExportJob]:
-    """Return the exports for which the sweeper has sent many wake-up messages.
+    """Return the exports whose wake-up messages are probably being lost.
 
-    These messages are probably being lost. An export is left out if its delay has another explanation:
-    its destination has no approved contract, or an earlier message is still in the outbox.
+    The sweeper has sent many messages for each of these exports. An export is excluded if its destination
+    has no approved contract or if an earlier message is still in the outbox, because either would explain
+    the delay.
     """
     earlier = OutboxMessage.objects.filter(
         job_id=OuterRef("id"), created_at__lt=OuterRef("woken_at"), published_at=None
@@ -127,8 +127,8 @@ def _find_repeatedly_swept(woken: Sequence[UUID]) -> QuerySet[ExportJob]:
 def _is_held(job: ExportJob) -> bool:
     """Return whether the export policy keeps the export on hold.
 
-    Database errors propagate. If the policy raises any other exception, return False, so that the sweeper
-    warns that the export is stuck in the queue.
+    Database errors propagate. If the policy raises any other exception, return False. The sweeper then
+    reports the export as stuck in the queue.
     """
     try:
         woken = ExportJob.objects.find_for_policy(job.id)

@@ -1,7 +1,7 @@
 """Sends SFTP requests over one SSH channel, and matches each response to its request.
 
-Responses may arrive in any order. After a timeout or a malformed packet, the channel cannot be used again, because it
-is unknown where the next packet begins.
+Responses may arrive in any order. After a timeout or a malformed packet, the start of the next packet
+cannot be found, so the channel becomes unusable.
 """
 
 from collections.abc import Callable
@@ -54,7 +54,10 @@ class StatusError(Exception):
 
 
 class SftpChannel:
-    """An SFTP stream. `timeout_seconds` limits each wait for the server; the caller enforces the overall deadline."""
+    """An SFTP stream.
+
+    Each wait for the server times out after `timeout_seconds`. The caller enforces the overall deadline.
+    """
 
     def __init__(self, channel: paramiko.Channel, timeout_seconds: float) -> None:
         self.error: ConnectionLostError | None = None
@@ -202,7 +205,7 @@ class SftpChannel:
     def _run_io(self, operation: Callable[[], T]) -> T:
         """Send or receive data, and mark the channel as unusable after any error.
 
-        This ensures that no further request follows a partially sent request.
+        An error can leave a request partly sent, so the channel must not be used again.
         """
         if self.error is not None:
             raise self.error

@@ -23,7 +23,7 @@ from exports.sftp.requests import OPENSSH_ONLY
 CIPHERS: Final = ("aes128-gcm@openssh.com", "aes256-gcm@openssh.com", "aes128-ctr", "aes192-ctr", "aes256-ctr")
 """The SSH ciphers in order of preference.
 
-AES-GCM comes first, because paramiko's default order reduces throughput by a third.
+AES-GCM comes first for speed. With paramiko's default order, throughput is a third lower.
 """
 
 _RSA_SIGNATURES: Final = ("rsa-sha2-512", "rsa-sha2-256")
@@ -57,11 +57,10 @@ class ConnectError(ExportError):
 
 
 class SftpConnection:
-    """A single-use connection to an SFTP server. Call either `open` or `fetch_host_key`, and only once.
+    """A single-use connection to an SFTP server. Make only one call, to either `open` or `fetch_host_key`.
 
     Args:
-        timeout_seconds: The total time allowed for connecting. After that, the same limit applies to each
-            response.
+        timeout_seconds: The time limit for establishing the connection, and for each later response.
         allowed_networks: The private networks that `host` may resolve to.
         proxy_url: The outbound proxy, or an empty string to connect directly.
     """

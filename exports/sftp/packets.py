@@ -91,7 +91,7 @@ def uint64(value: int) -> bytes:
 
 
 NO_ATTRIBUTES: Final = uint32(0)
-"""An empty SFTP attribute block, which lets the partner's server choose a file's permissions and timestamps."""
+"""An empty SFTP attribute block. The server then uses its default permissions and timestamps."""
 
 
 class PacketReader:

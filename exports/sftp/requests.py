@@ -42,9 +42,9 @@ _MAX_LISTED_NAMES: Final = 20_000
 
 _READ_BYTES: Final = 32_256
 _MIN_WRITE_LIMIT: Final = 1_024
-"""The smallest write size limit that is accepted from an SFTP server, in bytes.
+"""The lower bound for an SFTP server's maximum write size, in bytes.
 
-Smaller limits are ignored, including zero, which means "no limit".
+A smaller maximum is ignored. This includes zero, which means "no limit".
 """
 _SHA256_BYTES: Final = 32
 

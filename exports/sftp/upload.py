@@ -28,7 +28,7 @@ A request of this size fits in eight SSH packets and is just under OpenSSH's lim
 """
 
 MIN_LIMIT_QUERY_BYTES: Final = 1024 * 1024
-"""The minimum file size at which an upload first queries the server's maximum write size.
+"""The file size at or above which the server's maximum write size is queried before an upload.
 
 Larger writes are faster, but for a small file the query costs more time than it saves.
 """
@@ -75,7 +75,7 @@ def begin_write(
 
 
 class _Window:
-    """Sends the write requests for one file. At most `max_pending` requests await a response at once."""
+    """Uploads the blocks of one file, with at most `max_pending` requests in flight."""
 
     def __init__(self, channel: SftpChannel, handle: bytes, max_pending: int, progress: Progress) -> None:
         self._channel: Final = channel
@@ -104,7 +104,7 @@ class _Window:
         self.offset += size
 
     def finish(self) -> None:
-        """Wait for the responses to all writes."""
+        """Wait until the server has responded to every write request."""
         self._receive_responses(0)
         self._progress(self._confirmed)
 

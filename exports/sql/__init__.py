@@ -59,7 +59,7 @@ def execute(
 
 @dataclass(frozen=True, slots=True)
 class Statement:
-    """An SQL statement loaded from a .sql file, with the fields of the file's header comment."""
+    """The SQL text and header metadata of a .sql file."""
 
     name: str
     text: str

@@ -116,7 +116,7 @@ def fields(form: forms.BaseForm) -> dict[str, Any]:
 
 @register.inclusion_tag("components/error_summary.html")
 def error_summary(*sources: object, is_draft_saved: bool = False) -> dict[str, Any]:
-    """List the errors of forms and formsets, each linked to its field."""
+    """Render a list of the errors in the given forms and formsets. Field errors link to their fields."""
     return {
         "errors": [error for source in sources for error in _collect_errors(source)],
         "is_draft_saved": is_draft_saved,

@@ -153,7 +153,7 @@ class Attempt:
         self.hold(HoldCause.UNREACHABLE, str(error), has_new_host_key=has_new_host_key)
 
     def end_hold(self) -> None:
-        """End the partner's `Refused` hold, which began when the partner's server refused a delivery.
+        """End the partner's `Refused` hold, if there is one.
 
         Call this after a successful delivery.
         """

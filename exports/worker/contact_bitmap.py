@@ -43,9 +43,9 @@ class BitmapPiece:
 
 
 def split_bitmap(contacts: ContactSet) -> Iterator[BitmapPiece]:
-    """Split the bitmap that records which contacts a file contains.
+    """Split a file's contact bitmap into pieces that each fit in one SQL statement.
 
-    Each piece is small enough for one SQL statement. There is always at least one piece.
+    There is always at least one piece.
     """
     parts = list(contacts)
     for first in range(0, max(1, len(parts)), MAX_PARTS):
@@ -54,10 +54,10 @@ def split_bitmap(contacts: ContactSet) -> Iterator[BitmapPiece]:
 
 
 def record_piece(tenant_id: UUID, attempt_id: UUID, revision: int, piece: BitmapPiece) -> bool:
-    """Store one piece of a file's contact bitmap. Idempotent.
+    """Store one piece of the bitmap that records which contacts are in a file. Idempotent.
 
-    Return True if a privacy request has suppressed any contact in this piece since the file was built.
-    `revision` is the contact store revision that the file was built from.
+    `revision` is the revision of the contact store when the file was built. Return True if a privacy
+    request has since suppressed any contact in this piece.
     """
     values = {"tenant_id": tenant_id, "attempt_id": attempt_id, "parts": piece.parts, "members": piece.members}
     return bool(execute(_RECORD, values | {"revision": revision})[0][0])

@@ -57,7 +57,7 @@ SELECT EXISTS (
 
 @dataclass(frozen=True, slots=True)
 class _EarlierAttempt:
-    """The contract and leftover files of an earlier export attempt.
+    """An earlier export attempt, described by its contract and the files that it left behind.
 
     Fencing must prevent the attempt from publishing these files.
     """
@@ -106,12 +106,10 @@ def _find_attempts_for_key(attempt: Attempt) -> list[_EarlierAttempt]:
 
 
 def _mark_predecessors(attempt: Attempt) -> list[_EarlierAttempt]:
-    """Fence earlier attempts to export to this partner, and return those attempts.
+    """Fence this partner's earlier export attempts, and return them with their temporary file names.
 
-    Each returned attempt includes a list of its temporary files.
-
-    A fenced attempt may no longer publish files. However, another process may already be publishing a
-    control file that the attempt did not deliver. This race is safe because of the order of the steps:
+    A fenced attempt may no longer publish files. However, another process may already be publishing one
+    of the attempt's missing control files. The order of the steps makes this race safe:
 
     - This function records the fence, and then reads the names of the temporary files.
     - The other process records the name of its temporary file, and then checks for a fence.

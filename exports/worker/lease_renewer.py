@@ -49,7 +49,7 @@ class RenewalFailure(StrEnum):
     ON_DEMAND = "on_demand"
     """A database error occurred during an immediate lease renewal (`renew_now()`)."""
     LOST = "lost"
-    """The worker lost its lease, because the recovery process took over an attempt that was still running."""
+    """The worker lost its lease because the recovery job took over the running attempt."""
 
 
 for _failure in RenewalFailure:
@@ -61,8 +61,8 @@ class HeldLease:
 
     The lease begins when the worker claims the export, and ends when the worker records the outcome.
 
-    The lease is guaranteed to be valid until the `time.monotonic()` value stored in `current_until`. The
-    actual expiry time in the database is never earlier than that.
+    `current_until` is a `time.monotonic()` value. The lease is guaranteed not to expire in the database
+    before that time.
     """
 
     def __init__(self, job_id: UUID, attempt_id: UUID, on_lost: Callable[[], None], claimed_at: float) -> None:
@@ -122,8 +122,8 @@ class HeldLease:
     def expect_end(self) -> None:
         """Record in memory that the export attempt is about to end.
 
-        The database refuses to renew the lease of an attempt that has ended. After this call, such a refusal is not
-        reported as a lost lease.
+        Lease renewal fails once an attempt has ended. After this call, a refused renewal is not reported as a
+        lost lease.
         """
         self._end_expected = True
 

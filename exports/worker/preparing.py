@@ -181,9 +181,9 @@ def _run_preflight(attempt: Attempt, delivery: PartnerDelivery) -> bool:
 
 
 def _authorize(attempt: Attempt, file: ExportFile) -> bool:
-    """Authorize the delivery in the database, and return whether that succeeded.
+    """Authorize the delivery in the database, and return True on success.
 
-    If the authorization fails because the attempt's lease has expired, renew the lease and try once more.
+    If the attempt's lease has expired, renew it and try once more.
     """
     result = _authorize_once(attempt, file)
     if result is Authorization.LEASE_LAPSED and attempt.lease.renew_now():
@@ -225,7 +225,7 @@ def _authorize_once(attempt: Attempt, file: ExportFile) -> Authorization:
 
 
 def _end_stopped(attempt: Attempt) -> None:
-    """End an interrupted attempt according to its `StopReason`. Record nothing if the lease was lost."""
+    """End an attempt that was interrupted. If its lease was lost, write nothing to the database."""
     match attempt.stop.reason:
         case StopReason.STOP_REQUESTED:
             attempt.writes.finish_stopped("while preparing")

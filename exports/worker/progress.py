@@ -66,7 +66,7 @@ class ProgressTracker:
         self._update(None, 0)
 
     def built(self, rows: int, size: int) -> None:
-        """Set the number of rows and bytes written to the local file."""
+        """Record how many rows and bytes have been written to the local file."""
         self._update(rows, size)
 
     def uploaded(self, size: int) -> None:

@@ -11,7 +11,10 @@ from django.db import connections
 logger = logging.getLogger(__name__)
 
 MAX_RETRY_THREADS = 64
-"""The maximum number of retry threads per worker process. Each thread holds an SSH connection and a spool file."""
+"""The maximum number of retry threads per worker process.
+
+Each thread uses an SSH connection and a spool file.
+"""
 FINISH_TIMEOUT_SECONDS = 60.0
 """The extra time allowed for recording delivery outcomes after the shutdown grace period has ended."""
 

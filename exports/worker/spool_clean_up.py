@@ -71,10 +71,9 @@ def clean_local_spool() -> CleanUpResult:
 
 
 def run_once(limit: int) -> CleanUpResult:
-    """Remove up to `limit` leftover files from the spool directory.
+    """Remove up to `limit` spool files that were left behind by finished attempts.
 
-    A leftover file belongs to an export attempt that has ended. Recently modified files are kept. Errors
-    from the file system or the database propagate to the caller.
+    Recently modified files are kept. File system errors and database errors propagate to the caller.
     """
     removed = failed = kept = 0
     with open_spool() as directory:
@@ -107,6 +106,6 @@ def _find_old_files(directory: int) -> dict[str, tuple[UUID, UUID]]:
 
 
 def _find_live_attempts(job_ids: Iterable[UUID]) -> set[UUID | None]:
-    """Return the current attempt ID of each given export that is `Running` or `Delivering`."""
+    """Return the current attempt IDs of the exports in `job_ids` that are `Running` or `Delivering`."""
     active = ExportJob.objects.filter(status__in=(Status.RUNNING, Status.DELIVERING))
     return set(active.filter(id__in=job_ids).values_list("attempt_id", flat=True))

@@ -65,15 +65,15 @@ class AttemptWrites:
         self.before_last_write: Callable[[], None] = lambda: None
         """A callback that runs just before the database write that ends the export attempt.
 
-        After that write, renewing the attempt's lease fails. The callback ensures that this expected failure
-        is not reported as a lost lease.
+        After that write, the lease can no longer be renewed. The callback prevents a failed renewal from being
+        reported as a lost lease.
         """
 
     def claim(self, job: ExportJob, contract_id: UUID, max_running: int) -> Claim:
         """Try to claim the export for this attempt.
 
-        If the database's response is lost, the export's row is read again. If the export is still `Queued`, the
-        result is `UNKNOWN`. The broker then redelivers the wake-up message (invariant I5).
+        If the database's response is lost, read the export's row again. Return `UNKNOWN` if the export is still
+        `Queued`. The broker then redelivers the wake-up message (invariant I5).
         """
 
         def write() -> Claim:
@@ -139,8 +139,8 @@ class AttemptWrites:
     def _reread_authorization(self) -> Authorization:
         """Read the export's row to find out whether the delivery was authorized.
 
-        If the delivery was not authorized and nothing else explains the failure, return `LEASE_LAPSED`.
-        The caller then renews the lease and retries the authorization.
+        If it was not authorized and the row shows no reason why, return `LEASE_LAPSED`. The caller then renews
+        the lease and retries the authorization.
         """
         row = self._read_job()
         if row is None or row.attempt_id != self.attempt_id:
@@ -188,7 +188,7 @@ class AttemptWrites:
     def finish_delivery(
         self, outcome: Status, reason: FailureReason | None, explanation: str, evidence: str | None = None
     ) -> FinalWriteResult:
-        """Change the export's status from `Delivering` to `outcome`.
+        """Record the final status of a `Delivering` export.
 
         `evidence` is stored even if the database refuses the status change.
         """
@@ -260,7 +260,7 @@ class AttemptWrites:
         """Call `statement` to store delivery evidence, and return whether the evidence was stored.
 
         If the database's response is lost, look for stored evidence that matches `detail`. If there is none,
-        call `statement` again. If the outcome remains unknown, return False.
+        call `statement` again. Return False if the write still cannot be confirmed.
         """
 
         def write() -> bool | None:

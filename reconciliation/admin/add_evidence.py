@@ -111,7 +111,7 @@ class StatementForm(EvidenceForm):
     field_order = ["attempt_id", "statement", "size", "sha256", "reference", "observed_at", "note"]
 
     def explain(self, case: AttemptCase) -> str:
-        """Return the form's help text, which describes the proof of delivery that is needed from the partner."""
+        """Return help text that describes the proof needed from the partner."""
         return str(self.help) if case.proven_status is Status.COMPLETED else case.missing_proof
 
     def make_record(self, observed_by: str) -> UserEvidence:

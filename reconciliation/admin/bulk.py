@@ -74,7 +74,7 @@ class ListForm(ActionForm):
     )
 
     def clean(self) -> dict[str, Any]:
-        """Check that the list of received files is present if required, and that an upload is not too large."""
+        """Reject an oversized upload, and require a list of files if the user chose the "list" answer."""
         file = self.cleaned_data.get("file")
         if file is not None and file.size > MAX_UPLOAD_BYTES:
             self.add_error("file", _("This file is larger than 20 MB. Split it into several lists."))
@@ -101,9 +101,10 @@ class ListForm(ActionForm):
 class DecisionForm(ActionForm):
     """The form that confirms a bulk reconciliation.
 
-    Exports with a proved outcome are always included. The user can also choose to mark exports without
-    proof: as delivered if they are on the partner's list (`NAMED`), or as not delivered if they are not
-    (`MISSING`).
+    Exports with a proven outcome are always included. For unproven outcomes, the user has two options:
+
+    - Mark the exports on the partner's list (`NAMED`) as delivered.
+    - Mark the exports that are not on the list (`MISSING`) as not delivered.
     """
 
     named = forms.BooleanField(required=False)

@@ -48,7 +48,7 @@ class AttemptCase:
 
     @property
     def sides(self) -> list[tuple[str, list[tuple[str, datetime]]]]:
-        """The evidence, grouped by whether it suggests that the file arrived, did not arrive, or neither.
+        """The evidence in three groups: "For delivery", "Against delivery" and "Inconclusive".
 
         Each group has a title and a list of (description, time) pairs.
         """
@@ -83,8 +83,8 @@ class AttemptCase:
     def missing_proof(self) -> str:
         """A message that explains what the partner must confirm to prove the delivery.
 
-        Either the file's size is enough, or its SHA-256 is required, or no confirmation is enough. The
-        message is chosen by evaluating each possible confirmation as if it were real evidence.
+        Each possible confirmation (the file's size, then its SHA-256) is evaluated as if it were real
+        evidence. If neither would prove the delivery, the message explains that instead.
         """
         case = delivery_case.load_case(self.job)
         if case is not None and _would_prove(case, size=case.files[0].size):

@@ -1,4 +1,4 @@
-"""The results and targets of the benchmarks, formatted as a table and as JSON."""
+"""Formats benchmark results and their targets as a table and as JSON."""
 
 import json
 import os

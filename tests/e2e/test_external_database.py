@@ -56,9 +56,9 @@ class Installation:
 
 
 def find_in_memory(process: psutil.Process, values: dict[str, str]) -> set[str]:
-    """Search a process's memory for secrets or other strings, and return the names of the strings found.
+    """Search a process's memory for each string in `values`, and return the keys of the matches.
 
-    `values` maps each name to its string. All writable memory is searched, including the environment variables.
+    All writable memory is searched, including the environment variables.
     """
     found: set[str] = set()
     with Path(f"/proc/{process.pid}/mem").open("rb") as memory:
@@ -133,7 +133,7 @@ def installation(servers: Stack) -> Iterator[Installation]:
     assert [process for process in children if process.is_running()] == []
 
 
-def test_export_is_delivered_with_an_external_database(installation: Installation, tmp_path: Path) -> None:
+def test_installation_using_an_external_database_delivers_an_export(installation: Installation, tmp_path: Path) -> None:
     partner = installation.servers.partner.add_account("partner")
     seeded = seed_partner(installation.environment, partner, tmp_path)
 
@@ -195,7 +195,7 @@ def test_application_stays_within_its_memory_budget(installation: Installation) 
     assert used / 2**20 < MAX_MEMORY_MIB
 
 
-def test_only_monitoring_endpoints_accept_a_host_outside_allowed_hosts(installation: Installation) -> None:
+def test_monitoring_endpoints_are_exempt_from_host_validation(installation: Installation) -> None:
     assert installation.get("/healthz/live").status == 200
     assert installation.get("/metrics").status == 401
     assert b"exports_database_up 1.0" in installation.get("/metrics", Authorization="Bearer scraper").data

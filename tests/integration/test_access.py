@@ -96,7 +96,7 @@ def test_each_role_has_exactly_its_expected_permissions(group: str) -> None:
     assert viewer_permissions <= permissions(group)
 
 
-def test_viewer_role_is_read_only_and_cannot_view_contacts() -> None:
+def test_viewers_have_limited_read_only_permissions() -> None:
     viewer_permissions = permissions("Export viewers")
 
     assert all(codename.startswith("view_") for codename in viewer_permissions)

@@ -114,6 +114,6 @@ def request_replacement(job: ExportJob, **changes: Any) -> ReplacementResult:
 
 
 def complete_original_of(job: ExportJob) -> None:
-    """Reconcile the export that `job` replaces, marking it as `Completed`."""
+    """Given a replacement export, reconcile its original as `Completed`."""
     assert job.replaces_job_id is not None
     assert reconcile(get_export(job.replaces_job_id)) is DecisionResult.RECORDED

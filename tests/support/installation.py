@@ -22,7 +22,7 @@ CONTACT_COUNT = 25
 
 
 def run_python(environment: Mapping[str, str], *arguments: str | Path) -> subprocess.CompletedProcess[str]:
-    """Run Python in the project directory with only the given environment."""
+    """Run Python in the project directory, without inheriting any environment variables."""
     return subprocess.run(
         [sys.executable, *arguments],
         cwd=PROJECT,

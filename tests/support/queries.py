@@ -38,7 +38,7 @@ def get_event_kinds(job: ExportJob) -> list[str]:
 
 
 def get_transitions(job: ExportJob) -> list[str]:
-    """Return the export's event kinds, oldest first. Omit `DeliveryEvidence` events."""
+    """Return the `kind` of each of the export's events, oldest first. Omit `DeliveryEvidence` events."""
     return [kind for kind in get_event_kinds(job) if kind != "DeliveryEvidence"]
 
 
@@ -84,6 +84,6 @@ def evaluate_policy(job: ExportJob) -> Decision:
 
 
 def find_hold(job: ExportJob) -> str | None:
-    """Return the reason why the export policy keeps `job` on hold, or None if there is no such hold."""
+    """Return the export policy's reason for putting `job` on hold, or None."""
     decision = evaluate_policy(job)
     return decision.reason if isinstance(decision, PolicyHold) else None

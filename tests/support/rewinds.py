@@ -39,7 +39,7 @@ def rewind_database() -> DatabaseRewind:
 
 
 def submit_decisions(user: RoleClient, choices: dict[UUID | str, str]) -> Any:
-    """Submit the form for reviewing exports after a database rewind, and return the response.
+    """Submit decisions on the rewind review page, and return the response.
 
     `choices` maps each export ID, or "others", to a decision such as "send" or "drop".
     """

@@ -58,7 +58,8 @@ def role(alias: str) -> Iterator[None]:
 def run_as(alias: str, function: Callable[Params, Result], /, *args: Params.args, **kwargs: Params.kwargs) -> Result:
     """Call a function under a database role.
 
-    Raise TypeError if the function returns a QuerySet or generator, whose queries would run later under the wrong role.
+    Raise TypeError if the function returns a QuerySet or generator. These are lazy, so their queries would
+    run later, under the wrong role.
     """
     with role(alias):
         result = function(*args, **kwargs)

@@ -27,7 +27,7 @@ The service logs the startup message when it is ready.
 
 
 class Services:
-    """Starts application processes for a test. Timing settings keep their defaults unless the caller overrides them."""
+    """Starts application processes for a test, using the default timeouts and intervals unless overridden."""
 
     def __init__(self, broker_url: str, spool: Path) -> None:
         self._broker_url = broker_url

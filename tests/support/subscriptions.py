@@ -18,7 +18,7 @@ def refresh(subscription: Subscription) -> Subscription:
 
 
 def make_due(subscription: Subscription, **values: Any) -> None:
-    """Make a notification subscription due now, and update the fields given in `values`."""
+    """Make a subscription due again by restoring its original `due_at`. Also save `values`."""
     Subscription.objects.filter(id=subscription.id).update(due_at=subscription.due_at, **values)
 
 

@@ -101,7 +101,7 @@ def exhausted(destination: Destination) -> ExportJob:
 
 
 def completed(destination: Destination) -> ExportJob:
-    """Create a completed export, then request its cancellation."""
+    """Create a completed export with a cancellation request that arrived too late."""
     job = finish(ExportFactory.create(destination=destination, delivering=True))
     cancel(job)
     return reload(job)
@@ -155,7 +155,7 @@ def correct(job: ExportJob, to: Status) -> ExportJob:
 
 
 def reconciled(destination: Destination) -> ExportJob:
-    """Create an export with an unknown outcome, then reconcile it to `Failed` (not delivered)."""
+    """Create an export whose unknown outcome was reconciled as `Failed` (not delivered)."""
     return ExportFactory.create(destination=destination, reconciled_to_failed=True)
 
 

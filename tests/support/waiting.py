@@ -29,7 +29,7 @@ def wait_until(condition: Callable[[], bool], seconds: float = WAIT_TIMEOUT_SECO
 
 @contextmanager
 def lock_export_row(job: ExportJob) -> Iterator[int]:
-    """Lock the export's row as a cancellation does, and yield the locking session's PID."""
+    """Take the row lock used to cancel an export, and yield the PID of the database session."""
     with transaction.atomic(using="api"), connections["api"].cursor() as cursor:
         ExportJob.objects.db_manager("api").lock_for_cancellation(tenant_id=job.tenant_id, job_id=job.id)
         cursor.execute("SELECT pg_backend_pid()")

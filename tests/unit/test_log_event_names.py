@@ -1,4 +1,4 @@
-"""Tests that logging calls use constant snake_case event names and put variable data in fields."""
+"""Tests for log messages: event names must be snake_case constants, and variable data goes in fields."""
 
 import ast
 import re
@@ -55,6 +55,6 @@ def test_all_log_events_have_constant_snake_case_names() -> None:
     "line",
     ['log.info("No grants for %s", who)', 'log.info(f"swept {n}")', 'log.info("Swept")', "log.warning(message)"],
 )
-def test_logging_check_rejects_messages_that_are_not_event_names(line: str) -> None:
+def test_log_messages_must_be_event_names(line: str) -> None:
     assert find_violations(f'import logging\nlog = logging.getLogger("x")\n{line}\n') == [3]
     assert find_violations('import logging\nlog = logging.getLogger("x")\nlog.info("swept", extra={"n": 1})\n') == []

@@ -200,7 +200,7 @@ def make_plan(stack: Stack) -> dict[str, Any]:
 
 
 def make_postal_terms(file_name: str, *countries: str) -> dict[str, Any]:
-    """Return the contract terms for a postal mailing to consenting contacts in the given countries."""
+    """Return the terms of a postal contract. It selects contacts in `countries` who have consented."""
     return {
         "file_name": file_name,
         "columns": [
@@ -220,7 +220,7 @@ def make_postal_terms(file_name: str, *countries: str) -> dict[str, Any]:
 
 
 def make_newsletter_terms() -> dict[str, Any]:
-    """Return the terms for newsletters: email addresses of contacts who have consented."""
+    """Return the contract terms for the demo's newsletter partner."""
     return {
         "file_name": "mailwerk_{nnnn}.csv",
         "columns": ["email", "given_name"],

@@ -138,7 +138,8 @@ def seed_client(name: str, tenant: Tenant) -> str:
 def seed_subscription(to: str, tenant: Tenant) -> str | None:
     """Create a subscription that sends a notification whenever an export finishes.
 
-    `to` is a username or a webhook URL. Return the signing secret for a webhook, or None for a user.
+    The `to` argument is a username or a webhook URL. Return the signing secret for a webhook, or None
+    for a user.
     """
     user = User.objects.filter(username=to).first()
     channel, url = (Channel.MAIL, "") if user else (Channel.WEBHOOK, to)

@@ -1,6 +1,6 @@
-"""The `show_settings` command, which prints the settings that a given process needs.
+"""The `show_settings` command, which prints the settings for one process.
 
-Use the output to configure that process on a machine where the master secret must not be stored.
+Use it to configure a machine that must not store the master secret.
 """
 
 from argparse import ArgumentParser

@@ -1,4 +1,4 @@
-"""The pages that list, add, change and delete a tenant's fields."""
+"""The pages that list, add, change and delete a tenant's contact fields."""
 
 from functools import cached_property
 from typing import Any
@@ -91,7 +91,7 @@ class FieldFormView(ConsoleFormView):
         return form
 
     def form_valid(self, form: FieldForm) -> HttpResponse:
-        """Save the contact field. If its type changes, redirect to a preview of the converted contact values."""
+        """Save the contact field. If the user chose a different type, redirect to a preview of the conversion."""
         try:
             with transaction.atomic():
                 return self._change(self.field, form) if self.field else self._add(form)

@@ -98,7 +98,7 @@ class ParseForm(forms.Form):
 
 
 class MappingForm(ParseForm):
-    """The form that maps each column of a paused import to a contact field.
+    """The form for mapping the columns of an uploaded file to contact fields.
 
     After validation, `self.settings` contains the chosen import settings.
     """

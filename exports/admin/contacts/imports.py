@@ -87,7 +87,7 @@ class ImportsMixin(ConsoleMixin):
 
 
 class ImportListView(ConsoleView):
-    """The page that lists the configured database syncs and the import history."""
+    """The page that lists database syncs and past imports."""
 
     permission_required = "exports.view_contactimport"
     template_name = "admin/exports/contacts/imports.html"

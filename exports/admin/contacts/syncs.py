@@ -29,10 +29,10 @@ from exports.models import DatabaseEngine, DatabaseSync, ImportMode, ImportStatu
 
 DEFAULT_PORTS: Final = {DatabaseEngine.POSTGRESQL: 5432, DatabaseEngine.MYSQL: 3306}
 PASSWORD_REMOVED: Final = "password_removed"  # noqa: S105 - the name of a form field
-"""The name of a form field that marks the CRM database's password as removed from the POST data.
+"""The name of a form field that indicates that the CRM database's password was removed.
 
-If the user must authenticate again before the form is processed, the view removes the password and
-adds this field.
+If the user must authenticate again before the form is processed, the view replaces the password in the
+POST data with this field.
 """
 SERVER_FIELDS: Final = ("engine", "host", "port", "database", "username", "tls_mode", "ca_certificate")
 """The form fields that identify a sync's database server.
@@ -105,7 +105,7 @@ class SyncForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type
         return str(self.cleaned_data["query"]).replace("\r\n", "\n").rstrip("; \n")
 
     def clean(self) -> None:
-        """Validate the database sync's password, CA certificate and schedule.
+        """Validate the password, CA certificate and schedule of a database sync.
 
         Also store the names of the modified settings in `self.changed`.
         """
@@ -191,9 +191,9 @@ class RunSyncView(SyncMixin, View):
     """The view that runs a database sync on demand."""
 
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
-        """Add the database sync to the queue, so that it runs once.
+        """Queue one run of the database sync.
 
-        If the POST data contains `review`, the sync pauses until the user has reviewed the column mapping.
+        If the POST data contains `review`, the run pauses until the user has reviewed the column mapping.
         """
         record = start_sync(self.sync, actor_name(request.user), needs_review="review" in request.POST)
         return redirect("admin:import", record.id)

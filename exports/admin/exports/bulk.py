@@ -311,7 +311,7 @@ def download_results_view(request: HttpRequest, action_id: UUID) -> HttpResponse
 
 
 def describe_unfinished(request: HttpRequest) -> list[Notice]:
-    """Return a notice for each of the user's bulk actions that is still running."""
+    """Return a notice for each unfinished bulk action that the user started."""
     user = current_user(request)
     unfinished = BulkAction.objects.filter(user=user, confirmed_at__isnull=False, finished_at=None)
     return [

@@ -100,7 +100,7 @@ class ReplaceForm(ActionForm):
     def clean(self) -> dict[str, Any]:
         """Validate the replacement form.
 
-        If the user's answers leave a risk of a duplicate delivery, the user must also enter a justification.
+        Require a justification if the answers indicate that the partner could receive a duplicate.
         """
         if self.cleaned_data.get("deduplicates") == "yes" and self.cleaned_data.get("deduplicates_source") == "":
             self.add_error(
@@ -114,10 +114,10 @@ class ReplaceForm(ActionForm):
         return self.cleaned_data
 
     def get_answers(self) -> Answers | None:
-        """Return the answers to this form's questions about the risk of a duplicate delivery.
+        """Return the answers about the risk of a duplicate delivery.
 
-        Some answers are filled in from the stored data about the original export. The user supplies the rest.
-        Return None if the stored data proves that no file was sent.
+        Each answer comes from the original export's records if possible, and otherwise from the user.
+        Return None if the records prove that no file was sent.
         """
         if self.is_unsent:
             return None

@@ -101,7 +101,7 @@ def _describe(event: ExportAttemptEvent, history: History) -> Entry:
 class Stage:
     """One segment of an export's progress bar.
 
-    `tone` is the segment's color. It is empty if the export has not reached this stage.
+    `tone` is the segment's color, or an empty string if the export has not reached this stage.
     """
 
     label: str

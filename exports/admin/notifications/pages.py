@@ -175,8 +175,8 @@ class RedeliverView(BaseWebhookView):
     def event(self) -> FeedEvent:
         """The event identified by the URL.
 
-        Raises Http404 if the event belongs to another tenant, or if delivery to this webhook has not yet
-        reached the event.
+        Raises Http404 if the event belongs to another tenant, or if it comes after the last event that this
+        webhook has processed or attempted.
         """
         # Sending an event ahead of its turn would move the cursor past the unsent events before it.
         last_tried = max([self.webhook.cursor, *(attempt["number"] for attempt in self.webhook.recent_attempts)])
@@ -228,7 +228,7 @@ class SubscriptionAdmin(ConsoleAdmin):
 
     @admin.display(description=gettext_lazy("channel"))
     def receiver(self, subscription: Subscription) -> str:
-        """Show where the notification is sent."""
+        """Return the subscription's label for the "channel" column."""
         return str(subscription)
 
     @admin.display(description=gettext_lazy("events"))

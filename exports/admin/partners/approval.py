@@ -142,18 +142,18 @@ class VersionView(PartnerMixin, ConsoleFormView):
 
     @cached_property
     def baseline_choices(self) -> tuple[BaselineChoice, ...]:
-        """The approver's options for the partner's delta baseline: keep it or reset it.
+        """The choices offered to the approver: keep or reset the delta baseline.
 
-        The baseline is the record of contacts already sent. The next delta is computed from it.
+        The baseline records which contacts were already sent. The next delta is computed from it.
         """
         return list_baseline_choices(self.versions) if self.is_proposed and not self.needs_other_approver else ()
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Pass the choices for the next delta's baseline to the form."""
+        """Pass `baseline_choices` to the form."""
         return super().get_form_kwargs() | {"choices": self.baseline_choices}
 
     def get_title(self) -> str:
-        """Return a title that names the version and the partner."""
+        """Return a title that includes the partner's name and the contract's version number."""
         return f"Contract with {self.destination.name}, version {self.version.version}"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:

@@ -47,7 +47,7 @@ STEPS: Final = {
     "contract_file": "File and delivery",
     "contract_review": "Test and approve",
 }
-"""The title of each step in the editor, keyed by the suffix of its URL name."""
+"""Maps URL name suffixes to the titles of the editor's steps."""
 _FORMS: Final[dict[str, type[StepForm]]] = {
     "contract": ConnectionForm,
     "contract_selection": SelectionStepForm,
@@ -209,7 +209,7 @@ class StepView(EditorMixin, ConsoleView):
     def render_form(self, form: StepForm, terms: dict[str, Any], status: int = 200) -> HttpResponse:
         """Render this step of the contract editor, with a preview of the export file.
 
-        The preview is based on the contract terms in `terms`. It is computed only if the template uses it.
+        The preview is computed lazily from `terms`.
         """
         live = SimpleLazyObject(lambda: self.get_preview(terms))
         return self.render_to_response(self.get_context_data(form=form, live=live), status=status)
@@ -373,10 +373,10 @@ class DiscardDraftView(EditorMixin, View):
     """Deletes the user's draft."""
 
     def get(self, *_: Any, **__: Any) -> HttpResponse:
-        """Redirect to the partner's page and keep the user's draft contract.
+        """Redirect to the partner's page without discarding the draft contract.
 
-        A user may have to sign in again when submitting the discard form. After sign-in, the browser returns
-        to this view with a GET request instead of a POST.
+        If the user's session has expired, the POST request redirects to the sign-in page. After sign-in, the
+        browser returns here with a GET request.
         """
         return redirect(destination_url(self.destination))
 

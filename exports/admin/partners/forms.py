@@ -1,4 +1,7 @@
-"""The forms of the contract editor. Inputs, labels, help texts and validation all come from the contract's models."""
+"""The forms of the contract editor.
+
+Their fields, labels, help texts and validation come from the Pydantic models in `exports.contracts`.
+"""
 
 from collections.abc import Iterator
 from enum import StrEnum
@@ -61,19 +64,19 @@ def make_input(name: str) -> forms.Field:
 class StepForm(forms.Form):
     """The base form for one step of the contract editor.
 
-    The step edits the contract terms selected by `groups`. The `terms` attribute holds the whole draft
-    contract as JSON. Validation copies all submitted values into it, even invalid ones.
+    Each step edits the contract terms in `groups`. The `terms` attribute holds the whole draft contract
+    as JSON. During validation, all submitted values are copied into `terms`, even invalid ones.
     """
 
     groups: ClassVar[dict[type[Terms], str]]
-    """Maps each group of contract terms (a `Terms` subclass) to the title of a form section.
+    """The titles of the form's sections, keyed by `Terms` subclass.
 
-    Each section is initially collapsed. Terms listed in `main_terms` appear outside these sections.
+    Each section is initially collapsed. The fields in `main_terms` appear outside these sections.
     """
     main_terms: ClassVar[tuple[str, ...]] = ()
     """The contract terms that are always visible in the form. The other terms are in collapsed sections."""
     custom_terms: ClassVar[tuple[str, ...]] = ()
-    """The contract terms whose form fields are defined by the subclass instead of generated automatically."""
+    """The contract terms that get no automatic form field. The subclass defines their fields."""
 
     def __init__(self, data: QueryDict | None, *, terms: dict[str, Any], contact_fields: Fields) -> None:
         super().__init__(data, initial=terms)
@@ -213,7 +216,7 @@ class ConnectionForm(StepForm):
 class SelectionStepForm(StepForm):
     """The form for a contract's filter conditions and exported columns.
 
-    The user can fill in the columns by choosing a preset or by pasting a header row.
+    The user can define the columns by choosing a preset or pasting a header row.
     """
 
     groups = {SelectionTerms: "Deltas and safety checks"}

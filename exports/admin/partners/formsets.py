@@ -16,10 +16,10 @@ from exports.files.columns import FORMATS, get_column_field
 from exports.files.conditions import Fields
 
 _WITHOUT_FIELD: Final = {":constant": ColumnFormat.CONSTANT, ":change": ColumnFormat.CHANGE}
-"""The extra choices in the field picker, for columns that do not come from a contact field.
+"""The field picker's choices for columns that do not contain contact data.
 
-Maps each choice to a column format. The dictionary keys start with a colon, so they cannot collide
-with the key of a contact field.
+Maps each choice to a column format. The keys start with a colon, so they cannot collide with the key
+of a contact field.
 """
 
 
@@ -44,19 +44,19 @@ class ColumnForm(RowForm):
         self.add_field_picker(extra)
 
     def from_row(self, row: Row) -> dict[str, Any]:
-        """Convert the definition of one export file column into this form's input values.
+        """Convert a column definition into this form's input values.
 
-        Constant columns and the `change` column of a delta file have no contact field. For these columns, the
-        `field` input shows the format instead.
+        If the column has no contact field (a constant or `change` column), the `field` input shows the
+        column's format instead.
         """
         key = f":{row.get('format')}"
         return row | {"field": key} if key in _WITHOUT_FIELD else row
 
     def to_row(self) -> Row:
-        """Return the form's data as the definition of one column of the export file.
+        """Convert the form's data to a column definition for the export file.
 
-        A column that contains a constant or a change marker has no contact field. For such a column, clear
-        `field` and set `format` instead.
+        Constant columns and change marker columns have no contact field, so they set `format` and leave `field`
+        empty.
         """
         row = super().to_row()
         if row["field"] in _WITHOUT_FIELD:

@@ -67,10 +67,9 @@ class HostKeyView(PartnerMixin, ConsoleFormView):
         return {"host_key": self.server_key}
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add host key fingerprints to the context, both for the approved keys and for the server's current key.
+        """Add the fingerprints of the approved host keys and of the server's current key to the context.
 
-        If the current key cannot be proposed for approval, the context also includes the reason, such as a
-        connection error.
+        Also add anything that prevents proposing the current key, such as a connection error.
         """
         host_keys = self.contract.host_keys if self.contract else ()
         return super().get_context_data(

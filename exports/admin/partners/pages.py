@@ -1,4 +1,4 @@
-"""The list of partners, a partner's page, and the URLs of all partner pages."""
+"""The partner list page, the partner detail page, and the URL patterns for all partner pages."""
 
 from typing import Any, Final
 

@@ -54,7 +54,7 @@ class AddPartnerView(ConsoleFormView):
     submit_label = "Continue"
 
     def get_title(self) -> str:
-        """Return the page title, which includes the name of the tenant that the partner is being added to."""
+        """Return the page title, which includes the tenant's name."""
         return f"Add a partner of {self.tenant.name}"
 
     def get_breadcrumbs(self) -> Breadcrumbs:

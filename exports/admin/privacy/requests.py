@@ -113,11 +113,7 @@ class RequestView(RequestMixin, ConsoleView):
         )
 
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
-        """Handle the download and retry buttons on a privacy request's page.
-
-        The first button downloads the person's disclosure records. The second requeues any privacy notices
-        that failed.
-        """
+        """Download the person's disclosure records, or requeue the privacy notices that failed."""
         shown = self.privacy_request
         if "download" in request.POST:
             audit(request, "Downloaded disclosure records", shown)
@@ -170,7 +166,7 @@ class LiftView(ActionView):
 
 
 class EraseView(ActionView):
-    """The page that erases a person's data by turning their privacy objection into an erasure request."""
+    """The page that turns a privacy objection into an erasure request."""
 
     permission_required = "exports.add_privacyrequest"
     form_class = forms.Form
@@ -214,7 +210,7 @@ class DismissView(ActionView):
 
 
 class DismissNoticeView(DismissView):
-    """The page that dismisses a privacy notice, so that it is never sent to the partner."""
+    """The page for dismissing a privacy notice. A dismissed notice is never sent to the partner."""
 
     submit_label = gettext_lazy("Dismiss notice")
     effect = gettext_lazy(

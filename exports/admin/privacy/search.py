@@ -75,10 +75,7 @@ class ConfirmationForm(forms.Form):
 
 
 class SearchView(ConsoleFormView):
-    """The page for finding the contacts that match the person in a privacy request.
-
-    The user then confirms the matches.
-    """
+    """The page where a user finds and confirms the contacts that a privacy request applies to."""
 
     permission_required = "exports.view_privacyrequest"
     template_name = "admin/exports/privacy/search.html"

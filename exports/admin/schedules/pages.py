@@ -110,7 +110,7 @@ class ScheduleView(AddScheduleView):
         )
 
     def save(self, form: ScheduleForm) -> Schedule:
-        """Update the schedule. The contact selection of existing exports does not change."""
+        """Update the schedule. Existing exports keep their contact selection."""
         rows = Schedule.objects.filter(id=self.schedule.id)
         rows.update(**form.get_values(self.schedule))
         return rows.get()
@@ -156,7 +156,7 @@ class ScheduleAdmin(ConsoleAdmin):
 
     @admin.display(description=gettext_lazy("partner"))
     def partner(self, schedule: Schedule) -> str:
-        """Return the names of the schedule's partner and of that partner's tenant."""
+        """Return the partner's name, followed by the tenant's name in parentheses."""
         return f"{schedule.destination.name} ({schedule.destination.tenant.name})"
 
     @admin.display(description=gettext_lazy("contacts"))

@@ -38,8 +38,8 @@ RAW_RECORDS: Final = (
 def find_outages(request: HttpRequest, _scope: TenantScope) -> Iterator[AttentionItem]:
     """Yield a "Needs attention" item for each system component that is down.
 
-    Components include processes and queues. If any process is down, report only processes, because a
-    stopped process also makes its queues fail their health checks.
+    If a process is down, other components are omitted, because a stopped process also makes its queues
+    fail their health checks.
     """
     if not request.user.has_perm("exports.view_exportjob"):
         return

@@ -49,7 +49,7 @@ from exports.states import HoldCause, Status
 
 Links = list[tuple[str, str]]
 MAX_COUNTED = 1_000
-"""The upper limit on the export counts that are shown before a hold is created."""
+"""The maximum number of exports to count when previewing the effect of a new hold."""
 FORM_TEMPLATE = "admin/exports/form.html"
 ALL_TENANTS_REQUIRED = gettext_lazy(
     "This affects the exports of all tenants, so it requires membership of every tenant."
@@ -124,8 +124,9 @@ class HoldAdmin(ConsoleAdmin):
 def may_end(request: HttpRequest, hold: Hold) -> bool:
     """Return whether the user may end a hold.
 
-    The hold must be active, and its cause must be in `MANUALLY_ENDED_CAUSES`. An operator may end a hold
-    caused by a failed safety check. Other holds require an administrator.
+    The hold must be active and within the user's tenant scope. Its cause must be in
+    `MANUALLY_ENDED_CAUSES`. An operator may end a hold that a failed safety check created. Other holds
+    require an administrator.
     """
     cause = HoldCause(hold.cause)
     if hold.ended_at is not None or cause not in MANUALLY_ENDED_CAUSES:
@@ -143,7 +144,7 @@ def _may_view(request: HttpRequest, hold: Hold) -> bool:
 def end_links(request: HttpRequest, holds: Iterable[Hold]) -> Links:
     """Return links for ending the given holds, at most one link per hold.
 
-    If a changed SSH host key caused the hold and the user may propose contracts, link to the "Review new
+    If a hold is due to a new SSH host key and the user may propose contracts, link to the "Review new
     host key" page. Otherwise, if the user may end the hold, link to the page for ending it.
     """
     links = []

@@ -30,8 +30,8 @@ class Decision(TextChoices):
 class DecisionsForm(forms.Form):
     """The form for deciding what to send after a database rewind.
 
-    Each unfinished export has an optional field, whose name is the export's ID. Each missed run of a
-    schedule also has a field, whose name is the ID of the export that the run would have created.
+    It has an optional field for each unfinished export and for each scheduled run that was missed. The
+    field name is the export's ID. For a missed run, this is the ID that its export would have had.
     """
 
     others = forms.ChoiceField(
@@ -64,11 +64,11 @@ class DecisionsForm(forms.Form):
         return [(item, self[str(item.export_id)]) for item in self.items]
 
     def get_decisions(self) -> Iterator[tuple[ReviewItem, Decision]]:
-        """Yield the user's decisions from the review of a database rewind, as `(item, decision)` pairs.
+        """Yield an `(item, decision)` pair for each item decided in this review of a database rewind.
 
-        Each item is an unfinished export or a missed scheduled run. If an item was displayed and the user left
-        it undecided, the default decision from the `others` field applies. However, a default of "send"
-        applies only if the item's file is known to be absent from the partner's server.
+        An item is an unfinished export or a missed scheduled run. Items that were displayed but left blank
+        get the decision in the `others` field. If that decision is "send", it applies only to items whose
+        file is known to be absent from the partner's server.
         """
         others = self.cleaned_data["others"]
         for item, field in self.rows():
@@ -81,8 +81,9 @@ class DecisionsForm(forms.Form):
 class FinishForm(forms.Form):
     """The form that completes the review of a database rewind (data loss after a restore or failover).
 
-    The reviewer confirms that lost changes, such as cancellations and privacy requests, have been entered
-    again. If a partner's files are numbered, the reviewer also enters the next sequence number.
+    The reviewer confirms that everything lost in the rewind, such as cancellations and privacy requests,
+    has been entered again. If a partner's files are numbered, the reviewer also enters the next sequence
+    number.
     """
 
     cancellations = forms.BooleanField(label=gettext_lazy("Cancellations and pauses are entered again"))
@@ -122,5 +123,5 @@ class FinishForm(forms.Form):
         return [field for field in self if field.name not in self._sequences]
 
     def get_next_numbers(self) -> list[tuple[NumberSequence, int]]:
-        """Return the next file sequence numbers that the reviewer entered, as (`NumberSequence`, number) pairs."""
+        """Return a (sequence, next number) pair for each file number sequence in the form."""
         return [(sequence, self.cleaned_data[name]) for name, sequence in self._sequences.items()]

@@ -38,7 +38,7 @@ def may_review(request: HttpRequest) -> bool:
 def list_open_rewind(request: HttpRequest, _scope: TenantScope) -> Iterator[AttentionItem]:
     """Yield a "Needs attention" item for an unreviewed database rewind (a restore or failover).
 
-    Only users who may review rewinds see the item. Other users still see a banner that exports are frozen.
+    The item is shown only to users who may review rewinds. Other users still see a warning banner.
     """
     rewind = find_open_rewind()
     if rewind is not None and may_review(request):

@@ -36,11 +36,10 @@ SIGNUP_GRACE_SECONDS: Final = 300
 def has_second_factor(user: AbstractBaseUser | AnonymousUser) -> bool:
     """Return whether the user meets the two-factor authentication requirement.
 
-    If the installation does not require a second factor, every user meets it. Otherwise, the user must
-    have set up an authenticator app or a passkey.
+    The user must have set up an authenticator app or a passkey. If the installation does not require a
+    second factor, always return True.
 
-    There is no need to check the current session. Once a user has a second factor, every sign-in
-    requires it.
+    The current session is not checked. Once a user has a second factor, every sign-in requires it.
     """
     if not get_settings().second_factor:
         return True

@@ -37,7 +37,10 @@ Anyone with this permission could take over another user's account, so only owne
 
 
 def find_members(scope: TenantScope) -> QuerySet[User]:
-    """Return the members of the tenants in `scope`, and prefetch only their memberships in `scope`."""
+    """Return the users who belong to a tenant in `scope`.
+
+    Their memberships are prefetched, but only for those tenants.
+    """
     memberships = scope.narrow(Membership.objects.select_related("tenant").order_by("tenant__name"))
     factors = Authenticator.objects.filter(user=OuterRef("id")).exclude(type=Authenticator.Type.RECOVERY_CODES)
     users = scope.narrow(User.objects.select_related("unconfirmed"), "memberships__tenant_id").distinct()
@@ -179,7 +182,7 @@ class RecoveryForm(forms.Form):
 
 
 class RecoverAccountView(BaseMemberView):
-    """The page that resets a team member's lost credentials. It works without a mail server."""
+    """The page for resetting a team member's credentials. No mail server is needed."""
 
     permission_required = RECOVER_ACCOUNTS
     form_class = RecoveryForm

@@ -43,7 +43,7 @@ class RequestResetView(views.PasswordResetView):
 
 
 class SetPasswordView(views.PasswordResetConfirmView):
-    """Sets a new password, which ends the user's sessions."""
+    """Sets a new password. Changing the password ends the user's sessions."""
 
     template_name = "account/set_password.html"
     success_url = reverse_lazy("account_login")

@@ -63,7 +63,7 @@ class TenantForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the ty
 
 @method_decorator(reauthentication_required, name="post")
 class TenantFormView(ConsoleFormView):
-    """Adds a tenant, or edits the one in the URL."""
+    """Adds a tenant or edits an existing tenant."""
 
     form_class = TenantForm
 

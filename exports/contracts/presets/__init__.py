@@ -24,7 +24,7 @@ class Preset(ContractPart):
     def get_terms(self) -> dict[str, Any]:
         """Return this preset's contract terms as JSON.
 
-        A preset never changes the filters, file name, time zone, compression, encryption or signing.
+        The result omits the filters, file name, time zone, compression, encryption and signing.
         """
         kept = {"file_name", "time_zone", "compression", "pgp_keys", "signed"}
         return self.model_dump(mode="json", include={"columns"}) | self.file.model_dump(mode="json", exclude=kept)

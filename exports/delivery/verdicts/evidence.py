@@ -112,8 +112,10 @@ class FileToPublish(EvidenceRecord):
 class PublishedFile(EvidenceRecord):
     """The result of renaming an uploaded file to its final name.
 
-    `response` is the server's response to the rename request. `after` shows whether the file was then
-    found under its final name, and `temporary` shows whether it was found under its temporary name.
+    Attributes:
+        response: The server's response to the rename request.
+        after: The result of checking the final name after that request.
+        temporary: The result of checking the temporary name after that request.
     """
 
     final: Text
@@ -138,7 +140,7 @@ class AboutToPublish(EvidenceRecord):
 
 
 class Published(EvidenceRecord):
-    """An evidence record that contains the server's responses to publishing a delivery's files.
+    """An evidence record of how the server responded when the worker tried to publish the files.
 
     `seconds` is the time from the first SFTP request to the last check of the files.
     """
@@ -147,9 +149,9 @@ class Published(EvidenceRecord):
     files: tuple[PublishedFile, ...]
     seconds: float = 0.0
     collected_as: str | None = None
-    """The temporary name that the data file had when the partner downloaded it.
+    """The data file's temporary name, if the partner collected the file early. Otherwise None.
 
-    This is None unless the partner downloaded and removed the file before the worker could rename it.
+    A file is collected early if the partner downloads and removes it before the worker can rename it.
     """
 
 
@@ -162,7 +164,7 @@ class NotPublished(EvidenceRecord):
 
 
 class Interrupted(EvidenceRecord):
-    """An evidence record of a delivery step that failed because of a broken connection or a refused request."""
+    """Evidence that a delivery step failed because the connection broke or the server refused a request."""
 
     kind: Literal["interrupted"] = "interrupted"
     step: Text
@@ -187,10 +189,10 @@ class LaterCheck(EvidenceRecord):
 
 
 class Fenced(EvidenceRecord):
-    """Evidence that a later export has started to fence off this export's delivery attempt.
+    """Evidence that a later export has started fencing this export's attempt.
 
-    A fenced attempt cannot publish its file. From this point on, any change on the partner's server may
-    have been caused by the later export.
+    Fencing prevents the attempt from publishing its file. Once fencing has started, any change on the
+    partner's server may have been caused by the later export.
     """
 
     kind: Literal["fenced"] = "fenced"
@@ -254,7 +256,7 @@ class Document(ManualRecord):
 class Unreadable(EvidenceRecord):
     """A placeholder for a stored evidence record that cannot be parsed.
 
-    Users can see the record's text, but it does not count as proof of whether the file was delivered.
+    The record's text is shown to users, but is never used as proof.
     """
 
     kind: Literal["unreadable"] = "unreadable"

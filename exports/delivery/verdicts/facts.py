@@ -1,6 +1,6 @@
-"""Summarizes the evidence records of a delivery as a fixed set of facts about each file.
+"""Summarizes a delivery's evidence records as a fixed set of facts about each file.
 
-The rules in `proof_rules` use these facts to decide whether the file was delivered.
+The `proof_rules` module uses these facts to determine the delivery's outcome.
 """
 
 from collections.abc import Iterator, Sequence
@@ -28,20 +28,23 @@ from exports.delivery.verdicts.evidence import (
 MAX_CHECK_DELAY_SECONDS: Final = 3_600.0
 """The maximum delay between publishing a file and checking for it on the partner's server.
 
-If a check within this limit finds no file, the partner can be assumed to have collected it. A later
-check is inconclusive, because a clean-up job on the server may have removed the file.
+If the file is gone within this time, the partner can be assumed to have collected it. A later check is
+inconclusive, because a clean-up job on the server may have removed the file.
 """
 
 
 @dataclass(frozen=True)
 class ExpectedFile:
-    """The final name, size and hexadecimal SHA-256 of a file that an attempt is authorized to deliver."""
+    """A file that an attempt is authorized to deliver.
+
+    `name` is the final name on the server. `sha256` is hexadecimal.
+    """
 
     name: str
     size: int
     sha256: str
     rows: int | None = field(default=None, compare=False)
-    """The data file's row count. It is loaded only if a control file includes the count."""
+    """The data file's row count. Loaded only when it is needed for a control file."""
 
 
 @dataclass(frozen=True)
@@ -65,12 +68,12 @@ class Case:
     namesakes: tuple[ExpectedFile, ...] = ()
     """The files that other exports sent under the same name as this export's file.
 
-    Unless the contract reuses file names, this contains at most the file of this export's replacement.
+    If the contract does not reuse file names, only a replacement for this export can send such a file.
     """
 
     @property
     def is_fenced(self) -> bool:
-        """Whether a later export has started to fence this attempt (to prevent it from publishing files)."""
+        """Whether a later export has started fencing, which stops this attempt from publishing files."""
         return any(isinstance(record, Fenced) for record in self.evidence)
 
     def with_evidence(self, record: Evidence) -> Self:
@@ -87,9 +90,9 @@ class Before(StrEnum):
 
 
 class After(StrEnum):
-    """The state of a file's final path on the server, after the worker tried to publish the file.
+    """What the worker found under a file's final name after trying to publish the file.
 
-    `AS_BEFORE` means that an older file is still at that path, unchanged.
+    `AS_BEFORE` means that an older file with that name is still on the server, unchanged.
     """
 
     OURS_BY_CONTENT = "ours_by_content"
@@ -179,8 +182,7 @@ def read_facts(case: Case, expected: ExpectedFile) -> Facts:
 def _may_be_from_replacement(case: Case, after: After) -> bool:
     """Return whether the file found on the server could have come from a replacement export.
 
-    A file that appears to belong to this attempt may instead be a replacement's file with the same size
-    or content.
+    This is possible if both exports' files have the same name, and the same size or content.
     """
     if case.contract.has_reusable_name:
         return False
@@ -238,9 +240,9 @@ def _find_later_checks(evidence: Sequence[Evidence], name: str) -> list[StatResu
 def _read_after(
     observed: list[StatResult], planned: list[FileToPublish], expected: ExpectedFile, *, may_be_partial: bool
 ) -> After:
-    """Determine which file, if any, had the final file name after the publish step.
+    """Determine which file, if any, was at the final path after the worker tried to publish.
 
-    The server may have been checked several times. If any check found the expected file, the file counts
+    The path may have been checked several times. If any check found the expected file, the file counts
     as delivered, even if the partner later removed it. Otherwise, the last conclusive check is used.
     """
     before = planned[0].before if planned else None

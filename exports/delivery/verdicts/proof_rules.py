@@ -1,8 +1,7 @@
 """The rules that derive a verdict from the evidence about a delivery.
 
 For each file, the first matching rule determines the outcome. A delivery is `Completed` only if all of
-its files arrived. The partner's acknowledgment, or its statement about whether the files arrived, takes
-precedence over these rules.
+its files arrived. An acknowledgment or a `PartnerStatement` takes precedence over these rules.
 """
 
 from collections.abc import Callable, Mapping
@@ -59,9 +58,9 @@ class Proof(StrEnum):
 
 
 class Evaluator(StrEnum):
-    """The kind of process or user that evaluates the evidence about a delivery.
+    """The kind of process or user that evaluates delivery evidence.
 
-    The outcomes that may be recorded depend on the evaluator.
+    Each kind may record only certain outcomes.
     """
 
     ATTEMPT = "attempt"
@@ -117,9 +116,9 @@ def _is_invisible(facts: Facts) -> bool:
 
 
 def _is_missing_under_both_names(facts: Facts) -> bool:
-    """Return whether a file is missing from the server under both its temporary name and its final name.
+    """Return whether both the temporary file and the final file are missing from the server.
 
-    True also requires proof that the final name was unused before the attempt to publish.
+    Return False unless the final name is known to have been unused before publishing began.
     """
     return facts.before is Before.FREE and facts.after is After.GONE and facts.temporary is Temporary.GONE
 
@@ -189,13 +188,13 @@ If no rule matches, the outcome is `OutcomeUnknown`.
 
 
 def is_unpublished(facts: Facts) -> bool:
-    """Return whether the evidence shows that a file has not been published under its final file name.
+    """Return whether the evidence shows that a file has not been published under its final name.
 
     All three of these conditions must be met:
 
     - The server has not accepted any request to publish the file.
     - The temporary file still exists.
-    - The final file name is still unused, or still belongs to the old file.
+    - The final name is still unused, or still refers to the same file as before publishing began.
     """
     return (
         facts.reply is not Reply.ACCEPTED and facts.temporary is Temporary.PRESENT and _is_final_name_unchanged(facts)
@@ -217,8 +216,8 @@ def apply_rules(facts: Facts) -> Verdict:
 def evaluate(case: Case, evaluator: Evaluator) -> Verdict:
     """Return a verdict on whether a delivery's files arrived, based on the evidence.
 
-    `evaluator` is the user or process that decides, such as the recovery job. If it is not allowed to
-    record the verdict, return an `OutcomeUnknown` verdict instead (invariant I6).
+    `evaluator` is the user or process that decides, such as the recovery job. If `evaluator` is not
+    allowed to record the verdict, return an `OutcomeUnknown` verdict instead (invariant I6).
     """
     verdict = _apply_partner_responses(case, evaluate_files(case))
     if _may_conclude(evaluator, verdict, case):
@@ -239,9 +238,9 @@ def evaluate_files(case: Case) -> Verdict:
 
 
 def find_missing_files(case: Case) -> list[ExpectedFile]:
-    """Return a delivery's control files that are not proven to have arrived.
+    """Return the control files that have no proof of delivery.
 
-    Return an empty list unless the data file is proven to have arrived.
+    If the data file itself has no proof of delivery, return an empty list.
     """
     arrived = [apply_rules(read_facts(case, file)).conclusion is Conclusion.COMPLETED for file in case.files]
     return [file for file, has_arrived in zip(case.files, arrived, strict=True) if arrived[0] and not has_arrived]
@@ -250,9 +249,8 @@ def find_missing_files(case: Case) -> list[ExpectedFile]:
 def _explain_not_delivered(case: Case, verdict: Verdict) -> Verdict:
     """Return a verdict that explains why the file was not delivered.
 
-    If the evidence shows a specific obstacle, such as an existing file with the same name, return a
-    verdict for that obstacle. Otherwise, return `verdict` with the last error message, if any, appended
-    to its `reason`.
+    If the original export already delivered the file, or the file name is taken, return a new verdict.
+    Otherwise, return `verdict` with the last error message, if any, appended to its `reason`.
     """
     obstacles = {each.reason for each in case.evidence if isinstance(each, NotPublished)}
     if NotPublishedReason.ORIGINAL_DELIVERED in obstacles:
@@ -266,9 +264,9 @@ def _explain_not_delivered(case: Case, verdict: Verdict) -> Verdict:
 
 
 def find_obstacle(case: Case, found: Mapping[str, StatResult]) -> NotPublishedReason | None:
-    """Return the reason why the files must not be published, or None if publishing may proceed (invariant I8).
+    """Return the reason not to publish a delivery's files, or None if there is none (invariant I8).
 
-    `found` maps each final file name to the result of checking that name on the partner's server.
+    `found` maps each final file name to its stat result on the partner's server.
     """
     if case.original_acknowledged or any(each.accepted for each in find_acknowledgments(case, Binding.ORIGINAL)):
         return NotPublishedReason.ORIGINAL_DELIVERED
@@ -333,10 +331,10 @@ def _evaluate_denial(case: Case, observed: Verdict) -> Verdict:
 
 
 def _identifies(case: Case, statement: PartnerStatement) -> bool:
-    """Return whether the partner's statement clearly identifies the file of this export attempt.
+    """Return whether a `PartnerStatement` clearly identifies this attempt's file.
 
-    The size or hash in the statement must match this file, and must not match any other file that was
-    sent under the same name.
+    The size or hash reported by the partner must match this file and no other file that was sent under
+    the same name.
     """
     described = StatResult(found=Found.PRESENT, size=statement.size, sha256=statement.sha256)
     agreed = case.contract.size_identifies

@@ -26,7 +26,7 @@ class Command(BaseCommand):
         )
 
     def handle(self, *_: Any, check: bool, reset_passwords: bool, print_owner: bool, verbosity: int, **__: Any) -> None:
-        """Provision or check the database. Print any roles, settings and grants that are not as expected."""
+        """Provision or check the database, and print any differences from the expected configuration."""
         urls = {Role(f"exports_{role}"): url for role, url in settings.ROLE_DATABASE_URLS.items() if url}
         try:
             connection_urls = provisioning.ConnectionUrls(settings.ADMIN_DATABASE_URL, urls)

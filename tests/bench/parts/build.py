@@ -26,9 +26,9 @@ MAX_MEMORY_GROWTH = 1.05
 
 
 def run(bench: Bench) -> Iterator[Figure]:
-    """Benchmark building an export file with all 20 contact fields.
+    """Measure how fast an export file with all 20 contact fields is built.
 
-    Measure the build speed, the cost of formatting columns and the growth in peak memory.
+    Also measure the cost of column formatting and the growth in peak memory.
     """
     small = load_contacts(bench, bench.sizes.small_contacts)
     large = load_contacts(bench, bench.sizes.contacts)

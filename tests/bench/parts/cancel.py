@@ -34,8 +34,7 @@ SECONDS_TO_STOP = """
 def run(bench: Bench) -> Iterator[Figure]:
     """Benchmark cancellation requests.
 
-    Yield two figures: the time to stop a running export, and then the API's response time. Both are 99th
-    percentiles.
+    Yield two 99th percentiles: the time needed to stop a running export, and the API's response time.
     """
     with run_partner() as partner, deployment.run_dispatcher(bench), deployment.run_workers(bench, 1):
         destination = create_destination(partner)

@@ -35,7 +35,7 @@ MIN_ERROR_STATUS = 400
 SAMPLES = 20
 """How many times the benchmark requests each page as each user."""
 SIZE_FACTOR = 2
-"""The number of exports in the console benchmark, as a multiple of the `--jobs` option."""
+"""The console benchmark creates `SIZE_FACTOR` times as many exports as `--jobs` specifies."""
 TENANTS = 20
 SECONDARY_INDEXES = """
     SELECT 'DROP INDEX ' || indexrelid::regclass, pg_get_indexdef(indexrelid)
@@ -119,10 +119,9 @@ def _measure_as_user(alias: str, slug: str | None) -> list[PageTiming]:
 
 
 def _measure_pages(web_client: RoleClient, pages: list[Page], times: int) -> Iterator[PageTiming]:
-    """Record each page's database queries, and measure its response times.
+    """Load each page, and record its database queries and response times.
 
-    Some pages need two requests: one to submit a form, and one to load the resulting page. For those
-    pages, only the slower time is recorded.
+    If a page is reached by submitting a form, both requests are timed and the longer time is recorded.
     """
     for page in pages:
         path = resolve_url(web_client, page)

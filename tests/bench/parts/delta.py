@@ -31,7 +31,7 @@ CHANGE_ONE_PERCENT = "UPDATE contacts SET originals[2] = %s WHERE tenant_id = %s
 
 
 def run(bench: Bench) -> Iterator[Figure]:
-    """Benchmark building delta files. The times include compacting the delta baseline.
+    """Measure how long delta files take to build, including the time to compact the baseline.
 
     There are two measurements:
 

@@ -25,9 +25,8 @@ DURATION = """
     WHERE job_id = ANY (%s)"""
 """SQL that returns the duration of a batch of exports, in seconds.
 
-The duration starts when the first wake-up message is published and ends when the last export event is
-recorded. Process startup is not included. The result is compared with a benchmark of a plain Celery
-task, which also excludes startup.
+The duration is measured from the publication of the first wake-up message to the last export event.
+It excludes process startup, as does the baseline benchmark of a plain Celery task.
 """
 
 
@@ -50,7 +49,7 @@ def run(bench: Bench) -> Iterator[Figure]:
 
 
 def _time_exports(bench: Bench, destination: Destination) -> float:
-    """Queue the exports, then start the workers. Return the seconds that the workers take to deliver all exports."""
+    """Queue the exports, start the workers, and return the total delivery time in seconds."""
     ids = [job.id for job in ExportFactory.create_batch(JOBS, destination=destination)]
     with deployment.run_workers(bench, PROCESSES), deployment.run_dispatcher(bench):
         wait_for_status(ids, Status.COMPLETED)

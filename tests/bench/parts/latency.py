@@ -1,6 +1,6 @@
-"""Measures the time from an export's creation until a worker claims it.
+"""A benchmark of how long a new export waits until a worker claims it.
 
-The time is measured on an idle system and on a busy system.
+It runs on both an idle system and a busy system.
 """
 
 import time
@@ -24,9 +24,9 @@ MAX_BUSY_P99_MS = 60
 
 
 def run(bench: Bench) -> Iterator[Figure]:
-    """Yield percentiles of the time from when an export is created until a worker claims it.
+    """Yield latency percentiles.
 
-    Times are measured with the database's clock.
+    Latency is the time that a new export waits until a worker claims it, measured by the database's clock.
     """
     seconds = SECONDS_PER_ROUND * bench.rounds
     with run_partner() as partner, deployment.run_dispatcher(bench), deployment.run_workers(bench):
@@ -45,7 +45,7 @@ def run(bench: Bench) -> Iterator[Figure]:
 def _get_latencies(ids: list[UUID]) -> list[float]:
     """Wait for the exports to complete, and return their latencies in milliseconds.
 
-    The latency is the time from when an export is created until a worker claims it.
+    Latency is measured from an export's creation until a worker claims it.
     """
     wait_for_status(ids, Status.COMPLETED)
     claims = ExportAttemptEvent.objects.filter(job_id__in=ids, kind=EventKind.CLAIMED)

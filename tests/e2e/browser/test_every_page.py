@@ -77,7 +77,7 @@ def test_main_pages_pass_accessibility_checks_on_a_phone(
 
 @pytest.mark.soak
 @pytest.mark.parametrize("shard", range(SHARDS))
-def test_every_page_is_accessible_at_each_width_and_color_scheme(
+def test_every_page_passes_accessibility_checks(
     open_tab: Callable[..., BrowserTab], owner: User, urls: dict[str, str], shard: int
 ) -> None:
     tab = open_tab(owner)
@@ -110,7 +110,7 @@ def test_receipt_prints_on_one_page_without_controls(operator: BrowserTab, appro
     assert len(re.findall(rb"/Type /Page\b", page.pdf(format="A4"))) == 1
 
 
-def test_sidebar_loads_the_number_of_exports_needing_attention(operator: BrowserTab) -> None:
+def test_sidebar_shows_how_many_items_need_attention(operator: BrowserTab) -> None:
     operator.open(EXPORTS).get_by_role("link", name=re.compile(r"Needs attention \d")).wait_for()
 
 

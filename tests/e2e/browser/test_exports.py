@@ -212,7 +212,7 @@ def submit_cancellation(tab: BrowserTab, job: ExportJob) -> str:
         ("authorize.after", "Too late to stop: it was released for sending at", "Delivered.", Status.COMPLETED),
     ],
 )
-def test_page_automatically_shows_the_final_status_after_a_cancellation_request(  # noqa: PLR0917 - fixtures and parameters
+def test_cancellation_page_refreshes_to_show_the_final_status(  # noqa: PLR0917 - fixtures and parameters
     open_tab: Callable[..., BrowserTab],
     recipient: Recipient,
     local_worker: LocalWorker,

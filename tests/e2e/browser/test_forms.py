@@ -44,7 +44,7 @@ def test_user_can_subscribe_to_notifications_and_unsubscribe(
 
 
 @pytest.mark.parametrize("has_scripts", [True, False])
-def test_user_can_reconcile_unknown_outcomes_by_uploading_a_list_of_files(
+def test_user_can_reconcile_exports_from_an_uploaded_list(
     open_tab: Callable[..., BrowserTab], tenant: Tenant, tmp_path: Path, *, has_scripts: bool
 ) -> None:
     destination = DestinationFactory.create(approved=True, tenant=tenant)

@@ -54,9 +54,7 @@ def enter_code(tab: BrowserTab, code: str, button: str = "Sign In") -> None:
 
 
 @pytest.mark.usefixtures("rita")
-def test_authenticator_app_is_required_at_sign_in_after_setup(
-    anonymous: BrowserTab, open_tab: Callable[..., BrowserTab]
-) -> None:
+def test_user_can_sign_in_with_an_authenticator_app(anonymous: BrowserTab, open_tab: Callable[..., BrowserTab]) -> None:
     page = anonymous.page
     anonymous.open("/admin/")
     anonymous.check_accessibility("sign-in")
@@ -81,7 +79,7 @@ def test_authenticator_app_is_required_at_sign_in_after_setup(
 
 
 @pytest.mark.usefixtures("rita")
-def test_passkey_signs_in_without_password(anonymous: BrowserTab) -> None:
+def test_user_can_sign_in_with_a_passkey(anonymous: BrowserTab) -> None:
     page = anonymous.page
     devtools = anonymous.context.new_cdp_session(page)
     devtools.send("WebAuthn.enable")

@@ -40,10 +40,10 @@ pytestmark = [
     pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher", "auditor"]),
 ]
 SHORT_RUN_SEED = 39799
-"""The random seed for the short run of the random-fault test.
+"""The seed for the short version of the random-fault test.
 
-This seed produces an emptied broker, two connection resets, one killed process, one suspended process
-and a clock jump.
+With this seed, the test empties the broker, resets connections twice, kills one process, suspends one
+process and makes the clock jump.
 """
 SEED = int(os.environ.get("EXPORT_TEST_SEED", "16"))
 COUNT = int(os.environ.get("EXPORT_TEST_EXPORTS", "100000"))

@@ -29,7 +29,7 @@ from tests.support.queries import get_export
 
 
 def respond_before_commit(patch: pytest.MonkeyPatch, _: Path) -> None:
-    """Roll back the transaction of each cancellation, but still return a successful response."""
+    """Make every cancellation roll back but still return a successful response."""
 
     @contextmanager
     def atomic(**_: Any) -> Iterator[None]:
@@ -46,7 +46,7 @@ def serve_stale_reads(patch: pytest.MonkeyPatch, _: Path) -> None:
 
 
 def publish_canceled_exports(patch: pytest.MonkeyPatch, inbox: Path) -> None:
-    """Make the file of each canceled export appear on the partner's server."""
+    """Inject a bug that puts a file on the partner's server whenever an export is canceled."""
 
     def publish(request: action.CancellationInput) -> Any:
         (inbox / f"contacts-{get_export(request.job_id).delivery_key}.csv").touch()

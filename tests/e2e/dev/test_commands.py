@@ -128,7 +128,7 @@ def apply_first_change(project: Path) -> None:
         pytest.param(["contacts-k1.csv", ".contacts-k1.csv.part"], CONTENT, False, id="a part left behind"),
     ],
 )
-def test_demo_verifies_that_exactly_the_expected_file_was_delivered(
+def test_demo_verifies_the_delivered_file(
     tmp_path: Path, names: list[str], content: bytes, *, is_as_intended: bool
 ) -> None:
     for name in names:

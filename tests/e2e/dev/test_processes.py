@@ -26,7 +26,7 @@ def sleeper() -> Iterator[subprocess.Popen[bytes]]:
 
 
 @pytest.mark.parametrize(("seconds_later", "stopped"), [(0, True), (5, False)])
-def test_process_is_not_stopped_if_it_reuses_a_recorded_pid(
+def test_unrelated_process_with_a_reused_pid_keeps_running(
     tmp_path: Path, sleeper: subprocess.Popen[bytes], seconds_later: int, *, stopped: bool
 ) -> None:
     started = processes._get_start_time(psutil.Process(sleeper.pid))
@@ -51,7 +51,7 @@ def test_process_does_not_run_if_its_pid_cannot_be_saved(tmp_path: Path, monkeyp
     assert not mark.exists()
 
 
-def test_child_never_runs_if_parent_dies_before_recording_the_child_pid(tmp_path: Path) -> None:
+def test_child_does_not_run_if_its_parent_dies_early(tmp_path: Path) -> None:
     mark = tmp_path / "it ran"
     gate = subprocess.Popen([*processes._GATE, "/bin/touch", mark], stdin=subprocess.PIPE)
     gate.communicate(timeout=10)

@@ -1,7 +1,7 @@
 """Tests for stopping the embedded development servers.
 
-After the servers stop, no process may remain and their data must be intact. The tests cover different
-system users and different kinds of shutdown.
+Stopping them must leave their data intact and no process running. The tests cover several operating
+system users and kinds of shutdown.
 """
 
 import os
@@ -57,7 +57,7 @@ def test_devstack_restarts_cleanly_after_sigkill(directory: Path) -> None:
     assert find_processes(directory) == []
 
 
-def test_devstack_reports_killed_servers_and_preserves_their_data(directory: Path) -> None:
+def test_devstack_data_survives_a_server_crash(directory: Path) -> None:
     with run_stack(directory) as run:
         write_row(directory)
         for process in psutil.Process(run.process.pid).children(recursive=True):
@@ -127,7 +127,7 @@ def test_devstack_reports_a_missing_database_directory(private_directory: Path, 
     assert "is gone" in run.output
 
 
-def test_devstack_starts_a_postgres_that_is_installed_in_a_private_directory(
+def test_devstack_can_run_postgres_from_a_private_directory(
     private_directory: Path, directory: Path, nobody: dict[str, Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     package = find_postgres_programs().parents[1]

@@ -65,7 +65,7 @@ def run_example(program: str, environment: Mapping[str, str], directory: Path) -
     return result.stdout
 
 
-def test_database_is_consistent_after_restoring_a_backup_taken_during_exports(
+def test_backup_of_a_busy_database_is_consistent(
     stack: Stack, spool: Path, recipient: Recipient, new_server: dict[str, str], tmp_path: Path
 ) -> None:
     worker_settings = worker_environment(stack.broker.url(), spool)

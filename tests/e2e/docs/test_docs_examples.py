@@ -40,7 +40,7 @@ OLD_AGENCY = "00000000-0000-0000-0000-0000000000a9"
 
 @pytest.fixture
 def acme(monkeypatch: pytest.MonkeyPatch) -> ModuleType:
-    """Return an empty, importable `acme` module in which to define the documentation's example policy."""
+    """Return an empty, importable module named `acme` for the example policy in the documentation."""
     module = ModuleType("acme")
     monkeypatch.setitem(sys.modules, "acme", module)
     return module

@@ -36,7 +36,7 @@ TWO_LEASES_SECONDS = 2 * float(DEFAULT_VARIABLES["EXPORT_LEASE_SECONDS"])
 SLOTS = 4
 """The number of exports that one worker runs at once.
 
-A network partition can therefore interrupt at most this many deliveries.
+This is also the maximum number of deliveries that a network partition can interrupt.
 """
 
 

@@ -77,7 +77,7 @@ def test_owner_can_reset_user_credentials_without_sending_email(administrator: U
     assert sign_in(NEW_PASSWORD)["Location"] == "/admin/"
 
 
-def test_owner_can_change_user_email_to_unused_address(administrator: User, owner: User) -> None:
+def test_owner_can_give_a_user_a_new_email_address(administrator: User, owner: User) -> None:
     web_client = signed_in(owner)
     path = f"/admin/team/{administrator.id}/email/"
 

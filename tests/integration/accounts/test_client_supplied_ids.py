@@ -55,7 +55,7 @@ def test_client_cannot_reuse_the_id_of_a_bulk_action(destination: Destination, o
     assert response.json()["fields"] == {"request_id": ["This ID is reserved. Use a random UUID."]}
 
 
-def test_privacy_request_cannot_use_an_id_reserved_for_another_tenant(tenant: Tenant) -> None:
+def test_privacy_request_cannot_use_a_reserved_id(tenant: Tenant) -> None:
     ContactFactory.create(tenant=tenant, external_id="C-1")
     objection = suppress(tenant, external_id="C-1")
     erasure_id = str(get_erasure_id(objection))

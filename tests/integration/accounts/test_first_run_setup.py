@@ -39,7 +39,7 @@ def setup_link() -> str:
     return output.getvalue().strip()
 
 
-def test_setup_creates_a_signed_in_owner_and_a_tenant(web_client: RoleClient) -> None:
+def test_setup_creates_the_first_user_and_tenant(web_client: RoleClient) -> None:
     link = setup_link()
     assert web_client.get(link).status_code == 200
 
@@ -75,7 +75,7 @@ def test_new_owner_can_add_a_second_factor_without_reauthenticating(
     assert "reauthenticate" in web_client.get(reverse("mfa_activate_totp"))["Location"]
 
 
-def test_setup_writes_the_self_approval_setting_to_the_audit_log(web_client: RoleClient) -> None:
+def test_enabling_self_approval_during_setup_is_audited(web_client: RoleClient) -> None:
     web_client.post(setup_link(), FORM | {"allows_self_approval": "on", "organization": "株式会社"})
 
     entry = AuditEntry.objects.about(Tenant.objects.get(allows_self_approval=True, slug="main")).get()

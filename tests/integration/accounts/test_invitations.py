@@ -29,7 +29,7 @@ def accept(link: str, username: str = "vera", **fields: Any) -> Any:
     return RoleClient().post(link, {"username": username, "password1": PASSWORD, "password2": PASSWORD, **fields})
 
 
-def test_emailed_invitation_creates_an_account_and_cannot_be_reused(
+def test_emailed_invitation_creates_exactly_one_account(
     administrator: User, tenant: Tenant, mail_server: MailServer
 ) -> None:
     invite(administrator, tenant, send_email="on")
@@ -111,7 +111,7 @@ def test_only_the_inviter_sees_the_invitation_link(owner: User, administrator: U
     assert "vera@" not in text_of(outsider.get("/admin/team/"))
 
 
-def test_accepting_a_copied_invitation_link_leaves_the_email_address_blank(
+def test_user_gets_no_email_address_from_a_copied_invitation_link(
     administrator: User, tenant: Tenant, mail_server: MailServer
 ) -> None:
     other = TenantFactory.create()
@@ -127,7 +127,7 @@ def test_accepting_a_copied_invitation_link_leaves_the_email_address_blank(
     assert User.objects.get(email="vera@example.com").memberships.get().tenant == other
 
 
-def test_accepting_an_invitation_does_not_delete_invitations_from_other_tenants(
+def test_invitation_is_kept_when_the_invitee_joins_another_tenant(
     owner: User, administrator: User, tenant: Tenant
 ) -> None:
     page = invite(administrator, tenant)
@@ -137,7 +137,7 @@ def test_accepting_an_invitation_does_not_delete_invitations_from_other_tenants(
     assert "This address now has an account" in text_of(page.client.get(page.wsgi_request.path))
 
 
-def test_unconfirmed_user_cannot_be_given_more_access_than_their_inviter(
+def test_unconfirmed_user_cannot_have_more_access_than_the_inviter(
     owner: User, administrator: User, tenant: Tenant
 ) -> None:
     accept(invite(administrator, tenant).context["link"])
@@ -161,7 +161,7 @@ def test_unconfirmed_user_cannot_be_given_more_access_than_their_inviter(
     assert User.objects.get(email="vera@example.com").memberships.get().tenant == other
 
 
-def test_owner_can_deactivate_an_unconfirmed_user_whose_inviter_lost_access(
+def test_unconfirmed_user_can_be_deactivated_after_the_inviter_loses_access(
     owner: User, administrator: User, tenant: Tenant
 ) -> None:
     accept(invite(administrator, tenant).context["link"])

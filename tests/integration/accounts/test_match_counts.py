@@ -1,7 +1,7 @@
 """Tests for how the console shows the number of contacts that match a filter.
 
-This count could reveal contact data. For a user who is not allowed to view contacts, the count is
-hidden, or else its display is recorded in the audit log.
+This count could reveal contact data. If a user is not allowed to view contacts, the console either
+hides the count or writes an entry to the audit log.
 """
 
 from datetime import timedelta
@@ -57,7 +57,7 @@ def test_contact_count_is_hidden_if_a_filter_identifies_a_person(web_client: Rol
             assert page.context["live"]["count"] is None
 
 
-def test_contact_count_is_hidden_if_a_draft_has_an_email_filter(web_client: RoleClient, editor_url: str) -> None:
+def test_draft_that_filters_by_email_shows_no_contact_count(web_client: RoleClient, editor_url: str) -> None:
     submit_form(web_client, f"{editor_url}selection/", **condition("email", ANNA["email"]))
     assert web_client.get(f"{editor_url}review/").context["effect"] == "Counted once submitted"
 
@@ -68,9 +68,7 @@ def test_contact_count_is_hidden_if_a_draft_has_an_email_filter(web_client: Role
 
 
 @pytest.mark.usefixtures("editor_url")
-def test_preview_hides_counts_that_could_identify_contacts_from_unauthorized_users(
-    web_client: RoleClient, administrator: User
-) -> None:
+def test_preview_hides_sensitive_counts_from_unauthorized_users(web_client: RoleClient, administrator: User) -> None:
     probes = [condition("email", ANNA["email"]), condition("city", "Berlin") | {"external_ids": "C-1\nC-2"}]
     for probe in probes:
         page = submit_form(web_client, START, **probe)
@@ -84,7 +82,7 @@ def test_preview_hides_counts_that_could_identify_contacts_from_unauthorized_use
 
 
 @pytest.mark.usefixtures("editor_url")
-def test_preview_has_a_daily_limit_on_counting_new_selections(
+def test_preview_stops_counting_matches_at_the_daily_limit(
     web_client: RoleClient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(match_counts, "MAX_SELECTIONS_PER_DAY", 2)

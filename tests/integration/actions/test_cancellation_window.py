@@ -42,7 +42,7 @@ def test_console_delays_a_replacement_until_the_cancellation_window_ends(*, in_b
 
 
 @pytest.mark.parametrize("seconds", [0, 300])
-def test_api_delays_a_replacement_until_the_cancellation_window_ends(seconds: int) -> None:
+def test_api_applies_the_cancellation_window_to_replacements(seconds: int) -> None:
     destination = DestinationFactory.create(approved=True, terms={"cancellation_seconds": seconds})
     original = ExportFactory.create(destination=destination, failed=True)
     approver = UserFactory.create(tenants=[destination.tenant], role=APPROVERS)

@@ -203,7 +203,7 @@ def test_editing_an_export_fails_if_a_worker_claims_it_first(
     assert (reload(job).status, reload(job).version) == (Status.RUNNING, 1)
 
 
-def test_claim_fails_if_a_concurrent_edit_commits_first(
+def test_worker_fails_to_claim_a_concurrently_edited_export(
     destination: Destination, other_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -248,7 +248,7 @@ def test_edit_succeeds_if_the_connection_drops_after_the_commit(
     assert TermsChange.objects.count() == 1
 
 
-def test_edit_returns_busy_if_the_connection_drops_before_the_update(
+def test_disconnect_before_an_edit_is_reported_as_busy(
     destination: Destination, other_destination: Destination, admin_url: str
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -259,7 +259,7 @@ def test_edit_returns_busy_if_the_connection_drops_before_the_update(
 
 
 @pytest.mark.parametrize("differs", [{"changed_by": "user:bob"}, {"reason": "another reason"}], ids=["who", "why"])
-def test_edit_is_refused_after_a_concurrent_edit_and_a_lost_connection(
+def test_concurrent_edit_is_detected_after_a_lost_connection(
     destination: Destination, other_destination: Destination, admin_url: str, differs: dict[str, str]
 ) -> None:
     job = ExportFactory.create(destination=destination)

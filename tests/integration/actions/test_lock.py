@@ -72,7 +72,7 @@ def test_cancellation_is_recorded_once_if_submitted_twice_concurrently(
     assert sorted(result.repeated for result in results) == [False, True]
 
 
-def test_request_id_cannot_be_used_to_cancel_two_exports_concurrently(
+def test_concurrent_cancellations_of_different_exports_cannot_share_a_request_id(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -164,9 +164,7 @@ def test_cancellation_cannot_run_inside_an_outer_transaction(
     assert (CancellationRequest.objects.count(), reload(job).status) == (0, Status.QUEUED)
 
 
-def test_claim_waits_while_a_cancellation_holds_the_row_lock(
-    destination: Destination, holder: psycopg.Connection[Any]
-) -> None:
+def test_claiming_an_export_waits_for_the_row_lock(destination: Destination, holder: psycopg.Connection[Any]) -> None:
     job = ExportFactory.create(destination=destination)
     lock_export(holder, job)
 
@@ -182,7 +180,7 @@ def try_claim(job: ExportJob, destination: Destination) -> Claim:
     return ExportJob.objects.db_manager("worker").claim(**claim_arguments(job, destination))
 
 
-def test_cancellation_would_race_with_a_worker_without_the_row_lock(
+def test_worker_can_claim_an_export_if_cancellation_skips_locking(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
     """This control test shows why a cancellation needs the row lock.
@@ -199,7 +197,7 @@ def test_cancellation_would_race_with_a_worker_without_the_row_lock(
     assert reload(job).status == Status.RUNNING
 
 
-def test_evidence_can_be_inserted_while_a_cancellation_locks_the_export(
+def test_cancellation_lock_does_not_block_new_evidence(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
@@ -212,9 +210,7 @@ def test_evidence_can_be_inserted_while_a_cancellation_locks_the_export(
     assert len(appended) == 1
 
 
-def test_inserting_evidence_would_block_if_the_export_were_locked_for_update(
-    destination: Destination, holder: psycopg.Connection[Any]
-) -> None:
+def test_stronger_lock_would_block_new_evidence(destination: Destination, holder: psycopg.Connection[Any]) -> None:
     """This negative control shows why exports are not locked with FOR UPDATE.
 
     When delivery evidence is inserted, PostgreSQL checks its foreign key to the export. A FOR UPDATE lock would
@@ -267,7 +263,7 @@ def test_cancellation_rolls_back_if_the_locked_export_changes_unexpectedly(
     "failure",
     ["lock timeout", "statement cancelled"],
 )
-def test_cancellation_returns_busy_if_a_database_query_is_aborted(
+def test_cancellation_returns_busy_result_if_its_query_is_aborted(
     holder: psycopg.Connection[Any], failure: str, admin_url: str, settings: Any
 ) -> None:
     limit = 2_000 if failure == "lock timeout" else 60_000

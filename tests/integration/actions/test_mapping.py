@@ -22,7 +22,7 @@ def mapped_columns(model: type[ExportJob | CancellationRequest]) -> list[str]:
     return [str(field.column) for field in model._meta.concrete_fields]
 
 
-def test_lock_for_cancellation_selects_columns_in_model_order() -> None:
+def test_locking_query_selects_columns_in_model_order() -> None:
     columns = re.search(r"SELECT(.*?)FROM", STATEMENTS["lock_for_cancellation"].text, re.DOTALL)
     assert columns is not None
     assert [name.strip() for name in columns[1].split(",")] == mapped_columns(ExportJob)
@@ -40,7 +40,7 @@ def test_export_model_maps_every_table_column() -> None:
     assert {column.name for column in described} == set(mapped_columns(ExportJob))
 
 
-def test_export_has_the_same_field_values_when_locked_for_cancellation() -> None:
+def test_locking_an_export_returns_all_of_its_fields() -> None:
     for job in (ExportFactory.create(), ExportFactory.create(running=True)):
         with transaction.atomic("api"):
             locked = ExportJob.objects.db_manager("api").lock_for_cancellation(tenant_id=job.tenant_id, job_id=job.id)

@@ -27,7 +27,7 @@ def columns_of(job: ExportJob) -> dict[str, object]:
     return {field.attname: getattr(reload(job), field.attname) for field in type(job)._meta.concrete_fields}
 
 
-def test_queued_export_is_canceled_and_linked_to_the_cancellation_request() -> None:
+def test_cancellation_request_cancels_a_queued_export_immediately() -> None:
     job = ExportFactory.create()
     cancellation = build_cancellation(job)
 
@@ -160,7 +160,7 @@ def test_cancellation_treats_an_inaccessible_export_as_not_found(case: str, capl
     assert (logged.getMessage(), logged.__dict__["job_id"]) == ("export_to_cancel_not_found", str(requested_id))
 
 
-def test_cancellation_stores_the_number_of_attempts_so_far() -> None:
+def test_cancellation_stores_the_current_attempt_count() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination)
     claim(job, destination)

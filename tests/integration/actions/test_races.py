@@ -69,7 +69,7 @@ def test_claim_fails_if_the_export_was_canceled_in_the_meantime(
     assert (reload(job).status, get_event_kinds(job)) == (Status.CANCELED, [])
 
 
-def test_canceled_export_would_start_if_the_sql_skipped_the_status_check(destination: Destination) -> None:
+def test_unguarded_update_would_start_a_canceled_export(destination: Destination) -> None:
     """Negative control: an UPDATE that does not check the status would start a cancelled export."""
     job = ExportFactory.create(destination=destination)
     submit(build_cancellation(job))
@@ -80,7 +80,7 @@ def test_canceled_export_would_start_if_the_sql_skipped_the_status_check(destina
     assert len(ran) == 1
 
 
-def test_cancellation_becomes_a_stop_request_if_the_claim_commits_first(
+def test_cancellation_becomes_a_stop_request_if_a_worker_claims_first(
     destination: Destination, worker: psycopg.Connection[Any]
 ) -> None:
     job = ExportFactory.create(destination=destination)

@@ -68,7 +68,7 @@ def test_schedule_does_not_run_twice_if_the_clock_goes_back() -> None:
     assert outcomes(schedule) == [STARTED]
 
 
-def test_schedule_starts_only_the_latest_of_its_overdue_runs() -> None:
+def test_schedule_skips_all_overdue_runs_except_the_latest() -> None:
     schedule = ScheduleFactory.create(next_run_at=new_year(3))
     run_as("api", run)
     assert outcomes(schedule) == [MISSED, MISSED, MISSED, STARTED]
@@ -79,7 +79,7 @@ def test_schedule_starts_only_the_latest_of_its_overdue_runs() -> None:
     assert ExportJob.objects.count() == 1
 
 
-def test_scheduled_run_counts_as_missed_after_the_maximum_delay() -> None:
+def test_scheduled_run_is_marked_missed_if_it_is_too_late() -> None:
     schedule = ScheduleFactory.create(window_hours=0)
     run_as("api", run)
     assert outcomes(schedule) == [MISSED]

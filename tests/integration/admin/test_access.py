@@ -1,6 +1,6 @@
-"""Console pages check the user's role and tenant.
+"""Tests for role and tenant checks in the console.
 
-These tests cover the export pages, the hold pages, and each model's list and detail pages.
+They cover the export pages, the hold pages, and each model's list and detail pages.
 """
 
 import uuid
@@ -303,7 +303,7 @@ def test_builtin_admin_forms_cannot_modify_records() -> None:
         assert list(model._default_manager.order_by("pk").values()) == rows, name
 
 
-def test_builtin_admin_urls_and_lookups_do_not_expose_other_tenants() -> None:
+def test_builtin_admin_views_do_not_expose_other_tenants() -> None:
     mine = TenantFactory.create()
     inaccessible = create_tenant_pages().records()
     user: User = UserFactory.create(tenants=[mine], role=ADMINISTRATORS)

@@ -75,7 +75,7 @@ def test_attention_list_omits_dismissed_and_replaced_exports(
     assert set(list_export_ids(operator, ATTENTION)) == {str(replaced.id), str(dismissed.id)}
 
 
-def test_needs_attention_page_shows_only_actions_the_user_may_perform(
+def test_attention_list_hides_actions_if_the_user_lacks_permission(
     staff: RoleClient, operator: RoleClient, viewer: RoleClient, approved_destination: Destination
 ) -> None:
     unknown = ExportFactory.create(destination=approved_destination, publish_timed_out=True)
@@ -113,7 +113,7 @@ def test_export_needs_attention_if_evidence_contradicts_its_outcome(
     assert str(arrived.id) in list_export_ids(staff, ATTENTION)  # now listed as a failure
 
 
-def test_attention_list_omits_a_delivered_export_if_new_evidence_confirms_delivery(
+def test_completed_export_needs_no_attention_after_an_acknowledgment(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, completed=True)
@@ -127,7 +127,7 @@ def test_attention_list_omits_a_delivered_export_if_new_evidence_confirms_delive
     assert list_export_ids(staff, ATTENTION) == []
 
 
-def test_held_export_leaves_the_attention_list_when_its_destination_changes(
+def test_changing_the_destination_removes_an_export_from_the_attention_list(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = create_held_export(approved_destination)
@@ -149,7 +149,7 @@ def is_routine(detail: str) -> bool:
         return bool(cursor.fetchone()[0])
 
 
-def test_only_normal_delivery_steps_are_classified_as_routine_evidence() -> None:
+def test_evidence_of_a_normal_delivery_is_classified_as_routine() -> None:
     kinds = {each.model_fields["kind"].default for each in get_args(seen.Evidence)}
     routine = {kind for kind in kinds if is_routine(json.dumps({"text": "", "kind": kind}))}
 

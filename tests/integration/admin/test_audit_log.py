@@ -33,9 +33,7 @@ def list_actions(web_client: RoleClient, **query: Any) -> list[str]:
     return [line.what for line in web_client.get(LOG, query).context["page"].rows]
 
 
-def test_audit_log_lists_newest_actions_first_and_omits_other_tenants(
-    approved_destination: Destination, operator: RoleClient
-) -> None:
+def test_audit_log_lists_the_newest_actions_first(approved_destination: Destination, operator: RoleClient) -> None:
     admin = sign_in_as("Export administrators", approved_destination.tenant, username="ada")
     approve(propose(DestinationFactory.create(tenant=approved_destination.tenant)))
     cancel(
@@ -95,7 +93,7 @@ def test_audit_log_includes_exports_from_schedules_and_api_clients(destination: 
     assert list_actions(admin, category="exports") == []
 
 
-def test_audit_log_shows_that_an_api_client_started_an_export_early(approved_destination: Destination) -> None:
+def test_starting_an_export_early_through_the_api_is_audited(approved_destination: Destination) -> None:
     api_client = ApiTestClientFactory.create(tenants=[approved_destination.tenant])
     body = {"destination_id": approved_destination.id, "not_before": timezone.now() + timedelta(days=1)}
     job_id = api_client.post(body).json()["id"]

@@ -58,7 +58,7 @@ def outcomes() -> Counter[str]:
     return Counter(CancellationRequest.objects.filter(requested_by="user:olga").values_list("outcome", flat=True))
 
 
-def test_bulk_cancel_records_an_outcome_for_each_matching_export(
+def test_bulk_cancellation_saves_an_outcome_for_each_export(
     operator: RoleClient, destination: Destination, tenant: Tenant
 ) -> None:
     ExportFactory.create(destination=destination)
@@ -94,7 +94,7 @@ def test_bulk_cancel_records_an_outcome_for_each_matching_export(
     assert {row["reason"] for row in rows} == {"the wrong list"}
 
 
-def test_bulk_cancellation_selects_running_exports_first(
+def test_bulk_cancellation_prioritizes_running_exports(
     operator: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("exports.admin.exports.bulk.MAX_EXPORTS", 3)
@@ -110,7 +110,7 @@ def test_bulk_cancellation_selects_running_exports_first(
     assert ended.id not in BulkActionItem.objects.values_list("job_id", flat=True)
 
 
-def test_bulk_action_resumes_after_worker_crash_without_duplicates(
+def test_bulk_action_resumes_after_a_worker_crashes(
     operator: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     jobs = [ExportFactory.create(destination=destination) for _ in range(3)]
@@ -139,7 +139,7 @@ def test_bulk_action_is_denied_to_the_worker_role() -> None:
         run_as("worker", bulk_action.run_batch)
 
 
-def test_bulk_action_reports_a_locked_export_and_allows_a_retry(operator: RoleClient, destination: Destination) -> None:
+def test_bulk_action_can_be_retried_for_a_locked_export(operator: RoleClient, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     path = plan(operator, "cancel", job, ExportFactory.create(destination=destination))
     operator.post(path, REASON)
@@ -157,7 +157,7 @@ def test_bulk_action_reports_a_locked_export_and_allows_a_retry(operator: RoleCl
     assert outcomes() == Counter(CanceledWhileQueued=2)
 
 
-def test_bulk_dismissal_removes_failures_from_attention_list(operator: RoleClient, destination: Destination) -> None:
+def test_failures_dismissed_in_bulk_no_longer_need_attention(operator: RoleClient, destination: Destination) -> None:
     failed = [ExportFactory.create(destination=destination, failed=True) for _ in range(2)]
     path = plan(operator, "dismiss", *failed, ExportFactory.create(destination=destination))
     operator.post(path, REASON)
@@ -171,9 +171,7 @@ def test_bulk_dismissal_removes_failures_from_attention_list(operator: RoleClien
     assert list_export_ids(operator, attention="yes") == []
 
 
-def test_bulk_replacement_creates_no_duplicates_when_rerun_after_a_crash(
-    destination: Destination, tenant: Tenant
-) -> None:
+def test_resumed_bulk_replacement_creates_no_duplicates(destination: Destination, tenant: Tenant) -> None:
     ruth = sign_in_as("Export replacement approvers", tenant, username="ruth")
     jobs = [ExportFactory.create(destination=destination, failed=True) for _ in range(2)]
     path = plan(
@@ -255,9 +253,7 @@ def test_bulk_action_continues_after_one_item_raises_an_exception(
     assert not ExportJob.objects.exclude(status=Status.CANCELED).exists()
 
 
-def test_bulk_replacement_without_the_questionnaire_replaces_only_unsent_exports(
-    destination: Destination, tenant: Tenant
-) -> None:
+def test_bulk_replacement_skips_exports_that_need_the_questionnaire(destination: Destination, tenant: Tenant) -> None:
     ruth = sign_in_as("Export replacement approvers", tenant)
     failed = ExportFactory.create(destination=destination, failed=True)
     sending = ExportFactory.create(destination=destination, delivering=True)

@@ -47,7 +47,7 @@ def outcomes(*jobs: ExportJob) -> list[str]:
     return [str(found[job.id]) for job in jobs]
 
 
-def test_bulk_reconciliation_completes_only_exports_that_the_partner_confirms(
+def test_bulk_reconciliation_completes_exports_confirmed_by_the_partner(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     listed, named, missing, other = (
@@ -77,7 +77,7 @@ def test_bulk_reconciliation_completes_only_exports_that_the_partner_confirms(
     assert "Recorded as delivered" in text_of(staff.get(path))
 
 
-def test_bulk_reconciliation_does_not_accept_an_empty_file_as_delivered(
+def test_empty_file_is_not_accepted_in_bulk_reconciliation(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
@@ -121,7 +121,7 @@ def test_bulk_reconciliation_skips_exports_whose_files_are_indistinguishable(
     assert outcomes(*twins, distinct) == ["Skipped", "Skipped", "Completed"]
 
 
-def test_bulk_reconciliation_marks_exports_as_failed_if_the_partner_received_nothing(
+def test_undelivered_exports_can_be_marked_as_failed_in_bulk(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     jobs = [ExportFactory.create(destination=approved_destination, unknown=True) for _ in range(2)]
@@ -176,7 +176,7 @@ def test_bulk_reconciliation_resumes_after_worker_crash(
 
 
 @pytest.mark.parametrize("count", [50, pytest.param(5_000, marks=pytest.mark.soak)])
-def test_bulk_reconciliation_accepts_a_file_list_of_maximum_length(
+def test_bulk_reconciliation_accepts_the_longest_allowed_file_list(
     staff: RoleClient, approved_destination: Destination, count: int
 ) -> None:
     names = [
@@ -201,7 +201,7 @@ def test_bulk_reconciliation_accepts_a_file_list_of_maximum_length(
     assert ExportJob.objects.filter(status=Status.COMPLETED).count() == count
 
 
-def test_bulk_reconciliation_rejects_an_oversized_or_unrelated_file_list(
+def test_bulk_reconciliation_rejects_an_unusable_file_list(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)

@@ -129,7 +129,7 @@ def test_submitting_the_cancellation_form_twice_records_one_request(
     assert "You have already made this request." in text_of(back)
 
 
-def test_reopened_form_records_a_second_cancellation_request(
+def test_user_can_submit_a_second_cancellation_request(
     operator: RoleClient, destination: Destination, tenant: Tenant
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
@@ -142,9 +142,7 @@ def test_reopened_form_records_a_second_cancellation_request(
     assert CancellationRequest.objects.filter(job_id=job.id).count() == 3
 
 
-def test_canceling_a_locked_export_changes_nothing_and_offers_a_retry(
-    operator: RoleClient, destination: Destination
-) -> None:
+def test_cancellation_can_be_retried_if_the_export_is_locked(operator: RoleClient, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     form = {**fields_of(operator.get(get_url(job))), "reason": "wrong list"}
     with session("default") as holder:
@@ -160,7 +158,7 @@ def test_canceling_a_locked_export_changes_nothing_and_offers_a_retry(
     assert "Cancelled. It had not started" in text_of(operator.post(get_url(job), fields_of(busy), follow=True))
 
 
-def test_canceling_during_a_database_outage_offers_a_retry(
+def test_user_can_retry_a_cancellation_after_a_database_outage(
     operator: RoleClient, destination: Destination, admin_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -169,7 +167,7 @@ def test_canceling_during_a_database_outage_offers_a_retry(
     with psycopg.connect(admin_url, autocommit=True) as admin:
 
         def disconnect(_point: str) -> None:
-            """Block new connections for the `api` role, and end its session before the cancellation commits."""
+            """Terminate the `api` role's database session, and prevent it from reconnecting."""
             pid = connections["api"].connection.info.backend_pid
             admin.execute("ALTER ROLE exports_api CONNECTION LIMIT 0")
             admin.execute("SELECT pg_terminate_backend(%s, 5000)", [pid])

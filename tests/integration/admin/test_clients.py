@@ -61,7 +61,7 @@ def test_new_client_token_works_and_is_shown_once(ada: RoleClient, tenant: Tenan
     assert "Created API client by ada, now Active. Scopes: create, view." in text_of(shown)
 
 
-def test_api_client_form_rejects_duplicate_names_and_inaccessible_tenants(ada: RoleClient, tenant: Tenant) -> None:
+def test_api_client_form_rejects_invalid_names_and_tenants(ada: RoleClient, tenant: Tenant) -> None:
     taken = ApiTestClientFactory.create(tenants=[tenant]).name
     for name, client_tenant in ((taken, tenant), ("crm", TenantFactory.create())):
         page = submit_form(ada, f"{CLIENTS}add/", name=name, tenants=[str(client_tenant.id)], scopes=["view"])
@@ -160,7 +160,7 @@ def test_api_requires_an_approver_token_to_replace_an_export(ada: RoleClient, de
     assert f"API client {api_client.name}" in text_of(ada.get(f"/admin/exports/exportjob/{replacement['id']}/change/"))
 
 
-def test_administrator_cannot_edit_a_shared_client_but_can_revoke_its_tokens(ada: RoleClient, tenant: Tenant) -> None:
+def test_administrator_has_limited_control_of_a_shared_client(ada: RoleClient, tenant: Tenant) -> None:
     api_client = ApiTestClientFactory.create(tenants=[tenant, TenantFactory.create()])
 
     assert ada.get(get_url(api_client)).status_code == 200
@@ -180,7 +180,7 @@ def test_user_cannot_revoke_an_api_token_from_another_tenant(ada: RoleClient, te
     assert theirs.get().status_code == 200
 
 
-def test_client_page_shows_when_tokens_were_used_and_when_they_expire(ada: RoleClient, tenant: Tenant) -> None:
+def test_client_page_shows_token_usage_and_expiry(ada: RoleClient, tenant: Tenant) -> None:
     api_client = ApiTestClientFactory.create(tenants=[tenant], scopes=())
     issue_token(api_client.client, timedelta(seconds=-60))
     page = text_of(ada.get(get_url(api_client)))
@@ -223,7 +223,7 @@ def test_granting_an_api_client_more_access_revokes_its_tokens(
     assert api_client.get().status_code == 401
 
 
-def test_token_is_refused_if_client_concurrently_gains_tenant_outside_user_scope(
+def test_issuing_a_token_rechecks_access_to_the_api_client(
     ada: RoleClient, tenant: Tenant, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     api_client = ApiTestClientFactory.create(tenants=[tenant])

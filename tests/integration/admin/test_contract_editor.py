@@ -206,9 +206,7 @@ def test_contract_editor_can_move_add_and_remove_columns(ann: RoleClient, destin
     assert [column["field"] for column in submit(ann, destination).terms["columns"]] == ["phone", "email"]
 
 
-def test_preview_shows_how_many_contacts_are_excluded_for_invalid_values(
-    ann: RoleClient, destination: Destination
-) -> None:
+def test_preview_counts_contacts_excluded_for_invalid_values(ann: RoleClient, destination: Destination) -> None:
     activate(destination, filters=GERMAN)
     for country in ("DE", "FR", "Atlantis"):
         ContactFactory.create(tenant=destination.tenant, country=country)
@@ -259,7 +257,7 @@ def test_preview_lists_contacts_with_unencodable_values(
     assert "turkish" not in restricted.content.decode()
 
 
-def test_editor_fills_in_columns_from_a_header_row_or_preset(ann: RoleClient, destination: Destination) -> None:
+def test_editor_can_prefill_the_columns(ann: RoleClient, destination: Destination) -> None:
     activate(destination, filters=GERMAN)
 
     submit_form(ann, url(destination, "selection"), header_row='"EMAIL";PLZ;Shoe;Customer ID')
@@ -272,7 +270,7 @@ def test_editor_fills_in_columns_from_a_header_row_or_preset(ann: RoleClient, de
     assert (contract.columns[0].format, contract.delimiter, len(contract.filters)) == ("sha256", ",", 1)
 
 
-def test_contract_preview_shows_matching_contacts_only_with_permission(destination: Destination) -> None:
+def test_previewing_real_contacts_requires_permission(destination: Destination) -> None:
     user = UserFactory.create(tenants=[destination.tenant], role="Export viewers")
     user.user_permissions.add(Permission.objects.get(codename="add_destinationcontract"))
     for name, country in (("anna", "Germany"), ("marie", "FR")):
@@ -318,7 +316,7 @@ def test_contract_draft_is_private_and_can_be_discarded(
     assert "filters-0-field" in fields_of(ann.get(url(destination, "selection")))
 
 
-def test_draft_must_be_reviewed_again_if_a_colleague_proposes_a_version(
+def test_concurrent_proposal_forces_another_review_of_the_draft(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
     activate(destination)
@@ -485,7 +483,7 @@ def test_contract_editor_shows_an_error_if_filters_use_a_renamed_field(
         assert "no field city" in text_of(submit_form(ann, url(destination, step), reason="x"))
 
 
-def test_declined_first_contract_prefills_the_form_only_for_its_author(
+def test_author_can_start_again_from_a_declined_first_contract(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
     decline(propose(destination, contract=make_contract(folder="/typo")))

@@ -86,7 +86,7 @@ def test_search_finds_exports_and_their_replacements_by_delivery_key(
     assert list_export_ids(viewer, q=original.delivery_key) == [str(replacement.id), str(original.id)]
 
 
-def test_search_finds_exports_by_file_name_without_a_delivery_key(viewer: RoleClient, destination: Destination) -> None:
+def test_search_finds_an_export_by_its_file_name(viewer: RoleClient, destination: Destination) -> None:
     jobs = [ExportFactory.create(destination=destination, completed=True) for _ in range(2)]
     for number, job in enumerate(jobs):
         ExportJob.objects.filter(id=job.id).update(expected_file_name=f"acme_20260131_{number}.csv")
@@ -149,7 +149,7 @@ def test_csv_download_is_refused_if_it_exceeds_the_row_limit(
 
 
 @pytest.mark.parametrize("model_name", ["destination", "tenant"])
-def test_export_list_can_be_filtered_by_values_not_in_the_dropdown(
+def test_export_filter_accepts_values_missing_from_the_dropdown(
     viewer: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch, model_name: str
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -168,9 +168,7 @@ def test_export_list_can_be_filtered_by_values_not_in_the_dropdown(
     assert chosen == (str(key) if model_name == "destination" else destination.tenant.slug)
 
 
-def test_export_list_shows_each_status_with_the_file_name_or_reason(
-    viewer: RoleClient, destination: Destination
-) -> None:
+def test_export_list_shows_the_status_of_each_export(viewer: RoleClient, destination: Destination) -> None:
     transitions.cancel(ExportFactory.create(destination=destination, running=True))
     ExportFactory.create(destination=destination, rejected=True, rejection_reason="The tenant is not active.")
     sent = ExportFactory.create(destination=destination, completed=True)
@@ -184,9 +182,7 @@ def test_export_list_shows_each_status_with_the_file_name_or_reason(
 
 
 @pytest.mark.parametrize("path", [EXPORTS, "/admin/exports/exportattemptevent/", "/admin/exports/outboxmessage/"])
-def test_export_list_runs_a_fixed_number_of_queries_without_counting_rows(
-    viewer: RoleClient, destination: Destination, path: str
-) -> None:
+def test_export_list_runs_a_fixed_number_of_queries(viewer: RoleClient, destination: Destination, path: str) -> None:
     counts = []
     viewer.get(path)
     for more in (1, 9):

@@ -163,7 +163,7 @@ def test_export_page_does_not_report_a_released_lease_as_a_crash(
     assert "worker was lost" not in page(viewer, job)
 
 
-def test_status_message_includes_contradicting_evidence(viewer: RoleClient, destination: Destination) -> None:
+def test_status_message_mentions_a_later_rejection_by_the_partner(viewer: RoleClient, destination: Destination) -> None:
     export = ExportFactory.create(destination=destination, completed=True)
 
     transitions.append_evidence(
@@ -322,7 +322,7 @@ def test_page_shows_the_stages_that_an_export_reached(viewer: RoleClient, destin
         assert [stage.label for stage in shown if stage.tone] == reached
 
 
-def test_export_page_shows_worker_crash_instead_of_earlier_connection_error(
+def test_export_page_blames_the_crash_not_an_earlier_error(
     viewer: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, delivering=True)

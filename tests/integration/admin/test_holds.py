@@ -107,7 +107,7 @@ def test_freezing_all_exports_affects_every_tenant(
     assert "All exports are stopped" not in text_of(viewer.get("/admin/"))
 
 
-def test_user_must_belong_to_every_active_tenant_to_freeze_all_exports(administrator: RoleClient) -> None:
+def test_freezing_all_exports_requires_membership_of_every_active_tenant(administrator: RoleClient) -> None:
     TenantFactory.create(is_active=False)
     assert administrator.get(f"{HOLDS}freeze/").status_code == 200
     TenantFactory.create()
@@ -141,9 +141,7 @@ def test_timeline_shows_the_release_of_a_safety_hold(operator: RoleClient, tenan
     assert "Hold ended · olga There are none this week." in text
 
 
-def test_administrator_can_end_an_outage_hold_but_not_a_concurrency_hold(
-    administrator: RoleClient, destination: Destination
-) -> None:
+def test_administrator_cannot_end_a_concurrency_hold(administrator: RoleClient, destination: Destination) -> None:
     full = HoldFactory.create(destination=destination, cause=HoldCause.FULL, reason="Full.", created_by="worker-1")
     assert administrator.post(end_url(full), {"reason": "now"}).status_code == 403
     job = ExportFactory.create(destination=destination)
@@ -156,7 +154,7 @@ def test_administrator_can_end_an_outage_hold_but_not_a_concurrency_hold(
     assert find_hold(job) == NO_CONTRACT
 
 
-def test_ending_a_hold_again_shows_why_it_was_already_ended(
+def test_ending_a_hold_twice_shows_the_original_reason(
     administrator: RoleClient, tenant: Tenant, destination: Destination
 ) -> None:
     hold = HoldFactory.create(destination=destination)
@@ -168,7 +166,7 @@ def test_ending_a_hold_again_shows_why_it_was_already_ended(
     assert "ended it now: It has moved." in text_of(response)
 
 
-def test_cannot_pause_exports_with_a_reused_hold_id(administrator: RoleClient, destination: Destination) -> None:
+def test_reusing_a_hold_id_returns_409(administrator: RoleClient, destination: Destination) -> None:
     taken = HoldFactory.create(destination=DestinationFactory.create())
 
     response = administrator.post(pause_url(destination), {"hold_id": str(taken.id), "reason": "mine"})

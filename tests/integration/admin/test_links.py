@@ -22,8 +22,8 @@ EXPORT = "/admin/exports/exportjob/*/change/"
 def classify_url(url: str) -> set[tuple[str, str]]:
     """Return keys that identify the kind of page at `url`, so that the crawler can skip similar URLs.
 
-    Each key is a `(path, query parameter name)` pair. IDs in the path are replaced by `*`. The exception
-    is the path of an export's page, because the links on that page depend on the export's status.
+    Each key is a `(path, query parameter name)` pair. IDs in the path are replaced by `*`. An export's
+    page keeps its ID, because its links depend on the export's status.
     """
     parts = urlsplit(url)
     page = IDS.sub("*", parts.path)

@@ -12,7 +12,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 EVENTS = "/admin/exports/exportattemptevent/"
 
 
-def test_detail_page_is_titled_after_the_object_or_returns_404() -> None:
+def test_detail_page_shows_the_requested_object() -> None:
     job = ExportFactory.create(running=True)
     event = ExportAttemptEvent.objects.get(job_id=job.id)
     web_client = signed_in(UserFactory.create(tenants=[job.tenant], role="Export administrators"))

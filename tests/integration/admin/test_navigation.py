@@ -15,7 +15,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 SWITCH = "/admin/tenant/"
 
 
-def test_tenant_switcher_filters_lists_without_restricting_access(destination: Destination) -> None:
+def test_tenant_switcher_acts_as_a_list_filter(destination: Destination) -> None:
     other = DestinationFactory.create()
     first = ExportFactory.create(destination=destination)
     second = ExportFactory.create(destination=other)
@@ -35,7 +35,7 @@ def test_tenant_switcher_filters_lists_without_restricting_access(destination: D
     assert list_export_ids(web_client) == [str(first.id)]
 
 
-def test_tenant_switcher_rejects_other_tenants_and_external_redirects(viewer: RoleClient) -> None:
+def test_tenant_switcher_does_not_trust_user_input(viewer: RoleClient) -> None:
     assert viewer.post(SWITCH, {"_tenant": TenantFactory.create().id}).status_code == 404
     assert viewer.post(f"{SWITCH}?next=//evil.example/", {"_tenant": ""})["Location"] == "/admin/"
 
@@ -47,7 +47,7 @@ def test_sidebar_shows_only_entries_that_the_user_can_use(viewer: RoleClient) ->
     assert not [label for label in ("Audit log", "API clients", "All tenants") if label in text]
 
 
-def test_form_keeps_its_tenant_if_another_tab_switches_tenants() -> None:
+def test_switching_tenants_does_not_affect_an_open_form() -> None:
     first = TenantFactory.create()
     second = TenantFactory.create()
     web_client = sign_in_as("Export administrators", first, second)
@@ -61,7 +61,7 @@ def test_form_keeps_its_tenant_if_another_tab_switches_tenants() -> None:
 
 
 @pytest.mark.usefixtures("healthy_processes")
-def test_sidebar_caches_the_attention_count_after_loading_it(viewer: RoleClient, destination: Destination) -> None:
+def test_sidebar_caches_the_number_of_items_needing_attention(viewer: RoleClient, destination: Destination) -> None:
     propose(destination)
     assert b'data-load="/admin/attention/count/"' in viewer.get(EXPORTS).content
 

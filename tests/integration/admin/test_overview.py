@@ -146,9 +146,7 @@ def test_proposed_contract_is_listed_until_it_is_approved(viewer: RoleClient, de
     assert "needs approval" not in overview(viewer)
 
 
-def test_overview_shows_an_upload_as_stuck_unless_it_is_progressing(
-    viewer: RoleClient, approved_destination: Destination
-) -> None:
+def test_overview_flags_an_upload_that_makes_no_progress(viewer: RoleClient, approved_destination: Destination) -> None:
     attempt = ExportFactory.create(destination=approved_destination, delivering=True)
     ExportJob.objects.update(delivery_authorized_at=timezone.now() - timedelta(minutes=10))
     assert "Upload stuck" in overview(viewer)

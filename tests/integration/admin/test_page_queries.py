@@ -72,7 +72,7 @@ def test_every_console_url_has_a_query_count_test() -> None:
     assert set(list_url_names()) - {resolve(path.partition("?")[0]).url_name for path in paths} == ENDS_THE_SESSION
 
 
-def test_pages_have_no_per_row_queries_or_full_scans() -> None:
+def test_console_pages_make_no_inefficient_queries() -> None:
     data = PageData()
     data.grow(ROWS)
     with connections["default"].cursor() as cursor:

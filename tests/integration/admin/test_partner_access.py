@@ -79,7 +79,7 @@ def test_every_partner_url_is_covered_by_an_access_test() -> None:
 
 
 @pytest.mark.parametrize("group", list_roles("Export operators", ADMINISTRATORS))
-def test_partner_and_client_pages_require_an_administrator_with_tenant_access(group: str) -> None:
+def test_partner_and_client_pages_are_restricted_to_administrators(group: str) -> None:
     mine = TenantFactory.create()
     own = create_records(mine)
     inaccessible = create_records(TenantFactory.create())

@@ -1,4 +1,4 @@
-"""The partner pages, and the approval of a contract by a second person."""
+"""Tests for the partner pages, including contract approval by a second user."""
 
 import pytest
 

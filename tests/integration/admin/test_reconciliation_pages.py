@@ -98,9 +98,7 @@ def test_reconciliation_is_recorded_once_with_user_and_reason(
     assert "Delivered. rita confirmed it: ticket 7." in text_of(staff.get(get_url(job, "change")))
 
 
-def test_reconciliation_and_correction_details_are_not_truncated_at_semicolons(
-    staff: RoleClient, approved_destination: Destination
-) -> None:
+def test_justifications_are_not_truncated_at_semicolons(staff: RoleClient, approved_destination: Destination) -> None:
     job = create_proven_export(approved_destination)
     reference = "ticket 7; mail: Ann to Bob"
     reconciled = f"{reference}; the partner found the file [The evidence proves Completed.]"
@@ -124,7 +122,7 @@ def test_reconciliation_and_correction_details_are_not_truncated_at_semicolons(
     assert [each["detail"] for each in events[-2:]] == details
 
 
-def test_reference_and_reason_are_optional_when_reconciling_a_proven_outcome(
+def test_reconciling_a_proven_outcome_requires_no_explanation(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = create_proven_export(approved_destination)
@@ -134,7 +132,7 @@ def test_reference_and_reason_are_optional_when_reconciling_a_proven_outcome(
     assert status_of(job) == Status.COMPLETED
 
 
-def test_reconciliation_requires_a_reference_and_reason_if_the_outcome_is_unproven(
+def test_reconciling_an_unproven_outcome_requires_a_reference_and_reason(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
@@ -181,9 +179,7 @@ def test_pages_show_the_old_and_new_status_of_a_corrected_export(
         assert "Delivered → Failed. ticket 9; the partner never had it" in text_of(owner.get(path)), path
 
 
-def test_correction_form_rejects_a_second_correction_and_self_approval(
-    staff: RoleClient, approved_destination: Destination
-) -> None:
+def test_form_rejects_corrections_that_are_not_allowed(staff: RoleClient, approved_destination: Destination) -> None:
     job = ExportFactory.create(destination=approved_destination, completed_without_proof=True)
     mine = ExportFactory.create(destination=approved_destination, unknown=True)
     assert fields_of(staff.get(get_url(job, "correct")))["failure_reason"] == "NotDelivered"
@@ -224,7 +220,7 @@ def test_cannot_change_a_failed_export_to_delivered_without_proof(
     assert status_of(job) == Status.COMPLETED
 
 
-def test_correction_can_set_the_failure_reason_to_original_delivered(
+def test_correction_can_record_that_the_original_was_delivered(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     replacement = replacement_of(ExportFactory.create(destination=approved_destination, reconciled_to_failed=True))
@@ -237,9 +233,7 @@ def test_correction_can_set_the_failure_reason_to_original_delivered(
     assert reload(replacement).failure_reason == FailureReason.ORIGINAL_DELIVERED
 
 
-def test_correction_page_accepts_only_delivered_or_failed_exports(
-    staff: RoleClient, approved_destination: Destination
-) -> None:
+def test_unresolved_export_cannot_be_corrected(staff: RoleClient, approved_destination: Destination) -> None:
     for job in (
         ExportFactory.create(destination=approved_destination, running=True),
         ExportFactory.create(destination=approved_destination, unknown=True),
@@ -320,9 +314,7 @@ def test_submitting_a_partner_statement_twice_creates_one_evidence_record(
     assert (event.attempt_id, status_of(job)) == (job.attempt_id, Status.OUTCOME_UNKNOWN)
 
 
-def test_partner_is_polled_after_a_control_file_is_reported_missing(
-    staff: RoleClient, approved_destination: Destination
-) -> None:
+def test_reporting_a_missing_control_file_triggers_a_poll(staff: RoleClient, approved_destination: Destination) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
     Destination.objects.update(polled_at=job.created_at)
 
@@ -333,7 +325,7 @@ def test_partner_is_polled_after_a_control_file_is_reported_missing(
 
 
 @pytest.mark.parametrize(("kind", "record"), [("revoked", seen.AccessRevoked), ("document", seen.Document)])
-def test_user_can_record_a_document_or_revoked_access_as_evidence(
+def test_user_can_add_evidence_to_a_completed_export(
     staff: RoleClient, approved_destination: Destination, kind: str, record: type
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, completed_without_proof=True)
@@ -352,7 +344,7 @@ print(" ".join(str(p.name) for g in admin.site.urls[0] for p in getattr(g, "url_
 
 
 @pytest.mark.parametrize("has_role", [True, False])
-def test_reconciliation_urls_exist_only_if_the_reconciler_role_is_configured(*, has_role: bool) -> None:
+def test_reconciliation_urls_require_a_configured_reconciler_role(*, has_role: bool) -> None:
     environment = {**os.environ, "DJANGO_SETTINGS_MODULE": "config.settings.local", "EXPORT_ROLE": "api"}
     if not has_role:
         del environment["RECONCILIATION_DATABASE_URL"]

@@ -47,7 +47,7 @@ def replacements_of(job: ExportJob) -> list[ExportJob]:
     return list(ExportJob.objects.filter(replaces_job_id=job.id).order_by("created_at"))
 
 
-def test_replacement_form_requires_only_a_reason_for_an_unsent_export(approver: RoleClient, failed: ExportJob) -> None:
+def test_replacing_an_unsent_export_requires_just_a_reason(approver: RoleClient, failed: ExportJob) -> None:
     page = approver.get(get_url(failed))
     assert [field.name for field in page.context["form"].visible_fields()] == ["reason"]
 
@@ -66,7 +66,7 @@ def test_replacement_form_requires_only_a_reason_for_an_unsent_export(approver: 
 
 
 @pytest.mark.parametrize("later", ["statement", "blanked"])
-def test_replacement_form_warns_of_a_duplicate_if_new_evidence_arrives(
+def test_new_evidence_triggers_a_warning_about_duplicates(
     approver: RoleClient, destination: Destination, later: str
 ) -> None:
     attempt = transitions.finish(
@@ -88,9 +88,7 @@ def test_replacement_form_warns_of_a_duplicate_if_new_evidence_arrives(
     assert replacements_of(attempt) == []
 
 
-def test_replacement_form_omits_questions_already_answered_by_the_evidence(
-    approver: RoleClient, destination: Destination
-) -> None:
+def test_replacement_form_takes_known_answers_from_the_evidence(approver: RoleClient, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, publish_timed_out=True)
     decisions.reconcile(job, Status.FAILED)
 
@@ -115,9 +113,7 @@ def doubtful(failed: ExportJob) -> ExportJob:
     return failed
 
 
-def test_replacement_needs_a_justification_unless_the_partner_ignores_duplicates(
-    approver: RoleClient, doubtful: ExportJob
-) -> None:
+def test_replacement_that_risks_a_duplicate_needs_a_justification(approver: RoleClient, doubtful: ExportJob) -> None:
     answers = REPLACEMENT_ANSWERS | {"deduplicates": "no", "deduplicates_source": ""}
 
     assert "Explain why that risk is acceptable." in text_of(submit_form(approver, get_url(doubtful), **answers))
@@ -127,9 +123,7 @@ def test_replacement_needs_a_justification_unless_the_partner_ignores_duplicates
 
 
 @pytest.mark.parametrize("missing", REPLACEMENT_ANSWERS)
-def test_replacement_form_requires_an_answer_and_source_for_each_question(
-    approver: RoleClient, doubtful: ExportJob, missing: str
-) -> None:
+def test_replacement_form_rejects_incomplete_answers(approver: RoleClient, doubtful: ExportJob, missing: str) -> None:
     response = submit_form(approver, get_url(doubtful), **{**REPLACEMENT_ANSWERS, missing: ""})
 
     assert response.status_code == 400
@@ -141,7 +135,7 @@ def test_replacement_form_requires_an_answer_and_source_for_each_question(
 @pytest.mark.parametrize(
     ("question", "against"), [("may_still_upload", "yes"), ("was_tried", "no"), ("deduplicates", "no")]
 )
-def test_replacement_requires_justification_if_it_could_cause_a_duplicate(
+def test_risky_replacement_requires_a_justification(
     approver: RoleClient, doubtful: ExportJob, question: str, against: str
 ) -> None:
     response = submit_form(approver, get_url(doubtful), **{**REPLACEMENT_ANSWERS, question: against})
@@ -176,7 +170,7 @@ def test_replacement_requires_a_justification_if_the_outcome_is_unknown(
     assert submit_form(approver, get_url(job), **REPLACEMENT_ANSWERS, why_nevertheless="no answer").status_code == 302
 
 
-def test_replacing_an_export_twice_fails_and_links_to_the_existing_replacement(
+def test_form_rejects_a_second_replacement_for_the_same_export(
     approver: RoleClient, failed: ExportJob, tenant: Tenant
 ) -> None:
     other = sign_in_as("Export replacement approvers", tenant)
@@ -205,7 +199,7 @@ def test_delivered_export_cannot_be_replaced(approver: RoleClient, destination: 
     assert replacements_of(ended) == []
 
 
-def test_retrying_a_rejected_replacement_replaces_the_original_export(approver: RoleClient, failed: ExportJob) -> None:
+def test_rejected_replacement_can_be_retried(approver: RoleClient, failed: ExportJob) -> None:
     submit_form(approver, get_url(failed), **REPLACEMENT_ANSWERS)
     (first,) = replacements_of(failed)
     ExportJob.objects.db_manager("worker").reject(job_id=first.id, checked_version=1, reasons=("no",))
@@ -217,7 +211,7 @@ def test_retrying_a_rejected_replacement_replaces_the_original_export(approver: 
     assert len(replacements_of(failed)) == 2
 
 
-def test_replacement_form_preselects_a_newly_saved_overwrite_agreement(
+def test_new_overwrite_agreement_is_preselected_in_the_replacement_form(
     approver: RoleClient, failed: ExportJob, tenant: Tenant
 ) -> None:
     back = submit_form(approver, f"{get_url(failed)}agreement/", **AGREEMENT)
@@ -299,9 +293,7 @@ def test_replacement_rejects_reused_request_id(
     assert replacements_of(failed) == []
 
 
-def test_two_tenants_can_use_the_same_reference_for_an_overwrite_agreement(
-    approver: RoleClient, failed: ExportJob
-) -> None:
+def test_two_tenants_can_use_the_same_agreement_reference(approver: RoleClient, failed: ExportJob) -> None:
     OverwriteAgreementFactory.create(
         destination=failed.destination, ref=AGREEMENT["ref"], tenant=TenantFactory.create()
     )

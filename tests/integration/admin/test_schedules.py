@@ -39,7 +39,7 @@ def test_schedule_shows_next_five_runs_in_its_time_zone(ann: RoleClient, destina
     assert "At 06:30 on Monday (Europe/Berlin)" in text_of(ann.get(LIST))
 
 
-def test_unrelated_schedule_edit_does_not_skip_an_overdue_run(ann: RoleClient, destination: Destination) -> None:
+def test_overdue_run_is_kept_after_an_unrelated_edit(ann: RoleClient, destination: Destination) -> None:
     submit_form(ann, f"{LIST}add/", destination=str(destination.id), **WEEKLY)
     schedule = Schedule.objects.get()
     due = timezone.now() - timedelta(hours=1)
@@ -99,7 +99,7 @@ def test_scheduled_runs_are_listed_with_their_exports(operator: RoleClient, dest
     assert "· a schedule" in text_of(operator.get(f"/admin/exports/exportjob/{job.id}/change/"))
 
 
-def test_only_administrators_of_the_tenant_can_edit_schedules(
+def test_editing_a_schedule_requires_a_tenant_administrator(
     ann: RoleClient, operator: RoleClient, destination: Destination
 ) -> None:
     inaccessible = DestinationFactory.create()

@@ -1,4 +1,4 @@
-"""Tests for console actions on partners that must receive their files in order.
+"""Tests for console actions when a partner must receive its files in order.
 
 The tests perform an action, and then check the next file that the partner receives.
 """

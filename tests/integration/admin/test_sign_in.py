@@ -113,7 +113,7 @@ def _second_factor_required(settings: Any) -> None:
 
 
 @pytest.mark.usefixtures("_second_factor_required")
-def test_console_redirects_to_setup_if_a_required_second_factor_is_missing(tenant: Tenant) -> None:
+def test_user_is_redirected_to_set_up_two_factor_authentication(tenant: Tenant) -> None:
     web_client = RoleClient()
     UserFactory.create(tenants=[tenant], role="Export viewers", username="vera")
     sign_in("vera", web_client=web_client)
@@ -153,7 +153,7 @@ def expires_at() -> Any:
     return Session.objects.get().expire_date
 
 
-def test_background_refresh_does_not_extend_the_session_idle_timeout(operator: RoleClient) -> None:
+def test_background_refresh_does_not_extend_the_session(operator: RoleClient) -> None:
     operator.get(LIST)
     assert timedelta(minutes=29) < expires_at() - timezone.now() <= timedelta(minutes=30)
 

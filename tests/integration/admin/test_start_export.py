@@ -22,9 +22,7 @@ def add_contacts(destination: Destination, *names: str) -> None:
         ContactFactory.create(tenant=destination.tenant, external_id=f"C-{number}", email=f"{name}@example.org")
 
 
-def test_confirmation_page_mentions_that_a_delta_contains_only_changes(
-    operator: RoleClient, approved_destination: Destination
-) -> None:
+def test_confirmation_page_explains_delta_exports(operator: RoleClient, approved_destination: Destination) -> None:
     add_contacts(approved_destination, "zoe")
     version = DestinationContract.objects.get(destination=approved_destination)
     DestinationContract.objects.filter(id=version.id).update(
@@ -36,9 +34,7 @@ def test_confirmation_page_mentions_that_a_delta_contains_only_changes(
     assert "Only changes since the last delivery are sent." in shown
 
 
-def test_confirming_a_new_export_twice_creates_only_one(
-    operator: RoleClient, approved_destination: Destination
-) -> None:
+def test_confirming_twice_creates_one_export(operator: RoleClient, approved_destination: Destination) -> None:
     add_contacts(approved_destination, "zoe", "sean", "ingrid", "ali")
     destination = str(approved_destination.id)
 
@@ -59,7 +55,7 @@ def test_confirming_a_new_export_twice_creates_only_one(
     assert (job.destination_id, job.created_by) == (approved_destination.id, "user:olga")
 
 
-def test_resubmitted_form_creates_a_second_export_if_the_partner_differs(
+def test_resubmitting_the_form_for_another_partner_creates_another_export(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
     other = DestinationFactory.create(tenant=approved_destination.tenant)
@@ -70,9 +66,7 @@ def test_resubmitted_form_creates_a_second_export_if_the_partner_differs(
     assert set(ExportJob.objects.values_list("destination_id", flat=True)) == {approved_destination.id, other.id}
 
 
-def test_preview_shows_real_contacts_only_with_permission(
-    operator: RoleClient, approved_destination: Destination
-) -> None:
+def test_previewing_real_contacts_requires_permission(operator: RoleClient, approved_destination: Destination) -> None:
     add_contacts(approved_destination, "zoe", "sean", "ingrid", "ali")
     assert "zoe@example.org" in text_of(
         submit_form(operator, START, destination=str(approved_destination.id))
@@ -111,7 +105,7 @@ def test_preview_failure_does_not_block_the_export(operator: RoleClient, approve
     assert shown.status_code == 302
 
 
-def test_partner_choices_include_only_enabled_partners_in_accessible_tenants(
+def test_user_cannot_choose_a_disabled_or_inaccessible_partner(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
     disabled = DestinationFactory.create(tenant=approved_destination.tenant, is_enabled=False)

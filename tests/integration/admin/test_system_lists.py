@@ -19,9 +19,7 @@ REQUESTS = "/admin/exports/cancellationrequest/"
 DELIVERIES = "/admin/exports/delivery/"
 
 
-def test_outbox_page_shows_published_messages_only_in_search_results(
-    viewer: RoleClient, destination: Destination
-) -> None:
+def test_outbox_page_hides_published_messages_by_default(viewer: RoleClient, destination: Destination) -> None:
     waiting = ExportFactory.create(destination=destination)
     sent = ExportFactory.create(destination=destination)
     OutboxMessage.objects.mark_published(

@@ -37,7 +37,7 @@ def move(job: ExportJob, target: Destination) -> None:
     assert isinstance(run_as("api", change_terms, edit), Changed)
 
 
-def test_duplicate_partner_change_is_recorded_once_with_user_and_reason(
+def test_partner_change_is_recorded_once_if_submitted_twice(
     operator: RoleClient, destination: Destination, other_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -56,7 +56,7 @@ def test_duplicate_partner_change_is_recorded_once_with_user_and_reason(
     assert OutboxMessage.objects.filter(job_id=job.id).count() == 2
 
 
-def test_partner_choices_include_only_enabled_partners_in_accessible_tenants(
+def test_user_cannot_choose_a_disabled_or_inaccessible_partner(
     operator: RoleClient, destination: Destination, other_destination: Destination, tenant: Tenant
 ) -> None:
     DestinationFactory.create(tenant=tenant, is_enabled=False)
@@ -85,7 +85,7 @@ def submit_conflicting(operator: RoleClient, job: ExportJob, review_page: Any) -
 
 
 @pytest.mark.parametrize("same_target", [False, True])
-def test_partner_change_is_refused_if_another_user_changed_the_partner_first(
+def test_moving_an_export_fails_if_another_user_moved_it_first(
     operator: RoleClient, destination: Destination, other_destination: Destination, *, same_target: bool
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -102,7 +102,7 @@ def test_partner_change_is_refused_if_another_user_changed_the_partner_first(
     assert reload(job).destination_id == target.id
 
 
-def test_export_cannot_be_moved_to_another_partner_unless_still_queued(
+def test_partner_cannot_be_changed_after_export_leaves_the_queue(
     operator: RoleClient, destination: Destination, other_destination: Destination
 ) -> None:
     started = ExportFactory.create(destination=destination)
@@ -147,9 +147,7 @@ def test_page_explains_why_the_partner_cannot_be_changed(
     assert "The partner can be changed only while the export is waiting." in text_of(started)
 
 
-def test_change_partner_action_is_shown_only_if_another_partner_exists(
-    operator: RoleClient, destination: Destination
-) -> None:
+def test_option_to_change_partner_requires_a_second_partner(operator: RoleClient, destination: Destination) -> None:
     page = f"/admin/exports/exportjob/{ExportFactory.create(destination=destination).id}/change/"
     assert "Change partner" not in text_of(operator.get(page))
 

@@ -78,7 +78,7 @@ def test_repeated_creation_request_returns_the_same_export(api_client: ApiTestCl
     assert ExportJob.objects.count() == OutboxMessage.objects.count() == 1
 
 
-def test_repeated_creation_request_returns_the_export_in_its_current_state(
+def test_repeated_post_returns_the_edited_export(
     api_client: ApiTestClient, destination: Destination, tenant: Tenant
 ) -> None:
     request = build_body(destination, uuid.uuid4())
@@ -101,7 +101,7 @@ def test_repeated_creation_request_returns_the_export_in_its_current_state(
     assert TermsChange.objects.count() == 1
 
 
-def test_repeated_request_is_rejected_if_it_matches_only_the_edited_export(
+def test_repeated_request_must_name_the_original_destination(
     api_client: ApiTestClient, destination: Destination, tenant: Tenant
 ) -> None:
     request_id = uuid.uuid4()
@@ -136,7 +136,7 @@ def test_repeated_request_returns_the_existing_export_even_after_cancellation(
     assert again.json()["cancellable"] == "AlreadyCanceled"
 
 
-def test_api_returns_the_same_409_for_any_conflicting_export_id(
+def test_export_id_conflicts_return_identical_409_responses(
     api_client: ApiTestClient, destination: Destination, tenant: Tenant
 ) -> None:
     request_id = uuid.uuid4()

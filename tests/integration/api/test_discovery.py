@@ -25,7 +25,7 @@ def list_destinations(api_client: ApiTestClient, **query: str) -> Any:
     return RoleClient().get("/api/v1/destinations/", query, headers=api_client.headers)
 
 
-def test_destination_list_includes_only_tenants_that_the_client_can_access(tenant: Tenant) -> None:
+def test_destination_list_is_limited_to_accessible_tenants(tenant: Tenant) -> None:
     second = TenantFactory.create()
     hidden = DestinationFactory.create()
     approved = DestinationFactory.create(approved=True, tenant=tenant)
@@ -62,7 +62,7 @@ def test_export_response_includes_the_summary_fields(api_client: ApiTestClient, 
             assert body["destination_name"] == destination.name
 
 
-def test_api_reference_covers_every_operation_without_remote_assets(web_client: RoleClient) -> None:
+def test_api_reference_lists_every_operation(web_client: RoleClient) -> None:
     page = web_client.get("/api/v1/docs/")
     document = web_client.get("/api/v1/schema/?format=json").json()
     html = page.content.decode()

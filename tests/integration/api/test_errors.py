@@ -76,7 +76,7 @@ def test_error_lists_the_required_fields_if_the_body_is_empty(
 
 
 @pytest.mark.parametrize("charset", ["utf-8", "utf-16", "hex", "nonsense"])
-def test_body_is_parsed_as_utf8_regardless_of_charset(
+def test_request_body_is_always_parsed_as_utf8(
     web_client: RoleClient, api_client: ApiTestClient, destination: Destination, charset: str
 ) -> None:
     body = json.dumps({"destination_id": str(destination.id)}).encode()
@@ -178,7 +178,7 @@ def test_api_returns_the_same_404_for_every_kind_of_bad_id(api_client: ApiTestCl
     assert api_client.get(f"{inaccessible.id}/").status_code == 200
 
 
-def test_query_count_is_equal_for_missing_and_inaccessible_exports(
+def test_query_count_does_not_reveal_whether_an_export_exists(
     destination: Destination,
 ) -> None:
     inaccessible = ExportFactory.create(destination=destination)

@@ -58,7 +58,7 @@ def test_openapi_example_creates_an_export(
     assert response["Location"].endswith(f"/api/v1/exports/{EXPORT_ID}/")
 
 
-def test_openapi_example_cancels_an_export(
+def test_cancellation_example_in_the_openapi_schema_works(
     web_client: RoleClient, api_client: ApiTestClient, destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)

@@ -33,7 +33,7 @@ def post_in_its_own_thread(api_client: ApiTestClient, body: dict[str, str], read
 
 
 @pytest.mark.parametrize("_round", range(5))
-def test_only_one_export_is_created_for_concurrent_identical_requests(
+def test_identical_concurrent_requests_create_one_export(
     api_client: ApiTestClient, destination: Destination, _round: int
 ) -> None:
     body = {"id": str(uuid.uuid4()), "destination_id": str(destination.id)}
@@ -48,7 +48,7 @@ def test_only_one_export_is_created_for_concurrent_identical_requests(
     assert ExportJob.objects.count() == OutboxMessage.objects.count() == 1
 
 
-def test_creation_response_shows_the_new_destination_after_a_concurrent_change(
+def test_new_export_is_returned_with_its_latest_destination(
     api_client: ApiTestClient, destination: Destination
 ) -> None:
     other_destination = DestinationFactory.create(tenant=destination.tenant)
@@ -116,7 +116,7 @@ def test_export_is_created_even_if_the_database_response_is_lost(
     assert response.json()["id"] == str(ExportJob.objects.get().id)
 
 
-def test_client_can_retry_if_creating_an_export_never_reaches_the_database(
+def test_client_can_retry_if_the_insert_never_reaches_the_database(
     api_client: ApiTestClient, destination: Destination, proxy: WireProxy, proxied_api: str
 ) -> None:
     proxy.inject("create_export", Fault.DROP_REQUEST)
@@ -130,7 +130,7 @@ def test_client_can_retry_if_creating_an_export_never_reaches_the_database(
     assert [response.status_code for response in again] == [201, 200]
 
 
-def test_duplicate_create_request_returns_200_if_the_database_response_is_lost(
+def test_duplicate_request_returns_200_despite_a_lost_database_response(
     api_client: ApiTestClient, destination: Destination, proxy: WireProxy, proxied_api: str
 ) -> None:
     body = {"id": str(uuid.uuid4()), "destination_id": str(destination.id)}

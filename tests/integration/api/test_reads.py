@@ -185,7 +185,7 @@ def test_api_reports_whether_an_export_can_be_canceled(
     assert (before, running, stopping) == ("CanceledWhileQueued", "StopRequested", "StopAlreadyRequested")
 
 
-def test_export_response_shows_the_hold_reason_until_the_hold_ends(api_client: ApiTestClient, tenant: Tenant) -> None:
+def test_api_shows_why_an_export_is_on_hold(api_client: ApiTestClient, tenant: Tenant) -> None:
     destination = DestinationFactory.create(approved=True, tenant=tenant)
     job = ExportFactory.create(destination=destination)
     hold = HoldFactory.create(destination=destination, reason="The partner moves.")

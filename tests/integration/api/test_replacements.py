@@ -75,9 +75,7 @@ def count_replacements() -> int:
     return ExportJob.objects.exclude(replaces_job_id=None).count()
 
 
-def test_replacement_is_attributed_to_the_user_linked_to_the_api_client(
-    api_client: ApiTestClient, failed: ExportJob
-) -> None:
+def test_replacement_is_attributed_to_the_linked_user(api_client: ApiTestClient, failed: ExportJob) -> None:
     response = post_replacement(api_client, failed)
 
     assert response.status_code == 201
@@ -103,16 +101,14 @@ def test_repeated_request_returns_same_replacement(api_client: ApiTestClient, fa
     assert count_replacements() == 1
 
 
-def test_retrying_a_rejected_replacement_replaces_the_original_export(
-    api_client: ApiTestClient, failed: ExportJob
-) -> None:
+def test_rejected_replacement_can_be_retried(api_client: ApiTestClient, failed: ExportJob) -> None:
     first = post_replacement(api_client, failed).json()["id"]
     ExportJob.objects.db_manager("worker").reject(job_id=uuid.UUID(first), checked_version=1, reasons=("no",))
 
     assert post_replacement(api_client, uuid.UUID(first)).json()["replaces_job_id"] == str(failed.id)
 
 
-def test_replacement_requires_a_token_linked_to_an_approver(tenant: Tenant, failed: ExportJob) -> None:
+def test_token_with_no_approver_cannot_replace_an_export(tenant: Tenant, failed: ExportJob) -> None:
     for scopes in (("replace",), ("add", "view")):
         assert_error(post_replacement(bound_to(None, tenant, scopes=scopes), failed), 403, "PersonRequired")
     assert count_replacements() == 0
@@ -146,7 +142,7 @@ def test_replacement_requires_a_token_with_the_replace_scope(tenant: Tenant, app
     )
 
 
-def test_replacement_returns_404_if_the_export_belongs_to_another_tenant(
+def test_replacing_an_export_of_another_tenant_returns_404(
     api_client: ApiTestClient, approver: User, failed: ExportJob
 ) -> None:
     stranger = bound_to(approver, TenantFactory.create())
@@ -157,9 +153,7 @@ def test_replacement_returns_404_if_the_export_belongs_to_another_tenant(
     assert responses[0].content == responses[1].content
 
 
-def test_error_includes_the_status_when_an_export_cannot_be_replaced(
-    api_client: ApiTestClient, destination: Destination
-) -> None:
+def test_not_replaceable_error_includes_the_export_status(api_client: ApiTestClient, destination: Destination) -> None:
     body = assert_error(
         post_replacement(api_client, ExportFactory.create(destination=destination, completed=True)),
         409,
@@ -184,9 +178,7 @@ def test_replacement_cannot_reuse_the_id_of_another_export(api_client: ApiTestCl
     assert_error(post_replacement(api_client, failed, id=str(failed.id)), 409, "IdReused")
 
 
-def test_replacement_requires_justification_if_it_could_cause_a_duplicate(
-    api_client: ApiTestClient, destination: Destination
-) -> None:
+def test_risky_replacement_requires_a_justification(api_client: ApiTestClient, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, publish_timed_out=True)
 
     body = assert_error(post_replacement(api_client, job), 400, "Invalid")
@@ -196,7 +188,7 @@ def test_replacement_requires_justification_if_it_could_cause_a_duplicate(
     assert post_replacement(api_client, job, answers=JUSTIFIED_ANSWERS).status_code == 201
 
 
-def test_replacement_is_rejected_if_it_cites_a_nonexistent_overwrite_agreement(
+def test_replacement_cannot_refer_to_an_unknown_overwrite_agreement(
     api_client: ApiTestClient, failed: ExportJob
 ) -> None:
     body = assert_error(post_replacement(api_client, failed, overwrite_agreement_ref="letter 12"), 400, "Invalid")
@@ -238,7 +230,7 @@ def test_replacing_an_export_does_not_change_its_status(api_client: ApiTestClien
     assert ExportJob.objects.get(id=failed.id).status == Status.FAILED
 
 
-def test_replacement_requires_questionnaire_answers_unless_nothing_was_sent(
+def test_replacement_requires_answers_if_the_original_may_have_arrived(
     api_client: ApiTestClient, failed: ExportJob
 ) -> None:
     unknown = ExportFactory.create(destination=failed.destination, publish_timed_out=True)

@@ -94,7 +94,7 @@ def test_export_list_rejects_filters_in_the_request_body(api_client: ApiTestClie
     assert response.status_code == 400
 
 
-def test_schema_endpoint_rejects_query_parameters_other_than_format(web_client: RoleClient) -> None:
+def test_schema_endpoint_rejects_unknown_query_parameters(web_client: RoleClient) -> None:
     assert web_client.get("/api/v1/schema/?format=json").status_code == 200
     assert web_client.get("/api/v1/schema/?colour=red").status_code == 400
 

@@ -66,7 +66,7 @@ def test_editing_an_outdated_version_returns_409(
     assert response.json()["export"]["destination_id"] == str(other_destination.id)
 
 
-def test_repeated_request_to_edit_an_export_returns_the_original_result(
+def test_repeating_an_edit_returns_the_original_result(
     destination: Destination, other_destination: Destination, api_client: ApiTestClient
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -93,7 +93,7 @@ def test_editing_a_running_export_returns_409(
     assert (response.status_code, response.json()["export"]["status"]) == (409, "Running")
 
 
-def test_editing_returns_the_same_error_for_inaccessible_and_unknown_destinations(
+def test_editing_treats_an_inaccessible_destination_as_nonexistent(
     destination: Destination, api_client: ApiTestClient
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -129,7 +129,7 @@ def test_editing_an_export_returns_400_if_a_field_is_invalid(
     assert (response.status_code, set(response.json()["fields"])) == (400, set(body))
 
 
-def test_editing_an_export_requires_the_terms_scope(destination: Destination, other_destination: Destination) -> None:
+def test_client_needs_permission_to_edit_an_export(destination: Destination, other_destination: Destination) -> None:
     viewer = ApiTestClientFactory.create(tenants=[destination.tenant], scopes=("view", "cancel"))
 
     assert edit(viewer, ExportFactory.create(destination=destination), other_destination).status_code == 403

@@ -53,7 +53,7 @@ def test_audit_command_prints_a_violation_and_exits_with_status_1() -> None:
     assert last == "violations: 1"
 
 
-def test_audit_warns_if_correcting_an_outcome_reveals_a_duplicate_delivery() -> None:
+def test_audit_reports_a_duplicate_delivery_after_a_correction() -> None:
     replacement = replaced(DestinationFactory.create(approved=True))
     assert replacement.replaces_job_id is not None
     original = correct(get_export(replacement.replaces_job_id), Status.COMPLETED)

@@ -51,7 +51,7 @@ def update_request(outcome: str, changes: str) -> str:
 
 
 def keep_only_request(outcome: str, changes: str) -> str:
-    """Return SQL that keeps only the test export's cancellation requests with the given `outcome`.
+    """Return SQL that deletes the test export's cancellation requests, except those with `outcome`.
 
     The SQL also updates the export, using `changes` as the SET clause.
     """

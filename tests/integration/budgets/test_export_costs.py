@@ -87,7 +87,7 @@ def test_worker_prepares_each_write_statement_once_per_session(deliver: Callable
         assert prepared.count(PARAMETER.sub("?", STATEMENTS[name].text)) == 1, name
 
 
-def test_prepared_statements_avoid_table_scans_if_seqscan_is_disabled(deliver: Callable[[], None]) -> None:
+def test_worker_statements_avoid_sequential_scans(deliver: Callable[[], None]) -> None:
     deliver()
     with connections["default"].cursor() as cursor:
         cursor.execute("VACUUM ANALYZE export_jobs, export_attempt_events, creation_requests, outbox")

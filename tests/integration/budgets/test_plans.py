@@ -75,7 +75,7 @@ def _explain(superuser: psycopg.Connection, statement: str) -> str:
 
 
 def test_previous_file_is_found_without_sorting_the_export_history(superuser: psycopg.Connection) -> None:
-    """PostgreSQL may cache a query plan while the export history is small, and reuse it as the history grows."""
+    """The query must avoid sorting even if PostgreSQL cached its plan when there were few exports."""
     superuser.execute("""
         UPDATE export_jobs SET status = 'Queued', attempt_id = NULL, claimed_by = NULL, expected_file_name = NULL,
             expected_file_bytes = NULL, expected_file_sha256 = NULL, delivery_authorized_at = NULL

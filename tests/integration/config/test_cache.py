@@ -99,7 +99,7 @@ def test_login_lockout_is_shared_through_redis_sentinel(servers: Stack, settings
         assert is_locked_out()
 
 
-def test_cache_hides_deleted_entries_while_redis_rejects_writes(
+def test_cache_deletion_takes_effect_even_if_redis_rejects_writes(
     servers: Stack, caplog: pytest.LogCaptureFixture
 ) -> None:
     cache.set("failures", 4)

@@ -8,7 +8,7 @@ from exports.compat.connection_params import get_connection_params, get_role_nam
 
 
 @pytest.mark.django_db(databases=["default", "worker"])
-def test_connection_params_select_the_configured_database_and_role() -> None:
+def test_connection_uses_the_configured_database_and_role() -> None:
     connection = connections["worker"]
 
     with psycopg.connect(**get_connection_params(connection), autocommit=True) as session:

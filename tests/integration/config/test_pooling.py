@@ -68,7 +68,7 @@ COMMANDS = {
     ("role", "mode"),
     [("worker", "transaction"), ("dispatcher", "statement"), ("api", "transaction"), ("migration", "transaction")],
 )
-def test_process_refuses_to_run_behind_a_pooler_that_shares_sessions(
+def test_startup_fails_if_pgbouncer_is_not_in_session_mode(
     mode: str, role: str, stack: Stack, spool: Path, pooler_directory: Path
 ) -> None:
     with pgbouncer(pooler_directory, stack.postgres.port, get_role_urls(), mode) as port:

@@ -53,9 +53,7 @@ def test_celery_worker_refuses_to_run_under_the_owner_role() -> None:
 
 
 @pytest.mark.parametrize("command", ["-m celery -A config worker", "manage.py serve beat"])
-def test_celery_process_does_not_send_its_password_to_an_unverified_broker(
-    stack: Stack, tmp_path: Path, command: str
-) -> None:
+def test_password_is_not_sent_to_an_unverified_broker(stack: Stack, tmp_path: Path, command: str) -> None:
     with terminate_tls(make_certificate(tmp_path), stack.broker.port) as (port, received):
         environment = os.environ | PRODUCTION | {"EXPORT_ROLE": "worker", "EXPORT_SPOOL_DIR": str(tmp_path / "spool")}
         environment["BROKER_URL"] = f"rediss://:hunter2@127.0.0.1:{port}/0"

@@ -34,7 +34,7 @@ def use_in_contract(tenant: Tenant, key: str) -> None:
     ContractFactory.create(destination__tenant=tenant, terms=make_contract(columns=[key]).model_dump(mode="json"))
 
 
-def test_import_suggests_a_date_format_only_if_it_is_unambiguous(manager: RoleClient) -> None:
+def test_import_suggests_a_date_format_for_unambiguous_dates(manager: RoleClient) -> None:
     def suggest(first: str, second: str) -> str:
         url = upload(manager, f"id,birthday\n1,{first}\n2,{second}\n")
         return str(fields_of(manager.get(f"{url}mapping/"))["date_order"])
@@ -205,7 +205,7 @@ def test_contact_list_is_paginated(manager: RoleClient, tenant: Tenant) -> None:
     assert [str(row[0]) for row in manager.get("/admin/contacts/", {"at": cursor}).context["rows"]] == ["ü_/~ 50"]
 
 
-def test_contact_page_views_are_logged_with_username_but_without_contact_data(
+def test_viewing_contacts_is_logged_with_the_username(
     manager: RoleClient, tenant: Tenant, caplog: pytest.LogCaptureFixture
 ) -> None:
     contact = ContactFactory.create(tenant=tenant, email="zoe@example.org", country="Germany", birthday="soon")
@@ -221,7 +221,7 @@ def test_contact_page_views_are_logged_with_username_but_without_contact_data(
     assert "zoe" not in str([vars(each) for each in caplog.records])
 
 
-def test_contact_management_pages_require_permission_and_access_to_the_tenant(manager: RoleClient) -> None:
+def test_contact_pages_reject_unauthorized_users(manager: RoleClient) -> None:
     other = TenantFactory.create()
     administrator = sign_in_as("Export administrators", other)
     record = ImportFactory.create(tenant=other, name="theirs")

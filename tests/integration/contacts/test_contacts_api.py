@@ -63,7 +63,7 @@ def test_import_is_idempotent(api_client: ApiTestClient, tenant: Tenant) -> None
     assert call(api_client, "GET imports/").json()["results"] == [result]
 
 
-def test_json_import_clears_omitted_fields_only_in_full_mode(api_client: ApiTestClient, tenant: Tenant) -> None:
+def test_full_json_import_clears_omitted_fields(api_client: ApiTestClient, tenant: Tenant) -> None:
     first = '{"id": 1, "consent": true}\n{"id": 2, "consent": true}\nnot json\n{"id": 3, "consent": []}\n'
     second = '{"id": 1}\n{"id": 2, "consent": null}\n'
     result = import_body(api_client, first, "unknown_columns=add", JSON_LINES)
@@ -75,7 +75,7 @@ def test_json_import_clears_omitted_fields_only_in_full_mode(api_client: ApiTest
     assert read_values(tenant, "consent") == {"1": None, "2": None}
 
 
-def test_import_fails_if_a_column_is_neither_known_nor_ignored(api_client: ApiTestClient, tenant: Tenant) -> None:
+def test_import_rejects_unknown_columns_by_default(api_client: ApiTestClient, tenant: Tenant) -> None:
     assert import_body(api_client, "id,a,b\n1,x,y\n")["detail"].startswith("Unknown columns: a, b.")
 
     assert import_body(api_client, "id,a,b\n1,x,y\n", 'columns={"a":"city","b":""}')["ignored_columns"] == ["b"]

@@ -87,7 +87,7 @@ def test_scheduled_database_sync_reuses_the_saved_column_mapping(
     assert "are missing: consent" in run_now(manager).detail
 
 
-def test_database_sync_deletes_no_contacts_if_its_connection_is_lost(manager: RoleClient, crm: CrmDatabase) -> None:
+def test_interrupted_database_sync_deletes_no_contacts(manager: RoleClient, crm: CrmDatabase) -> None:
     class CutNearTheEnd(TrafficHandler):
         """A proxy handler that drops the database connection shortly before the end of a query result.
 
@@ -166,9 +166,7 @@ def test_database_sync_cannot_write_to_the_source_database(manager: RoleClient, 
     assert Contact.objects.count() == 5
 
 
-def test_failed_database_sync_records_the_cause_but_no_contact_data(
-    manager: RoleClient, crm: CrmDatabase, settings: Any
-) -> None:
+def test_database_sync_errors_do_not_reveal_contact_data(manager: RoleClient, crm: CrmDatabase, settings: Any) -> None:
     def fail(**changes: str) -> str:
         set_up(manager, crm, **changes)
         record = ContactImport.objects.latest("created_at")
@@ -202,9 +200,7 @@ def test_contact_sync_fails_if_tls_is_stripped_from_the_connection(manager: Role
     assert "SSL was required" in detail or "SSL is required" in detail
 
 
-def test_mysql_server_cannot_request_a_local_file_during_a_contact_sync(
-    manager: RoleClient, crm: CrmDatabase, tmp_path: Path
-) -> None:
+def test_malicious_mysql_server_cannot_read_local_files(manager: RoleClient, crm: CrmDatabase, tmp_path: Path) -> None:
     if crm.engine != "mysql":
         pytest.skip("only the MySQL protocol has LOCAL INFILE")
     (secret := tmp_path / "secret").write_text("top secret")
@@ -227,9 +223,7 @@ def test_mysql_server_cannot_request_a_local_file_during_a_contact_sync(
     assert ContactImport.objects.get().status == "Failed"
 
 
-def test_database_sync_requires_the_password_again_if_connection_settings_change(
-    manager: RoleClient, tenant: Tenant
-) -> None:
+def test_password_is_required_to_change_sync_connection_settings(manager: RoleClient, tenant: Tenant) -> None:
     url = f"/admin/imports/syncs/{SyncFactory.create(tenant=tenant).id}/"
 
     for name, value in {"host": "other.example", "port": "1", "engine": "mysql", "tls_mode": "off"}.items():
@@ -243,7 +237,7 @@ def test_database_sync_requires_the_password_again_if_connection_settings_change
     assert (DatabaseSync.objects.count(), ContactImport.objects.get().status) == (0, "Canceled")
 
 
-def test_session_does_not_store_the_crm_password_during_reauthentication(
+def test_reauthentication_keeps_the_crm_password_out_of_the_session(
     manager: RoleClient, tenant: Tenant, settings: Any
 ) -> None:
     url = f"/admin/imports/syncs/{SyncFactory.create(tenant=tenant).id}/"

@@ -86,9 +86,7 @@ def test_no_parser_subprocess_remains_after_a_workbook_upload(manager: RoleClien
     "text", ["\u0301" * 250_000 + "\u0316" * 250_000, "a." * 500_000], ids=["marks", "punctuation"]
 )
 @pytest.mark.parametrize("key", ["family_name", "email", "phone", "country"])
-def test_very_long_contact_value_does_not_take_quadratic_time(
-    manager: RoleClient, tenant: Tenant, key: str, text: str
-) -> None:
+def test_very_long_contact_value_is_processed_quickly(manager: RoleClient, tenant: Tenant, key: str, text: str) -> None:
     """A very long field value must not make a request slow.
 
     If any step took quadratic time, this test would time out.

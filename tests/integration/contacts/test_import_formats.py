@@ -103,10 +103,10 @@ EXPORTS = {
     ",Mobile Phone=,Account=x,E-mail Address=E,E-mail 2 Address=F,Notes=N",
     "Thunderbird": "First Name=G,Last Name=L,Primary Email=E,Secondary Email=F,Work Phone=P,Organization=O,Notes=N",
 }
-"""Maps each CRM or address book program to a sample contact that uses the program's column headers.
+"""Maps each CRM or address book program to a sample contact, written as `header=value` pairs.
 
-A sample consists of `header=value` pairs. The values are placeholders: for example, `E` stands for the
-email address and `1` for the contact ID. `LETTERS` maps each contact field to its placeholder.
+The headers are the ones that the program exports. The values are placeholders: `1` is the contact ID,
+and `LETTERS` gives the letter for each contact field.
 """
 LETTERS = {
     "email": "E",

@@ -80,7 +80,7 @@ def import_observed(tenant: Tenant, content: str, observe: Progress) -> ContactI
         return import_file(tenant.id, io.BytesIO(content.encode()), created_by="user:ann", on_progress=on_progress)
 
 
-def test_merge_import_preserves_contacts_and_fields_missing_from_the_file(tenant: Tenant) -> None:
+def test_merge_preserves_data_that_is_not_in_the_file(tenant: Tenant) -> None:
     ContactFactory.create(tenant=tenant, external_id="1", email="old@example.org", city="Bonn")
     ContactFactory.create(tenant=tenant, external_id="3")
     other = ContactFactory.create(external_id="1", email="other@example.org")
@@ -104,7 +104,7 @@ def test_import_parses_only_changed_rows(tenant: Tenant) -> None:
             assert "0 added, 2 changed, 1 unchanged" in import_text(tenant, make_csv("123"))
 
 
-def test_import_reuses_the_most_recent_column_mapping_and_date_order(tenant: Tenant) -> None:
+def test_import_reuses_the_previous_settings(tenant: Tenant) -> None:
     content = "Nr,Born\n1,05.06.2007\n"
     assert "Line 2: Invalid value in: birthday." in import_text(
         tenant, content, "--map=nr=external_id", "--map=Born=birthday"
@@ -129,7 +129,7 @@ def test_phone_number_is_parsed_again_when_the_country_changes(tenant: Tenant) -
     assert read_values(tenant, "phone", normalized=True) == expected
 
 
-def test_repeated_import_counts_invalid_values_again(tenant: Tenant) -> None:
+def test_invalid_values_are_counted_on_every_import(tenant: Tenant) -> None:
     content = "id,email\n" + "".join(f"{number},n/a\n" for number in range(2_100))
     for _ in range(2):
         import_text(tenant, content)
@@ -163,7 +163,7 @@ def test_deleted_contact_keeps_its_internal_id_when_it_is_imported_again(tenant:
         ("123456", make_csv("12345") + "6", "unreadable rows", "12345"),
     ],
 )
-def test_import_waits_for_confirmation_if_its_deletions_are_risky(
+def test_import_with_risky_deletions_requires_confirmation(
     tenant: Tenant, before: str, content: str, reason: str, after: str
 ) -> None:
     import_text(tenant, make_csv(before))
@@ -190,7 +190,7 @@ def test_new_import_supersedes_an_unconfirmed_import(tenant: Tenant) -> None:
     assert not ContactImport.objects.filter(finished_at=None).exists()
 
 
-def test_stale_preview_is_recomputed_even_if_its_counts_are_unchanged(tenant: Tenant) -> None:
+def test_import_detects_a_stale_preview_with_identical_counts(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12"))
     queue(tenant, make_csv("1"), mode="full")
     run_imports()
@@ -286,7 +286,7 @@ def test_erasing_a_contact_makes_a_running_import_fail(tenant: Tenant) -> None:
 
 
 @pytest.mark.parametrize("rows", [("old", "new"), ("new", "old")])
-def test_import_rejects_a_duplicate_id_even_if_one_row_is_unchanged(tenant: Tenant, rows: tuple[str, str]) -> None:
+def test_unchanged_row_does_not_hide_a_duplicate_id(tenant: Tenant, rows: tuple[str, str]) -> None:
     import_text(tenant, "id,notes\n1,old\n")
 
     with patch("exports.contacts.pipeline.BATCH_SIZE", 1), pytest.raises(CommandError, match="Line 3 repeats the ID"):
@@ -321,7 +321,7 @@ def test_interrupted_import_is_retried_before_later_imports(tenant: Tenant) -> N
     assert get_ids(tenant) == "123467"
 
 
-def test_import_fails_if_it_is_abandoned_or_repeatedly_interrupted(tenant: Tenant) -> None:
+def test_stalled_imports_are_marked_as_failed(tenant: Tenant) -> None:
     queue(tenant, make_csv("1"), status="Waiting", created_at=timezone.now() - timedelta(days=8))
     queue(tenant, make_csv("2"), status="Running", lease_expires_at=timezone.now(), interruptions=2)
 
@@ -356,7 +356,7 @@ def test_import_command_shows_a_progress_bar_only_on_a_terminal(
     assert "3 rows: 100%|" in capsys.readouterr().err
 
 
-def test_phone_number_is_reparsed_when_country_changes_to_the_import_default(
+def test_importing_a_new_country_reparses_the_phone_number(
     tenant: Tenant,
 ) -> None:
     import_text(tenant, "id,phone\n1,030 1234567\n", "--default-country=DE")

@@ -41,7 +41,7 @@ def export(recipient: Recipient, local_worker: LocalWorker) -> list[str]:
     return recipient.file_path(deliver(recipient, local_worker)).read_text().splitlines()[1:]
 
 
-def test_messy_contact_data_is_filtered_and_normalized_when_exported(
+def test_messy_contacts_are_filtered_and_normalized_on_export(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(
@@ -76,9 +76,7 @@ def test_messy_contact_data_is_filtered_and_normalized_when_exported(
     assert ["Suppressed" in page for page in (sent, suppressed)] == [False, True]
 
 
-def test_delta_file_lists_a_contact_deleted_by_a_full_import(
-    partner: PartnerAccount, local_worker: LocalWorker
-) -> None:
+def test_deletion_by_full_import_appears_in_the_delta_file(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     columns = ["external_id", {"header": "change", "format": "change", "value": "new/changed/gone"}]
     recipient = RecipientFactory.create(
         account=partner,
@@ -153,7 +151,7 @@ def test_export_never_contains_a_partially_applied_import(partner: PartnerAccoun
 
 
 @pytest.mark.parametrize("action", ["object", "erase", "opt_out", "delete"])
-def test_api_is_case_insensitive_when_contact_ids_are_email_addresses(
+def test_api_ignores_case_if_the_contact_id_is_an_email_address(
     partner: PartnerAccount, local_worker: LocalWorker, action: str
 ) -> None:
     consenting = {"field": "notes", "operator": "empty"}
@@ -173,7 +171,7 @@ def test_api_is_case_insensitive_when_contact_ids_are_email_addresses(
     assert export(recipient, local_worker) == ["bob@example.org"]
 
 
-def test_exclusion_ignores_case_if_the_contact_id_is_an_email_address(
+def test_filter_ignores_case_in_ids_that_are_email_addresses(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     excluded = {"field": "external_id", "operator": "is_not", "values": ["Ann@Example.org"]}

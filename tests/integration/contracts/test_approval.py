@@ -94,7 +94,7 @@ def test_approving_the_first_contract_enqueues_waiting_exports(destination: Dest
     assert Destination.objects.get(id=destination.id).wake_requested_at is None
 
 
-def test_author_of_a_pending_contract_version_cannot_approve_any_version(
+def test_user_cannot_approve_while_their_own_version_is_pending(
     destination: Destination,
 ) -> None:
     first = propose(destination, ANN)
@@ -109,15 +109,13 @@ def test_author_of_a_pending_contract_version_cannot_approve_any_version(
 
 
 @pytest.mark.parametrize("decide", [approve, decline])
-def test_author_can_approve_later_versions_when_theirs_is_no_longer_pending(
-    destination: Destination, decide: Any
-) -> None:
+def test_author_can_approve_again_once_their_version_is_decided(destination: Destination, decide: Any) -> None:
     decide(propose(destination, ANN), CID)
 
     assert approve(propose(destination, BOB), ANN) is ApprovalResult.RECORDED
 
 
-def test_contract_decision_records_whether_it_was_self_approved(destination: Destination) -> None:
+def test_self_approval_of_a_contract_is_recorded(destination: Destination) -> None:
     propose(destination, ANN)
     second = propose(destination, BOB)
 
@@ -141,7 +139,7 @@ def test_approval_requires_successful_connection_test(destination: Destination) 
     assert approve(version) is ApprovalResult.RECORDED
 
 
-def test_untested_contract_version_can_be_declined_by_its_author(destination: Destination) -> None:
+def test_author_can_decline_an_untested_contract_version(destination: Destination) -> None:
     assert decline(propose(destination, ANN, is_tested=False), ANN) is ApprovalResult.RECORDED
 
 
@@ -166,7 +164,7 @@ def test_approval_decision_is_final_and_idempotent(destination: Destination, dec
     assert ContractDecision.objects.get().decided_by == BOB
 
 
-def test_draft_starts_from_the_active_version_after_a_proposal_is_declined(
+def test_new_draft_is_not_based_on_a_declined_proposal(
     destination: Destination,
 ) -> None:
     first = propose(destination)
@@ -277,14 +275,14 @@ def test_export_can_be_created_while_a_contract_is_being_approved(destination: D
     [{"proposed_by": ANN}, {"proposed_by": BOB}, {"proposed_by": ANN, "decision": "Perhaps", "decided_by": BOB}],
     ids=["self-approval", "wrong author", "invalid decision"],
 )
-def test_database_rejects_self_approval_and_invalid_decisions(destination: Destination, overrides: Any) -> None:
+def test_database_rejects_an_invalid_contract_decision(destination: Destination, overrides: Any) -> None:
     self_approval = {"decision": "Confirmed", "decided_by": ANN, "is_self_approved": False, "reason": "x"}
 
     with pytest.raises(IntegrityError), transaction.atomic():
         ContractDecision.objects.create(contract=propose(destination, ANN), **self_approval | overrides)
 
 
-def test_database_refuses_to_activate_an_unapproved_or_older_contract_version(destination: Destination) -> None:
+def test_contract_version_must_be_newer_and_approved_to_become_active(destination: Destination) -> None:
     elsewhere = propose(DestinationFactory.create(tenant=destination.tenant))
     approve(elsewhere)
     first = propose(destination)

@@ -17,7 +17,7 @@ HERE = Path(__file__).parent
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Apply the django_db marker to the tests in this directory, unless a test or its module has that marker."""
+    """Add the `django_db` marker to each test in this directory that does not already have it."""
     for item in items:
         if item.path.is_relative_to(HERE) and item.get_closest_marker("django_db") is None:
             item.add_marker(pytest.mark.django_db)
@@ -52,7 +52,7 @@ def connect_as(database: str) -> Iterator[Connect]:
 
 @pytest.fixture(scope="module")  # other modules check for leaked sessions
 def shared_connection(database: str) -> Iterator[Connect]:
-    """Return a function that returns a role's database connection. Connections are reused within a module."""
+    """Return a function that maps a role to its database connection, shared within a test module."""
     with ExitStack() as opened:
         sessions = {role: opened.enter_context(_session(role, database)) for role in ALIAS_BY_ROLE}
         sessions["exports_auditor"].execute("SET default_transaction_read_only = off")

@@ -71,9 +71,7 @@ def test_sample_values_cover_every_export_column_except_status() -> None:
 
 @pytest.mark.parametrize("status", Status)
 @pytest.mark.parametrize("role", NON_OWNER_ROLES)
-def test_only_permitted_columns_can_be_updated_without_a_status_change(
-    sandbox: Sandbox, role: str, status: Status
-) -> None:
+def test_column_restrictions_apply_when_the_status_is_unchanged(sandbox: Sandbox, role: str, status: Status) -> None:
     sandbox.grant_all()
     row = job(status)
     sandbox.seed(row)
@@ -146,9 +144,7 @@ SWEEPS: list[tuple[str, dict[str, Any], str]] = [
 
 
 @pytest.mark.parametrize(("changes", "result"), [case[1:] for case in SWEEPS], ids=[case[0] for case in SWEEPS])
-def test_sweeper_cannot_increment_sweep_count_without_advancing_woken_at(
-    sandbox: Sandbox, changes: Row, result: str
-) -> None:
+def test_database_rejects_inconsistent_updates_from_the_sweeper(sandbox: Sandbox, changes: Row, result: str) -> None:
     row = job(Status.QUEUED, sweep_count=2)
     sandbox.seed(row)
     assert sandbox.update(Role.WORKER, row, changes) == result

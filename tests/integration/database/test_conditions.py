@@ -96,7 +96,7 @@ def test_status_change_is_rejected_if_any_precondition_fails(
 
 @pytest.mark.parametrize("reason", FailureReason)
 @pytest.mark.parametrize("transition", REASONS)
-def test_each_transition_accepts_only_its_own_failure_reasons(
+def test_failure_reason_must_match_the_status_transition(
     sandbox: Sandbox, transition: tuple[Status, Status], reason: FailureReason
 ) -> None:
     original = job(Status.OUTCOME_UNKNOWN)
@@ -122,7 +122,7 @@ def test_completed_export_cannot_have_a_failure_reason(sandbox: Sandbox) -> None
     assert sandbox.update(Role.RECONCILER, row, {"status": Status.COMPLETED}) == CHECK_VIOLATED
 
 
-def test_worker_can_record_attempts_as_exhausted_after_the_lease_expires(sandbox: Sandbox) -> None:
+def test_worker_needs_no_lease_to_record_that_attempts_are_exhausted(sandbox: Sandbox) -> None:
     row = job(Status.RUNNING, lease_expires_at=ago() + EXPIRED)
     sandbox.seed(row)
     changes = changes_for(Status.RUNNING, Status.FAILED) | {"failure_reason": FailureReason.ATTEMPTS_EXHAUSTED}
@@ -130,9 +130,7 @@ def test_worker_can_record_attempts_as_exhausted_after_the_lease_expires(sandbox
 
 
 @pytest.mark.parametrize("original_status", Status)
-def test_replacement_cannot_start_delivery_if_the_original_is_completed(
-    sandbox: Sandbox, original_status: Status
-) -> None:
+def test_completed_export_prevents_delivery_of_its_replacement(sandbox: Sandbox, original_status: Status) -> None:
     original = job(original_status)
     row = replacement(original, Status.RUNNING)
     sandbox.seed(original, row)

@@ -52,7 +52,7 @@ def insert_request(row: Row) -> tuple[str, list[Any]]:
 
 
 @pytest.mark.parametrize("role", NON_OWNER_ROLES)
-def test_new_export_requires_the_api_role_and_the_queued_status(sandbox: Sandbox, role: str) -> None:
+def test_exports_must_be_inserted_as_queued_by_the_api_role(sandbox: Sandbox, role: str) -> None:
     sandbox.grant_all()
     results = {status: sandbox.attempt(role, *insert_job(job(status))) for status in Status}
     allowed = {Status.QUEUED} if role == Role.API else set()
@@ -67,7 +67,7 @@ def test_cannot_insert_an_export_that_already_has_attempt_data(sandbox: Sandbox,
 
 
 @pytest.mark.parametrize("column", sorted(ATTEMPT_COLUMNS.keys() - {"version"}))
-def test_api_role_cannot_create_an_export_with_values_in_attempt_columns(sandbox: Sandbox, column: str) -> None:
+def test_api_role_cannot_set_attempt_columns_on_insert(sandbox: Sandbox, column: str) -> None:
     row = job(Status.QUEUED, **{column: ATTEMPT_COLUMNS[column]})
     assert sandbox.attempt(Role.API, *insert_job(row)) == DENIED
 
@@ -77,7 +77,7 @@ def test_table_owner_can_create_an_export_with_any_status(sandbox: Sandbox, stat
     assert sandbox.attempt(Role.OWNER, *insert_job(job(status)), check_deferred=True) == OK
 
 
-def test_cannot_commit_a_new_export_without_an_outbox_message(sandbox: Sandbox) -> None:
+def test_new_export_requires_an_outbox_message(sandbox: Sandbox) -> None:
     row = job(Status.QUEUED)
     assert sandbox.attempt(Role.API, *insert_job(row), insert_request(row), check_deferred=True) == MISSING_PROOF
 
@@ -87,7 +87,7 @@ def test_export_cannot_be_committed_without_a_request_record(sandbox: Sandbox) -
     assert sandbox.attempt(Role.API, *insert_job(row), insert_wake_up(row), check_deferred=True) == MISSING_PROOF
 
 
-def test_export_can_be_committed_with_its_request_record_and_outbox_message(sandbox: Sandbox) -> None:
+def test_valid_new_export_can_be_committed(sandbox: Sandbox) -> None:
     row = job(Status.QUEUED)
     assert (
         sandbox.attempt(Role.API, *insert_job(row), insert_request(row), insert_wake_up(row), check_deferred=True) == OK
@@ -102,7 +102,7 @@ def test_two_original_exports_cannot_share_a_delivery_key(sandbox: Sandbox) -> N
 
 
 @pytest.mark.parametrize("changed", ["tenant_id", "delivery_key"])
-def test_replacement_must_have_same_tenant_and_delivery_key_as_original(sandbox: Sandbox, changed: str) -> None:
+def test_replacement_must_keep_the_original_tenant_and_delivery_key(sandbox: Sandbox, changed: str) -> None:
     original = job(Status.OUTCOME_UNKNOWN)
     other = job(Status.QUEUED)
     sandbox.seed(original, other)

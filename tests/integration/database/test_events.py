@@ -26,7 +26,7 @@ from tests.support.database.initial_states import Row, ago, changes_for, job
 
 
 @pytest.mark.parametrize("role", NON_OWNER_ROLES)
-def test_trigger_rejects_event_kinds_that_a_role_may_not_insert(sandbox: Sandbox, role: str) -> None:
+def test_role_cannot_insert_forbidden_event_kinds(sandbox: Sandbox, role: str) -> None:
     sandbox.grant_all()
     row = job(Status.OUTCOME_UNKNOWN)
     sandbox.seed(row)
@@ -36,7 +36,7 @@ def test_trigger_rejects_event_kinds_that_a_role_may_not_insert(sandbox: Sandbox
 
 
 @pytest.mark.parametrize("role", [role for role in Role if role is not Role.OWNER])
-def test_each_database_role_can_insert_only_its_permitted_event_kinds(sandbox: Sandbox, role: Role) -> None:
+def test_database_roles_cannot_insert_forbidden_event_kinds(sandbox: Sandbox, role: Role) -> None:
     row = job(Status.OUTCOME_UNKNOWN)
     sandbox.seed(row)
     another = row | {"attempt_id": uuid.uuid4()}
@@ -72,9 +72,7 @@ def test_unknown_event_kind_violates_check_constraint(sandbox: Sandbox) -> None:
         ("DeliveryEvidence", {"explanation": "seen"}),
     ],
 )
-def test_event_is_rejected_if_its_columns_do_not_match_its_kind(
-    sandbox: Sandbox, kind: str, columns: dict[str, Any]
-) -> None:
+def test_event_columns_must_match_the_event_kind(sandbox: Sandbox, kind: str, columns: dict[str, Any]) -> None:
     row = job(Status.RUNNING)
     sandbox.seed(row)
     assert sandbox.attempt(Role.OWNER, insert_event(row, kind, **columns)) == CHECK_VIOLATED
@@ -96,7 +94,7 @@ CANCELLATIONS = [
 
 
 @pytest.mark.parametrize(("status", "outcome", "column"), CANCELLATIONS)
-def test_database_rejects_a_cancellation_unless_a_matching_request_is_recorded(
+def test_database_requires_a_request_record_for_every_cancellation(
     sandbox: Sandbox, status: Status, outcome: str, column: str
 ) -> None:
     row = job(status)
@@ -118,7 +116,7 @@ def test_database_rejects_a_cancellation_unless_a_matching_request_is_recorded(
     assert results == {what: OK if what == "the request" else MISSING_PROOF for what in recorded}
 
 
-def test_export_cannot_be_rejected_without_an_up_to_date_reason(sandbox: Sandbox) -> None:
+def test_rejecting_an_export_requires_a_reason_for_its_current_version(sandbox: Sandbox) -> None:
     row = job(Status.QUEUED, version=3)
     sandbox.seed(row)
     reasons = "INSERT INTO export_rejections (job_id, version, reasons) VALUES (%s, %s, '[]')"
@@ -128,7 +126,7 @@ def test_export_cannot_be_rejected_without_an_up_to_date_reason(sandbox: Sandbox
     assert sandbox.update(Role.WORKER, row, changes, [(reasons, [row["id"], 3])], check_deferred=True) == OK
 
 
-def test_export_edit_cannot_commit_without_history_row_and_outbox_message(sandbox: Sandbox) -> None:
+def test_editing_an_export_requires_history_and_outbox_rows(sandbox: Sandbox) -> None:
     row = job(Status.QUEUED)
     sandbox.seed(row)
     changes = {"version": 2, "destination_id": uuid.uuid4(), "woken_at": ago()}
@@ -140,7 +138,7 @@ def test_export_edit_cannot_commit_without_history_row_and_outbox_message(sandbo
     assert sandbox.update(Role.API, row, changes, [change, insert_wake_up(row)], check_deferred=True) == OK
 
 
-def test_export_cannot_be_enqueued_again_without_a_new_outbox_message(sandbox: Sandbox) -> None:
+def test_requeuing_an_export_requires_a_new_outbox_message(sandbox: Sandbox) -> None:
     row = job(Status.QUEUED)
     another = job(Status.QUEUED)
     sandbox.seed(row, another)
@@ -149,7 +147,7 @@ def test_export_cannot_be_enqueued_again_without_a_new_outbox_message(sandbox: S
     assert sandbox.update(Role.WORKER, row, changes, [insert_wake_up(row)], check_deferred=True) == OK
 
 
-def test_status_change_rejects_an_event_from_another_attempt_or_export(sandbox: Sandbox) -> None:
+def test_unrelated_event_cannot_justify_a_status_change(sandbox: Sandbox) -> None:
     row = job(Status.DELIVERING)
     another = job(Status.DELIVERING)
     sandbox.seed(row, another)
@@ -175,7 +173,7 @@ def test_recovery_cannot_record_a_failure_once_publishing_has_begun(sandbox: San
     assert sandbox.update(Role.WORKER, row, changes, [publishing, end], check_deferred=True) == allowed
 
 
-def test_status_change_accepts_an_event_inserted_inside_a_savepoint(sandbox: Sandbox) -> None:
+def test_event_for_a_status_change_can_be_inserted_inside_a_savepoint(sandbox: Sandbox) -> None:
     row = job(Status.DELIVERING)
     sandbox.seed(row)
     steps: list[Step] = [

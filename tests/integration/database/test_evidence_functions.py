@@ -17,7 +17,7 @@ from tests.support.database.guards import Sandbox
         (None, None, None),
     ],
 )
-def test_sql_functions_identify_rejections_and_routine_evidence(
+def test_sql_functions_classify_evidence_correctly(
     sandbox: Sandbox, detail: str | None, *, is_rejection: bool | None, is_routine: bool | None
 ) -> None:
     assert sandbox.value("SELECT exports_is_rejection(%s)", detail) is is_rejection

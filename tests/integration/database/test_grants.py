@@ -110,7 +110,7 @@ def test_only_the_worker_and_acknowledger_roles_can_read_credentials(sandbox: Sa
     assert {role for role in ROLES if sandbox.attempt(role, read) != DENIED} == {Role.WORKER, Role.ACKNOWLEDGER}
 
 
-def test_auditor_can_read_every_table_but_not_credential_columns(sandbox: Sandbox) -> None:
+def test_auditor_can_read_everything_except_credentials(sandbox: Sandbox) -> None:
     assert {sandbox.attempt(Role.AUDITOR, f"SELECT FROM {table}") for table in TABLES} == {"ok"}
     for column, table in {"password": "auth_user", "session_key": "django_session", "digest": "api_tokens"}.items():
         assert sandbox.attempt(Role.AUDITOR, f"SELECT {column} FROM {table}") == DENIED
@@ -150,7 +150,7 @@ def test_missing_or_excess_privilege_is_reported_and_repaired(sandbox: Sandbox, 
     assert find_differences(sandbox.connection) == []
 
 
-def test_extra_grant_to_an_unrelated_role_is_reported_but_not_revoked(sandbox: Sandbox) -> None:
+def test_unrelated_role_keeps_its_extra_privilege(sandbox: Sandbox) -> None:
     sandbox.connection.execute(f"CREATE ROLE {UNRELATED_ROLE}; GRANT SELECT ON tenants TO {UNRELATED_ROLE}")
     sandbox.set_role(Role.OWNER)
     reported = [f"excess: SELECT ON TABLE tenants TO {UNRELATED_ROLE}"]
@@ -168,7 +168,7 @@ def test_privilege_check_ignores_unrelated_tables(sandbox: Sandbox) -> None:
     assert find_differences(sandbox.connection) == []
 
 
-def test_reapplying_correct_grants_changes_nothing(sandbox: Sandbox) -> None:
+def test_applying_grants_is_idempotent(sandbox: Sandbox) -> None:
     version = (
         "SELECT string_agg(xmin::text, ' ' ORDER BY oid) FROM pg_class WHERE relnamespace = 'public'::regnamespace"
     )
@@ -178,7 +178,7 @@ def test_reapplying_correct_grants_changes_nothing(sandbox: Sandbox) -> None:
     assert sandbox.value(version) == before
 
 
-def test_database_grants_are_repaired_by_one_transaction_at_a_time(connect_as: Connect) -> None:
+def test_privileges_cannot_be_repaired_concurrently(connect_as: Connect) -> None:
     first = connect_as(Role.OWNER)
     second = connect_as(Role.OWNER)
     with first.transaction():
@@ -199,7 +199,7 @@ PROCESSES = [Role.API, Role.WORKER, Role.DISPATCHER, Role.ACKNOWLEDGER]
 
 
 @pytest.mark.parametrize("role", PROCESSES)
-def test_each_database_role_can_write_only_its_own_heartbeats(sandbox: Sandbox, role: Role) -> None:
+def test_database_role_cannot_write_heartbeats_of_other_roles(sandbox: Sandbox, role: Role) -> None:
     for other in PROCESSES:
         sandbox.connection.execute(UPSERT_HEARTBEAT, [f"of {other}", other])
     for other in PROCESSES:

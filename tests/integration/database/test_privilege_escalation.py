@@ -1,4 +1,7 @@
-"""Tests that an application's database role cannot bypass the grants and triggers, even with arbitrary SQL."""
+"""Tests for privilege escalation.
+
+The application's database roles cannot bypass the grants and triggers, even with arbitrary SQL.
+"""
 
 from __future__ import annotations
 

@@ -38,7 +38,7 @@ def mark_completed(session: psycopg.Connection[Any], row: Row) -> None:
     session.execute(*update_job(row, changes_for(Status.DELIVERING, Status.COMPLETED)))
 
 
-def test_status_change_fails_if_the_required_event_was_committed_earlier(connect_as: Connect) -> None:
+def test_status_change_cannot_use_a_previously_committed_event(connect_as: Connect) -> None:
     row = commit_job(connect_as, job(Status.DELIVERING))
     worker = connect_as(Role.WORKER)
     worker.execute(*insert_event(row, "Finished"))
@@ -48,7 +48,7 @@ def test_status_change_fails_if_the_required_event_was_committed_earlier(connect
     assert get_status(connect_as, row) == Status.DELIVERING
 
 
-def test_status_change_fails_if_its_event_comes_from_another_transaction(connect_as: Connect) -> None:
+def test_status_change_requires_an_event_in_the_same_transaction(connect_as: Connect) -> None:
     row = commit_job(connect_as, job(Status.DELIVERING))
     worker = connect_as(Role.WORKER)
     another = connect_as(Role.WORKER)
@@ -64,7 +64,7 @@ def test_status_change_fails_if_its_event_comes_from_another_transaction(connect
 
 @pytest.mark.parametrize("isolation", ["READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"])
 @pytest.mark.parametrize("savepoint", [False, True])
-def test_status_change_commits_with_its_event_at_every_isolation_level(
+def test_status_can_be_changed_at_every_isolation_level(
     connect_as: Connect,
     isolation: str,
     savepoint: bool,  # noqa: FBT001 - passed by pytest
@@ -80,7 +80,7 @@ def test_status_change_commits_with_its_event_at_every_isolation_level(
     assert get_status(connect_as, row) == Status.COMPLETED
 
 
-def test_cancellation_cannot_commit_without_a_cancellation_request_row(connect_as: Connect) -> None:
+def test_cancellation_cannot_commit_unless_its_request_is_recorded(connect_as: Connect) -> None:
     row = commit_job(connect_as, job(Status.QUEUED))
     api = connect_as(Role.API)
     names = {"tenant_id": row["tenant_id"], "job_id": row["id"], "request_id": uuid.uuid4()}
@@ -92,7 +92,7 @@ def test_cancellation_cannot_commit_without_a_cancellation_request_row(connect_a
     assert get_status(connect_as, row) == Status.QUEUED
 
 
-def test_status_change_requires_an_event_even_with_set_constraints_immediate(connect_as: Connect) -> None:
+def test_checking_constraints_early_does_not_bypass_the_event_requirement(connect_as: Connect) -> None:
     row = commit_job(connect_as, job(Status.DELIVERING))
     worker = connect_as(Role.WORKER)
     worker.execute("BEGIN")
@@ -103,7 +103,7 @@ def test_status_change_requires_an_event_even_with_set_constraints_immediate(con
     worker.execute("ROLLBACK")
 
 
-def test_triggers_apply_to_the_superuser_but_not_the_table_owner(connect_as: Connect, database: str) -> None:
+def test_table_owner_bypasses_triggers_but_superuser_does_not(connect_as: Connect, database: str) -> None:
     row = commit_job(connect_as, job(Status.DELIVERING))
     with psycopg.connect(database, autocommit=True) as superuser, pytest.raises(psycopg.Error) as refused:
         mark_completed(superuser, row)
@@ -112,7 +112,7 @@ def test_triggers_apply_to_the_superuser_but_not_the_table_owner(connect_as: Con
     assert get_status(connect_as, row) == Status.COMPLETED
 
 
-def test_transaction_must_record_an_event_for_each_status_change(connect_as: Connect) -> None:
+def test_each_status_change_requires_its_own_event(connect_as: Connect) -> None:
     row = commit_job(connect_as, job(Status.RUNNING))
     worker = connect_as(Role.WORKER)
     both = [changes_for(Status.RUNNING, Status.DELIVERING), changes_for(Status.DELIVERING, Status.COMPLETED)]

@@ -176,7 +176,7 @@ def test_provisioning_reports_and_repairs_misconfigurations(provisioned: Connect
     assert check(provisioned) == []
 
 
-def test_provisioning_revokes_a_role_membership_regardless_of_who_granted_it(provisioned: ConnectionUrls) -> None:
+def test_provisioning_revokes_a_membership_granted_by_another_role(provisioned: ConnectionUrls) -> None:
     execute_as_admin(
         provisioned, f"CREATE ROLE {MANAGER} CREATEROLE; GRANT exports_owner TO {MANAGER} WITH ADMIN OPTION"
     )
@@ -195,7 +195,7 @@ def test_dropped_role_is_recreated_with_privileges(provisioned: ConnectionUrls) 
     assert value(provisioned.role_urls[Role.AUDITOR], "SELECT current_user") == Role.AUDITOR
 
 
-def test_provisioning_resets_database_passwords_to_match_the_configured_urls(provisioned: ConnectionUrls) -> None:
+def test_provisioning_restores_the_configured_database_passwords(provisioned: ConnectionUrls) -> None:
     execute_as_admin(provisioned, "ALTER ROLE exports_api PASSWORD 'another'")
     with pytest.raises(psycopg.OperationalError):
         connect(provisioned.role_urls[Role.API])
@@ -203,7 +203,7 @@ def test_provisioning_resets_database_passwords_to_match_the_configured_urls(pro
     assert value(provisioned.role_urls[Role.API], "SELECT 1") == 1
 
 
-def test_provisioning_keeps_the_password_of_a_role_without_a_connection_url(provisioned: ConnectionUrls) -> None:
+def test_provisioning_keeps_the_password_of_an_unconfigured_role(provisioned: ConnectionUrls) -> None:
     fewer = replace(
         provisioned, role_urls={role: url for role, url in provisioned.role_urls.items() if role is not Role.RECONCILER}
     )
@@ -211,7 +211,7 @@ def test_provisioning_keeps_the_password_of_a_role_without_a_connection_url(prov
     assert value(provisioned.role_urls[Role.RECONCILER], "SELECT 1") == 1
 
 
-def test_provisioning_transfers_an_existing_database_to_the_owner_role(urls: ConnectionUrls) -> None:
+def test_owner_role_takes_over_an_existing_database(urls: ConnectionUrls) -> None:
     execute_as_admin(urls, f"CREATE DATABASE {DATABASE}")
     assert f"database {DATABASE} belonged to postgres" in provision(urls)
     assert check(urls) == []
@@ -256,7 +256,7 @@ def test_provisioning_fails_before_any_change_if_a_privilege_is_missing(
     assert value(urls.admin_url, "SELECT to_regrole('exports_owner')") is None
 
 
-def test_setup_command_explains_a_missing_createrole_privilege(urls: ConnectionUrls) -> None:
+def test_setup_reports_a_missing_createrole_privilege(urls: ConnectionUrls) -> None:
     environment = {
         "DATABASE_URL": as_manager(urls, "CREATEDB").admin_url,
         "BROKER_URL": "redis://127.0.0.1:1/0",
@@ -325,7 +325,7 @@ def test_provisioning_rejects_a_database_that_belongs_to_another_application(url
         provision(urls)
 
 
-def test_role_passwords_change_only_with_the_reset_passwords_option(provisioned: ConnectionUrls) -> None:
+def test_changing_role_passwords_requires_an_explicit_option(provisioned: ConnectionUrls) -> None:
     changed = replace(
         provisioned, role_urls={role: make_conninfo(url, password="new") for role, url in provisioned.role_urls.items()}
     )
@@ -350,9 +350,7 @@ def test_error_lists_the_required_settings_if_the_database_url_is_missing(
         replace(urls, **missing)
 
 
-def test_provision_roles_fails_in_check_mode_if_a_role_is_misconfigured(
-    provisioned: ConnectionUrls, settings: Any
-) -> None:
+def test_provisioning_check_detects_a_misconfigured_role(provisioned: ConnectionUrls, settings: Any) -> None:
     settings.ADMIN_DATABASE_URL = provisioned.admin_url
     settings.ROLE_DATABASE_URLS = {role.removeprefix("exports_"): url for role, url in provisioned.role_urls.items()}
     execute_as_admin(provisioned, "ALTER ROLE exports_api CREATEDB")

@@ -6,7 +6,7 @@ import pytest
 from exports.compat.psycopg_timeout import set_response_timeout
 
 
-def test_database_response_timeout_raises_an_error_and_closes_the_connection(admin_url: str) -> None:
+def test_connection_is_closed_when_a_response_times_out(admin_url: str) -> None:
     with psycopg.connect(admin_url, autocommit=True) as connection:
         connection.execute("SET client_connection_check_interval = '100ms'")
         set_response_timeout(connection, 0.1)

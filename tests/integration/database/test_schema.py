@@ -111,7 +111,7 @@ SELECT 'index', indexname, replace(indexdef, schemaname || '.', '') FROM pg_inde
 """
 
 
-def test_export_tables_contain_everything_in_the_documented_schema(sandbox: Sandbox) -> None:
+def test_database_implements_the_documented_schema(sandbox: Sandbox) -> None:
     actual = set(sandbox.connection.execute(_DESCRIPTION).fetchall())
     sandbox.connection.execute("CREATE SCHEMA published; SET LOCAL search_path = published")
     sandbox.connection.execute(PUBLISHED_SCHEMA)

@@ -21,10 +21,10 @@ PERMITTED_TO_OTHERS = {
     ("wake_waiting", Role.API),
     ("complete_acknowledged", Role.RECONCILER),
 }
-"""The known cases in which a database role can run an SQL statement that is meant for other roles.
+"""The (statement, role) pairs in which a role can run an SQL statement meant for other roles.
 
-Each entry is a (statement, role) pair. The role has enough privileges to run the statement, although
-it is not listed in the statement's header comment. The database triggers still check every write.
+The statement's header comment does not list the role, but the role has the necessary privileges.
+The database triggers still check every write.
 """
 
 

@@ -72,7 +72,7 @@ WRITERS = {Role.API, Role.WORKER, Role.RECONCILER, Role.ACKNOWLEDGER}
 
 @pytest.mark.parametrize("source", Status)
 @pytest.mark.parametrize("role", [role for role in Role if role is not Role.OWNER])
-def test_no_runtime_role_can_make_a_forbidden_status_transition(sandbox: Sandbox, role: Role, source: Status) -> None:
+def test_forbidden_status_transitions_fail_for_every_runtime_role(sandbox: Sandbox, role: Role, source: Status) -> None:
     row = job(source)
     sandbox.seed(row)
     forbidden = [target for target in Status if expected(role, source, target) == FORBIDDEN_TRANSITION]
@@ -105,9 +105,7 @@ def test_status_change_cannot_be_committed_without_its_event(
 
 
 @pytest.mark.parametrize("transition", REQUIRED_EVENTS)
-def test_database_rejects_a_status_change_with_the_wrong_kind_of_event(
-    sandbox: Sandbox, transition: tuple[Status, Status]
-) -> None:
+def test_status_change_requires_the_right_kind_of_event(sandbox: Sandbox, transition: tuple[Status, Status]) -> None:
     row = row_before(*transition)
     changes = changes_for(*transition)
     sandbox.seed(row)

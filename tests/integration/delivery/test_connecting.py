@@ -57,7 +57,7 @@ def get_connect_error(partner: TestPartner, secret: Secret | None = None, **chan
         (Secret(private_key=private_text(KEY), passphrase="x"), ConnectFailure.CREDENTIAL, "passphrase"),
     ],
 )
-def test_credential_error_names_the_cause_without_leaking_the_credential(
+def test_credential_error_has_a_safe_and_specific_message(
     partner: TestPartner, secret: Secret, kind: ConnectFailure, message: str
 ) -> None:
     error = get_connect_error(partner, secret)
@@ -200,7 +200,7 @@ def run_stuck_server(at: str) -> Iterator[dict[str, Any]]:
 
 
 @pytest.mark.parametrize("at", ["authentication", "channel", "subsystem"])
-def test_stalled_session_setup_times_out(partner: TestPartner, at: str) -> None:
+def test_opening_a_session_times_out_if_the_server_hangs(partner: TestPartner, at: str) -> None:
     with run_stuck_server(at) as server:
         assert get_connect_error(partner, timeout_seconds=1, **server).kind is ConnectFailure.NO_RESPONSE
 
@@ -321,7 +321,7 @@ def test_authentication_succeeds_with_every_supported_ssh_key_type(shared_direct
         connections.connect(partner.contract, Secret(private_key=pem, passphrase="open sesame")).close()
 
 
-def test_ssh_certificate_authenticates_only_with_the_matching_private_key(shared_directory: Path) -> None:
+def test_ssh_certificate_requires_the_matching_private_key(shared_directory: Path) -> None:
     directory = shared_directory / "certificates"
     directory.mkdir()
     authority = make_key()

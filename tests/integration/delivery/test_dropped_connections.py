@@ -28,7 +28,7 @@ def _shorten_waits(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def deliver_many(partner: TestPartner, count: int) -> dict[str, Conclusion]:
-    """Deliver `count` files, four at a time, and return each delivery's result keyed by remote file name."""
+    """Deliver `count` files, four at a time. Return a mapping from remote file names to delivery results."""
 
     def deliver(_: int) -> tuple[str, Conclusion]:
         for _try in range(20):  # Retry released attempts, as the queue does.
@@ -69,7 +69,7 @@ def test_files_arrive_once_despite_dropped_connections(tmp_path: Path, count: in
 
 
 @failure_rates
-def test_immediately_collected_files_are_not_duplicated_when_connections_drop(
+def test_dropped_connections_cause_no_duplicates_with_immediate_pickup(
     tmp_path: Path, count: int, chance: float
 ) -> None:
     behaviour = Behaviour(chance=chance)

@@ -60,7 +60,7 @@ def proxy_url(request: pytest.FixtureRequest, tmp_path: Path, settings: Any) -> 
 
 
 @pytest.mark.usefixtures("proxy_url")
-def test_file_is_delivered_to_a_server_that_accepts_only_proxied_connections(tmp_path: Path) -> None:
+def test_file_is_delivered_through_the_proxy(tmp_path: Path) -> None:
     with run_openssh(tmp_path, f"AllowUsers *@{PROXY_ADDRESS}") as partner:
         export = DeliveryAttempt(partner)
         export.deliver_completely()
@@ -85,7 +85,7 @@ def test_proxy_failure_never_falls_back_to_a_direct_connection(
 
 
 @pytest.mark.usefixtures("proxy_url")
-def test_webhook_cannot_reach_a_forbidden_address_even_through_a_proxy(settings: Any) -> None:
+def test_proxied_webhook_cannot_reach_a_forbidden_address(settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, allowed_networks=())
     with WebhookReceiver(RecordingHandler) as receiver, pytest.raises(NotificationError, match="not allowed"):
         post(receiver.url, b"{}", {})

@@ -70,7 +70,7 @@ def test_frozen_worker_cannot_publish_after_its_export_is_replaced(partner: Test
 
 
 @pytest.mark.parametrize(("may_remove", "folder"), [(False, "/"), (True, None)])
-def test_replacement_waits_if_an_earlier_temporary_file_cannot_be_removed(
+def test_replacement_is_delayed_by_an_undeletable_temporary_file(
     partner: TestPartner,
     *,
     may_remove: bool,
@@ -120,9 +120,7 @@ def test_control_file_is_retried_without_uploading_the_data_file_again(
     assert seen.count("write") == 1
 
 
-def test_worker_does_not_publish_without_first_recording_the_intent_to_publish(
-    partner: TestPartner, behaviour: Behaviour
-) -> None:
+def test_worker_must_record_its_intent_before_publishing(partner: TestPartner, behaviour: Behaviour) -> None:
     export = DeliveryAttempt(partner, recorder=MemoryRecorder(may_publish=lambda _: False))
     assert export.deliver().conclusion is Conclusion.NOT_DELIVERED
     assert not behaviour.published
@@ -199,7 +197,7 @@ def test_delayed_rename_is_not_mistaken_for_a_missing_file(partner: TestPartner,
     assert behaviour.requests.count("rename") == 1
 
 
-def test_worker_records_about_to_publish_evidence_for_every_rename(partner: TestPartner, behaviour: Behaviour) -> None:
+def test_worker_records_evidence_for_every_rename_request(partner: TestPartner, behaviour: Behaviour) -> None:
     renames = itertools.count()
 
     async def drop_first(request: str, files: FlakyFiles) -> None:
@@ -233,13 +231,10 @@ def test_confirmed_rename_is_not_repeated_after_reconnecting(partner: TestPartne
     assert behaviour.requests.count("rename") == 1
 
 
-def test_confirmed_rename_is_not_repeated_even_if_the_temporary_file_remains(
-    partner: TestPartner, behaviour: Behaviour
-) -> None:
-    """The server confirms a rename, but the folder then looks unchanged. The rename must not be repeated.
+def test_leftover_temporary_file_does_not_cause_a_second_rename(partner: TestPartner, behaviour: Behaviour) -> None:
+    """The rename is not repeated, even though the folder looks unchanged.
 
-    The folder looks unchanged because the temporary file is still there, and the partner has already removed the
-    renamed file.
+    The server confirms the rename but keeps the temporary file. The partner then removes the renamed file.
     """
     export = DeliveryAttempt(partner)
 
@@ -255,7 +250,7 @@ def test_confirmed_rename_is_not_repeated_even_if_the_temporary_file_remains(
 
 
 @pytest.mark.parametrize("offered", [True, False])
-def test_only_atomic_renames_are_retried_under_an_immediate_pickup_contract(
+def test_immediate_pickup_prevents_retrying_a_non_atomic_rename(
     partner: TestPartner, behaviour: Behaviour, monkeypatch: pytest.MonkeyPatch, *, offered: bool
 ) -> None:
     if not offered:
@@ -275,7 +270,7 @@ def test_only_atomic_renames_are_retried_under_an_immediate_pickup_contract(
     assert ("rename" in behaviour.requests) is not offered
 
 
-def test_full_remote_disk_causes_a_hold_until_a_delivery_succeeds(partner: TestPartner, behaviour: Behaviour) -> None:
+def test_full_remote_disk_causes_a_temporary_hold(partner: TestPartner, behaviour: Behaviour) -> None:
     refusals = itertools.count()
 
     async def refuse_some(request: str, _files: FlakyFiles) -> None:
@@ -290,7 +285,7 @@ def test_full_remote_disk_causes_a_hold_until_a_delivery_succeeds(partner: TestP
     assert export.recorder.ended_holds == 1
 
 
-def test_partner_is_paused_if_it_picks_up_temporary_files(partner: TestPartner, behaviour: Behaviour) -> None:
+def test_partner_is_paused_for_collecting_temporary_files(partner: TestPartner, behaviour: Behaviour) -> None:
     async def take(request: str, _files: FlakyFiles) -> None:
         if request == "close":
             for path in partner.root.iterdir():
@@ -305,9 +300,7 @@ def test_partner_is_paused_if_it_picks_up_temporary_files(partner: TestPartner, 
     assert not behaviour.published
 
 
-def test_hold_reason_mentions_the_quota_if_server_discards_the_upload(
-    partner: TestPartner, behaviour: Behaviour
-) -> None:
+def test_discarded_upload_is_reported_as_a_possible_quota_problem(partner: TestPartner, behaviour: Behaviour) -> None:
     """When a quota is exceeded, some servers accept the whole upload and then delete the file."""
     closes = itertools.count()
 

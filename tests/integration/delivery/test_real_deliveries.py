@@ -15,7 +15,7 @@ from tests.support.sftp.partner import DeliveryAttempt, TestPartner
 from tests.support.sftp.servers import run_openssh, run_proftpd
 
 MAX_REQUESTS = 10
-"""The maximum number of SFTP requests for one delivery, if the upload is not verified by downloading it."""
+"""The maximum number of SFTP requests for a delivery that does not download the file to verify it."""
 OVERWRITE_WITH_MARKER = {
     "file_name": "people.csv",
     "if_name_taken": "overwrite",
@@ -50,7 +50,7 @@ def test_existing_file_is_not_overwritten(partner: TestPartner, *, may_read: boo
     assert not [name for name in partner.names() if name.endswith(".part")]
 
 
-def test_replacement_attempt_detects_that_the_original_file_was_delivered(partner: TestPartner) -> None:
+def test_replacement_detects_that_the_original_was_delivered(partner: TestPartner) -> None:
     original = DeliveryAttempt(partner.with_terms(may_read=True))
     original.deliver_completely()
     assert original.replace().deliver().conclusion is Conclusion.ORIGINAL_DELIVERED
@@ -120,7 +120,7 @@ def test_file_is_not_delivered_if_it_exceeds_the_proftpd_quota(
         assert export.file.name not in partner.names()
 
 
-def test_overwrite_replaces_the_marker_file_and_leaves_no_temporary_folder(partner: TestPartner) -> None:
+def test_marker_file_is_overwritten_cleanly(partner: TestPartner) -> None:
     partner.put("people.csv.ready", b"old")
 
     DeliveryAttempt(partner.with_terms(**OVERWRITE_WITH_MARKER), may_overwrite=True).deliver_completely()
@@ -129,7 +129,7 @@ def test_overwrite_replaces_the_marker_file_and_leaves_no_temporary_folder(partn
     assert list(partner.root.glob(".trash.*")) == []
 
 
-def test_moving_a_file_fails_if_another_session_removed_the_trash_folder(partner: TestPartner) -> None:
+def test_file_cannot_be_moved_to_a_deleted_trash_folder(partner: TestPartner) -> None:
     partner.put("later.ready", b"later")
     with partner.session() as frozen, partner.session() as later:
         assert later.remove_trash("missing", "").reply is Reply.ACCEPTED
@@ -139,7 +139,7 @@ def test_moving_a_file_fails_if_another_session_removed_the_trash_folder(partner
     assert partner.read("later.ready") == b"later"
 
 
-def test_overwrite_with_marker_file_fails_if_creating_folders_is_forbidden(tmp_path: Path) -> None:
+def test_overwriting_a_marker_file_requires_permission_to_create_folders(tmp_path: Path) -> None:
     with run_openssh(tmp_path, "ForceCommand internal-sftp -P mkdir") as partner:
         partner.put("people.csv.ready", b"old")
         export = DeliveryAttempt(partner.with_terms(**OVERWRITE_WITH_MARKER), may_overwrite=True)

@@ -1,4 +1,4 @@
-"""Tests for deliveries and connection tests when an SFTP server is restricted or behaves unusually."""
+"""Tests for compatibility with restricted or unusual SFTP servers."""
 
 import subprocess
 from dataclasses import replace
@@ -43,7 +43,7 @@ def test_export_is_delivered_to_an_erlang_sftp_server(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("publishing", ["rename", "direct"])
-def test_existing_file_is_preserved_even_if_server_requires_the_truncate_flag(
+def test_file_is_not_overwritten_when_the_server_requires_truncation(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, publishing: str
 ) -> None:
     original_open = FlakyFiles.open
@@ -84,7 +84,7 @@ def test_file_is_not_sent_if_the_server_forbids_stat_requests(tmp_path: Path) ->
 
 @pytest.mark.parametrize("error", [asyncssh.SFTPOpUnsupported, asyncssh.SFTPPermissionDenied])
 @pytest.mark.parametrize("loses_response", [False, True])
-def test_worker_tries_standard_rename_once_if_posix_rename_is_refused(
+def test_worker_falls_back_from_posix_rename_to_standard_rename(
     tmp_path: Path, error: type[Exception], *, loses_response: bool
 ) -> None:
     async def refuse(request: str, files: FlakyFiles) -> None:
@@ -111,7 +111,7 @@ def test_partner_is_put_on_hold_if_its_server_cannot_rename_files(tmp_path: Path
     assert [cause for cause, _ in export.recorder.holds] == [HoldCause.PAUSED]
 
 
-def test_connection_can_be_tested_without_writing_to_the_delivery_folder(tmp_path: Path) -> None:
+def test_connection_test_can_leave_the_delivery_folder_untouched(tmp_path: Path) -> None:
     (tmp_path / "live").mkdir()
     (tmp_path / "test").mkdir()
     behaviour = Behaviour()
@@ -146,7 +146,7 @@ def test_public_key_is_rejected_as_a_credential(key_format: str) -> None:
         get_public_key(Secret(private_key=make_key().export_public_key(key_format).decode()))
 
 
-def test_putty_key_error_gives_a_working_conversion_command(tmp_path: Path) -> None:
+def test_suggested_command_converts_a_putty_key(tmp_path: Path) -> None:
     generate = [require_program("puttygen"), "-t", "ed25519", "-o", "key.ppk", "--new-passphrase", "/dev/null"]
     subprocess.run(generate, cwd=tmp_path, check=True, timeout=30)
     with pytest.raises(InvalidCredentialError, match="PuTTY") as raised:

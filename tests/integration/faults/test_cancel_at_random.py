@@ -90,7 +90,7 @@ class RandomCanceler:
         connections["worker"].close()
 
     def _cancel_if_due(self, moment: str) -> None:
-        """Cancel this thread's export if `moment` is the failpoint that was randomly chosen for the export.
+        """Cancel the current export if it has reached its randomly chosen failpoint.
 
         Two cancellation requests are sent in the background.
         """
@@ -108,9 +108,7 @@ class RandomCanceler:
 
 
 @pytest.mark.parametrize("count", [60, pytest.param(1_000, marks=pytest.mark.soak)])
-def test_cancellation_outcome_matches_the_final_export_status_under_random_timing(
-    count: int, partner: PartnerAccount
-) -> None:
+def test_randomly_timed_cancellations_report_the_correct_outcome(count: int, partner: PartnerAccount) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"control_files": (ControlFile(suffix=".done"),)})
     seed = random.randrange(1_000_000)  # noqa: S311 - not used for security
     print(f"seed {seed}")  # noqa: T201 - needed to reproduce a failure

@@ -38,8 +38,8 @@ CASES = [(scenario, point) for scenario in SCENARIOS for point in scenario.point
 SINGLE_TRANSACTION = {"create", "reject", "cancel", "edit", "sweep", "wake", "requeue", "exhaust", "stop expired"}
 """The names of the crash scenarios that consist of a single transaction.
 
-These scenarios have no clean-up code for an exception to trigger, so they are tested only with
-SIGKILL.
+These scenarios are tested only with SIGKILL. Raising an exception would add nothing, because they
+have no clean-up code.
 """
 
 
@@ -69,7 +69,7 @@ def _restore_settings(settings: Any) -> None:
     settings.EXPORTS = settings.EXPORTS
 
 
-def test_every_failpoint_has_a_test_scenario_or_is_explicitly_exempt() -> None:
+def test_every_nonexempt_failpoint_has_a_scenario() -> None:
     assert all_points() == {point for _, point in CASES} | POINTS_WITHOUT_SCENARIO
 
 

@@ -74,9 +74,7 @@ def test_worker_can_still_deliver_between_lease_expiry_and_takeover(point: str, 
 
 
 @pytest.mark.parametrize("point", ["authorize.after", "delivery.before_write", "delivery.after_close"])
-def test_frozen_worker_process_does_not_publish_after_export_is_marked_failed(
-    point: str, spool: Path, recipient: Recipient
-) -> None:
+def test_suspended_worker_does_not_publish_a_failed_export(point: str, spool: Path, recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     with run_in_child("deliver", job.id, f"{point}=stop") as worker:
         worker.wait_until_frozen()
@@ -90,7 +88,7 @@ def test_frozen_worker_process_does_not_publish_after_export_is_marked_failed(
     assert (recipient.list_files(), list(spool.iterdir())) == ([], [])
 
 
-def test_reconciliation_needs_no_justification_if_a_frozen_worker_publishes_late(
+def test_late_delivery_can_be_reconciled_with_no_justification(
     recipient: Recipient,
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -119,9 +117,7 @@ def test_recovery_completes_the_export_if_its_file_was_already_published(point: 
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
-def test_suspended_worker_does_not_publish_after_a_replacement_is_delivered(
-    recipient: Recipient, local_worker: LocalWorker
-) -> None:
+def test_resumed_worker_does_not_publish_a_replaced_export(recipient: Recipient, local_worker: LocalWorker) -> None:
     """A suspended worker must not deliver a duplicate, even if the file name is free again.
 
     While the worker is suspended, a replacement export is delivered. The partner downloads and removes the

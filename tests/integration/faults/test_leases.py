@@ -66,7 +66,7 @@ def test_long_attempt_renews_its_lease_and_delivers_once(
 
 
 @pytest.mark.usefixtures("paused")
-def test_worker_renews_an_expired_lease_and_retries_delivery_authorization(
+def test_worker_retries_authorization_after_renewing_an_expired_lease(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -144,7 +144,7 @@ def test_build_continues_if_lease_renewal_raises_an_error(
 
 
 @pytest.mark.usefixtures("short_timeouts")
-def test_unanswered_lease_renewal_is_retried_before_the_lease_expires(
+def test_lease_renewal_is_retried_if_the_query_hangs(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -160,7 +160,7 @@ def test_unanswered_lease_renewal_is_retried_before_the_lease_expires(
     assert get_transitions(job) == DELIVERED
 
 
-def test_renew_now_waits_until_the_current_lease_renewal_finishes(
+def test_immediate_lease_renewal_waits_for_the_renewal_in_progress(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
@@ -226,7 +226,7 @@ def record_calls(order: list[str], label: str, method: Callable[..., Any]) -> Ca
     return wrapper
 
 
-def test_finished_lease_is_neither_renewed_nor_reported_as_lost(recipient: Recipient) -> None:
+def test_lease_is_not_renewed_after_the_attempt_finishes(recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
     lost = threading.Event()
     lease = bind_role("worker", LeaseRenewer()).start_renewing(job.id, uuid.uuid4(), lost.set, time.monotonic())
@@ -236,7 +236,7 @@ def test_finished_lease_is_neither_renewed_nor_reported_as_lost(recipient: Recip
     assert not lost.is_set()
 
 
-def test_callback_runs_only_once_when_a_lease_is_lost(recipient: Recipient) -> None:
+def test_losing_a_lease_runs_the_callback_once(recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
     losses: list[Any] = []
     lease = bind_role("worker", LeaseRenewer()).start_renewing(

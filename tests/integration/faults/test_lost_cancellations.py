@@ -75,7 +75,7 @@ def test_cancellation_changes_nothing_if_it_is_interrupted_before_commit(
     assert (reload(job).status, reload(job).cancellation_request_id) == (Status.CANCELED, request.request_id)
 
 
-def test_cancellation_can_be_retried_if_commit_never_reaches_the_database(
+def test_cancellation_can_be_retried_after_a_dropped_commit(
     proxy: WireProxy, proxied_api: str, recipient: Recipient
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -104,7 +104,7 @@ def test_cancellation_can_be_retried_if_commit_never_reaches_the_database(
     ],
     ids=["queued", "running"],
 )
-def test_cancellation_returns_its_outcome_despite_a_lost_commit_response(
+def test_cancellation_returns_its_outcome_if_the_commit_response_is_lost(
     arrange: Callable[[Recipient], ExportJob],
     outcome: CancellationOutcome,
     proxy: WireProxy,
@@ -123,7 +123,7 @@ def test_cancellation_returns_its_outcome_despite_a_lost_commit_response(
     assert CancellationRequest.objects.count() == 1
 
 
-def test_cancellation_returns_unknown_if_database_goes_down_during_commit(
+def test_database_outage_during_commit_leaves_cancellation_outcome_unknown(
     proxy: WireProxy, proxied_api: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("exports.database.lost_response.REREAD_TIMEOUT_SECONDS", 0.3)

@@ -1,4 +1,4 @@
-"""Tests for exports whose database requests or responses are lost.
+"""Tests for losing a database request or response during an export.
 
 Each test runs a complete export attempt against a real SFTP server.
 """
@@ -42,7 +42,7 @@ def _short_rereads(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(lost_response, "REREAD_TIMEOUT_SECONDS", 0.3)
 
 
-def test_worker_continues_if_the_response_to_its_claim_query_is_lost(
+def test_worker_continues_after_losing_the_response_to_its_claim(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -74,7 +74,7 @@ def test_worker_delivers_despite_a_lost_authorization_response(
     assert recipient.has_authorized_file(job)
 
 
-def test_export_runs_once_even_if_the_first_claim_is_lost(
+def test_export_runs_once_after_a_lost_claim_request(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -94,7 +94,7 @@ def test_export_runs_once_even_if_the_first_claim_is_lost(
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
-def test_recovery_requeues_an_export_if_the_claim_response_was_lost(
+def test_export_is_requeued_if_the_claim_response_is_lost(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -118,7 +118,7 @@ def test_recovery_requeues_an_export_if_the_claim_response_was_lost(
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
-def test_worker_uploads_nothing_after_recovery_marks_the_outcome_as_unknown(
+def test_worker_uploads_nothing_after_the_outcome_becomes_unknown(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

@@ -32,12 +32,12 @@ if TYPE_CHECKING:
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=[*ALIASES, "proxied_worker"])
 RETRYING_WRITES = [write for write in ATTEMPT_WRITES if write.retries()]
-"""The write operations that the worker retries, until a deadline, if the database is not reached."""
+"""The writes that the worker retries until a deadline if the database is unreachable."""
 each_write = pytest.mark.parametrize("write", ATTEMPT_WRITES, ids=[write.name for write in ATTEMPT_WRITES])
 
 
 @each_write
-def test_worker_detects_that_its_write_succeeded_despite_a_lost_response(
+def test_worker_detects_a_successful_write_despite_a_lost_response(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
     context = write.prepare(recipient, proxied_worker)
@@ -50,7 +50,7 @@ def test_worker_detects_that_its_write_succeeded_despite_a_lost_response(
 
 
 @each_write
-def test_lost_database_write_has_no_effect_unless_it_is_retried(
+def test_dropped_database_write_is_applied_at_most_once(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
     context = write.prepare(recipient, proxied_worker)
@@ -66,7 +66,7 @@ def test_lost_database_write_has_no_effect_unless_it_is_retried(
 
 
 @each_write
-def test_database_write_has_unknown_result_if_rereading_the_export_fails(
+def test_write_result_is_unknown_if_the_database_stays_unreachable(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(lost_response, "REREAD_TIMEOUT_SECONDS", 0.3)
@@ -81,7 +81,7 @@ def test_database_write_has_unknown_result_if_rereading_the_export_fails(
 
 
 @pytest.mark.parametrize("write", RETRYING_WRITES, ids=[write.name for write in RETRYING_WRITES])
-def test_retried_write_is_applied_once_despite_a_long_database_outage(
+def test_write_is_applied_once_despite_a_long_outage(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(lost_response, "REREAD_TIMEOUT_SECONDS", 0.1)
@@ -127,7 +127,7 @@ def test_worker_detects_that_a_write_committed_despite_a_timeout(
 
 
 @each_write
-def test_interrupted_database_write_is_retried_or_reported_as_not_applied(
+def test_worker_handles_a_disconnection_during_a_blocked_write(
     write: AttemptWrite,
     proxied_worker: str,
     recipient: Recipient,

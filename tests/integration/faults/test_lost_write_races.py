@@ -72,8 +72,8 @@ def running_replacement(recipient: Recipient) -> ExportJob:
 class Case:
     """A test case for a race between a worker and another process.
 
-    One of the worker's SQL statements is dropped before it reaches the database. Meanwhile, the other
-    process changes the export. The worker's write method must then return `result`.
+    The worker calls the method identified by `write`, but the SQL statement never reaches the database.
+    Meanwhile, the other process changes the export. The method must then return `result`.
     """
 
     write: str
@@ -109,7 +109,7 @@ CASES = (
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_worker_detects_a_concurrent_change_when_retrying_after_a_lost_connection(
+def test_retried_write_detects_a_concurrent_change(
     case: Case, proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
     write = WRITES[case.write]

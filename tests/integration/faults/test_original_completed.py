@@ -37,7 +37,7 @@ def assert_refused_with_nothing_sent(job: ExportJob, recipient: Recipient, spool
     assert (recipient.list_files(), list(spool.iterdir())) == ([], [])
 
 
-def test_queued_replacement_fails_if_the_original_export_has_already_completed(
+def test_queued_replacement_fails_if_the_original_has_completed(
     recipient: Recipient, local_worker: LocalWorker, spool: Path
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination, replacement=True)
@@ -49,7 +49,7 @@ def test_queued_replacement_fails_if_the_original_export_has_already_completed(
 
 
 @pytest.mark.parametrize("point", ["build.before", "build.after", "connect.after", "authorize.before"])
-def test_replacement_fails_if_the_original_completes_before_delivery_is_authorized(
+def test_replacement_is_not_sent_if_the_original_completes_first(
     point: str, recipient: Recipient, local_worker: LocalWorker, spool: Path
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination, replacement=True)

@@ -81,7 +81,7 @@ def run_until_idle(environment: dict[str, str], directory: Path) -> int:
     return supervisor.crashes
 
 
-def test_export_that_keeps_crashing_workers_fails_without_blocking_other_exports(
+def test_export_fails_after_repeatedly_crashing_its_worker(
     stack: Stack, spool: Path, recipient: Recipient, settings: Any
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, max_attempts=ATTEMPTS)

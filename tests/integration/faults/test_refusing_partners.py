@@ -91,7 +91,7 @@ def test_stop_request_takes_precedence_over_a_file_name_conflict(
     assert_existing_file_unchanged(recipient, job)
 
 
-def test_authentication_failure_does_not_count_as_an_attempt(
+def test_failed_sftp_login_does_not_count_as_an_attempt(
     tmp_path: Path, partner: PartnerAccount, local_worker: LocalWorker, settings: Any
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, max_attempts=1)

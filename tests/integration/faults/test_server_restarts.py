@@ -43,7 +43,7 @@ def restart(stack: Stack) -> Iterator[Callable[[], None]]:
 
 
 @each_write
-def test_write_returns_expected_result_if_database_restarts_during_lock_wait(
+def test_blocked_write_handles_a_database_restart(
     write: AttemptWrite, restart: Callable[[], None], recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     context = write.prepare(recipient, "worker")
@@ -58,7 +58,7 @@ def test_write_returns_expected_result_if_database_restarts_during_lock_wait(
 
 
 @each_write
-def test_committed_write_is_reported_as_applied_despite_a_database_restart(
+def test_worker_confirms_its_write_after_a_database_restart(
     write: AttemptWrite, restart: Callable[[], None], proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
     context = write.prepare(recipient, proxied_worker)

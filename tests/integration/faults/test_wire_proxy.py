@@ -95,7 +95,7 @@ def test_proxy_injects_the_fault_at_the_nth_matching_statement(
     assert effects(direct) == [1]
 
 
-def test_proxy_can_disconnect_a_client_and_leave_the_statement_running(
+def test_statement_keeps_running_after_the_proxy_disconnects_the_client(
     proxy: WireProxy, stack: Stack, direct: psycopg.Connection
 ) -> None:
     with closing(psycopg.connect(stack.postgres.url())) as holder:

@@ -66,7 +66,7 @@ def make_zombie(
 
 
 @pytest.mark.parametrize("write", BLOCKING_WRITES, ids=[write.name for write in BLOCKING_WRITES])
-def test_worker_terminates_its_old_database_session_before_rereading_the_export(
+def test_worker_terminates_its_abandoned_database_session(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     context = write.prepare(recipient, proxied_worker)
@@ -86,7 +86,7 @@ def _without_termination(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.usefixtures("_without_termination")
 @pytest.mark.parametrize("write", NON_RETRYING_WRITES, ids=[write.name for write in NON_RETRYING_WRITES])
-def test_abandoned_database_session_commits_unless_it_is_terminated(
+def test_abandoned_statement_commits_if_its_session_stays_alive(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     context = write.prepare(recipient, proxied_worker)

@@ -29,7 +29,7 @@ def test_special_characters_are_written_exactly_and_reproducibly(tenant: Tenant)
     assert build_file(tenant).sha256 == file.sha256
 
 
-def test_crlf_line_ending_does_not_change_line_breaks_inside_cells(tenant: Tenant) -> None:
+def test_crlf_option_preserves_line_breaks_inside_cells(tenant: Tenant) -> None:
     rows = list(samples.edge_case_rows(5_000))
     samples.load(tenant, rows)
 
@@ -92,7 +92,7 @@ def test_empty_export_contains_only_the_optional_header_row(tenant: Tenant) -> N
     assert (without.rows, read(without), without.bytes) == (0, b"", 0)
 
 
-def test_file_contains_only_contacts_of_one_tenant_sorted_by_id(tenant: Tenant) -> None:
+def test_file_lists_contacts_from_one_tenant_in_order(tenant: Tenant) -> None:
     for key in ("b", "c", "a"):
         ContactFactory.create(tenant=tenant, external_id=key, country="DE")
     ContactFactory.create(tenant=TenantFactory.create(slug="other"), external_id="theirs")

@@ -47,7 +47,7 @@ def test_query_error_is_reported_without_contact_data(tenant: Tenant, spool: Pat
     assert not spool.exists() or not list(spool.iterdir())
 
 
-def test_unsanitized_database_error_would_expose_contact_data(tenant: Tenant) -> None:
+def test_raw_database_error_contains_contact_data(tenant: Tenant) -> None:
     ContactFactory.create(tenant=tenant, external_id="1", email="private@example.org")
 
     with pytest.raises(psycopg.Error, match="private"), connections["worker"].cursor() as cursor:
@@ -164,7 +164,7 @@ def test_build_can_be_stopped_while_it_waits_for_a_lock(
     assert list(spool.iterdir()) == []
 
 
-def test_build_creates_no_file_if_the_stop_signal_is_already_set(tenant: Tenant, spool: Path) -> None:
+def test_build_stopped_in_advance_creates_no_file(tenant: Tenant, spool: Path) -> None:
     stop = StopSignal()
     stop.set(StopReason.DRAINING)
 
@@ -174,7 +174,7 @@ def test_build_creates_no_file_if_the_stop_signal_is_already_set(tenant: Tenant,
     assert not spool.exists()
 
 
-def test_file_is_discarded_if_build_is_stopped_after_the_last_row(tenant: Tenant, spool: Path) -> None:
+def test_stopping_after_the_last_row_discards_the_file(tenant: Tenant, spool: Path) -> None:
     stop = StopSignal()
 
     with pytest.raises(BuildStoppedError):
@@ -183,7 +183,7 @@ def test_file_is_discarded_if_build_is_stopped_after_the_last_row(tenant: Tenant
     assert list(spool.iterdir()) == []
 
 
-def test_progress_increases_and_ends_at_the_final_row_count_and_size(tenant: Tenant) -> None:
+def test_progress_increases_to_the_final_totals(tenant: Tenant) -> None:
     samples.load(tenant, samples.edge_case_rows(3_000))
     counts: list[tuple[int, int]] = []
 
@@ -198,17 +198,14 @@ def test_progress_increases_and_ends_at_the_final_row_count_and_size(tenant: Ten
 
 
 def refill(holder: psycopg.Connection[Any], tenant: Tenant) -> None:
-    """Replace all contacts with two new rows, without committing.
-
-    `holder` is the database connection to use.
-    """
+    """Replace all contacts with two new rows, using the connection `holder`. Do not commit."""
     holder.execute("TRUNCATE contacts CASCADE")
     for key in ("new-1", "new-2"):
         values = [tenant.id, key, key.encode()]
         holder.execute("INSERT INTO contacts (tenant_id, external_id, id_hash) VALUES (%s, %s, %s)", values)
 
 
-def test_build_includes_new_rows_after_waiting_for_a_table_reload(
+def test_blocked_build_sees_the_newly_committed_contacts(
     tenant: Tenant, holder: psycopg.Connection[Any], admin_url: str
 ) -> None:
     refill(holder, tenant)
@@ -222,7 +219,7 @@ def test_build_includes_new_rows_after_waiting_for_a_table_reload(
     assert file.rows == 2
 
 
-def test_sql_copy_alone_misses_rows_after_waiting_for_a_table_reload(
+def test_plain_sql_copy_misses_concurrently_reloaded_rows(
     tenant: Tenant, holder: psycopg.Connection[Any], admin_url: str
 ) -> None:
     refill(holder, tenant)

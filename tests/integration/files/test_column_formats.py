@@ -73,7 +73,7 @@ def test_arbitrary_text_round_trips_in_every_csv_dialect(
     assert file.rows == len(rows)
 
 
-def test_file_contains_custom_headers_constant_columns_and_formatted_values(tenant: Tenant) -> None:
+def test_file_is_built_with_the_configured_columns(tenant: Tenant) -> None:
     ContactFactory.create(
         tenant=tenant,
         external_id="1",

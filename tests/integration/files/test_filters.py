@@ -50,7 +50,7 @@ def select(tenant: Tenant, *filters: Condition, **narrowing: Any) -> str:
     return "".join(build_text(tenant, columns=["external_id"], header=False, filters=filters, **narrowing).split())
 
 
-def test_each_filter_operator_selects_matching_contacts_and_skips_invalid_values(tenant: Tenant) -> None:
+def test_each_filter_operator_selects_the_expected_contacts(tenant: Tenant) -> None:
     expected = {
         where("country", "is", "DE"): "a",
         where("country", "is", "austria"): "b",
@@ -92,7 +92,7 @@ def test_opt_out_filter_recognizes_common_spellings_of_true(tenant: Tenant) -> N
     assert select(tenant, where("opt_out", "is_not", "TRUE")) == "a"
 
 
-def test_relative_date_filter_includes_both_bounds_and_excludes_the_future(tenant: Tenant) -> None:
+def test_relative_date_filter_includes_both_bounds(tenant: Tenant) -> None:
     today = datetime.now(UTC).date()
     for key, days_ago in {"p": 31, "q": 30, "r": 0, "s": -1}.items():
         ContactFactory.create(tenant=tenant, external_id=key, birthday=str(today - timedelta(days_ago)))
@@ -100,7 +100,7 @@ def test_relative_date_filter_includes_both_bounds_and_excludes_the_future(tenan
     assert select(tenant, where("birthday", "within_days", "30")) == "qr"
 
 
-def test_relative_date_filter_uses_the_current_date_despite_cached_sql(tenant: Tenant) -> None:
+def test_cached_date_filter_uses_the_current_date(tenant: Tenant) -> None:
     now = datetime.now(UTC)
     for key, days_ago in {"q": 30, "r": 0, "s": -1}.items():
         ContactFactory.create(tenant=tenant, external_id=key, birthday=str(now.date() - timedelta(days_ago)))
@@ -113,7 +113,7 @@ def test_relative_date_filter_uses_the_current_date_despite_cached_sql(tenant: T
         assert select(tenant, recent, contract_id=contract_id) == "rs"
 
 
-def test_exports_with_and_without_a_selection_do_not_share_cached_sql(tenant: Tenant) -> None:
+def test_cached_sql_does_not_reuse_an_earlier_selection(tenant: Tenant) -> None:
     contract_id = uuid4()
 
     assert select(tenant, contract_id=contract_id, conditions=[where("country", "is", "AT")]) == "b"
@@ -134,7 +134,7 @@ def test_selection_fails_if_a_filter_is_invalid_for_its_field(tenant: Tenant) ->
             select(tenant, condition)
 
 
-def test_selection_cannot_include_contacts_excluded_by_the_contract(tenant: Tenant) -> None:
+def test_selection_cannot_add_contacts_that_the_contract_excludes(tenant: Tenant) -> None:
     german = where("country", "is", "DE")
     everyone = list(tenant.contacts.values_list("id", flat=True))
 
@@ -145,7 +145,7 @@ def test_selection_cannot_include_contacts_excluded_by_the_contract(tenant: Tena
     assert (counts.selected, counts.contract_size) == (0, 4)
 
 
-def test_invalid_values_are_blanked_only_if_the_column_has_a_format(tenant: Tenant) -> None:
+def test_formatted_columns_replace_invalid_values_with_blanks(tenant: Tenant) -> None:
     columns = ["country", {"field": "phone", "format": "e164"}, {"field": "email", "format": "sha256"}]
 
     file = build_file(tenant, columns=columns)
@@ -155,7 +155,7 @@ def test_invalid_values_are_blanked_only_if_the_column_has_a_format(tenant: Tena
     assert file.counts.blanked == {"phone": 1, "email": 1}
 
 
-def test_builder_counts_contacts_excluded_only_because_of_invalid_values(tenant: Tenant) -> None:
+def test_invalid_value_is_not_counted_if_contact_is_excluded_anyway(tenant: Tenant) -> None:
     ContactFactory.create(tenant=tenant, country="FR", opt_out="perhaps")
 
     counts = build_file(tenant, filters=[where("country", "is", "DE"), where("opt_out", "is", "no")]).counts
@@ -163,7 +163,7 @@ def test_builder_counts_contacts_excluded_only_because_of_invalid_values(tenant:
     assert (counts.selected, counts.unmatched_invalid, counts.invalid) == (1, 1, {})
 
 
-def test_suppressed_contacts_are_counted_only_if_they_match_the_filter(tenant: Tenant) -> None:
+def test_suppressed_count_excludes_contacts_that_are_filtered_out(tenant: Tenant) -> None:
     for key in "abi":
         suppress(tenant, external_id=key)
 

@@ -54,7 +54,7 @@ def make_sha1_key(gnupg: GnuPG, *options: str) -> str:
     return export_key(gnupg)
 
 
-def test_zip_opens_in_streaming_readers(tmp_path: Path) -> None:
+def test_zip_file_can_be_read_as_a_stream(tmp_path: Path) -> None:
     archive = make_file(compression="zip")
     assert subprocess.check_output([require_program("funzip")], input=archive, timeout=60) == CONTENT
     # jar reads standard input with ZipInputStream.
@@ -94,7 +94,7 @@ def test_expired_sha1_pgp_key_is_not_used(gnupg: GnuPG) -> None:
     assert find_usable_keys(make_sha1_key(gnupg, "--faked-system-time", "20200101T000000")) == []
 
 
-def test_legacy_pgp_key_fails_with_advice_if_gnupg_is_missing(gnupg: GnuPG, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_legacy_pgp_key_requires_gnupg(gnupg: GnuPG, monkeypatch: pytest.MonkeyPatch) -> None:
     key = make_sha1_key(gnupg)
     with monkeypatch.context() as patch:
         patch.setenv("PATH", "")

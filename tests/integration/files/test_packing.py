@@ -72,7 +72,7 @@ DECOMPRESSORS: dict[Compression, Callable[[bytes], bytes]] = {
 
 @pytest.mark.parametrize("is_encrypted", [True, False])
 @pytest.mark.parametrize("compression", Compression)
-def test_content_survives_every_combination_of_compression_and_encryption(
+def test_compression_and_encryption_preserve_the_content(
     compression: Compression,
     is_encrypted: bool,  # noqa: FBT001 - passed by pytest
     tenant: Tenant,
@@ -172,7 +172,7 @@ def test_exports_are_held_while_all_pgp_keys_are_expired(tenant: Tenant, key: st
     assert isinstance(run_as("worker", evaluate_contract, get_active_version_id(destination)), Allow)
 
 
-def test_pgp_key_description_includes_the_owner_the_fingerprint_and_the_expiry(key: str, old_key: str) -> None:
+def test_pgp_key_description_shows_owner_fingerprint_and_expiry(key: str, old_key: str) -> None:
     (shown,) = describe_keys(key)
 
     assert "Partner <files@partner.example>, expires on 20" in shown

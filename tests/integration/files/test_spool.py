@@ -117,7 +117,7 @@ def test_spool_directory_cannot_be_a_symlink_or_file(spool: Path, tmp_path: Path
     assert not elsewhere.exists() or list(elsewhere.iterdir()) == []
 
 
-def test_spool_does_not_follow_symlinks_on_write_read_or_delete(spool: Path, tmp_path: Path) -> None:
+def test_spool_never_follows_symlinks(spool: Path, tmp_path: Path) -> None:
     other = tmp_path / "other"
     other.write_text("kept")
     spool.mkdir(mode=0o700)
@@ -201,7 +201,7 @@ def clean_up(limit: int = 100) -> CleanUpResult:
 
 
 @in_database
-def test_spool_cleanup_removes_only_files_of_finished_attempts(spool: Path, caplog: pytest.LogCaptureFixture) -> None:
+def test_spool_cleanup_keeps_the_files_of_unfinished_attempts(spool: Path, caplog: pytest.LogCaptureFixture) -> None:
     expired = ExportFactory.create(running=True)
     transitions.expire_lease(expired)
     kept = [create_leftover(spool, job) for job in (expired, ExportFactory.create(delivering=True))]
@@ -239,7 +239,7 @@ def test_spool_cleanup_ignores_unrelated_directory_entries(spool: Path, tmp_path
 
 
 @in_database
-def test_spool_cleanup_stops_at_the_file_limit_and_resumes_later(spool: Path) -> None:
+def test_spool_cleanup_removes_files_in_batches(spool: Path) -> None:
     for _ in range(5):
         create_leftover(spool)
 
@@ -257,9 +257,7 @@ def test_spool_cleanup_removes_nothing_while_the_database_is_down(spool: Path, m
 
 
 @in_database
-def test_cleanup_command_prints_counts_and_rejects_a_symlinked_spool(
-    spool: Path, tmp_path: Path, settings: Any
-) -> None:
+def test_cleanup_command_reports_its_result(spool: Path, tmp_path: Path, settings: Any) -> None:
     create_leftover(spool)
     out = StringIO()
     call_command("clean_up", once=True, stdout=out)
@@ -305,7 +303,7 @@ def build_in_subprocess(job: ExportJob, spool: Path) -> Iterator[subprocess.Pope
 
 
 @in_database
-def test_cleanup_keeps_an_abandoned_spool_file_until_the_export_is_requeued(spool: Path, admin_url: str) -> None:
+def test_abandoned_file_is_removed_once_its_export_is_requeued(spool: Path, admin_url: str) -> None:
     job = ExportFactory.create(running=True)
     database = connections["default"].settings_dict["NAME"]
     with psycopg.connect(admin_url, autocommit=True) as admin, psycopg.connect(admin_url, dbname=database) as holder:

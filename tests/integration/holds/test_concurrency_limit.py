@@ -61,13 +61,13 @@ def test_only_one_concurrent_claim_gets_the_last_concurrency_slot() -> None:
     ],
     ids=["advisory lock", "count with a fresh snapshot"],
 )
-def test_concurrency_limit_is_exceeded_without_advisory_lock_or_fresh_count(guard: str, replacement: str) -> None:
+def test_concurrency_limit_is_exceeded_if_any_guard_is_removed(guard: str, replacement: str) -> None:
     """Negative control: if any guard is removed from the claim statement, too many exports run at once."""
     assert guard in CLAIM
     assert claim_concurrently(CLAIM.replace(guard, replacement)) == [Claim.CLAIMED, Claim.CLAIMED]
 
 
-def test_claim_respects_lock_timeout() -> None:
+def test_claiming_an_export_respects_the_lock_timeout() -> None:
     destination = DestinationFactory.create(approved=True)
     with session("worker") as first_session, session("worker") as second_session:
         first_session.execute("BEGIN")

@@ -47,7 +47,7 @@ def test_pausing_a_destination_does_not_stop_a_running_export() -> None:
     assert transitions.authorize(job, destination) is Authorization.AUTHORIZED
 
 
-def test_delivery_is_refused_if_exports_are_frozen_during_a_lock_wait() -> None:
+def test_freeze_blocks_a_delivery_already_waiting_for_a_lock() -> None:
     destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination, running=True)
     with session("api") as holder:

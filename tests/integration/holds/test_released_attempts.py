@@ -95,9 +95,7 @@ def test_empty_export_is_sent_if_contract_allows_it(local_worker: LocalWorker, p
     assert reload(job).status == Status.COMPLETED
 
 
-def test_export_is_held_again_if_its_safety_findings_change_substantially(
-    local_worker: LocalWorker, partner: PartnerAccount
-) -> None:
+def test_released_export_is_held_again_for_a_new_problem(local_worker: LocalWorker, partner: PartnerAccount) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=30, terms={"max_contacts": 20})
     job = ExportFactory.create(destination=recipient.destination)
     local_worker.run(job)
@@ -146,7 +144,7 @@ def test_safety_checks_run_again_if_an_export_changes_destination(
     assert Hold.objects.get(version=2).cause == HoldCause.GUARD
 
 
-def test_refused_connection_opens_a_hold_that_shows_the_error(
+def test_refused_connection_puts_the_destination_on_hold(
     local_worker: LocalWorker, recipient: Recipient, partner: PartnerAccount
 ) -> None:
     terms = recipient.contract.terms

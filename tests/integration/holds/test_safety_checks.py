@@ -22,7 +22,7 @@ uses_database = pytest.mark.django_db(transaction=True, databases=["default", "a
 
 
 def run(local_worker: LocalWorker, job: ExportJob) -> list[tuple[str, int, int]]:
-    """Run an export, and return the safety check findings that put it on hold, if any."""
+    """Run an export. If a safety check puts it on hold, return the findings."""
     local_worker.run(job)
     recover()
     hold = Hold.objects.filter(job_id=job.id, ended_at=None).first()
@@ -55,9 +55,7 @@ def test_safety_check_compares_the_contact_count_with_the_last_delivery(
 
 
 @uses_database
-def test_export_is_held_again_only_if_invalid_values_become_more_frequent(
-    local_worker: LocalWorker, partner: PartnerAccount
-) -> None:
+def test_export_is_held_again_if_invalid_values_increase(local_worker: LocalWorker, partner: PartnerAccount) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=3)
     ContactFactory.create(tenant=recipient.tenant, phone="ask Bob")
     job = ExportFactory.create(destination=recipient.destination)

@@ -1,4 +1,4 @@
-"""Tests that waiting exports get new wake-up messages when their hold ends (invariant I5).
+"""Tests for sending new wake-up messages when a hold ends (invariant I5).
 
 The number of exports woken at once does not exceed the partner's concurrency limit.
 """
@@ -56,9 +56,9 @@ def wake() -> WakeResult:
 
 
 def were_woken(*jobs: ExportJob) -> list[bool]:
-    """Return, for each export, whether it has more than one wake-up message.
+    """Return a list that shows whether each export has an additional wake-up message.
 
-    The first message is added when the export is created.
+    Every export gets its first message when it is created.
     """
     return [len(get_wake_up_ids(job)) > 1 for job in jobs]
 
@@ -134,7 +134,7 @@ def test_freeing_a_slot_enqueues_nothing_if_no_export_is_waiting() -> None:
     assert were_woken(job) == [False]
 
 
-def test_waiting_export_is_enqueued_after_30_seconds_if_capacity_is_available() -> None:
+def test_export_waiting_for_capacity_is_eventually_enqueued() -> None:
     destination = DestinationFactory.create(approved=True, terms={"max_running": 1})
     job = ExportFactory.create(destination=destination)
     for _ in range(3):
@@ -158,7 +158,7 @@ def test_disabling_a_destination_rejects_all_of_its_waiting_exports() -> None:
     assert all(isinstance(evaluate_policy(job), Reject) for job in jobs)
 
 
-def test_exports_wake_after_a_global_hold_despite_a_backlog_elsewhere() -> None:
+def test_backlog_does_not_delay_other_partners_after_a_global_hold() -> None:
     busy = DestinationFactory.create(approved=True)
     ExportBatchFactory.create(destination=busy, count=1_000)
     alone = create_overdue_export(DestinationFactory.create(approved=True))
@@ -167,7 +167,7 @@ def test_exports_wake_after_a_global_hold_despite_a_backlog_elsewhere() -> None:
     assert were_woken(alone) == [True]
 
 
-def test_ending_a_global_hold_enqueues_only_exports_without_other_holds() -> None:
+def test_other_holds_still_apply_after_a_global_hold_ends() -> None:
     held = DestinationFactory.create(approved=True)
     guarded = DestinationFactory.create(approved=True)
     free = DestinationFactory.create(approved=True)
@@ -180,7 +180,7 @@ def test_ending_a_global_hold_enqueues_only_exports_without_other_holds() -> Non
     assert were_woken(*jobs) == [False, False, True]
 
 
-def test_releasing_a_safety_hold_re_enqueues_only_the_affected_export() -> None:
+def test_releasing_a_safety_hold_wakes_only_the_held_export() -> None:
     destination = DestinationFactory.create(approved=True)
     guarded = create_overdue_export(destination)
     other = create_overdue_export(destination)
@@ -190,7 +190,7 @@ def test_releasing_a_safety_hold_re_enqueues_only_the_affected_export() -> None:
     assert were_woken(guarded, other) == [True, False]
 
 
-def test_locked_export_is_not_enqueued_again_until_it_is_unlocked() -> None:
+def test_export_is_not_woken_while_it_is_locked() -> None:
     destination = DestinationFactory.create(approved=True)
     job = create_overdue_export(destination)
     end(pause(destination))

@@ -68,7 +68,7 @@ def _race_with_authorization(state: str, holder: str, text: str | None = None) -
 
 
 @pytest.mark.parametrize(("state", "holder"), HOLDERS)
-def test_delivery_authorization_fails_if_the_lease_expires_during_a_lock_wait(
+def test_delivery_is_not_authorized_if_the_lease_expires_while_waiting(
     harness: Harness, state: str, holder: str
 ) -> None:
     expect_all(harness, _race_with_authorization(state, holder), "expiring")
@@ -83,7 +83,7 @@ def test_delivery_authorization_fails_if_the_lease_expires_during_a_lock_wait(
         ("replacement", "reconcile as Failed (original)", EARLY_CLOCK),
     ],
 )
-def test_authorization_misses_lease_expiry_if_it_checks_the_time_before_locking(
+def test_reading_the_clock_before_locking_misses_an_expired_lease(
     harness: Harness, state: str, holder: str, text: str
 ) -> None:
     differences = [
@@ -98,7 +98,7 @@ def test_authorization_misses_lease_expiry_if_it_checks_the_time_before_locking(
 FROZEN_LATER = "INSERT INTO holds (id, cause, reason, created_by) VALUES (gen_random_uuid(), 'Frozen', 'stop', 'anna')"
 
 
-def test_authorization_detects_a_freeze_that_starts_while_awaiting_a_lock(
+def test_blocked_authorization_detects_a_new_freeze(
     harness: Harness,
 ) -> None:
     holder = harness.session(0, Role.API)
@@ -163,26 +163,26 @@ class CorrectionRace:
         return [end.sqlstate or (end.rows[0][0] if end.rows else None) for end in ends]
 
 
-def test_outcome_correction_does_not_deadlock_with_delivery_authorization(harness: Harness) -> None:
+def test_correcting_an_outcome_does_not_deadlock_with_authorizing_a_delivery(harness: Harness) -> None:
     race = CorrectionRace(harness)
     corrected, result = race.run(race.lock, race.authorize, race.correct)
     assert corrected == str(uid("original.1"))
     assert result == "OriginalCompleted"
 
 
-def test_correcting_an_outcome_would_deadlock_if_the_lock_order_were_reversed(harness: Harness) -> None:
+def test_reversed_lock_order_causes_a_deadlock_during_correction(harness: Harness) -> None:
     race = CorrectionRace(harness)
     assert DEADLOCK in race.run(race.correct, race.authorize, race.lock)
 
 
-def test_reversed_lock_order_would_cause_a_deadlock_when_authorizing_a_replacement(
+def test_replacement_authorization_deadlocks_if_the_lock_order_is_reversed(
     harness: Harness,
 ) -> None:
     race = CorrectionRace(harness)
     assert DEADLOCK in race.run(race.lock, REVERSED, race.correct)
 
 
-def test_faulty_sql_variant_reads_the_clock_before_taking_the_lock() -> None:
+def test_early_clock_statement_differs_from_the_real_statement() -> None:
     assert "read_at AS evaluated_at" in EARLY_CLOCK
     assert EARLY_CLOCK.count("clock_timestamp()") == 1
     assert replace(STATEMENTS["authorize_delivery"], text=EARLY_CLOCK) != STATEMENTS["authorize_delivery"]

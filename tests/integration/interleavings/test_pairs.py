@@ -1,7 +1,7 @@
 """Concurrency tests for every pair of conflicting transactions.
 
-Each pair runs in every possible order of statements, commits and rollbacks. After each run, the results, lock
-waits and rows must match the in-memory model, and the audit must pass.
+Each pair runs in every possible order of statements, commits and rollbacks. The in-memory model must
+predict each run's results, rows and waits for locks. The audit must also pass after each run.
 """
 
 import pytest
@@ -13,6 +13,6 @@ from tests.support.interleavings.pairs import all_pairs
 pytestmark = pytest.mark.django_db
 
 
-def test_conflicting_transaction_pairs_behave_like_the_in_memory_model(harness: Harness) -> None:
+def test_database_matches_the_model_when_two_transactions_conflict(harness: Harness) -> None:
     for pair in all_pairs():
         expect_all(harness, pair, "pairs")

@@ -32,15 +32,13 @@ def _scenario(setup_name: str, *names: str, with_rollbacks: bool = True) -> Inte
 
 
 @pytest.mark.parametrize(("setup", "recovery"), CLAIM_CANCEL_RECOVERY)
-def test_model_matches_the_database_when_claiming_canceling_and_recovering_concurrently(
+def test_interleaving_model_matches_the_database_in_a_three_way_race(
     harness: Harness, setup: str, recovery: str
 ) -> None:
     expect_all(harness, _scenario(setup, "claim", "cancel", recovery), "triples")
 
 
 @pytest.mark.parametrize(("setup", "recovery"), AUTHORIZE_STOP_RECOVERY_RENEW)
-def test_interleaving_model_matches_the_database_in_a_four_way_race(
-    harness: Harness, setup: str, recovery: str
-) -> None:
+def test_four_way_race_behaves_as_the_model_predicts(harness: Harness, setup: str, recovery: str) -> None:
     scenario = _scenario(setup, "authorize_delivery", "cancel", recovery, "renew_lease", with_rollbacks=False)
     expect_all(harness, scenario, "quadruples")

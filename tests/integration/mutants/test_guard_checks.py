@@ -14,14 +14,14 @@ from tests.support.mutants.sql_mutants import make_mutants
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
-def test_all_checks_pass_if_no_sql_guard_is_mutated() -> None:
+def test_guard_checks_pass_on_unmodified_sql() -> None:
     checks = {*STATEMENT_GUARDS.values(), *(check for *_, check in FUNCTION_GUARDS)}
     assert [check.__name__ for check in checks if not check()] == []
 
 
 @pytest.mark.mutants
 @pytest.mark.parametrize("name", STATEMENT_GUARDS)
-def test_guard_check_fails_if_its_sql_statement_is_mutated(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_each_guard_detects_its_sql_mutant(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     statement = STATEMENTS[name.partition(" ")[0]]
     (mutant,) = (each for each in make_mutants(statement.name, statement.text) if str(each) == name)
     monkeypatch.setitem(STATEMENTS, statement.name, replace(statement, text=mutant.text))

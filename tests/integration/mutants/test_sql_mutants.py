@@ -1,7 +1,7 @@
 """Mutation tests: if any guard is removed from an SQL statement, an interleaving test must fail.
 
-The mutated statements run as the table owner. Otherwise, a grant or trigger could block the same
-write as the removed guard.
+The mutated statements run as the table owner. Otherwise, database privileges or triggers could block
+the invalid write and hide the defect.
 """
 
 from collections.abc import Iterator
@@ -64,7 +64,7 @@ def test_sampled_sql_mutants_are_all_detected(harness: Harness, mutant: Mutant) 
 
 @pytest.mark.mutants
 @pytest.mark.parametrize("mutant", GUARDS, ids=str)
-def test_every_sql_mutant_is_detected_by_an_interleaving_test(harness: Harness, mutant: Mutant) -> None:
+def test_interleaving_tests_detect_every_sql_mutant(harness: Harness, mutant: Mutant) -> None:
     assert is_detected(harness, mutant), f"no schedule detects {mutant}"
 
 

@@ -36,7 +36,7 @@ MUTANTS = dict(make_mutants())
 
 @pytest.mark.mutants
 @pytest.mark.parametrize("name", MUTANTS)
-def test_unit_tests_detect_any_condition_removed_from_the_proof_rules(name: str, tmp_path: Path) -> None:
+def test_removing_any_proof_condition_fails_the_unit_tests(name: str, tmp_path: Path) -> None:
     mutant = tmp_path / "proof_rules.py"
     mutant.write_text(MUTANTS[name], encoding="utf-8")
     options = ["-c", os.devnull, "--noconftest", "-p", "tests.support.mutants.mutated_table", "-qx"]

@@ -61,9 +61,9 @@ class FlakyHandler(_WebhookHandler):
 
 
 class Deployment:
-    """Runs one process for each application role, and crashes the processes at random moments.
+    """Runs one process for each application role, and kills the processes at random times.
 
-    Each process is crashed and restarted `crash_count` times.
+    Each process is killed and restarted `crash_count` times.
     """
 
     def __init__(self, roles: dict[Role, tuple[Any, ...]], crash_count: int) -> None:
@@ -73,7 +73,7 @@ class Deployment:
         self.crashes: Counter[str] = Counter()
 
     def supervise(self) -> None:
-        """Kill each process that has reached its random time limit, and restart any that have crashed."""
+        """Kill each process after a random delay, and restart any process that has died."""
         for role, arguments in self.roles.items():
             process, dies_at = self.running.get(role, (None, 0.0))
             if process is not None and process.exitcode is None and time.monotonic() > dies_at:
@@ -166,7 +166,7 @@ def test_subscribers_receive_all_outcomes_despite_crashes(count: int, partner: P
 
 
 def count_mailed(server: MailServer) -> Counter[str]:
-    """Count, for each event kind, the exports reported in the emails that `server` received."""
+    """Return the number of exports per event kind in the emails that `server` received."""
     kinds = {str(title): kind.value for kind, (title, _meaning) in TEXTS.items()}
     text = "\n".join(mail.get_content() for mail in server.mails)
     found: Counter[str] = Counter()

@@ -63,7 +63,7 @@ def test_each_terminal_transition_emits_one_event(history: Any) -> None:
     assert not has_ended or kinds[-1] == f"export.{job.status}"
 
 
-def test_hold_emits_an_event_only_if_the_hold_needs_attention(destination: Destination) -> None:
+def test_routine_holds_do_not_emit_events(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     for reason in ("no route to host", "no route to host, still"):
         run_as("worker", hold_destination, destination.id, HoldCause.UNREACHABLE, reason, "worker:1")
@@ -138,7 +138,7 @@ def test_event_numbers_keep_increasing_after_a_database_restore(destination: Des
     assert FeedEvent.objects.filter(number__gt=seen).exists()
 
 
-def test_feed_returns_tenant_events_in_standard_webhooks_format(tenant: Tenant, destination: Destination) -> None:
+def test_event_feed_uses_the_standard_webhooks_format(tenant: Tenant, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, failed=True)
     cancel(ExportFactory.create(destination=DestinationFactory.create()))
     run_as("worker", number_events)
@@ -168,7 +168,7 @@ def test_invalid_cursor_returns_400(tenant: Tenant, after: str) -> None:
     assert list(response.json()["fields"]) == ["after"]
 
 
-def test_overdue_export_emits_one_event_unless_it_is_on_hold(tenant: Tenant, destination: Destination) -> None:
+def test_overdue_export_is_reported_once(tenant: Tenant, destination: Destination) -> None:
     late, fresh, held, guarded = [
         ExportFactory.create(destination=target)
         for target in (destination, destination, DestinationFactory.create(tenant=tenant), destination)

@@ -74,7 +74,7 @@ def test_email_explains_the_event_and_links_to_the_export(
     assert CONSOLE + reverse("admin:exports_exportjob_change", args=[job.id]) in text
 
 
-def test_events_are_grouped_into_one_email_if_they_occur_together(
+def test_multiple_events_are_grouped_into_one_email(
     server: MailServer, tenant: Tenant, destination: Destination
 ) -> None:
     subscription = SubscriptionFactory.create(tenant=tenant, by_email=True)
@@ -178,7 +178,7 @@ def test_unsubscribe_link_requires_post(
     assert web_client.post(f"{path[:-3]}00/").status_code == 404
 
 
-def test_reactivated_subscription_ignores_events_that_occurred_while_it_was_inactive(
+def test_reactivated_subscription_does_not_receive_missed_events(
     server: MailServer, tenant: Tenant, destination: Destination
 ) -> None:
     subscription = SubscriptionFactory.create(tenant=tenant, by_email=True, is_active=False)
@@ -191,7 +191,7 @@ def test_reactivated_subscription_ignores_events_that_occurred_while_it_was_inac
     assert "1 export to" in server.mails[0].get_content()
 
 
-def test_default_subscription_covers_failed_and_unconfirmed_imports(server: MailServer, tenant: Tenant) -> None:
+def test_default_subscription_reports_imports_that_need_attention(server: MailServer, tenant: Tenant) -> None:
     viewer = sign_in_as("Export viewers", tenant, email="vera@example.org")
     kinds = viewer.get("/admin/exports/subscription/add/").context["form"]["kinds"].value()
     assert submit_form(viewer, "/admin/exports/subscription/add/", kinds=kinds).status_code == 302

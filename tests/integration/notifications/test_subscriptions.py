@@ -139,9 +139,7 @@ def test_inaccessible_subscriptions_return_404(viewer: RoleClient, administrator
     assert administrator.get(f"{PAGES}{webhook.pk}/again/2/").status_code == 404, "another tenant's event"
 
 
-def test_webhook_accepts_a_non_ascii_url_without_exposing_its_password(
-    administrator: RoleClient, destination: Destination
-) -> None:
+def test_password_in_a_webhook_url_is_not_exposed(administrator: RoleClient, destination: Destination) -> None:
     class Handler(BaseHTTPRequestHandler):
         def do_POST(self) -> None:
             self.rfile.read(int(self.headers["Content-Length"]))

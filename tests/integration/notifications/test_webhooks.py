@@ -74,7 +74,7 @@ def test_webhook_events_are_delivered_in_order_with_valid_signatures(
     assert [each["problem"] for each in refresh(webhook).recent_attempts] == [None] * 3
 
 
-def test_subscription_receives_only_events_of_its_kinds_and_destinations(
+def test_subscription_filters_events_by_kind_and_destination(
     receiver: WebhookReceiver, tenant: Tenant, destination: Destination
 ) -> None:
     subscription = SubscriptionFactory.create(
@@ -224,7 +224,7 @@ class SelectiveHandler(BaseHTTPRequestHandler):
         self.end_headers()
 
 
-def test_refused_webhook_event_does_not_block_later_events(tenant: Tenant, destination: Destination) -> None:
+def test_webhook_sends_later_events_after_one_is_refused(tenant: Tenant, destination: Destination) -> None:
     first, poison, last = (ExportFactory.create(destination=destination) for _ in range(3))
     SelectiveHandler.refused = {str(poison.id)}
     with WebhookReceiver(SelectiveHandler) as receiver:
@@ -404,7 +404,7 @@ def test_webhook_is_resent_if_the_sender_crashes_before_recording_success(
     assert [event["id"] for event in receiver.events] == [receiver.events[0]["id"]] * 2
 
 
-def test_webhook_sender_records_nothing_after_losing_its_lease(
+def test_webhook_attempt_is_not_recorded_after_lease_loss(
     webhook: Subscription, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     cancel(ExportFactory.create(destination=destination))

@@ -46,7 +46,7 @@ def test_database_outage_fails_readiness_but_not_liveness(web_client: RoleClient
         assert check_readiness(web_client) == (503, {"database", *MAX_AGE_SECONDS})
 
 
-def test_broker_outage_or_wrong_password_fails_readiness(web_client: RoleClient, settings: Any) -> None:
+def test_readiness_check_fails_if_the_broker_is_unavailable(web_client: RoleClient, settings: Any) -> None:
     set_heartbeats(*ALL_COMPONENTS)
     credentials, _, address = django_settings.CELERY_BROKER_URL.rpartition("@")
     settings.CELERY_BROKER_URL = f"{credentials}wrong@{address}"

@@ -34,11 +34,10 @@ def backdate(job: ExportJob, days: int) -> None:
 
 
 def get_retained(job: ExportJob) -> tuple[bool, set[bool]]:
-    """Return what is left of an export's records after the retention job has run.
+    """Return `(has_list, has_detail)` to show which of an export's records still exist.
 
-    Returns:
-        A pair `(has_list, has_detail)`. `has_list` is True if the list of exported contacts still exists.
-        `has_detail` is the set of `detail is not None` results for the export's evidence records.
+    `has_list` is True if the list of exported contacts exists. `has_detail` is a set of booleans:
+    True for evidence records that still have their `detail`, and False for those that do not.
     """
     events = ExportAttemptEvent.objects.filter(job_id=job.id, kind=EventKind.DELIVERY_EVIDENCE)
     has_list = ExportedContacts.objects.filter(attempt_id=get_attempt_id(job)).exists()
@@ -66,7 +65,7 @@ def test_records_are_kept_for_the_retention_period_in_the_contract() -> None:
     assert set(map(describe_evidence, records)) == {"Deleted after the retention period."}
 
 
-def test_audit_finds_no_violations_after_retention_deletes_delivery_evidence() -> None:
+def test_audit_passes_after_expired_evidence_is_deleted() -> None:
     destination = DestinationFactory.create(approved=True, terms={"keep_days": 30})
     jobs = [history(destination) for history in valid_histories.HISTORIES]
     for job in jobs:

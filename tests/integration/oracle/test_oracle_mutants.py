@@ -1,6 +1,6 @@
-"""Negative controls for the randomized model-based test.
+"""Tests that the randomized model-based test can detect bugs.
 
-Each test reintroduces a past bug, which the model-based test must then detect.
+Each test reintroduces a past bug.
 """
 
 import os

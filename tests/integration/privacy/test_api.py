@@ -84,7 +84,7 @@ def test_invalid_privacy_requests_are_not_recorded(crm: ApiTestClient) -> None:
     assert not PrivacyRequest.objects.exists()
 
 
-def test_privacy_endpoints_enforce_token_scope_and_tenant_isolation(recipient: Recipient) -> None:
+def test_privacy_endpoints_deny_access_to_unauthorized_clients(recipient: Recipient) -> None:
     request = suppress(recipient.tenant, external_id=ID)
     unscoped = ApiTestClientFactory.create(tenants=[recipient.tenant])
     outsider = ApiTestClientFactory.create(tenants=[TenantFactory.create()], scopes=["privacy"])

@@ -58,9 +58,7 @@ def test_privacy_search_page_shows_disclosures_and_offers_a_download(
     assert "Enter a valid email address" in text_of(officer.post(SEARCH, {"email": "n/a"}))
 
 
-def test_erasure_removes_only_the_contacts_that_the_privacy_officer_confirms(
-    recipient: Recipient, officer: RoleClient
-) -> None:
+def test_erasure_removes_the_selected_contacts_and_no_others(recipient: Recipient, officer: RoleClient) -> None:
     ContactFactory.create(tenant=recipient.tenant, external_id="spouse", email=ADDRESS)
     duplicate = ContactFactory.create(tenant=recipient.tenant, external_id="duplicate", email=ADDRESS)
     page = text_of(officer.post(SEARCH, {"external_id": ID}))

@@ -104,7 +104,7 @@ def read_ids(content: str) -> set[str]:
 
 
 @pytest.mark.parametrize("count", [30, pytest.param(200, marks=pytest.mark.soak)])
-def test_recorded_disclosures_match_the_contacts_in_the_delivered_files(
+def test_disclosure_records_match_the_delivered_files(
     recipient: Recipient, local_worker: LocalWorker, partner: PartnerAccount, count: int
 ) -> None:
     rng = random.Random(15)  # noqa: S311 - reproducible test data
@@ -122,9 +122,7 @@ def test_recorded_disclosures_match_the_contacts_in_the_delivered_files(
         assert received == {job_id for job_id, ids in files.items() if contact.external_id in ids}
 
 
-def test_disclosure_record_is_kept_while_the_partner_still_has_contact_data(
-    partner: PartnerAccount, local_worker: LocalWorker
-) -> None:
+def test_disclosure_is_kept_while_the_partner_has_the_data(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     recipient = RecipientFactory.create(
         account=partner, terms={"keep_days": 30, "columns": ["email"], "notices_to": "/privacy"}
     )

@@ -87,7 +87,7 @@ def import_person(recipient: Recipient, **changes: str) -> ContactImport:
 
 
 def find_in_dump(stack: Stack) -> set[str]:
-    """Return the test person's values that appear in a pg_dump of the database.
+    """Return the items of `VALUES` that appear in a dump of the database.
 
     The search ignores case and also finds values that are hex-encoded in bytea columns.
     """
@@ -149,7 +149,7 @@ def test_database_dump_contains_no_personal_data_after_erasure(
     assert PrivacyRequest.objects.get().status == "Completed"
 
 
-def test_erasure_completes_after_a_privacy_officer_dismisses_the_pending_partner_removal(
+def test_erasure_completes_once_the_pending_removal_is_dismissed(
     stack: Stack, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms=DELTAS)
@@ -203,14 +203,14 @@ def test_erasure_waits_for_a_running_build(stack: Stack, partner: PartnerAccount
 
 
 @pytest.mark.parametrize("alias", ["api", "worker"])
-def test_database_function_refuses_to_erase_without_an_erasure_request(recipient: Recipient, alias: str) -> None:
+def test_database_refuses_to_erase_a_merely_suppressed_contact(recipient: Recipient, alias: str) -> None:
     objection = suppress(recipient.tenant, external_id=ID)
     process_requests()
     with pytest.raises(DatabaseError, match=r"may not erase|no rows"), connections[alias].cursor() as cursor:
         cursor.execute("SELECT exports_erase(%s)", [objection.id])
 
 
-def test_erasure_leaves_no_personal_data_while_building_a_delta_file(
+def test_concurrent_delta_export_leaves_no_erased_data_behind(
     stack: Stack, partner: PartnerAccount, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms=DELTAS)

@@ -90,7 +90,7 @@ def test_postal_privacy_notice_requires_a_name_and_street(partner: PartnerAccoun
     assert "Contact the partner" in vague.notices.get().problem
 
 
-def test_partner_gets_a_privacy_notice_while_an_export_is_being_delivered(
+def test_privacy_notice_is_sent_during_an_unfinished_delivery(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"notices_to": "/privacy"})
@@ -101,7 +101,7 @@ def test_partner_gets_a_privacy_notice_while_an_export_is_being_delivered(
         assert len(collect_notices(recipient)) == 1
 
 
-def test_privacy_requests_are_reprocessed_after_a_failed_export_is_marked_delivered(
+def test_correcting_an_export_to_delivered_triggers_privacy_notices(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"columns": ["email"], "notices_to": "/privacy"})
@@ -117,7 +117,7 @@ def test_privacy_requests_are_reprocessed_after_a_failed_export_is_marked_delive
 
 
 @pytest.mark.parametrize("pgp_keys", ["", PUBLIC_KEY], ids=["plain", "encrypted"])
-def test_emailed_notice_is_encrypted_if_the_contract_has_a_pgp_key(
+def test_pgp_key_determines_whether_the_email_is_encrypted(
     partner: PartnerAccount, local_worker: LocalWorker, settings: Any, pgp_keys: str
 ) -> None:
     recipient = RecipientFactory.create(
@@ -156,7 +156,7 @@ def test_webhook_receives_a_signed_and_encrypted_privacy_notice(
     assert read_encrypted(base64.b64decode(event["data"]["pgp_message"]))["identifiers"] == [{"email": ADDRESS}]
 
 
-def test_privacy_notice_requires_manual_delivery_if_the_pgp_key_has_expired(
+def test_expired_pgp_key_blocks_a_privacy_notice(
     partner: PartnerAccount, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"notices_to": "/privacy", "pgp_keys": PUBLIC_KEY})
@@ -175,7 +175,7 @@ class Unavailable(BaseHTTPRequestHandler):
         self.send_error(503)
 
 
-def test_sender_tries_a_failing_webhook_only_once_per_run(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+def test_failing_webhook_is_tried_once_per_run(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     with WebhookReceiver(Unavailable) as receiver:
         recipient = RecipientFactory.create(account=partner, terms={"notices_to": receiver.url})
         deliver(recipient, local_worker)
@@ -251,7 +251,7 @@ def test_privacy_notice_is_sent_again_after_an_outcome_is_corrected(
 
 
 @pytest.mark.parametrize("cause", ["lifted", "address passed on"])
-def test_delta_resends_an_exportable_address_that_was_in_a_privacy_notice(
+def test_delta_resends_a_valid_address_after_a_privacy_notice(
     partner: PartnerAccount, local_worker: LocalWorker, cause: str
 ) -> None:
     terms = {"only_changes": True, "key_column": "email", "columns": ["email"], "notices_to": "/privacy"}

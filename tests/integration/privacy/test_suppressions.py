@@ -62,7 +62,7 @@ def test_suppression_covers_both_old_and_new_email_addresses(recipient: Recipien
     assert get_left_out(recipient, local_worker) == set()
 
 
-def test_suppressions_still_match_new_contacts_after_secret_rotation(
+def test_suppressions_still_apply_after_secrets_are_rotated(
     recipient: Recipient, local_worker: LocalWorker, settings: Any
 ) -> None:
     suppress(recipient.tenant, email="info@müller.de")
@@ -88,7 +88,7 @@ def test_placeholder_email_address_matches_no_contact(
     assert get_left_out(recipient, local_worker) == {"P0"}
 
 
-def test_erasure_spares_other_contacts_that_share_a_placeholder_email_address(
+def test_erasure_keeps_other_contacts_with_the_same_placeholder_email(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     erased, other = (ContactFactory.create(tenant=recipient.tenant, email="n/a") for _ in range(2))
@@ -118,7 +118,7 @@ def lose_address_before_it_is_suppressed(tenant: Tenant) -> None:
         lose_address_before_it_is_suppressed,
     ],
 )
-def test_suppressing_a_contact_during_the_build_blocks_delivery_authorization(
+def test_contact_suppressed_during_the_build_is_not_delivered(
     recipient: Recipient, local_worker: LocalWorker, change: Callable[[Tenant], object]
 ) -> None:
     suppress(recipient.tenant, email="suppressed@example.org")

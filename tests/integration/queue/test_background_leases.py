@@ -26,7 +26,7 @@ def lease() -> Subscription | None:
     return lease_next(Subscription.objects.all(), timedelta(hours=1))
 
 
-def test_leased_row_cannot_be_leased_again_until_the_lease_expires(subscription: Subscription) -> None:
+def test_row_cannot_be_leased_until_its_current_lease_expires(subscription: Subscription) -> None:
     leased = lease()
     assert leased is not None
     assert leased.lease_expires_at == Subscription.objects.get().lease_expires_at

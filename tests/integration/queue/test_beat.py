@@ -37,7 +37,7 @@ def test_celery_beat_resumes_after_broker_outage(stack: Stack, spool: Path, empt
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.usefixtures("empty_broker")
 @pytest.mark.soak
-def test_schedule_runs_once_despite_worker_restarts_and_two_beat_processes(stack: Stack, spool: Path) -> None:
+def test_schedule_runs_once_despite_restarts_and_duplicate_schedulers(stack: Stack, spool: Path) -> None:
     due_at = timezone.now() + timedelta(seconds=5)
     schedule = ScheduleFactory.create(destination=DestinationFactory.create(), next_run_at=due_at)
     environment = worker_environment(stack.broker.url(), spool, "api")

@@ -128,7 +128,7 @@ def test_message_is_requeued_during_database_outage(
     assert reload(job).attempt_count == 1
 
 
-def test_worker_resumes_after_broker_outage_without_redelivery(
+def test_worker_resumes_after_a_broker_outage(
     stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     with Relay("127.0.0.1", stack.broker.port) as relay:

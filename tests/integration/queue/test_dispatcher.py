@@ -158,9 +158,7 @@ def test_concurrent_dispatchers_publish_each_outbox_message_once(
     assert get_unpublished_ids() == set()
 
 
-def test_dispatcher_publishes_all_messages_if_transactions_commit_out_of_order(
-    recipient: Recipient, empty_broker: redis.Redis
-) -> None:
+def test_dispatcher_publishes_messages_committed_out_of_order(recipient: Recipient, empty_broker: redis.Redis) -> None:
     late_id = uuid.uuid4()
     with psycopg.connect(**connections["api"].get_connection_params()) as late:
         late.execute(STATEMENTS["create_export"].text, create_export_parameters(recipient, late_id))

@@ -89,7 +89,7 @@ def test_dispatcher_alternates_between_tenants_within_a_batch(
     assert order[5:] == [jobs[0][2].id, jobs[0][3].id]
 
 
-def test_dispatcher_keeps_rotating_through_tenants_across_batches(
+def test_tenant_rotation_continues_from_batch_to_batch(
     empty_broker: redis.Redis,
 ) -> None:
     for number in range(1, 8):
@@ -123,7 +123,7 @@ def test_throttled_dispatcher_resumes_when_the_broker_queue_is_half_empty(
     assert (len(get_queued_job_ids(empty_broker)), count_unpublished()) == (6, 0)
 
 
-def test_outbox_backlog_of_one_tenant_does_not_delay_a_new_tenant(
+def test_outbox_backlog_does_not_delay_other_tenants(
     depth: int, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     add_wake_ups(uuid.uuid4(), 500)
@@ -137,7 +137,7 @@ def test_outbox_backlog_of_one_tenant_does_not_delay_a_new_tenant(
     assert job.id in get_queued_job_ids(empty_broker)[depth - 4 :][:2]
 
 
-def test_concurrent_dispatchers_treat_tenants_fairly_and_publish_each_message_once(
+def test_concurrent_dispatchers_publish_each_message_once(
     recipient: Recipient, empty_broker: redis.Redis, local_worker: LocalWorker
 ) -> None:
     add_wake_ups(uuid.UUID(int=1), 200)

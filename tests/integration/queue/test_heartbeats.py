@@ -47,13 +47,13 @@ def _running_processes(stack: Stack, spool: Path, monkeypatch: pytest.MonkeyPatc
 
 
 def wait_until_down(*names: str) -> None:
-    """Wait until exactly the named components are unhealthy."""
+    """Wait until the given components are unhealthy and all others are healthy."""
     wait_until(lambda: {each.name for each in read_heartbeats()[0] if not each.is_healthy} == set(names), 40)
 
 
 @contextmanager
 def revoke_outbox_access() -> Iterator[None]:
-    """Revoke the dispatcher's privilege to mark outbox messages as published. It can still connect to the database."""
+    """Prevent the dispatcher from marking outbox messages as published, but still allow it to connect."""
     with connections["default"].cursor() as cursor:
         cursor.execute("REVOKE UPDATE (published_at) ON outbox FROM exports_dispatcher")
         try:
@@ -107,6 +107,6 @@ def test_heartbeats_are_deleted_after_an_hour() -> None:
     assert [process.host for process in read_heartbeats()[1]] == ["silent"]
 
 
-def test_heartbeat_timeouts_tolerate_delays_but_stay_under_a_minute() -> None:
+def test_heartbeat_timeouts_tolerate_short_delays() -> None:
     assert 5 * get_settings().heartbeat_seconds < heartbeats.MAX_QUEUE_AGE_SECONDS < 50
     assert dispatcher.BACKOFF_SECONDS[1] + get_settings().heartbeat_seconds < heartbeats.MAX_PROCESS_AGE_SECONDS

@@ -15,7 +15,7 @@ from tests.support.waiting import wait_until
 @pytest.mark.processes
 @pytest.mark.usefixtures("empty_broker")
 @pytest.mark.django_db(transaction=True, databases=["default", "worker"])
-def test_each_worker_cleans_its_own_spool_directory_without_celery_beat(stack: Stack, tmp_path: Path) -> None:
+def test_each_worker_cleans_its_own_spool_directory(stack: Stack, tmp_path: Path) -> None:
     abandoned = [create_abandoned_file(tmp_path / host) for host in ("one", "other")]
     first, second = (worker_environment(stack.broker.url(), each.parent) for each in abandoned)
     with running_worker(first, tmp_path / "first.log"), running_worker(second, tmp_path / "second.log"):

@@ -130,7 +130,7 @@ def test_sweeper_warns_if_it_enqueues_the_same_export_repeatedly(
     assert [record.__dict__["job_id"] for record in caplog.records] == [str(job.id)]
 
 
-def test_sweeper_does_not_mistake_unpublished_messages_for_lost_ones(
+def test_unpublished_messages_are_not_reported_as_lost(
     destination: Destination, caplog: pytest.LogCaptureFixture
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -159,10 +159,7 @@ class FailingPolicy(policy.BuiltInPolicy):
 
 
 def count_loss_reports(job: ExportJob) -> int:
-    """Return how many times the sweeper reports that an export's wake-up messages were lost.
-
-    Simulate a lost message and run the sweeper, repeating enough times to trigger a report.
-    """
+    """Simulate several lost wake-up messages for `job`, and return the number of sweeper warnings."""
     reports = 0
     for _ in range(sweeper.MIN_SWEEPS_TO_WARN + 1):
         publish(job)
@@ -171,7 +168,7 @@ def count_loss_reports(job: ExportJob) -> int:
     return reports
 
 
-def test_sweeper_reports_no_lost_message_for_an_export_on_policy_hold(
+def test_policy_hold_is_not_mistaken_for_a_lost_message(
     destination: Destination, settings: Any, caplog: pytest.LogCaptureFixture
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -185,21 +182,19 @@ def test_sweeper_reports_no_lost_message_for_an_export_on_policy_hold(
     assert count_loss_reports(job) == sweeper.MIN_SWEEPS_TO_WARN + 1
 
 
-def test_sweeper_does_not_report_lost_messages_if_destination_has_no_contract(destination: Destination) -> None:
+def test_sweeper_does_not_mistake_missing_contracts_for_lost_messages(destination: Destination) -> None:
     Destination.objects.filter(id=destination.id).update(active_contract=None)
 
     assert count_loss_reports(ExportFactory.create(destination=destination)) == 0
 
 
-def test_sweeper_warns_about_lost_messages_despite_an_exception_in_the_policy(
-    destination: Destination, settings: Any
-) -> None:
+def test_policy_error_does_not_suppress_warnings_about_lost_messages(destination: Destination, settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, policy=f"{__name__}.{FailingPolicy.__name__}")
 
     assert count_loss_reports(ExportFactory.create(destination=destination)) == 2
 
 
-def test_sweeper_checks_the_policy_only_for_the_newest_exports(
+def test_sweeper_limits_policy_checks_to_the_newest_exports(
     destination: Destination, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
     monkeypatch.setattr(sweeper, "MAX_POLICY_CHECKS", 1)
@@ -242,9 +237,7 @@ def test_concurrent_sweeps_re_enqueue_each_export_once(destination: Destination)
     assert {len(get_wake_up_ids(job)) for job in jobs} == {2}
 
 
-def test_sweep_resumes_on_the_next_run_after_losing_its_database_connection(
-    destination: Destination, admin_url: str
-) -> None:
+def test_next_sweep_finishes_the_work_after_a_database_disconnection(destination: Destination, admin_url: str) -> None:
     jobs = [ExportFactory.create(destination=destination) for _ in range(4)]
     backdate_wake_up(*jobs, seconds=31 * MINUTE)
 
@@ -263,7 +256,7 @@ def test_sweep_resumes_on_the_next_run_after_losing_its_database_connection(
     assert {len(get_wake_up_ids(job)) for job in jobs} == {2}
 
 
-def test_export_is_claimed_only_once_after_a_sweep(destination: Destination) -> None:
+def test_export_enqueued_twice_is_claimed_once(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     backdate_wake_up(job, seconds=31 * MINUTE)
     sweep()

@@ -37,7 +37,7 @@ REBUILT = hashlib.sha256(CONTENT + b"2,b@example.org\n")
 
 
 class AcknowledgingServer:
-    """A test partner's SFTP folder, in which tests create acknowledgment and rejection files."""
+    """An SFTP folder in which tests simulate a partner's acknowledgments and rejections."""
 
     def __init__(self, account: PartnerAccount) -> None:
         self.folder = account.directory
@@ -46,8 +46,7 @@ class AcknowledgingServer:
     def create_destination(self, **contract: Any) -> Destination:
         """Create a destination whose partner writes a response file for each delivery.
 
-        By default, `<name>.ack` marks the export as completed, and `<name>.nak` means that the partner
-        rejected the delivery.
+        By default, the partner writes `<name>.ack` to complete the export, or `<name>.nak` to reject it.
         """
         defaults = {
             "acknowledgment_name": "{name}.ack",
@@ -66,7 +65,7 @@ def server(partner: PartnerAccount) -> AcknowledgingServer:
 
 
 def poll(*jobs: ExportJob) -> list[str]:
-    """Poll the destination of the given exports, then return the status of each export."""
+    """Check the partner's server for acknowledgments, then return the status of each export."""
     Destination.objects.update(polled_at=None)
     run_as("acknowledger", poll_destination, jobs[0].destination_id)
     return [reload(job).status for job in jobs]
@@ -81,9 +80,7 @@ def get_responses(job: ExportJob) -> list[tuple[Binding, bool]]:
 
 
 @pytest.mark.parametrize("contract", [{}, {"may_read": False}, {"existence_check": ExistenceCheck.LIST}])
-def test_acknowledgment_file_completes_an_export_with_an_unknown_outcome(
-    server: AcknowledgingServer, contract: dict[str, Any]
-) -> None:
+def test_acknowledgment_file_resolves_an_unknown_outcome(server: AcknowledgingServer, contract: dict[str, Any]) -> None:
     job = ExportFactory.create(destination=server.create_destination(**contract), publish_timed_out=True)
     assert poll(job) == [Status.OUTCOME_UNKNOWN]
     server.write(f"{job.expected_file_name}.ack", b"received 2 rows")
@@ -106,7 +103,7 @@ def test_partner_can_acknowledge_a_file_by_moving_it(server: AcknowledgingServer
     assert "example.org" not in str(list(detail))  # No contact data is stored.
 
 
-def test_marker_must_be_published_before_its_absence_counts_as_acknowledgment(
+def test_removal_of_a_published_marker_counts_as_acknowledgment(
     server: AcknowledgingServer,
 ) -> None:
     destination = server.create_destination(acknowledgment_name="{name}.ready", **MARKER_REMOVAL_TERMS)
@@ -124,7 +121,7 @@ def test_marker_must_be_published_before_its_absence_counts_as_acknowledgment(
     assert poll(with_marker, without_marker) == [Status.COMPLETED, Status.OUTCOME_UNKNOWN]
 
 
-def test_late_file_removal_does_not_count_as_an_acknowledgment(
+def test_file_that_disappears_too_late_is_not_considered_acknowledged(
     server: AcknowledgingServer,
 ) -> None:
     job = ExportFactory.create(
@@ -161,7 +158,7 @@ def test_missing_remote_folder_does_not_count_as_an_acknowledgment(server: Ackno
     assert get_responses(job) == []
 
 
-def test_outcome_stays_unknown_if_file_is_rejected_even_when_also_acknowledged(
+def test_rejection_file_leaves_the_outcome_unknown(
     server: AcknowledgingServer,
 ) -> None:
     destination = server.create_destination()
@@ -176,7 +173,7 @@ def test_outcome_stays_unknown_if_file_is_rejected_even_when_also_acknowledged(
     assert len(get_responses(both)) == 2
 
 
-def test_acknowledgment_does_not_complete_export_if_automatic_completion_is_off(server: AcknowledgingServer) -> None:
+def test_completion_by_acknowledgment_can_be_disabled(server: AcknowledgingServer) -> None:
     job = ExportFactory.create(
         destination=server.create_destination(acknowledgment_completes=False), publish_timed_out=True
     )
@@ -214,7 +211,7 @@ def test_directory_does_not_count_as_an_acknowledgment_file(server: Acknowledgin
 # An original and its replacement, which share a file name
 
 
-def test_acknowledgment_without_a_hash_resolves_neither_the_original_export_nor_its_replacement(
+def test_ambiguous_acknowledgment_does_not_complete_any_export(
     server: AcknowledgingServer,
 ) -> None:
     destination = server.create_destination()
@@ -227,7 +224,7 @@ def test_acknowledgment_without_a_hash_resolves_neither_the_original_export_nor_
 
 
 @pytest.mark.parametrize("matches_original", [True, False])
-def test_acknowledgment_completes_only_the_export_with_the_matching_hash(
+def test_acknowledgment_is_matched_to_its_export_by_hash(
     server: AcknowledgingServer, *, matches_original: bool
 ) -> None:
     destination = server.create_destination()
@@ -254,7 +251,7 @@ def test_export_is_not_completed_if_the_acknowledgment_hash_is_wrong(server: Ack
     assert get_responses(job) == [(Binding.KEY, True)]
 
 
-def test_acknowledgment_poll_does_not_complete_export_if_evidence_is_added_concurrently(
+def test_concurrent_evidence_postpones_completion_until_the_next_poll(
     server: AcknowledgingServer,
 ) -> None:
     job = ExportFactory.create(destination=server.create_destination(), publish_timed_out=True)

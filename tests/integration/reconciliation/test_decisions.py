@@ -31,7 +31,7 @@ def get_event(job: ExportJob, kind: EventKind) -> ExportAttemptEvent:
 
 
 @pytest.mark.parametrize("status", [Status.COMPLETED, Status.FAILED])
-def test_recovery_event_stays_in_the_export_history_after_reconciliation(status: Status) -> None:
+def test_reconciliation_preserves_the_recovery_event(status: Status) -> None:
     job = ExportFactory.create(delivering=True)
     transitions.append_evidence(job, transitions.about_to_publish(job))
     transitions.expire_lease(job, seconds=10_000)
@@ -42,7 +42,7 @@ def test_recovery_event_stays_in_the_export_history_after_reconciliation(status:
     assert {EventKind.RESOLVED_BY_RECOVERY, EventKind.RECONCILED} <= set(get_event_kinds(job))
 
 
-def test_reconciliation_reports_success_even_if_connections_drop_after_commit(admin_url: str) -> None:
+def test_reconciliation_succeeds_if_connections_are_lost_after_commit(admin_url: str) -> None:
     job = ExportFactory.create(unknown=True)
 
     def lose_connections() -> None:
@@ -67,7 +67,7 @@ def test_attempt_can_be_reconciled_only_once() -> None:
 
 
 @pytest.mark.parametrize(("status", "reason"), [("Failed", None), ("Completed", "NotDelivered")])
-def test_failure_reason_is_required_for_failed_exports_and_forbidden_otherwise(status: str, reason: str | None) -> None:
+def test_failure_reason_must_be_consistent_with_the_status(status: str, reason: str | None) -> None:
     job = ExportFactory.create(unknown=True)
     with pytest.raises(IntegrityError, match="ck_export_jobs_failure"), connections["default"].cursor() as cursor:
         cursor.execute(
@@ -85,9 +85,7 @@ def test_correction_is_recorded_only_once() -> None:
 
 
 @pytest.mark.parametrize("alias", ["worker", "api"])
-def test_worker_and_api_roles_cannot_reconcile_or_correct_an_outcome(
-    alias: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_unauthorized_database_role_cannot_decide_an_outcome(alias: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("reconciliation.actions.ALIAS", alias)
     delivered = ExportFactory.create(completed_without_proof=True)
     unknown = ExportFactory.create(unknown=True)
@@ -98,7 +96,7 @@ def test_worker_and_api_roles_cannot_reconcile_or_correct_an_outcome(
             direct.execute("UPDATE export_jobs SET status = 'Completed' WHERE id = %s", [unknown.id])
 
 
-def test_reconciling_without_proof_requires_a_justification() -> None:
+def test_unproven_outcome_requires_a_justification() -> None:
     job = ExportFactory.create(unknown=True)
     assert decisions.reconcile(job, justification=" ") is DecisionResult.AGAINST_EVIDENCE
     assert reload(job).status == Status.OUTCOME_UNKNOWN
@@ -108,13 +106,13 @@ def test_reconciling_without_proof_requires_a_justification() -> None:
     assert "[The evidence proves neither outcome. I saw the file myself]" in format_detail(event)
 
 
-def test_reconciliation_needs_no_justification_if_evidence_proves_the_outcome() -> None:
+def test_proven_outcome_requires_no_justification() -> None:
     job = ExportFactory.create(unknown=True)
     transitions.append_evidence(job, decisions.build_partner_statement(job))
     assert decisions.reconcile(job, justification="") is DecisionResult.RECORDED
 
 
-def test_concurrent_reconciliations_record_only_the_first_decision() -> None:
+def test_first_of_two_concurrent_reconciliations_wins() -> None:
     job = ExportFactory.create(unknown=True)
     decided = decisions.build_decision(job, Status.FAILED)
     with session("reconciliation") as first:
@@ -143,8 +141,8 @@ def test_concurrent_reconciliations_record_only_the_first_decision() -> None:
 def prepare_decision(action: str) -> tuple[ExportJob, Callable[[], Any]]:
     """Return a new export and a function that changes its outcome to `Failed`.
 
-    `action` is "reconcile" or "correct". The returned function submits a decision that was built in
-    advance, so the decision does not include any delivery evidence that the test adds later.
+    `action` is "reconcile" or "correct". The decision is built now and submitted when the function is
+    called, so it does not include any delivery evidence that is added in between.
     """
     if action == "reconcile":
         job = ExportFactory.create(unknown=True)
@@ -156,7 +154,7 @@ def prepare_decision(action: str) -> tuple[ExportJob, Callable[[], Any]]:
 
 
 @pytest.mark.parametrize("action", ["reconcile", "correct"])
-def test_reconciliation_or_correction_is_rejected_if_new_evidence_has_arrived(action: str) -> None:
+def test_decision_is_rejected_if_new_evidence_has_arrived(action: str) -> None:
     job, decide = prepare_decision(action)
     transitions.append_evidence(job, decisions.build_partner_statement(job))
     assert decide() is DecisionResult.NEW_EVIDENCE
@@ -164,7 +162,7 @@ def test_reconciliation_or_correction_is_rejected_if_new_evidence_has_arrived(ac
 
 
 @pytest.mark.parametrize("action", ["reconcile", "correct"])
-def test_reconciliation_and_correction_are_refused_if_evidence_is_added_concurrently(action: str) -> None:
+def test_outcome_decision_is_refused_if_evidence_is_added_concurrently(action: str) -> None:
     job, decide = prepare_decision(action)
     with session("api") as cancellation:
         cancellation.execute("BEGIN")
@@ -177,7 +175,7 @@ def test_reconciliation_and_correction_are_refused_if_evidence_is_added_concurre
     assert reload(job).status == job.status
 
 
-def test_cannot_reconcile_or_correct_an_export_of_another_tenant() -> None:
+def test_cannot_change_export_outcomes_of_another_tenant() -> None:
     job = ExportFactory.create(unknown=True)
     other_tenant_id = DestinationFactory.create(approved=True).tenant.id
     assert decisions.reconcile(job, tenant_id=other_tenant_id) is DecisionResult.NOT_FOUND
@@ -185,7 +183,7 @@ def test_cannot_reconcile_or_correct_an_export_of_another_tenant() -> None:
     assert not add_evidence(other_tenant_id, job.id, get_attempt_id(job), decisions.build_partner_statement(job))
 
 
-def test_user_cannot_correct_their_own_reconciliation_unless_self_approval_is_allowed() -> None:
+def test_correcting_your_own_reconciliation_requires_the_self_approval_setting() -> None:
     job = ExportFactory.create(unknown=True)
     decisions.reconcile(job)
     completed = reload(job)
@@ -197,7 +195,7 @@ def test_user_cannot_correct_their_own_reconciliation_unless_self_approval_is_al
     assert detail.endswith("[self-approved by the person who reconciled it]")
 
 
-def test_correction_requires_proof_to_mark_an_export_as_completed() -> None:
+def test_correcting_a_failed_export_requires_proof_of_delivery() -> None:
     job = ExportFactory.create(unknown=True)
     decisions.reconcile(job, Status.FAILED)
     failed = reload(job)
@@ -220,9 +218,7 @@ def test_export_cannot_be_corrected_if_its_delivery_was_never_authorized() -> No
     ("first_status", "expected"),
     [(Status.COMPLETED, DecisionResult.RECORDED), (Status.FAILED, DecisionResult.ALREADY_DECIDED)],
 )
-def test_second_reconciliation_succeeds_only_if_its_outcome_matches_the_first(
-    first_status: Status, expected: DecisionResult
-) -> None:
+def test_concurrent_reconciliations_must_agree_on_the_outcome(first_status: Status, expected: DecisionResult) -> None:
     job = ExportFactory.create(unknown=True)
 
     def submit_first() -> None:

@@ -18,7 +18,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 @pytest.mark.parametrize("size", [200, pytest.param(5_000, marks=pytest.mark.soak)])
-def test_one_recovery_run_handles_every_kind_of_expired_attempt(
+def test_recovery_handles_all_expired_attempts_in_one_run(
     reachable: Destination,
     partner: PartnerAccount,
     record_property: Callable[[str, object], None],

@@ -78,7 +78,7 @@ def test_partners_are_polled_more_often_if_they_send_acknowledgments(
     assert find_due() == [destination.id]
 
 
-def test_enabled_destinations_are_polled_in_order_of_their_last_poll(partner: PartnerAccount) -> None:
+def test_least_recently_polled_destination_is_polled_first(partner: PartnerAccount) -> None:
     destinations = [DestinationFactory.create(write_only=True, contract__account=partner) for _ in range(4)]
     for destination in destinations[1:]:
         poll(destination)
@@ -138,7 +138,7 @@ def test_hold_ends_when_the_server_accepts_files_again(partner: PartnerAccount) 
 
 
 @pytest.mark.parametrize(("user", "expected"), [(None, [20, 50, 50]), ("nobody", [20, 60, 900])])
-def test_reconnection_delay_stays_under_a_minute_unless_authentication_fails(
+def test_reconnection_delay_is_longer_after_an_authentication_failure(
     partner: PartnerAccount, user: str | None, expected: list[int]
 ) -> None:
     destination = (
@@ -156,7 +156,7 @@ def test_reconnection_delay_stays_under_a_minute_unless_authentication_fails(
     assert delays == expected
 
 
-def test_direct_upload_partner_gets_no_test_file_when_its_outage_ends(partner: PartnerAccount) -> None:
+def test_polling_writes_nothing_if_the_partner_uses_direct_uploads(partner: PartnerAccount) -> None:
     destination = DestinationFactory.create(
         write_only=True, contract__account=partner, terms={"publishing": Publishing.DIRECT}
     )
@@ -182,7 +182,7 @@ def test_concurrent_polls_open_one_connection() -> None:
 # Orphaned files
 
 
-def test_partner_poll_removes_only_abandoned_temporary_files(partner: PartnerAccount) -> None:
+def test_polling_removes_abandoned_temporary_files(partner: PartnerAccount) -> None:
     destination = DestinationFactory.create(write_only=True, contract__account=partner, terms={"deadline_seconds": 10})
     ended = ExportFactory.create(destination=destination, running=True)
     live = ExportFactory.create(destination=destination, delivering=True)
@@ -202,7 +202,7 @@ def test_partner_poll_removes_only_abandoned_temporary_files(partner: PartnerAcc
     assert len(list(partner.directory.iterdir())) == len(names) + 1
 
 
-def test_orphaned_files_are_removed_if_polls_are_exactly_one_day_apart(
+def test_daily_polling_removes_orphaned_files(
     partner: PartnerAccount,
 ) -> None:
     destination = DestinationFactory.create(write_only=True, contract__account=partner, terms={"deadline_seconds": 10})
@@ -272,7 +272,7 @@ def test_connection_can_be_tested_without_an_active_contract(reachable: Destinat
     assert find_due() == []
 
 
-def test_connection_test_sends_no_credential_to_an_unapproved_server(reachable: Destination) -> None:
+def test_credentials_are_not_tested_against_an_unapproved_server(reachable: Destination) -> None:
     """A connection test must not let a user steal a stored password.
 
     An attacker could propose a contract that points to their own server, and then test the connection.

@@ -188,7 +188,7 @@ def test_recovery_checks_the_server_even_if_the_lease_expired_long_ago(
     assert recover().completed == 1
 
 
-def test_recovery_uses_evidence_that_arrives_during_its_server_check(reachable: Destination) -> None:
+def test_recovery_uses_evidence_added_while_it_checks_the_server(reachable: Destination) -> None:
     job = crash_before_publish(reachable)
     expire_lease(job)
     failpoints.arm("recover.stat.after", lambda: append_evidence(job, published(job)))
@@ -277,7 +277,7 @@ def test_concurrent_recovery_jobs_requeue_each_expired_attempt_only_once(destina
     assert {len(get_wake_up_ids(job)) for job in jobs} == {2}
 
 
-def test_recovery_skips_locked_exports_and_requeues_them_later(destination: Destination) -> None:
+def test_recovery_skips_exports_while_they_are_locked(destination: Destination) -> None:
     held = ExportFactory.create_batch(3, destination=destination, running=True)
     free = ExportFactory.create(destination=destination, running=True)
     expire_lease(*held, seconds=60)
@@ -365,7 +365,7 @@ def end_own_session(admin_url: str) -> Callable[[], None]:
     return end
 
 
-def test_recovery_counts_remaining_exports_as_unfinished_if_it_times_out(
+def test_recovery_counts_unfinished_exports_after_a_timeout(
     destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     expire_lease(ExportFactory.create(destination=destination, running=True))

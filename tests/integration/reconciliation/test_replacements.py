@@ -71,7 +71,7 @@ def test_cannot_replace_an_export_of_another_tenant() -> None:
     )
 
 
-def test_database_rejects_a_replacement_with_the_wrong_key_tenant_or_original() -> None:
+def test_database_rejects_a_replacement_inconsistent_with_its_original() -> None:
     destination = DestinationFactory.create(approved=True)
     other = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
@@ -216,7 +216,7 @@ def test_replacement_export_may_overwrite_a_file_only_if_the_partner_agreed() ->
     assert replace_export(original, overwrite_agreement_ref="A-1").overwrite_agreement_ref == "A-1"
 
 
-def test_replacement_request_can_be_repeated_only_by_the_same_user() -> None:
+def test_another_user_cannot_repeat_a_replacement_request() -> None:
     original = ExportFactory.create(unknown=True)
     request = decisions.build_replacement_request(original)
     first = run_as("api", create_replacement, request)
@@ -229,7 +229,7 @@ def test_replacement_request_can_be_repeated_only_by_the_same_user() -> None:
 
 
 @pytest.mark.parametrize("building", [False, True])
-def test_replacement_is_not_sent_after_the_original_is_corrected_to_completed(*, building: bool) -> None:
+def test_correcting_the_original_to_completed_blocks_its_replacement(*, building: bool) -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, reconciled_to_failed=True)
     job = replace_export(original)
@@ -252,7 +252,7 @@ def _complete_directly(original: ExportJob) -> None:
 
 
 @pytest.mark.parametrize("by", ["reconcile", "acknowledgment rule"])
-def test_replacement_is_blocked_if_reconciliation_marks_the_original_as_completed(by: str) -> None:
+def test_replacement_is_blocked_once_the_original_is_reconciled_as_completed(by: str) -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
     job = start_replacement(original, destination)
@@ -267,7 +267,7 @@ def test_replacement_is_blocked_if_reconciliation_marks_the_original_as_complete
     assert transitions.authorize(job, destination) is Authorization.ORIGINAL_COMPLETED
 
 
-def test_replacement_is_not_authorized_if_the_original_is_corrected_concurrently() -> None:
+def test_correcting_the_original_concurrently_blocks_its_replacement() -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, reconciled_to_failed=True)
     job = start_replacement(original, destination)
@@ -309,7 +309,7 @@ def test_correction_waits_for_a_concurrent_delivery_authorization() -> None:
     assert reload(job).status == Status.DELIVERING
 
 
-def test_replacement_cannot_be_marked_delivered_while_another_replacement_is_active() -> None:
+def test_active_replacement_prevents_marking_an_earlier_one_as_delivered() -> None:
     destination = DestinationFactory.create(approved=True, terms={"acknowledgment_name": "{name}.ack"})
     original = ExportFactory.create(destination=destination, reconciled_to_failed=True)
     job = start_replacement(original, destination)

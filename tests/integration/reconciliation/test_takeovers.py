@@ -71,7 +71,7 @@ def test_canceling_a_requeued_export_records_the_number_of_attempts(
     assert get_event_kinds(job) == ["Claimed", "RequeuedByRecovery"]
 
 
-def test_delivery_authorization_is_refused_after_a_concurrent_requeue(destination: Destination) -> None:
+def test_concurrent_requeue_prevents_delivery_authorization(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     expire_lease(job)
     with session("worker") as taking_over:
@@ -85,7 +85,7 @@ def test_delivery_authorization_is_refused_after_a_concurrent_requeue(destinatio
     assert (reload(job).status, get_event_kinds(job)) == (Status.QUEUED, ["Claimed", "RequeuedByRecovery"])
 
 
-def test_expired_lease_prevents_delivery_even_if_the_requeue_is_rolled_back(
+def test_lease_stays_expired_after_a_requeue_is_rolled_back(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
@@ -190,7 +190,7 @@ def test_recovery_marks_an_export_as_failed_if_publishing_never_started(
     assert len(get_wake_up_ids(job)) == 1
 
 
-def test_recovery_does_not_fail_an_export_if_publishing_starts_concurrently(
+def test_recovery_skips_an_export_that_starts_publishing_concurrently(
     destination: Destination,
 ) -> None:
     job = ExportFactory.create(destination=destination, delivering=True)
@@ -256,7 +256,7 @@ def test_expired_lease_must_be_renewed_before_delivery_is_authorized(destination
     )
 
 
-def test_recovery_stops_a_canceled_export_whose_lease_has_expired(destination: Destination) -> None:
+def test_recovery_applies_a_pending_cancellation_after_the_lease_expires(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     submit(build_cancellation(job))
     expire_lease(job)
@@ -280,7 +280,7 @@ def test_export_fails_when_the_lease_of_its_final_attempt_expires(destination: D
     assert get_event_kinds(job)[-2:] == ["Claimed", "AttemptsExhausted"]
 
 
-def test_export_fails_at_the_attempt_limit_if_every_attempt_crashes(destination: Destination) -> None:
+def test_export_fails_after_five_crashed_attempts(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     attempts = 0
     while reload(job).status == Status.QUEUED:
@@ -294,7 +294,7 @@ def test_export_fails_at_the_attempt_limit_if_every_attempt_crashes(destination:
     assert len(get_wake_up_ids(job)) == 5  # one at creation, and one for each of four requeues
 
 
-def test_attempt_limit_ignores_an_attempt_that_released_its_lease(destination: Destination) -> None:
+def test_releasing_a_lease_does_not_use_up_an_attempt(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     for _ in range(7):
         attempt_id = claim(reload(job), destination)
@@ -306,7 +306,7 @@ def test_attempt_limit_ignores_an_attempt_that_released_its_lease(destination: D
     assert (reload(job).status, reload(job).attempt_count) == (Status.QUEUED, 7)
 
 
-def test_export_fails_after_fifty_attempts_even_if_workers_return_their_leases(destination: Destination) -> None:
+def test_export_fails_after_fifty_gracefully_interrupted_attempts(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     for _ in range(50):
         attempt_id = claim(reload(job), destination)

@@ -76,7 +76,7 @@ def full_disk(tmp_path: Path, partner: PartnerAccount) -> Iterator[FullDisk]:
 
 
 @pytest.mark.processes
-def test_full_disk_is_reported_and_does_not_block_other_partners(
+def test_full_disk_at_one_partner_does_not_block_others(
     full_disk: FullDisk, recipient: Recipient, services: Services
 ) -> None:
     worker = services.start("worker")
@@ -116,7 +116,7 @@ def test_exports_resume_within_a_minute_after_a_worker_restart(full_disk: FullDi
 
 
 @pytest.mark.parametrize(("renewed_seconds_ago", "is_open"), [(5, True), (35, False)])
-def test_hold_ends_when_the_worker_stops_retrying_a_refused_upload(renewed_seconds_ago: int, *, is_open: bool) -> None:
+def test_hold_ends_when_a_refused_upload_is_no_longer_retried(renewed_seconds_ago: int, *, is_open: bool) -> None:
     job = ExportFactory.create(delivering=True)
     transitions.expire_lease(job, seconds=renewed_seconds_ago - 60)
     run_as("worker", holds.hold_destination, job.destination_id, HoldCause.REFUSED, NO_SPACE, "worker")

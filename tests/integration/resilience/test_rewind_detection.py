@@ -90,7 +90,7 @@ def test_database_rewind_is_detected_even_if_redis_was_down(empty_broker: redis.
     assert detect() == ["high_water_mark"]
 
 
-def test_database_rewind_is_recorded_only_once_despite_concurrent_checks() -> None:
+def test_concurrent_checks_record_a_database_rewind_once() -> None:
     def check_repeatedly(_: int) -> None:
         for _round in range(10):
             run_as("worker", check_for_rewind)
@@ -147,7 +147,7 @@ def test_web_process_finishes_starting_while_exports_are_frozen(services: Servic
     assert RoleClient().get("/healthz/ready").status_code == 503
 
 
-def test_export_is_not_delivered_if_database_is_rewound_before_authorization(
+def test_database_rewind_before_authorization_prevents_delivery(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -190,7 +190,7 @@ def test_schedules_do_not_run_while_exports_are_frozen(recipient: Recipient) -> 
     assert not ExportJob.objects.exists()
 
 
-def test_user_cannot_end_a_database_rewind_hold_without_a_review() -> None:
+def test_hold_cannot_be_ended_until_the_rewind_is_reviewed() -> None:
     ending = EndHoldRequest(hold_id=rewind_database().hold_id, ended_by="user:ann", reason="in a hurry")
     assert run_as("api", end_hold, ending) == NotEndable()
 

@@ -98,7 +98,7 @@ def count_completed() -> int:
         pytest.param(data_directory_copy, ["high_water_mark"], marks=pytest.mark.soak),
     ],
 )
-def test_database_rewind_puts_exports_on_hold_before_any_file_is_sent(
+def test_exports_are_put_on_hold_after_a_database_rewind(
     back_up: Backup, signals: list[str], *, recipient: Recipient, cluster: Cluster, services: Services, tmp_path: Path
 ) -> None:
     delivered = ExportFactory.create(destination=recipient.destination)

@@ -59,7 +59,7 @@ def run_queued(local_worker: LocalWorker) -> None:
         local_worker.run(job)
 
 
-def test_export_needs_review_if_created_before_a_database_rewind(
+def test_database_rewind_holds_unfinished_exports_for_review(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     recorded, sent, cancelled, wanted = (ExportFactory.create(destination=recipient.destination) for _ in range(4))
@@ -110,7 +110,7 @@ def test_cancellation_warns_if_the_export_predates_a_database_rewind(
     assert ("nothing was sent" in page) is not predates_rewind
 
 
-def test_missed_runs_start_after_a_database_rewind_only_if_selected(
+def test_rewind_reviewer_chooses_which_missed_runs_to_start(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     schedule = ScheduleFactory.create(destination=recipient.destination)
@@ -134,7 +134,7 @@ def test_missed_runs_start_after_a_database_rewind_only_if_selected(
     assert schedule.runs.filter(outcome=RunOutcome.MISSED).count() == 2
 
 
-def test_export_resubmitted_after_a_database_rewind_is_not_sent_twice(
+def test_database_rewind_does_not_cause_a_duplicate_delivery(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     during_freeze = uuid4()
@@ -155,9 +155,7 @@ def test_export_resubmitted_after_a_database_rewind_is_not_sent_twice(
     assert [file.read_bytes() for file in recipient.inbox.iterdir()] == [b"", b""]
 
 
-def test_rewind_review_refuses_to_send_an_export_found_on_the_server(
-    recipient: Recipient, administrator: RoleClient
-) -> None:
+def test_export_cannot_be_resent_if_a_scan_found_its_file(recipient: Recipient, administrator: RoleClient) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     rewind_and_scan()
     submit_decisions(administrator, {job.id: "send"})
@@ -213,7 +211,7 @@ def test_reviewer_can_set_the_next_file_number_for_a_past_date(
     assert recipient.list_files() == [f"{lost_time.date()}_008.csv"]
 
 
-def test_rewind_scan_infers_deliveries_from_response_files_and_control_files(
+def test_rewind_scan_infers_deliveries_from_related_files(
     partner: PartnerAccount,
 ) -> None:
     terms = {
@@ -234,9 +232,7 @@ def test_rewind_scan_infers_deliveries_from_response_files_and_control_files(
     assert scan.error == ""
 
 
-def test_rewind_scan_ignores_old_contract_versions_that_were_never_used(
-    recipient: Recipient, partner: PartnerAccount
-) -> None:
+def test_scan_after_a_restore_ignores_old_unused_contracts(recipient: Recipient, partner: PartnerAccount) -> None:
     running = ExportFactory.create(destination=recipient.destination, running=True)
     for name, is_active in (("unused", True), ("active", True), ("proposed", False)):
         terms = {"file_name": f"{name}-{{n}}.csv"}
@@ -265,9 +261,7 @@ def test_unapproved_server_is_not_scanned_after_a_database_rewind(
     assert RewindScan.objects.get().files == ["moved-1.csv"]
 
 
-def test_file_found_after_a_database_rewind_is_reported_as_possibly_disclosed(
-    recipient: Recipient, administrator: RoleClient
-) -> None:
+def test_file_found_by_rewind_scan_is_a_possible_disclosure(recipient: Recipient, administrator: RoleClient) -> None:
     name = f"contacts-{uuid4()}.csv"
     (recipient.inbox / name).touch()
     rewind_and_scan()
@@ -289,9 +283,7 @@ def test_file_found_after_a_database_rewind_is_reported_as_possibly_disclosed(
         assert [each["file_names"] for each in gap["possible_disclosures"]] == expected
 
 
-def test_rewind_scan_always_reports_a_file_that_has_a_fixed_name(
-    partner: PartnerAccount, local_worker: LocalWorker
-) -> None:
+def test_rewind_scan_always_reports_files_with_fixed_names(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     job = ExportFactory.create(
         destination=RecipientFactory.create(account=partner, terms={"file_name": "people.csv"}).destination
     )
@@ -300,7 +292,7 @@ def test_rewind_scan_always_reports_a_file_that_has_a_fixed_name(
     assert (reload(job).status, RewindScan.objects.get().files) == (Status.COMPLETED, ["people.csv"])
 
 
-def test_rewind_review_requires_a_scan_of_every_reachable_server(
+def test_rewind_review_cannot_finish_before_servers_are_checked(
     partner: PartnerAccount, administrator: RoleClient
 ) -> None:
     RecipientFactory.create(account=partner, terms={"port": 1})
@@ -313,7 +305,7 @@ def test_rewind_review_requires_a_scan_of_every_reachable_server(
     assert finish_review(administrator).status_code == 302
 
 
-def test_rewind_review_cannot_be_finished_while_exports_are_running(administrator: RoleClient) -> None:
+def test_rewind_review_cannot_finish_while_exports_are_running(administrator: RoleClient) -> None:
     job = ExportFactory.create(running=True)
     ExportFactory.create(delivering=True)
     rewind_and_scan()
@@ -324,7 +316,7 @@ def test_rewind_review_cannot_be_finished_while_exports_are_running(administrato
     assert "Already authorized" in page
 
 
-def test_second_database_rewind_invalidates_earlier_review_decisions(administrator: RoleClient) -> None:
+def test_earlier_decisions_are_invalidated_by_a_second_database_rewind(administrator: RoleClient) -> None:
     job = ExportFactory.create()
     first = rewind_database()
     stale_form = fields_of(administrator.get(REVIEW_URL), "decide-form")
@@ -337,7 +329,7 @@ def test_second_database_rewind_invalidates_earlier_review_decisions(administrat
     assert "1 undecided" in text_of(finish_review(administrator))
 
 
-def test_only_administrators_of_all_tenants_can_review_a_database_rewind() -> None:
+def test_rewind_review_requires_an_administrator_of_all_tenants() -> None:
     tenants = TenantFactory.create_batch(2)
     form = {"rewind": rewind_database().pk, "step": "finish"}
     for user in (sign_in_as("Export operators", *tenants), sign_in_as("Export administrators", tenants[0])):
@@ -349,7 +341,7 @@ def test_only_administrators_of_all_tenants_can_review_a_database_rewind() -> No
     assert find_open_rewind() is None
 
 
-def test_reviewing_a_database_rewind_requires_access_even_to_inactive_tenants() -> None:
+def test_rewind_cannot_be_reviewed_without_access_to_inactive_tenants() -> None:
     administrator = sign_in_as("Export administrators", TenantFactory.create())
     TenantFactory.create(is_active=False)
     rewind_database()
@@ -357,7 +349,7 @@ def test_reviewing_a_database_rewind_requires_access_even_to_inactive_tenants() 
     assert administrator.get(REVIEW_URL).status_code == 403
 
 
-def test_privacy_notices_are_delayed_until_review_if_requested_before_a_rewind(
+def test_privacy_notices_from_before_a_rewind_wait_for_review(
     partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     def collect_ids() -> list[str]:
@@ -377,9 +369,7 @@ def test_privacy_notices_are_delayed_until_review_if_requested_before_a_rewind(
     assert collect_ids() == ["000001"]
 
 
-def test_console_shows_what_may_have_been_lost_after_a_database_restore(
-    recipient: Recipient, administrator: RoleClient
-) -> None:
+def test_console_shows_possible_data_loss_after_a_restore(recipient: Recipient, administrator: RoleClient) -> None:
     name = f"contacts-{uuid4()}.csv"
     (recipient.inbox / name).touch()
     rewind_and_scan()
@@ -406,7 +396,7 @@ def test_worker_exports_the_correct_field_after_fields_are_reordered(
         assert recipient.file_path(deliver(recipient, local_worker)).read_text() == "segment\ngold\n"
 
 
-def test_replacement_needs_justification_if_the_original_predates_a_database_rewind(
+def test_replacing_an_export_from_before_a_rewind_requires_justification(
     recipient: Recipient,
 ) -> None:
     create_failed = partial(
@@ -420,7 +410,7 @@ def test_replacement_needs_justification_if_the_original_predates_a_database_rew
     assert isinstance(decisions.request_replacement(create_failed(), answers=None), Created)
 
 
-def test_erasure_flags_partner_notice_if_contact_was_lost_in_database_rewind(
+def test_erasure_warns_of_a_possible_disclosure_after_a_database_rewind(
     recipient: Recipient,
 ) -> None:
     (recipient.inbox / f"contacts-{uuid4()}.csv").write_text("imported-in-the-lost-period")

@@ -96,7 +96,7 @@ def test_deleting_a_field_erases_its_values_from_saved_filters(
     )
 
 
-def test_erasure_clears_filter_values_even_if_the_contact_was_already_deleted(
+def test_erasing_a_deleted_contact_removes_its_data_from_filters(
     german_partner: GermanPartner,
 ) -> None:
     DestinationFactory.create(tenant=german_partner.tenant, approved=True, terms={"columns": ["phone"]})
@@ -108,9 +108,7 @@ def test_erasure_clears_filter_values_even_if_the_contact_was_already_deleted(
     assert Selection.objects.get().conditions[0]["values"] == []
 
 
-def test_field_deletion_fails_if_another_field_has_taken_its_key(
-    german_partner: GermanPartner, manager: RoleClient
-) -> None:
+def test_field_is_not_deleted_if_its_key_was_reassigned(german_partner: GermanPartner, manager: RoleClient) -> None:
     preview_url = submit_form(manager, get_field_url(german_partner, "city", "delete/")).url
     run_imports()
     submit_form(manager, get_field_url(german_partner, "city"), key="town")
@@ -120,7 +118,7 @@ def test_field_deletion_fails_if_another_field_has_taken_its_key(
     assert read_values(german_partner.tenant, "city")["ann"] == "ann@example.org"
 
 
-def test_erasure_does_not_remove_a_widely_shared_email_address_from_filters(
+def test_filters_keep_a_widely_shared_address_after_an_erasure(
     german_partner: GermanPartner,
 ) -> None:
     placeholder = {"email": "none@example.org", "country": "DE"}

@@ -44,7 +44,7 @@ def run_schedule() -> Any:
     return ExportJob.objects.latest("created_at")
 
 
-def test_one_off_selection_cannot_add_contacts_that_the_contract_excludes(german_partner: GermanPartner) -> None:
+def test_one_off_selection_cannot_override_the_contract_filter(german_partner: GermanPartner) -> None:
     both = {"conditions": [BERLIN], "external_ids": ["bob", "cy", "dee"]}
 
     assert german_partner.receive(german_partner.create()) == ["ann", "bob", "cy"]
@@ -54,7 +54,7 @@ def test_one_off_selection_cannot_add_contacts_that_the_contract_excludes(german
     assert german_partner.receive(german_partner.create()) == ["ann", "bob", "cy"]
 
 
-def test_unknown_contact_ids_are_reported_and_omitted_from_the_selection(german_partner: GermanPartner) -> None:
+def test_unknown_contact_ids_are_listed_in_the_response(german_partner: GermanPartner) -> None:
     ContactFactory.create(external_id="of-another-tenant", country="DE")
     german_partner.change_contract(send_empty=True)
 
@@ -136,7 +136,7 @@ def test_operator_can_review_and_export_a_contact_selection(
     assert german_partner.receive(ExportJob.objects.get()) == ["ann"]
 
 
-def test_export_form_returns_400_if_formset_management_data_is_missing(
+def test_export_form_rejects_an_incomplete_management_form(
     operator: RoleClient,
 ) -> None:
     fields = fields_of(operator.get(START)) | BERLIN_ROW | {"confirmed": "yes"}
@@ -176,7 +176,7 @@ def test_editing_a_schedule_affects_only_later_runs(german_partner: GermanPartne
     assert german_partner.receive(run_schedule()) == ["ann", "bob", "cy"]
 
 
-def test_scheduled_export_is_empty_if_its_selected_contacts_were_deleted(
+def test_scheduled_export_is_empty_after_its_contacts_are_deleted(
     german_partner: GermanPartner,
 ) -> None:
     german_partner.change_contract(send_empty=True)
@@ -197,7 +197,7 @@ def test_integration_guide_has_a_working_selection_example(german_partner: Germa
     assert german_partner.receive(german_partner.create(**json.loads(example))) == ["ann"]
 
 
-def test_erasure_removes_only_the_erased_person_from_a_selection(german_partner: GermanPartner) -> None:
+def test_erasure_removes_the_person_from_a_selection(german_partner: GermanPartner) -> None:
     addresses = ["ann@example.org", "CY@Example.org", "stranger@example.org"]
     by_email = {"field": "email", "operator": "one_of", "values": addresses}
     by_id = {"field": "external_id", "operator": "one_of", "values": ["ann", "cy"]}
@@ -214,7 +214,7 @@ def test_erasure_removes_only_the_erased_person_from_a_selection(german_partner:
     assert german_partner.receive(job) == ["ann"]
 
 
-def test_export_is_rejected_if_erasure_leaves_a_filter_without_values(
+def test_export_is_rejected_after_erasure_empties_its_filter(
     german_partner: GermanPartner, operator: RoleClient
 ) -> None:
     job = german_partner.create(
@@ -246,7 +246,7 @@ def test_cannot_delete_a_field_that_a_selection_needs(
     assert "is used by a schedule" in text_of(submit_form(manager, url))
 
 
-def test_schedule_can_have_filters_unless_the_destination_is_sequential(
+def test_schedule_filters_require_a_non_sequential_destination(
     german_partner: GermanPartner,
 ) -> None:
     web_client = sign_in_as("Export administrators", german_partner.tenant)

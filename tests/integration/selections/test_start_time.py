@@ -69,7 +69,7 @@ def test_export_is_enqueued_once_when_its_start_time_arrives(german_partner: Ger
     assert german_partner.receive(job) == ["ann", "bob", "cy"]
 
 
-def test_cancellation_window_depends_on_the_contract_and_the_request_source(
+def test_console_exports_have_their_own_cancellation_window(
     german_partner: GermanPartner, operator: RoleClient
 ) -> None:
     def windows() -> list[float]:

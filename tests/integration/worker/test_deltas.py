@@ -98,7 +98,7 @@ def test_delta_includes_contacts_that_were_removed_changed_or_added(series: Expo
     assert find_violations() == []
 
 
-def test_suppressed_contact_gets_one_removal_row_containing_only_the_key(series: ExportSeries) -> None:
+def test_suppressed_contact_is_sent_once_as_a_removal_row(series: ExportSeries) -> None:
     suppress(series.recipient.tenant, external_id=ONE)
 
     assert export(series) == ["000001,,gone"]
@@ -120,14 +120,14 @@ def test_delta_identifies_a_removed_contact_only_by_its_key(series: ExportSeries
     assert series.path(series.deliver()).read_bytes() == b'1\r\n"acme","","+49301234567","-%"\r\n'
 
 
-def test_delta_file_omits_removed_contacts_if_there_is_no_change_column(series: ExportSeries) -> None:
+def test_delta_needs_a_change_column_to_report_removals(series: ExportSeries) -> None:
     series.change_contract(columns=("external_id", "email"))
     delete(series.recipient.tenant, ONE)
 
     assert export(series) == ["000000,person0@example.org"]
 
 
-def test_delta_uses_the_lowest_numbered_contact_if_contacts_share_a_key(
+def test_delta_resolves_duplicate_keys_by_lowest_contact_number(
     series: ExportSeries,
 ) -> None:
     series.change_contract(key_column="email")
@@ -158,7 +158,7 @@ def test_delta_is_held_if_it_would_remove_all_contacts(series: ExportSeries) -> 
     assert export(series) == []
 
 
-def test_next_delta_resends_rows_after_an_unknown_outcome(series: ExportSeries) -> None:
+def test_changes_are_sent_again_after_an_unknown_outcome(series: ExportSeries) -> None:
     save(series, ONE, email="new@example.org")
     save(series, TWO, email="two@example.org")
     series.run_and_lose_file()
@@ -174,7 +174,7 @@ def test_next_delta_resends_rows_after_an_unknown_outcome(series: ExportSeries) 
 
 
 @pytest.mark.parametrize("cause", ["rejection", "correction"])
-def test_rows_are_resent_after_a_rejected_or_failed_delta_export(series: ExportSeries, cause: str) -> None:
+def test_rows_of_an_unsuccessful_delta_are_sent_again(series: ExportSeries, cause: str) -> None:
     series.change_contract(rejection_name="{name}.nak")
     save(series, ZERO, email="new@example.org")
     delete(series.recipient.tenant, ONE)
@@ -191,7 +191,7 @@ def test_rows_are_resent_after_a_rejected_or_failed_delta_export(series: ExportS
     assert export(series) == []
 
 
-def test_baseline_ignores_a_failed_delta_until_it_is_marked_as_completed(series: ExportSeries) -> None:
+def test_correcting_a_failed_delta_to_completed_updates_the_baseline(series: ExportSeries) -> None:
     save(series, TWO)
     failed = series.run_and_lose_file()
     assert decisions.reconcile(failed, Status.FAILED) is DecisionResult.RECORDED
@@ -240,7 +240,7 @@ def test_delta_contains_all_contacts_after_the_folder_is_changed(
     assert [file.read_text() for file in live.iterdir()] == [expected]
 
 
-def test_next_export_contains_all_contacts_if_a_full_resend_failed(series: ExportSeries) -> None:
+def test_full_resend_is_repeated_after_a_failure(series: ExportSeries) -> None:
     run_as("api", resend_all, series.recipient.destination.id)
     assert decisions.reconcile(series.run_and_lose_file(), Status.FAILED) is DecisionResult.RECORDED
 
@@ -254,7 +254,7 @@ def test_delta_contains_all_contacts_after_a_column_header_is_changed(series: Ex
     assert export(series) == ["000000,person0@example.org,changed", "000001,person1@example.org,changed"]
 
 
-def test_next_delta_includes_changes_that_were_uncommitted_during_the_previous_export(series: ExportSeries) -> None:
+def test_late_commit_is_included_in_the_next_delta(series: ExportSeries) -> None:
     with psycopg.connect(**connection.get_connection_params()) as late:
         late.execute("UPDATE contacts SET originals[1] = 'late@example.org' WHERE external_id = '000000'")
         save(series, ONE, email="soon@example.org")
@@ -276,7 +276,7 @@ def test_retention_deletes_unneeded_rows_from_the_delta_baseline(series: ExportS
     assert (DeltaRow.objects.count(), DeltaFile.objects.count()) == (0, 0)
 
 
-def test_delta_baseline_keeps_erased_contacts_until_their_removal_is_acknowledged(
+def test_erased_contact_stays_in_the_baseline_until_the_partner_acknowledges(
     series: ExportSeries,
 ) -> None:
     series.change_contract(acknowledgment_name="{name}.ack", rejection_name="{name}.nak")
@@ -295,7 +295,7 @@ def test_delta_baseline_keeps_erased_contacts_until_their_removal_is_acknowledge
     assert export(series) == []
 
 
-def test_erasure_deletes_the_delta_key_if_acknowledgment_is_waived(
+def test_erasure_can_skip_waiting_for_a_delta_acknowledgment(
     series: ExportSeries,
 ) -> None:
     assert erase_keys(Contact.objects.get(external_id=ONE).id, series.recipient.destination.id) == []
@@ -335,7 +335,7 @@ def test_deltas_keep_the_partner_in_sync_despite_random_failures(series: ExportS
             assert decisions.reconcile(reload(job), status) is DecisionResult.RECORDED
 
 
-def test_delta_is_resent_if_a_delayed_poll_finds_a_rejection_file(
+def test_delta_is_resent_if_its_rejection_is_discovered_late(
     series: ExportSeries,
 ) -> None:
     series.change_contract(rejection_name="{name}.nak", acknowledgment_hours=24)

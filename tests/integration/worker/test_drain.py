@@ -30,7 +30,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"
 
 @pytest.fixture
 def short_drain(spool: Path, settings: Any) -> Path:
-    """Shorten the drain timeout, and return the spool directory."""
+    """Shorten the time that a worker waits for exports at shutdown. Return the spool directory."""
     settings.EXPORTS = replace(settings.EXPORTS, drain_seconds=0.2)
     return spool
 
@@ -42,7 +42,7 @@ def recover_and_get_detail(job: ExportJob) -> str | None:
     return event.detail
 
 
-def test_worker_does_not_claim_an_export_while_draining(recipient: Recipient, local_worker: LocalWorker) -> None:
+def test_draining_worker_does_not_claim_an_export(recipient: Recipient, local_worker: LocalWorker) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     local_worker.drain.begin()
 
@@ -98,7 +98,7 @@ def test_drain_timeout_cancels_the_build_and_releases_the_lease(
     assert recover_and_get_detail(job) == "returned"
 
 
-def test_attempt_limit_ignores_an_attempt_that_released_its_lease(
+def test_releasing_a_lease_does_not_use_up_an_attempt(
     short_drain: Path, recipient: Recipient, local_worker: LocalWorker, settings: Any
 ) -> None:
     del short_drain

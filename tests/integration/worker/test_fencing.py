@@ -1,7 +1,7 @@
 """Tests for fencing when the contract has changed between two export attempts.
 
 Fencing prevents the earlier attempt from publishing its file after the later attempt has taken over.
-The folder and the deadline for fencing must come from the earlier attempt's contract.
+It must use the delivery folder and deadline from the earlier attempt's contract.
 """
 
 import time
@@ -31,7 +31,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 @pytest.mark.parametrize(("changes", "folder"), [({}, "/"), ({"folder": "/new"}, "/"), ({"user": "other"}, None)])
-def test_earlier_attempt_is_fenced_using_its_own_contract_version(
+def test_fencing_uses_the_contract_of_the_earlier_attempt(
     partner: PartnerAccount, changes: dict[str, Any], folder: str | None
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"deadline_seconds": 1_000, "may_remove": False})
@@ -56,7 +56,7 @@ def test_earlier_attempt_is_fenced_using_its_own_contract_version(
     )
 
 
-def test_fenced_export_is_not_proven_delivered_when_its_replacement_arrives(
+def test_delivered_replacement_does_not_prove_that_the_original_arrived(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     series = ExportSeries(partner, local_worker)

@@ -76,7 +76,7 @@ def test_file_name_uses_the_configured_pattern_and_time_zone(series: ExportSerie
     assert find_violations() == []
 
 
-def test_file_numbers_restart_daily_only_if_filenames_include_the_full_date(series: ExportSeries) -> None:
+def test_numbering_restarts_daily_if_file_names_include_the_date(series: ExportSeries) -> None:
     tomorrow = CREATED_AT + timedelta(days=1)
     assert [deliver_created_at(series, at) for at in (CREATED_AT, tomorrow)] == ["c_01.csv", "c_02.csv"]
 
@@ -95,7 +95,7 @@ def test_contract_change_does_not_restart_file_numbering(series: ExportSeries, o
     assert deliver_created_at(series) == "new_c_20260131_003.csv"
 
 
-def test_new_export_ignores_an_old_acknowledgment_after_switching_sftp_accounts(
+def test_old_acknowledgment_is_ignored_after_the_sftp_account_changes(
     series: ExportSeries, other_account: PartnerAccount
 ) -> None:
     series.change_contract(file_name=DAILY, acknowledgment_name="{name}.ack", acknowledgment_completes=True)
@@ -144,7 +144,7 @@ def test_destinations_use_distinct_file_names_in_a_shared_folder(series: ExportS
     assert series.recipient.list_files() == ["c_02.csv"]
 
 
-def test_name_of_a_delivered_file_cannot_be_released_or_reused(series: ExportSeries) -> None:
+def test_name_of_a_delivered_file_stays_reserved(series: ExportSeries) -> None:
     series.deliver()
     names = FileName.objects.using("worker")
     assert (names.update(is_consumed=False), names.all().delete()[0]) == (0, 0)

@@ -37,7 +37,7 @@ TIMEOUT_SECONDS = 20
 
 @pytest.fixture
 def relay(partner: PartnerAccount, settings: Any, monkeypatch: pytest.MonkeyPatch) -> Iterator[Relay]:
-    """Run a TCP relay that forwards to the partner's SFTP server, and shorten the shutdown timeouts."""
+    """Run a TCP relay in front of the partner's SFTP server, and shorten the shutdown timeouts."""
     settings.EXPORTS = replace(settings.EXPORTS, drain_seconds=0.2, stop_poll_seconds=0.1)
     monkeypatch.setattr(publishing, "SHUTDOWN_TIMEOUT_SECONDS", 0.2)
     monkeypatch.setattr(delivery_connection, "SHUTDOWN_TIMEOUT_SECONDS", 0.2)
@@ -53,9 +53,9 @@ def stuck(
     transactional_db: None,  # noqa: ARG001 - the database exists first
     local_worker: LocalWorker,
 ) -> tuple[ExportJob, Future[bool]]:
-    """Start an export attempt against an SFTP server that stops responding.
+    """Start an export attempt against an SFTP server that hangs.
 
-    Depending on the fixture's parameter, the server stops during the SSH handshake or just after it.
+    The fixture's parameter determines whether the server hangs during the SSH handshake or just after it.
     """
     job = ExportFactory.create(
         destination=RecipientFactory.create(account=replace(partner, port=relay.port)).destination

@@ -46,7 +46,7 @@ def test_export_is_delivered_after_the_new_host_key_is_approved(
     assert b"person0@example.org" in series.path(series.deliver(job)).read_bytes()
 
 
-def test_outage_hold_is_updated_if_polling_finds_a_new_host_key(series: ExportSeries) -> None:
+def test_polling_records_a_new_host_key_on_the_existing_hold(series: ExportSeries) -> None:
     run_as(
         "worker",
         hold_destination,

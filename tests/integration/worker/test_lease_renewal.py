@@ -50,7 +50,7 @@ class LeaseHolder:
         self.leases: list[HeldLease] = []
 
     def hold(self, job: ExportJob) -> HeldLease:
-        """Start renewing the lease of a claimed export, and return the lease."""
+        """Start renewing a claimed export's lease, and return the `HeldLease`."""
         assert job.attempt_id is not None
         lease = self.renewer.start_renewing(job.id, job.attempt_id, lambda: self.lost.append(job), time.monotonic())
         self.leases.append(lease)
@@ -86,7 +86,7 @@ def test_lease_is_renewed_while_the_attempt_is_active(
     assert holder.lost == []
 
 
-def test_expired_lease_is_renewed_if_not_taken_over(recipient: Recipient, holder: LeaseHolder) -> None:
+def test_worker_can_renew_its_expired_lease(recipient: Recipient, holder: LeaseHolder) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
     expire_lease(job)
     holder.hold(job)
@@ -142,7 +142,7 @@ def test_lease_renewer_survives_a_database_outage(proxy: WireProxy, proxied_work
     holder.leases[0].finish()
 
 
-def test_lease_duration_starts_when_the_renewal_is_sent(
+def test_lease_is_timed_from_when_the_renewal_was_sent(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
     holder = LeaseHolder(proxied_worker)
@@ -162,7 +162,7 @@ def test_lease_duration_starts_when_the_renewal_is_sent(
     lease.finish()
 
 
-def test_on_demand_renewal_returns_whether_the_lease_is_still_held(recipient: Recipient) -> None:
+def test_renew_now_returns_whether_the_lease_is_held(recipient: Recipient) -> None:
     own = ExportFactory.create(destination=recipient.destination, running=True)
     lost = ExportFactory.create(destination=recipient.destination, running=True)
     ExportJob.objects.filter(id=lost.id).update(attempt_id=None, status="Queued")
@@ -173,7 +173,7 @@ def test_on_demand_renewal_returns_whether_the_lease_is_still_held(recipient: Re
         lease.finish()
 
 
-def test_on_demand_lease_renewal_stops_at_the_retry_limit(
+def test_immediate_lease_renewal_gives_up_after_repeated_failures(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)
@@ -187,7 +187,7 @@ def test_on_demand_lease_renewal_stops_at_the_retry_limit(
     assert run_as(proxied_worker, lease.renew) is WriteResult.APPLIED
 
 
-def test_finishing_a_lease_waits_for_a_renewal_in_progress(
+def test_lease_is_not_finished_while_it_is_being_renewed(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
     holder = LeaseHolder(proxied_worker)
@@ -214,7 +214,7 @@ def test_idle_lease_renewer_closes_its_database_connection(recipient: Recipient,
     wait_until(lambda: not any(role_name == "exports_worker" for _, role_name, _ in other_sessions()))
 
 
-def test_one_thread_renews_the_leases_of_consecutive_short_attempts(recipient: Recipient, holder: LeaseHolder) -> None:
+def test_consecutive_attempts_share_one_thread_for_lease_renewal(recipient: Recipient, holder: LeaseHolder) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
     existing = set(threading.enumerate())
 

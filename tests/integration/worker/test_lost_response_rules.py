@@ -1,7 +1,6 @@
 """Tests for handling a database error during a write.
 
-Depending on the class of the error, the worker does one of two things. It either retries the write, or reads the
-row to find out whether the write succeeded.
+Depending on the error, the worker either retries the write or checks whether it succeeded.
 """
 
 from __future__ import annotations
@@ -88,7 +87,7 @@ def test_permanent_database_error_is_raised_without_a_retry() -> None:
     assert write.tries == 1
 
 
-def test_resolve_write_does_not_catch_errors_unrelated_to_the_database() -> None:
+def test_unrelated_exception_is_not_caught() -> None:
     def write() -> str:
         raise ZeroDivisionError
 
@@ -96,7 +95,7 @@ def test_resolve_write_does_not_catch_errors_unrelated_to_the_database() -> None
         resolve_write(write)
 
 
-def test_lock_timeout_is_classified_as_an_unapplied_write(recipient: Recipient, local_worker: LocalWorker) -> None:
+def test_lock_timeout_is_classified_as_not_applied(recipient: Recipient, local_worker: LocalWorker) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     failures: list[Failure] = []
 
@@ -112,7 +111,7 @@ def test_lock_timeout_is_classified_as_an_unapplied_write(recipient: Recipient, 
     assert failures == [Failure.NOT_APPLIED]
 
 
-def test_database_error_is_classified_as_no_response_if_connection_is_closed() -> None:
+def test_error_on_a_closed_connection_is_classified_as_unanswered() -> None:
     with pytest.raises(IntegrityError) as refusal:
         run(raising("23505"))
     assert classify_failure(refusal.value, "worker") is Failure.ERROR
@@ -123,7 +122,7 @@ def test_database_error_is_classified_as_no_response_if_connection_is_closed() -
 
 
 @pytest.mark.parametrize("fault", [Fault.CUT_REPLY, Fault.DROP_REQUEST])
-def test_lost_database_connection_during_a_write_triggers_a_reread(
+def test_row_is_reread_if_the_connection_drops_during_a_write(
     fault: Fault, proxy: WireProxy, proxied_worker: str
 ) -> None:
     proxy.inject(containing("SELECT 42"), fault)
@@ -164,7 +163,7 @@ def test_query_is_retried_after_an_idle_connection_is_lost(
     assert run_as("worker", retry_idempotent, read_name, deadline=time.monotonic() + 5) == name
 
 
-def test_read_raises_a_database_error_if_retries_reach_the_deadline(proxy: WireProxy, proxied_worker: str) -> None:
+def test_retries_raise_a_database_error_at_the_deadline(proxy: WireProxy, proxied_worker: str) -> None:
     proxy.set_accept_mode(AcceptMode.CLOSED)
     with pytest.raises(DatabaseError):
         run_as(
@@ -206,7 +205,7 @@ def test_cannot_terminate_a_session_on_another_database_server() -> None:
     assert not end_session(replace(here, address="192.0.2.1"), "worker")
 
 
-def test_session_is_considered_ended_if_the_database_server_has_restarted() -> None:
+def test_database_restart_counts_as_the_end_of_a_session() -> None:
     run("SELECT 1", "worker")
     here = get_session("worker")
     assert here is not None
@@ -214,7 +213,7 @@ def test_session_is_considered_ended_if_the_database_server_has_restarted() -> N
     assert is_alive(here.pid)
 
 
-def test_end_session_ignores_a_newer_session_with_the_same_pid() -> None:
+def test_ending_a_session_ignores_a_reused_pid() -> None:
     run("SELECT 1", "worker")
     run("SELECT 1", "api")
     other = get_session("api")
@@ -223,7 +222,7 @@ def test_end_session_ignores_a_newer_session_with_the_same_pid() -> None:
     assert is_alive(other.pid)
 
 
-def test_get_session_returns_the_closed_session_until_the_connection_reopens() -> None:
+def test_session_is_remembered_until_the_connection_reopens() -> None:
     run("SELECT 1", "worker")
     first = get_session("worker")
     connections["worker"].close()

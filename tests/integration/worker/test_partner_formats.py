@@ -21,9 +21,7 @@ def sha256(text: str) -> str:
     return hashlib.sha256(text.encode()).hexdigest()
 
 
-def test_export_applies_the_configured_format_or_hash_to_each_column(
-    local_worker: LocalWorker, partner: PartnerAccount
-) -> None:
+def test_each_column_is_exported_in_its_configured_format(local_worker: LocalWorker, partner: PartnerAccount) -> None:
     expected = {
         ("phone", "as_stored"): "(202) 555-0102",
         ("phone", "e164"): "+12025550102",

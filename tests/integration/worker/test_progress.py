@@ -104,7 +104,7 @@ def get_page_text(recipient: Recipient, job: ExportJob) -> str:
     return " ".join(re.sub(r"<[^>]+>", " ", page).split())
 
 
-def test_short_export_attempt_does_not_save_its_progress(
+def test_progress_is_not_saved_for_a_fast_export(
     recipient: Recipient, local_worker: LocalWorker, settings: Any
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, stop_poll_seconds=60.0)
@@ -142,7 +142,7 @@ def test_only_the_running_attempt_can_save_progress(recipient: Recipient) -> Non
     assert list(found) == [(job.attempt_id, job.id, 3, 30, 1.5)]
 
 
-def test_progress_is_throttled_and_saved_only_when_changed(recipient: Recipient) -> None:
+def test_progress_updates_are_throttled(recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
     assert job.attempt_id is not None
     tracker = ProgressTracker()

@@ -40,9 +40,7 @@ def test_queued_export_is_claimed_and_delivered(recipient: Recipient, local_work
     assert recipient.has_authorized_file(job)
 
 
-def test_worker_acknowledges_the_message_after_claiming_the_export_but_before_building(
-    recipient: Recipient, local_worker: LocalWorker
-) -> None:
+def test_message_is_acknowledged_between_claiming_and_building(recipient: Recipient, local_worker: LocalWorker) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     with paused_at("claim.after") as claimed:
         running = local_worker.start(job)
@@ -60,7 +58,7 @@ def test_worker_acknowledges_the_message_after_claiming_the_export_but_before_bu
         running.result()
 
 
-def test_lease_starts_when_the_worker_sends_the_claim_query(
+def test_lease_is_timed_from_when_the_claim_is_sent(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -188,7 +186,7 @@ def test_export_runs_once_if_two_workers_receive_it_concurrently(
     assert get_transitions(job) == ["Claimed", "DeliveryAuthorized", "Finished"]
 
 
-def test_message_stays_unacknowledged_if_a_database_outage_prevents_the_claim(
+def test_message_is_not_acknowledged_during_a_database_outage(
     proxy: WireProxy,
     proxied_worker: str,
     recipient: Recipient,
@@ -215,7 +213,7 @@ def test_export_is_held_if_it_has_no_contacts(partner: PartnerAccount, local_wor
     assert recipient.list_files() == []
 
 
-def test_worker_creates_one_safety_hold_despite_a_lost_commit_response(
+def test_safety_hold_is_not_duplicated_if_commit_response_is_lost(
     proxy: WireProxy, proxied_worker: str, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=RecipientFactory.create(account=partner, contacts=0).destination)
@@ -237,7 +235,7 @@ class BrokenPolicy:
         raise ZeroDivisionError
 
 
-def test_wake_up_message_stays_unacknowledged_if_the_policy_crashes(
+def test_crash_in_the_export_policy_leaves_the_message_unacknowledged(
     recipient: Recipient, local_worker: LocalWorker, settings: Any
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, policy=f"{__name__}.BrokenPolicy")

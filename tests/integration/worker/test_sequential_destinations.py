@@ -79,7 +79,7 @@ def test_export_waits_until_its_file_name_is_free(series: ExportSeries) -> None:
     assert find_violations() == []
 
 
-def test_export_is_held_if_its_file_name_is_taken_before_delivery(series: ExportSeries) -> None:
+def test_export_is_held_if_a_conflicting_file_appears_before_delivery(series: ExportSeries) -> None:
     with paused_at("build.after") as pause:
         worker = series.local_worker.start(job := ExportFactory.create(destination=series.recipient.destination))
         pause.wait()
@@ -152,7 +152,7 @@ def test_fenced_worker_cannot_remove_a_newer_marker_file(
     assert names == (["people.csv", "people.csv.ready"] if is_fenced else ["people.csv"])
 
 
-def test_interrupted_attempt_is_fenced_even_after_a_contract_change(series: ExportSeries) -> None:
+def test_frozen_attempt_cannot_publish_after_a_contract_change(series: ExportSeries) -> None:
     with series.freeze():
         series.change_contract(file_name="contacts-{key}.csv")
         later = series.deliver()
@@ -245,7 +245,7 @@ def test_suspended_worker_would_deliver_out_of_order_without_fencing(
     assert find_violations() == [f"I12 sequence_out_of_order: {later.id} did not fence {frozen.id}"]
 
 
-def test_earlier_attempt_is_fenced_even_if_the_delivery_folder_has_changed(series: ExportSeries) -> None:
+def test_fencing_works_after_the_delivery_folder_changes(series: ExportSeries) -> None:
     (series.recipient.inbox / "new").mkdir()
     with series.freeze():
         series.change_contract(folder="/new")
@@ -269,7 +269,7 @@ def test_export_waits_if_an_earlier_attempt_cannot_be_fenced(series: ExportSerie
         series.deliver()
 
 
-def test_outcome_stays_unknown_if_another_export_delivers_an_identical_file(
+def test_identical_file_from_another_export_does_not_prove_delivery(
     series: ExportSeries,
 ) -> None:
     with series.freeze() as frozen:
@@ -306,7 +306,7 @@ def test_delta_export_cannot_be_replaced_after_switching_to_full_files(
     assert decisions.request_replacement(lost) == ReplacementRefused(SEQUENTIAL)
 
 
-def test_preexisting_acknowledgment_is_ignored_unless_it_contains_the_file_hash(series: ExportSeries) -> None:
+def test_preexisting_acknowledgment_must_contain_the_file_hash(series: ExportSeries) -> None:
     series.change_contract(file_name="c_{n}.csv", **ACKNOWLEDGED)
     acknowledgment = series.recipient.inbox / "c_1.csv.ack"
     acknowledgment.write_text("received")
@@ -345,7 +345,7 @@ def test_acknowledgment_completes_an_export_that_overwrote_an_existing_file(seri
         assert (job.status, reload(job).status) == (status, Status.COMPLETED)
 
 
-def test_acknowledgment_is_ignored_unless_it_is_in_the_original_folder(series: ExportSeries) -> None:
+def test_acknowledgment_is_ignored_if_it_is_in_another_folder(series: ExportSeries) -> None:
     series.change_contract(**ACKNOWLEDGED)
     job = series.run_and_lose_file()
     (series.recipient.inbox / "new").mkdir()
@@ -357,7 +357,7 @@ def test_acknowledgment_is_ignored_unless_it_is_in_the_original_folder(series: E
     assert reload(job).status == Status.OUTCOME_UNKNOWN
 
 
-def test_rejection_after_acknowledgment_is_reported_only_once(series: ExportSeries) -> None:
+def test_rejection_of_an_acknowledged_export_is_reported_once(series: ExportSeries) -> None:
     series.change_contract(rejection_name="{name}.nak", **ACKNOWLEDGED)
     series.path(series.deliver()).unlink()
     job = series.deliver()

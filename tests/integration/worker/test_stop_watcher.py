@@ -54,7 +54,7 @@ def test_stop_request_does_not_affect_other_exports(recipient: Recipient) -> Non
         watcher.forget(get_attempt_id(job))
 
 
-def test_cancellation_signals_only_the_current_attempt_to_stop(recipient: Recipient) -> None:
+def test_cancellation_stops_only_the_current_attempt(recipient: Recipient) -> None:
     watcher = bind_role("worker", StopWatcher())
     job = ExportFactory.create(destination=recipient.destination, running=True)
     earlier = threading.Event()
@@ -67,7 +67,7 @@ def test_cancellation_signals_only_the_current_attempt_to_stop(recipient: Recipi
     watcher.forget(earlier_id)
 
 
-def test_watcher_does_not_signal_an_attempt_that_is_no_longer_watched(recipient: Recipient) -> None:
+def test_watcher_ignores_an_unregistered_attempt(recipient: Recipient) -> None:
     watcher = bind_role("worker", StopWatcher())
     forgotten = ExportFactory.create(destination=recipient.destination, running=True)
     other = ExportFactory.create(destination=recipient.destination, running=True)
@@ -104,7 +104,7 @@ def test_watcher_closes_its_database_connection_when_idle(recipient: Recipient) 
     wait_until(lambda: not any(role_name == "exports_worker" for _, role_name, _ in other_sessions()))
 
 
-def test_stop_request_interrupts_a_build_that_waits_for_a_lock(recipient: Recipient, local_worker: LocalWorker) -> None:
+def test_stop_request_interrupts_a_build_during_a_lock_wait(recipient: Recipient, local_worker: LocalWorker) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     with lock_contacts():
         running = local_worker.start(job)

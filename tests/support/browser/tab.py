@@ -24,9 +24,9 @@ RULES = {
     },
     "dark": {"type": "rule", "values": ["color-contrast", "link-in-text-block"]},
 }
-"""The accessibility rules that axe checks, for each color scheme.
+"""The axe accessibility rules for each color scheme.
 
-Light mode checks all rules. Dark mode checks only the rules about color.
+All rules apply in light mode. Only the color rules apply in dark mode.
 """
 Scheme = Literal["dark", "light"]
 SCHEMES: tuple[Scheme, ...] = ("dark", "light")

@@ -20,16 +20,16 @@ REFUSED = "Refused"
 CREATED = "Created"
 CHANGED = "Changed"
 READ = "Read"
-"""The constants from `NO_RESPONSE` to `READ` are the possible results of a test client's HTTP request.
+"""These five constants are the possible results of a test client's HTTP request.
 
 The result of a cancellation request can also be a `CancellationOutcome` value.
 """
 MISSING = "Missing"
 STOPPING = "Stopping"
-"""`MISSING` and `STOPPING` are extra statuses that are not defined in `Status`.
+"""Two extra export statuses, which `Status` does not define.
 
-`MISSING` means that the export does not exist. `STOPPING` means that the export is running and has a
-stop request.
+`MISSING`: The export does not exist.
+`STOPPING`: The export is running and has been requested to stop.
 """
 EXISTS = frozenset({*Status, STOPPING})
 

@@ -49,7 +49,7 @@ EXPORT_PAGES = {
     "receipt": Status.COMPLETED,
     "contacts": Status.COMPLETED,
 }
-"""The console's export pages. Each page name maps to an export status for which the page is available."""
+"""Maps the name of each export page in the console to a status in which that page is available."""
 RECORD_PAGES = {
     "destination": (
         "contract",

@@ -24,7 +24,7 @@ REPLACEMENT_ANSWERS = {
     "deduplicates": "yes",
     "deduplicates_source": "contract, section 4",
 }
-"""Form data for replacing an export. These answers indicate that a duplicate delivery is not a risk."""
+"""Form data for replacing an export when there is no risk of a duplicate delivery."""
 
 
 def signed_in(user: Any) -> RoleClient:

@@ -1,4 +1,4 @@
-"""Helpers that capture queries and detect full scans in their plans, regardless of table size."""
+"""Helpers that capture queries and detect full scans in their plans, even on small tables."""
 
 from __future__ import annotations
 

@@ -28,9 +28,9 @@ def capture_statements(alias: str) -> Iterator[list[str]]:
 
 @contextmanager
 def capture_round_trips() -> Iterator[list[str]]:
-    """Yield a list that gets one entry for each database round trip in this thread.
+    """Record this thread's database round trips, and yield them as a list.
 
-    Each entry is the name of the database role that made the round trip.
+    Each entry is the name of the database role that was used.
     """
     roles: list[str] = []
     wait = psycopg.Connection.wait

@@ -28,7 +28,7 @@ SUPERUSER = "postgres"
 NON_OWNER_ROLES = (*(role.value for role in Role if role is not Role.OWNER), UNRELATED_ROLE, SUPERUSER)
 """All database roles used in the tests, except the schema owner.
 
-These are the application's own roles, an unrelated role and the superuser.
+These are the application's roles, an unrelated role and the superuser.
 """
 _GUARDED_TABLES = sql.SQL("export_jobs, deliveries, export_attempt_events, cancellation_requests, outbox")
 
@@ -107,7 +107,7 @@ def update_job(row: Row, changes: Mapping[str, Any]) -> tuple[Any, list[Any]]:
 
 
 def get_outcome_columns(kind: str) -> dict[str, str]:
-    """Return `{column: valid value}` for the outcome columns required by the event type `kind`."""
+    """Return valid values for the outcome columns that an event of type `kind` requires."""
     if kind in {"Finished", "ResolvedByRecovery"}:
         return {"outcome": "Completed", "explanation": "seen"}
     if kind in {"Reconciled", "Corrected"}:

@@ -87,7 +87,7 @@ def replacement(original: Row, status: Status, **values: Any) -> Row:
 
 
 def insert(connection: psycopg.Connection[Any], row: Row) -> None:
-    """Insert an export and the past events that its status implies.
+    """Insert an export, along with the events that would have led to its status.
 
     Unless the export is a replacement, also insert its delivery key into `deliveries`.
     """

@@ -75,7 +75,7 @@ class BackgroundCall:
 
 
 def wait_until_blocked_by(holder: psycopg.Connection[Any] | int) -> int:
-    """Wait until another session is blocked by `holder` (a connection or PID), and return that session's PID."""
+    """Wait until `holder` (a connection or PID) blocks a session, and return the blocked session's PID."""
     pid = holder if isinstance(holder, int) else holder.info.backend_pid
     deadline = time.monotonic() + WAIT_TIMEOUT_SECONDS
     with session("default") as observer:

@@ -26,7 +26,7 @@ from tests.support.roles import RoleClient
 def unique_name(prefix: str) -> factory.LazyFunction:
     """Return a factory declaration for a name with a random suffix.
 
-    Unlike `factory.Sequence`, the suffix keeps names unique across processes.
+    `factory.Sequence` is not used, because its values are not unique across processes.
     """
     return factory.LazyFunction(lambda: f"{prefix}-{secrets.token_hex(4)}")
 
@@ -78,7 +78,7 @@ class MembershipFactory(DjangoModelFactory[Membership]):
 
 
 class AuthenticatorFactory(DjangoModelFactory[Authenticator]):
-    """Registers an authenticator app for a user. `secret` is the Base32 secret from which its codes are generated."""
+    """Registers an authenticator app for a user. `secret` is the TOTP secret, in Base32."""
 
     class Meta:
         model = Authenticator

@@ -101,8 +101,8 @@ FROM batch
 class ExportBatchFactory(Factory[list[tuple[UUID, str]]]):
     """Creates `count` exports in the given `state`, and returns the ID and file name of each export.
 
-    A queued export has a wake-up message that is two hours old. Any other export has a lease that expired
-    `expired_seconds` ago.
+    Queued exports get a wake-up message that is two hours old. Exports in other states get a lease that
+    expired `expired_seconds` ago.
     """
 
     class Meta:

@@ -203,7 +203,7 @@ class OverwriteAgreementFactory(DjangoModelFactory[OverwriteAgreement]):
 
 
 class ScheduleFactory(DjangoModelFactory[Schedule]):
-    """Creates a yearly export schedule. This year's run is due and can still be started."""
+    """Creates a yearly export schedule. The export for the current year is due and can still be started."""
 
     class Meta:
         model = Schedule

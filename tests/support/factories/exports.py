@@ -101,7 +101,7 @@ class AttemptProgressFactory(DjangoModelFactory[AttemptProgress]):
 
 
 class ExportedContactsFactory(DjangoModelFactory[ExportedContacts]):
-    """Creates a record that the export (`job`) included one contact (`contact_id`)."""
+    """Records one contact (`contact_id`) as included in an export (`job`)."""
 
     class Meta:
         model = ExportedContacts

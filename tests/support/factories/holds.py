@@ -15,8 +15,7 @@ class HoldFactory(DjangoModelFactory[Hold]):
 
     Pass `frozen=True` to set `cause` to `Frozen` instead of `Paused`.
 
-    Pass `ended=True` to create a hold that has already ended. This does not create wake-up messages for
-    the affected exports.
+    Pass `ended=True` to create a hold that has already ended. No wake-up messages are created.
     """
 
     class Meta:

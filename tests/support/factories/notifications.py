@@ -61,7 +61,7 @@ class SubscriptionSecretFactory(DjangoModelFactory[SubscriptionSecret]):
 
 
 class FeedEventFactory(DjangoModelFactory[FeedEvent]):
-    """Creates a feed event that does not belong to an export. The event is unnumbered unless `number` is given."""
+    """Creates a feed event that does not belong to an export. By default, its `number` is not set."""
 
     class Meta:
         model = FeedEvent

@@ -32,7 +32,7 @@ FILE = ExportFile(Path("/nowhere"), rows=1, bytes=10, sha256=b"\1" * 32)
 
 @dataclass(frozen=True)
 class WriteContext:
-    """The partner, export and `AttemptWrites` instance for testing one of the worker's database writes."""
+    """The objects needed to test one of the worker's database writes."""
 
     recipient: Recipient
     job: ExportJob
@@ -72,9 +72,9 @@ class AttemptWrite:
     event: str | None
 
     def prepare(self, recipient: Recipient, using: str) -> WriteContext:
-        """Create an export in the state required to test this database write, and return a `WriteContext`.
+        """Create the export that this `AttemptWrite` needs, and return a `WriteContext`.
 
-        `using` is the alias of the Django database connection that will perform the write.
+        `using` is the alias of the database connection that will perform the write.
         """
         job = self.arrange(recipient)
         attempt_id = reload(job).attempt_id or uuid.uuid4()
@@ -84,7 +84,7 @@ class AttemptWrite:
         return WriteContext(recipient, job, writes)
 
     def retries(self) -> bool:
-        """Return whether the worker retries this write if the first try never reaches the database."""
+        """Return whether the worker retries this write when it fails to reach the database."""
         return bool(self.after_lost_request == self.applied)
 
 

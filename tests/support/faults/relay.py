@@ -58,7 +58,7 @@ class Link:
         _reset(self.client)
 
     def cut(self) -> None:
-        """Reset the client's socket and the server's socket."""
+        """Abort the client and server connections with a TCP reset."""
         _reset(self.client)
         _reset(self.server)
 
@@ -164,9 +164,9 @@ class Relay:
 
 
 def _pump(source: socket.socket, handle: Callable[[bytes], None], other: socket.socket, link: Link) -> None:
-    """Read from the `source` socket until it is closed, and call `handle()` with each block of data.
+    """Pass each block of data from `source` to `handle()` until the socket closes.
 
-    Afterward, shut down the `other` socket for writing, unless the relay is discarding traffic on `link`.
+    Then shut down `other` for writing, unless `link` is muted.
     """
     with suppress(OSError):
         while data := source.recv(BUFFER_SIZE):

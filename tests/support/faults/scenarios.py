@@ -94,7 +94,7 @@ def _cancel(job_id: uuid.UUID, using: str) -> None:
 
 
 def _wake_and_stop(job_id: uuid.UUID, using: str) -> None:
-    """Run an export. Just before the worker starts to build the file, record a stop request."""
+    """Run an export, and request that it stop just before its file is built."""
     failpoints.arm("build.before", lambda: _request_stop(job_id, using))
     try:
         wake(job_id, using)
@@ -105,8 +105,8 @@ def _wake_and_stop(job_id: uuid.UUID, using: str) -> None:
 def _request_stop(job_id: uuid.UUID, using: str) -> None:
     """Record a request to stop a running export.
 
-    This requires the API's database role. A worker's settings have no connection for that role, so this
-    function opens its own.
+    This requires the API's database role, which is not configured in a worker. The function therefore opens
+    a separate connection.
     """
     job = ExportJob.objects.using(using).get(id=job_id)
     request = {"tenant_id": job.tenant_id, "job_id": job_id, "request_id": uuid.uuid4()}
@@ -327,4 +327,4 @@ POINTS_WITHOUT_SCENARIO = frozenset(
         "bulk.item.after",
     )
 )
-"""The failpoints that have no crash scenario. They belong to console actions and notifications."""
+"""The failpoints in console actions and notifications, which have no crash scenario."""

@@ -26,10 +26,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
 CANCEL_EVERY = 3
-"""How often the simulated web process tries to cancel an export. For example, 3 means every third export.
-
-The process does not check the export's status first.
-"""
+"""The simulated web process tries to cancel one in this many exports, regardless of their status."""
 
 
 def run_web(ids: list[uuid.UUID], destination_ids: list[uuid.UUID]) -> None:
@@ -51,7 +48,7 @@ def run_web(ids: list[uuid.UUID], destination_ids: list[uuid.UUID]) -> None:
 
 
 def run_worker() -> None:
-    """Process queued exports and run recovery until the process is killed."""
+    """Run queued exports and recover expired attempts in an endless loop."""
     while True:
         queued = ExportJob.objects.using("worker").filter(status=Status.QUEUED).order_by("?")
         for job_id in queued.values_list("id", flat=True)[:50]:

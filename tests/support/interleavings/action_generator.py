@@ -164,10 +164,7 @@ def _wrong_corrections(job: Job, call: Call) -> Iterator[Action]:
 
 
 def _sweeper_actions(setup: Setup, job: Job, call: Call) -> Iterator[Action]:
-    """Yield a transaction that runs the sweeper's SQL statement for the export `job`.
-
-    Yield nothing unless `job` is the first export that the sweeper would select.
-    """
+    """Yield the sweeper's transaction if `job` is the first export that the sweeper would select."""
     due = [each for each in setup.jobs.values() if each.woken is WakeUpAge.LONG_AGO] or [setup.subject.job]
     if job == due[0]:
         yield Action("sweep", "sweep", call)
@@ -191,7 +188,7 @@ def _original_actions(setup: Setup, job: Job, call: Call) -> Iterator[Action]:
 
 
 def by_second_caller(action: Action) -> Action:
-    """Return a copy of `action` that represents a second caller doing the same thing.
+    """Return a copy of `action` for a second caller to perform.
 
     The copy uses different IDs for the records that it creates.
     """

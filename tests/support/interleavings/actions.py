@@ -217,10 +217,7 @@ Each value is a tuple: (database role, generator function, names of the SQL stat
 
 
 def statements_of(program: str) -> tuple[str, ...]:
-    """Return the names of the SQL statements that a transaction can run.
-
-    `program` is the name of the transaction.
-    """
+    """Return the names of the SQL statements that the transaction named `program` can run."""
     return PROGRAMS[program][2] if program in PROGRAMS else (program,)
 
 
@@ -343,9 +340,9 @@ class Actor:
         self.began = self.is_blocked = True
 
     def receive(self, result: Result) -> str:
-        """Process the database's response to the current SQL statement, and return the result code.
+        """Process the result of the current SQL statement, and return the result code.
 
-        If the statement succeeded, also choose the transaction's next statement based on the response.
+        If the statement succeeded, advance the transaction to its next statement.
         """
         assert self.step is not None
         self.is_blocked = False

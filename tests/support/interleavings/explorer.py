@@ -67,7 +67,7 @@ class ScheduleOutcome:
     scenario: Interleaving
     trace: list[str] = field(default_factory=list)
     choices: Choices = field(default_factory=list)
-    """One pair for each step of the test run: (the chosen option, the number of available options)."""
+    """A `(chosen option, number of options)` pair for each step of this run."""
     differences: list[str] = field(default_factory=list)
     """The ways in which the real database behaved differently from the Python model.
 
@@ -78,8 +78,8 @@ class ScheduleOutcome:
     was_too_slow: bool = False
     """Whether the test ran too slowly to be conclusive.
 
-    In the intended order, a session starts waiting for a lock, and a lease expires during the wait. In a
-    slow run, the lease expires before the wait begins.
+    A lease was meant to expire while a session was waiting for a lock, but it expired before the wait
+    began.
     """
 
     @property

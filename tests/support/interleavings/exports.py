@@ -25,7 +25,7 @@ MAX_ATTEMPTS = 2
 
 ANNA = "user:anna"
 BERT = "user:bert"
-"""`ANNA` and `BERT` are test users. In the initial data, all reconciliations are attributed to `ANNA`."""
+"""A second test user. In the initial data, all reconciliations are attributed to `ANNA`."""
 
 ABOUT_TO_PUBLISH = '{"v":1,"kind":"about_to_publish"}'
 """The JSON evidence that a worker records just before it publishes a file."""
@@ -61,7 +61,7 @@ class Lease(Enum):
 
     @property
     def is_over(self) -> bool:
-        """Whether this lease has expired or been released, so the recovery job may take over the export."""
+        """Whether this lease has expired or been released. If so, the recovery job may take over the export."""
         return self in {Lease.EXPIRED, Lease.RELEASED}
 
 
@@ -139,7 +139,7 @@ class Job:
 
     @property
     def blocks_replacement(self) -> bool:
-        """Whether this export replaces another export and blocks further replacements of that export."""
+        """Whether this export is a replacement that prevents the original from being replaced again."""
         free = self.status in INACTIVE_STATUSES and self.reason is not FailureReason.ORIGINAL_DELIVERED
         return self.original is not None and not free
 
@@ -187,10 +187,7 @@ class History:
         return replace(changed, edits=self.edits + 1)
 
     def claimed(self) -> Self:
-        """Return a copy of this export history with one more step: a worker claims the export.
-
-        The claim starts a new attempt.
-        """
+        """Return a copy of this history in which a worker has claimed the export for a new attempt."""
         attempt = f"{self.job.name}.{self.job.claims + 1}"
         event = Event(attempt, EventKind.CLAIMED, version=self.job.version)
         return self._with(
@@ -208,11 +205,11 @@ class History:
         return done.changed(status=Status.QUEUED, attempt=None, lease=Lease.NONE)
 
     def stop_requested(self) -> Self:
-        """Return a copy of this export history with one more step: a request to stop the running export."""
+        """Return a copy of this `History` in which the running export has a stop request."""
         return replace(self.changed(stop=True), requests=(*self.requests, ("StopRequested", "Running")))
 
     def canceled(self) -> Self:
-        """Return a copy of this history with one more step: the export is canceled while it is queued."""
+        """Return a copy of this history in which the queued export has been canceled."""
         canceled = self.changed(status=Status.CANCELED)
         return replace(canceled, requests=(*self.requests, ("CanceledWhileQueued", "Queued")))
 
@@ -221,31 +218,28 @@ class History:
         return self.changed(status=Status.REJECTED)
 
     def authorized(self) -> Self:
-        """Return a copy of this export history with two more steps: authorize delivery, then record evidence."""
+        """Return a copy of this `History` in which delivery has been authorized and has one evidence record."""
         return self._ends(EventKind.DELIVERY_AUTHORIZED, status=Status.DELIVERING, authorized=True).observed("worker-0")
 
     def failed(self, reason: FailureReason) -> Self:
-        """Return a copy of this export history with one more step: the export fails before delivery authorization."""
+        """Return a copy of this history in which the export then fails before its delivery is authorized."""
         return self._ends(EventKind.FAILED, status=Status.FAILED, reason=reason, lease=Lease.NONE)
 
     def stopped(self) -> Self:
-        """Return a copy of this export history with a `STOPPED` event appended.
-
-        The event means that the worker stopped the export in response to a stop request.
-        """
+        """Return a copy of this history in which the worker has stopped the export on request."""
         return self._ends(EventKind.STOPPED, status=Status.STOPPED, lease=Lease.NONE)
 
     def exhausted(self) -> Self:
-        """Return a copy of this export history with one more step: the export runs out of attempts and fails."""
+        """Return a copy of this `History` in which the export has failed after running out of attempts."""
         reason = FailureReason.ATTEMPTS_EXHAUSTED
         return self._ends(EventKind.ATTEMPTS_EXHAUSTED, status=Status.FAILED, reason=reason, lease=Lease.NONE)
 
     def finished(self, to: Status, reason: FailureReason | None = None) -> Self:
-        """Return a copy of this export history with one more step: the worker records the outcome."""
+        """Return a copy of this `History` in which the worker has recorded the outcome."""
         return self._concludes(EventKind.FINISHED, to, reason=reason, lease=Lease.NONE)
 
     def resolved(self, to: Status) -> Self:
-        """Return a copy of this export history with one more step: the recovery job records the outcome."""
+        """Return a copy of this history in which the recovery job has recorded the export's outcome."""
         return self._concludes(EventKind.RESOLVED_BY_RECOVERY, to, lease=Lease.NONE)
 
     def reconciled(self, to: Status, reason: FailureReason | None = None) -> Self:
@@ -253,7 +247,7 @@ class History:
         return self._concludes(EventKind.RECONCILED, to, reason=reason, reconciled_by=ANNA)
 
     def corrected(self, to: Status, reason: FailureReason | None = None) -> Self:
-        """Return a copy of this export history with one more step: the user `ANNA` corrects the outcome."""
+        """Return a copy of this `History` in which the user `ANNA` has corrected the outcome."""
         return self._concludes(EventKind.CORRECTED, to, reason=reason, corrected=True)
 
     def about_to_publish(self) -> Self:

@@ -1,8 +1,8 @@
 """Generate the SQL that loads the initial database state of an interleaving test.
 
-The SQL also inserts two unrelated exports, called bystanders. No transaction should change them, so a
-changed bystander reveals a statement that does not filter by ID. One bystander is in the same state as
-the export under test, and the other has an unknown outcome.
+The SQL also inserts two unrelated exports, called bystanders. One is in the same state as the export
+under test, and the other has an unknown outcome. If either changes, a statement has failed to filter
+by ID.
 """
 
 from collections.abc import Iterable
@@ -61,7 +61,7 @@ _CLEAR_SETUP = "DELETE FROM holds;" + "".join(
 
 
 def key_of(name: str) -> str:
-    """Return the delivery key shared by the named test export and its replacements."""
+    """Return the delivery key shared by the export called `name` and its replacements."""
     return f"key-{name}"
 
 
@@ -74,10 +74,10 @@ def request_of(job: Job, outcome: str) -> str:
 
 
 def generate_load_script(setup: Setup, function: str) -> str:
-    """Return SQL that defines a database function for loading the test data of `setup`.
+    """Return SQL that creates a database function to load the test data for `setup`.
 
-    Using a database function lets PostgreSQL cache the query plans. If the function is called with
-    `full_reload` set to true, it also reloads the exports that are unrelated to the scenario.
+    A function is used so that PostgreSQL can cache the query plans. If its `full_reload` argument is
+    true, the function also reloads the exports that are unrelated to the scenario.
     """
     bystanders = "".join(_inserts(_bystanders(setup)))
     relatives = "".join(_inserts(list(setup.histories)))
@@ -172,7 +172,7 @@ def _inserts(histories: list[History]) -> Iterable[str]:
 
 
 def _count_ends(history: History) -> int:
-    """Return how many times an outcome was recorded for an export, including reconciliations and corrections."""
+    """Count the outcomes recorded for an export, including reconciliations and corrections."""
     if history.job.status in {Status.QUEUED, Status.RUNNING, Status.DELIVERING}:
         return 0
     return 1 + sum(event.kind in {EventKind.RECONCILED, EventKind.CORRECTED} for event in history.events)

@@ -22,17 +22,16 @@ _OTHER_RESOURCES: dict[str, Callable[[Call], set[str]]] = {
     "create_export": lambda call: {f"id {call.new}", f"key {call.key}"},
     **dict.fromkeys(READS, lambda _: set()),
 }
-"""The rows and unique keys that each SQL statement may lock, apart from an existing export.
+"""Maps each SQL statement to the locks that it may take, other than on an existing export.
 
-Each value is a function that takes a `Call` and returns the names of those rows and keys.
+Each value is a function that takes a `Call` and returns the names of the locked rows and unique keys.
 """
 _DECIDES = {"cancel": ("cancel_queued", "request_stop")}
-"""Maps the name of a multi-statement transaction to its SQL statements that can change an export."""
+"""The SQL statements that can change an export, listed for each multi-statement transaction."""
 _NON_BLOCKING = "append_evidence"
 """The name of the transaction that appends evidence.
 
-This transaction never blocks others, so scenarios that pair it with a different transaction do not
-test rollbacks.
+This transaction never blocks others, so rollbacks are tested only when it is paired with itself.
 """
 _MAY_BE_REPEATED = frozenset({"cancel", "create_export"})
 """The transactions that a client might send twice with the same ID.
@@ -80,9 +79,9 @@ def _pairs_of(setup: Setup, one: Action, other: Action) -> Iterator[Interleaving
 
 
 def _conflict_key(rows: Rows, one: Action, other: Action) -> Hashable:
-    """Return a key that groups the transaction pairs that conflict in the same way.
+    """Return a key for grouping equivalent pairs of transactions.
 
-    The key includes the expected results of running the two transactions in both orders.
+    The key includes the expected result of each transaction when it runs first and when it runs second.
     """
     is_one_export = one.call.target == other.call.target
     return frozenset(

@@ -8,9 +8,9 @@ from tests.support.interleavings.rules import Call, Rule, View, evidence_of, pub
 
 
 def _allowed(role: Role, *origins: Status, to: frozenset[Status] | None = None) -> frozenset[tuple[Status, Status]]:
-    """Return the status transitions that a database role may make, as (old status, new status) pairs.
+    """Return the status transitions that are allowed for `role`, as (old, new) pairs.
 
-    The old status must be in `origins`. The new status must be in `to`, unless that argument is None.
+    `origins` limits the old statuses. If given, `to` limits the new statuses.
     """
     transitions = [
         transition for transition, roles in TRANSITIONS.items() if role in roles and transition[0] in origins

@@ -72,7 +72,7 @@ class Call:
     """
     evidence: str = "seen"
     deadline_seconds: float = 1e9
-    """The time limit for publishing a file, in seconds after the delivery is authorized.
+    """The time limit for publishing a file, measured from when the delivery is authorized.
 
     The default is large because the exports in the test data were authorized days ago.
     """
@@ -135,9 +135,9 @@ class Rule:
     caller_chooses_status: bool = False
     """Whether the export's new status is a parameter of the SQL statement."""
     locked_conditions: tuple[Callable[[Job, Call, View], bool], ...] | None = None
-    """The conditions that are checked after the SQL statement has locked the export's row by ID.
+    """The conditions that the SQL statement checks after it locks the export's row.
 
-    The value is None if the statement does not lock the row before its UPDATE.
+    None if the statement does not lock the row by ID before its UPDATE.
     """
 
     def target(self, job: Job, call: Call) -> Status | None:
@@ -156,7 +156,7 @@ class Rule:
         )
 
     def matches(self, job: Job, call: Call, view: View) -> bool:
-        """Return whether the export meets the conditions that are checked before its row is locked."""
+        """Return whether the export meets the conditions that the statement checks before locking the row."""
         return self.target(job, call) is not None and all(condition(job, call, view) for condition in self.conditions)
 
     def required_locks(self, view: View, call: Call) -> list[Lock]:

@@ -28,7 +28,7 @@ class Setup:
     name: str
     original: History
     other: History | None = None
-    """An optional second export: a replacement for the first, or another export to the same destination."""
+    """An optional second export, which either replaces `original` or just has the same destination."""
     hold: Hold = Hold.NONE
 
     @property
@@ -66,10 +66,7 @@ class Setup:
 
 
 def _after_many(history: History, attempts: int) -> History:
-    """Return a copy of `history` in which the export is repeatedly claimed and released.
-
-    This happens `attempts` times. The export is then claimed once more.
-    """
+    """Return a copy of `history` with `attempts` released attempts, followed by a running attempt."""
     for _ in range(attempts):
         history = history.claimed().requeued(released=True)
     return history.claimed()

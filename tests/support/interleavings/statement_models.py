@@ -28,7 +28,7 @@ from tests.support.interleavings.rules import (
 
 
 def slot_of(original: str | None) -> str:
-    """Return the name of the modeled lock that a replacement of `original` must acquire.
+    """Return the name of the lock that the model uses for replacements of `original`.
 
     The lock represents an entry in the unique index `uq_export_jobs_one_replacement`. That index allows
     only one active replacement per export.
@@ -37,17 +37,17 @@ def slot_of(original: str | None) -> str:
 
 
 class Correct(Rule):
-    """Predicts the locks and result of the statement in correct.sql.
+    """A model of correct.sql that predicts the statement's locks and its result.
 
-    The prediction includes the effect of two unique indexes. An export can have at most one correction, and at
-    most one active replacement.
+    The model includes two unique indexes: an export can have at most one correction, and at most one
+    active replacement.
     """
 
     def required_locks(self, view: View, call: Call) -> list[Lock]:
         """Return the locks that an outcome correction requires.
 
-        The statement always locks the export's row. If the export is a replacement and its new outcome is
-        `Completed`, the statement also locks an entry in the unique index of replacements.
+        The statement always locks the export's row. Correcting a replacement to `Completed` may add an entry
+        to the unique index on replacements. In that case, the statement also locks that entry.
         """
         job = view.job(call.target)
         locks = super().required_locks(view, call)
@@ -143,7 +143,7 @@ class AppendEvidence:
     role: Role = Role.WORKER
 
     def required_locks(self, view: View, call: Call) -> list[Lock]:
-        """Return the lock that PostgreSQL takes on the export's row to check the new record's foreign key."""
+        """Return the lock on the export's row that PostgreSQL takes during the foreign key check."""
         return [Lock(call.target, Mode.KEY_SHARE)] if self._is_known(view, call) else []
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
@@ -165,7 +165,7 @@ class RecordPublishing:
     role: Role = Role.WORKER
 
     def required_locks(self, _: View, call: Call) -> list[Lock]:
-        """Return the lock that the statement takes on the export's row, regardless of the export's status."""
+        """Return the lock on the export's row. The statement takes this lock for every export status."""
         return [Lock(call.target, Mode.CHANGE)]
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
@@ -248,8 +248,8 @@ class CreateReplacement:
     def required_locks(self, view: View, call: Call) -> list[Lock]:
         """Return the locks that are needed to create a replacement export.
 
-        Creating a replacement locks the original export's row. It also locks an entry in the unique index
-        that limits each export to one replacement. If the export cannot be replaced, return an empty list.
+        These are locks on the original export's row and on an entry in the unique index of replacements.
+        Return an empty list if the export cannot be replaced.
         """
         if not self._may_be_replaced(view, call):
             return []
@@ -385,7 +385,7 @@ class MarkPublished:
         return [Lock(call.message, Mode.CHANGE)]
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
-        """Predict the statement's effect: the outbox message is marked as published, unless it already is."""
+        """Simulate marking the outbox message as published. Return `REFUSED` if it is already marked."""
         return (REFUSED, {}) if view.rows[call.message] else (APPLIED, {call.message: True})
 
 

@@ -37,7 +37,7 @@ def _make_handler(port: int) -> Callable[[asyncio.StreamReader, asyncio.StreamWr
 
 
 async def serve(host: str, ports: list[int]) -> None:
-    """Forward each port on `host` to the same port on loopback, until the process is killed."""
+    """Listen on `host`, and forward each port to the same port on localhost until the process is killed."""
     servers = [await asyncio.start_server(_make_handler(port), host, port) for port in ports]
     print(LISTENING, flush=True)  # noqa: T201 - the parent process waits for this output
     await asyncio.gather(*(server.serve_forever() for server in servers))

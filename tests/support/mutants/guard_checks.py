@@ -149,7 +149,8 @@ FUNCTION_GUARDS: list[tuple[str, str, str, Callable[[], bool]]] = [
     ("exports_may_use_name", "n.job_id = job", "true", name_of_another_export_is_refused),
     ("exports_may_use_name", "n.name = final_name", "true", name_of_another_export_is_refused),
 ]
-"""Deliberate defects in database functions, which the tests must detect.
+"""Deliberate defects to insert into database functions.
 
-Each entry is (function name, original SQL fragment, faulty replacement, check that must detect the defect).
+Each entry is (function name, original SQL fragment, faulty replacement, check). The check must detect
+the defect.
 """

@@ -76,9 +76,9 @@ class Outcome(Enum):
     REJECTED = auto()
     FAILED = auto()
     LOST_BY_PARTNER = auto()
-    """The outcome in which the SFTP server accepts the file but the partner never processes it.
+    """The SFTP server accepts the file, but the partner never processes it.
 
-    The export's status is then wrong and must be corrected.
+    The export is wrongly recorded as completed, so its status must be corrected.
     """
 
     @property
@@ -155,7 +155,7 @@ class ApplicationDriver:
             delete_contacts(self.tenant.id, [self.numbers[person]])
 
     def search(self, text: str) -> set[str]:
-        """Search by contact ID or email address as a privacy request does, and return the matching contacts."""
+        """Return the contacts that a privacy request for this ID or email address would match."""
         found = set()
         with role("api"), contextlib.suppress(SubjectError):
             found = {each.contact.id for each in find_matches(self.tenant.id, _make_subject(text))}
@@ -316,9 +316,9 @@ class ApplicationDriver:
     def correct(self, job_id: UUID, *, is_delivered: bool) -> str:
         """Try to correct an export's outcome, and return the export's resulting status.
 
-        The test fails if the application refuses the correction, except in these cases:
+        The application may refuse the correction in two cases. Any other refusal fails the test.
 
-        - The correction would make two replacements of the same export count as delivered.
+        - Another replacement for the same original export is in progress or was delivered.
         - Another export has a file with the same name and content.
         """
         correct = decisions.correct_to_delivered if is_delivered else decisions.correct

@@ -144,8 +144,8 @@ class TenantModel:
     def search(self, text: str) -> set[str]:
         """Return the contacts that match `text`, which is a contact ID or an email address.
 
-        An address matches every contact that has ever had it. An ID matches its own contact, plus every
-        contact that has ever had that contact's current address.
+        An address matches every contact that has ever used it. An ID matches the contact with that ID, plus
+        all matches for that contact's current address.
         """
         addresses = {EMAILS[text]} if text in EMAILS else self.get_addresses([text])
         return {person for person, known in self.known_addresses.items() if person == text or known & addresses}
@@ -153,8 +153,7 @@ class TenantModel:
     def suppress(self, text: str, confirmed: set[str], *, is_erasure: bool) -> Request:
         """Record a privacy request in the reference model.
 
-        The request applies to both `text` and `confirmed`. `text` is a person's contact ID or email address.
-        `confirmed` contains the IDs of the contacts that were confirmed to match this person.
+        The request covers the contact ID or email address in `text`, and the contact IDs in `confirmed`.
         """
         addresses = (self.get_addresses(confirmed) | {EMAILS.get(text, "")}) - {""}
         request = Request(confirmed | ({text} & set(IDS)), addresses, is_erasure)
@@ -174,8 +173,7 @@ class TenantModel:
     def select(self, terms: Terms) -> dict[str, Row]:
         """Return the rows that a partner should have, keyed by contact ID.
 
-        If the partner receives delta files, a row is omitted if its key column is empty or has the same value
-        as in an earlier row.
+        If the partner receives delta files, omit each row whose key is empty or repeats an earlier key.
         """
         rows: dict[str, Row] = {}
         for person in self.known_addresses:
@@ -186,5 +184,5 @@ class TenantModel:
         return rows
 
     def count_matching(self, terms: Terms) -> int:
-        """Count the contacts that the contract selects, including any that a delta file would omit."""
+        """Count the contacts that match the contract's filters and are not suppressed."""
         return sum(terms.matches(values) and not self.is_suppressed(who) for who, values in self.contacts.items())

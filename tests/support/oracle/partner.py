@@ -22,7 +22,7 @@ PUBLIC_KEY = str(PRIVATE_KEY.extract_certificate())
 
 @dataclass(eq=False)
 class ExportModel:
-    """An export as the randomized test tracks it: its content, its actual outcome and its recorded status."""
+    """The randomized test's model of an export: its content, actual outcome and recorded status."""
 
     id: UUID
     delivery_key: str
@@ -45,7 +45,7 @@ class ExportModel:
 
     @property
     def counts_as_received(self) -> bool:
-        """Whether the partner is assumed to have the file, because the export completed or its outcome is unknown."""
+        """Whether the partner is assumed to have the file. True for `Completed` and `OutcomeUnknown`."""
         return self.status in ("Completed", "OutcomeUnknown")
 
     @property
@@ -106,9 +106,9 @@ class Partner:
         self.terms = terms
         self.exports: list[ExportModel] = []
         self.held: dict[str, tuple[str, Row]] = {}
-        """The simulated partner's contact list. Each value is a `(person, row)` pair.
+        """The simulated partner's contact list, as a dict of `(person, row)` pairs.
 
-        The key is the row's identifier if the partner receives delta files. Otherwise, the key is the person.
+        The dict is keyed by row identifier if the partner receives delta files, and by person otherwise.
         """
         self.notified: set[tuple[str, str]] = set()
         """The contact identifiers that the partner has received in privacy notices, as (column header, value) pairs."""
@@ -239,8 +239,5 @@ class Partner:
             assert not forgotten, f"I14: no record shows that the partner holds {forgotten}"
 
     def _was_sent(self, cells: Row) -> set[str]:
-        """Return the IDs of the contacts whose row matched `cells` in any export to this partner.
-
-        A row matches if it contains all the values in `cells`.
-        """
+        """Return the IDs of the contacts that were exported to this partner with all the values in `cells`."""
         return {who for each in self.exports for who, row in each.rows.items() if cells.items() <= row.items()}

@@ -68,7 +68,7 @@ TERMS: dict[str, tuple[Any, ...]] = {
 A value that is listed more than once is chosen more often.
 """
 BASELINE_TERMS = ("key", "account", "folder")
-"""The contract terms that affect delta files the most.
+"""The contract terms that have the greatest effect on delta files.
 
 In the randomized test, about half of all contract changes are drawn from this list.
 """
@@ -76,12 +76,12 @@ FIELDS = {"email": list(EMAILS), "phone": list(PHONES), "country": list(COUNTRIE
 FAULTS = (Outcome.UNKNOWN_ARRIVED, Outcome.UNKNOWN_LOST, Outcome.FAILED, Outcome.LOST_BY_PARTNER)
 """The delivery faults that a randomized test run can simulate. Each run enables a random subset.
 
-`REJECTED` is not listed, because the contract determines whether a partner can reject files.
+`REJECTED` is not listed, because it is enabled whenever the contract allows rejections.
 """
 PARTNER_INDEXES = (0, 0, 0, 0, 1)
-"""The partner indexes from which the randomized test picks.
+"""The partners that the randomized test chooses from, identified by index.
 
-Partner 0 is picked more often, because most bugs appear only after several operations on the same
+Partner 0 is chosen more often, because most bugs appear only after several operations on the same
 partner. Partner 1 is included to check that partners do not affect each other.
 """
 
@@ -232,7 +232,7 @@ class Oracle(RuleBasedStateMachine):
         self.product.lift(self.request_ids[self.company.requests.pop(0)])
 
     def run_retention(self) -> None:
-        """Make all exports older than the retention period, and run the retention job."""
+        """Simulate the end of the retention period for all exports, and run the retention job."""
         expire_retention_period()
         for partner in self.partners:
             for export in partner.exports:
@@ -330,10 +330,9 @@ class Oracle(RuleBasedStateMachine):
     # After every step
 
     def _check_records(self) -> None:
-        """Check that the application's privacy records agree with the files that were sent.
+        """Process any pending privacy requests, then check the privacy records.
 
-        First process any pending privacy requests. Then check each partner's privacy notices and disclosure
-        records.
+        Each partner's privacy notices and disclosure records must agree with the files that were sent.
         """
         if self.request_ids:
             self.product.process_requests()

@@ -96,7 +96,7 @@ def pytest_testnodedown(node: Any) -> None:
 
 
 def pytest_terminal_summary(terminalreporter: Any) -> None:
-    """Print the number of files checked and any violations."""
+    """Print how many files were checked, and list any violations."""
     stash = terminalreporter.config.stash
     if stash.get(_WATCHED, 0) or stash.get(_FOUND, []):
         terminalreporter.section("delivered files checked")

@@ -79,9 +79,9 @@ def start_servers(config: pytest.Config) -> None:
 
 
 def remove_abandoned_stacks() -> None:
-    """Stop and delete the embedded servers left over from test runs that were killed.
+    """Stop and delete the embedded servers that were left behind when pytest was killed.
 
-    A test run that is still active holds a lock, so its servers are skipped.
+    Servers that are still in use are protected by a lock and are skipped.
     """
     for directory in Path(tempfile.gettempdir()).glob(f"{_PREFIX}*"):
         with contextlib.suppress(DevstackError, OSError):

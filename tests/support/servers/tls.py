@@ -1,4 +1,4 @@
-"""Certificates and a TLS terminator, for servers that are built without TLS."""
+"""Certificates and a TLS proxy for test servers that do not support TLS."""
 
 import select
 import socket

@@ -1,6 +1,6 @@
 """A hand-written SFTP server that can send malformed responses.
 
-The user name that a client authenticates with selects how the server misbehaves.
+The client's user name determines how the server misbehaves.
 """
 
 import asyncio
@@ -325,8 +325,7 @@ class _Session(asyncssh.SSHServerSession[bytes]):
 def run_hostile_server(root: Path) -> Iterator[Callable[[Quirk], TestPartner]]:
     """Run a deliberately faulty SFTP server.
 
-    Yield a function that creates test partners. It takes a `Quirk`, which is the fault that the server will show
-    for that partner.
+    Yield a function that takes a `Quirk` and returns a test partner whose server has that fault.
     """
     key = make_key()
 

@@ -170,7 +170,7 @@ class DeliveryAttempt:
         )
 
     def deliver(self, earlier: tuple[EarlierFile, ...] = ()) -> Verdict:
-        """Prepare and run the delivery, and return its verdict. Errors from the preparation propagate."""
+        """Prepare the delivery, run it, and return its verdict. Exceptions from `prepare()` are not caught."""
         delivery = self.plan()
         try:
             return delivery.prepare(StopSignal(), earlier) or delivery.run()
@@ -184,9 +184,9 @@ class DeliveryAttempt:
         return verdict
 
     def deliver_until_held(self) -> Verdict:
-        """Run the delivery until it reports a hold through `recorder.hold()`, and return its `Verdict`.
+        """Run the delivery until it calls `recorder.hold()`, then stop it and return its `Verdict`.
 
-        The delivery is stopped at that point, because it would otherwise keep retrying until its deadline.
+        Otherwise, the delivery would keep retrying until its deadline.
         """
         with closing(self.plan()) as delivery:
             self.recorder.on_hold = delivery.request_shutdown

@@ -72,7 +72,7 @@ def test_schedule_runs_exactly_once_across_a_daylight_saving_change() -> None:
         ("0 6 29 2 *", ["02-29"] * 3),
     ],
 )
-def test_cron_schedule_supports_weekdays_last_day_of_month_and_leap_years(line: str, days: list[str]) -> None:
+def test_cron_schedule_is_due_on_the_expected_dates(line: str, days: list[str]) -> None:
     found = format_due_times(line, "UTC", datetime(2026, 1, 29, 12, tzinfo=UTC), 3)
     assert found == [f"{day} 06:00 UTC" for day in days]
 

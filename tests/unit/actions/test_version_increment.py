@@ -10,7 +10,7 @@ import pytest
 from exports.sql import STATEMENTS
 
 TERMS = ("destination_id",)
-"""The columns whose changes must increment the export's version."""
+"""A statement that updates one of these columns must also increment the export's `version`."""
 
 ASSIGNMENTS = re.compile(
     r"\bUPDATE\s+export_jobs\b.*?\bSET\b(?P<set>.*?)(?:\bFROM\b|\bWHERE\b|\bRETURNING\b|$)", re.DOTALL | re.IGNORECASE
@@ -32,11 +32,11 @@ def test_editing_an_export_always_increments_its_version(name: str) -> None:
     assert not writes_terms_without_increment(STATEMENTS[name].text)
 
 
-def test_reconciliation_sql_is_included_in_the_check_for_version_increments() -> None:
+def test_version_check_covers_the_reconciliation_sql() -> None:
     assert {"change_terms", "sweep", "requeue", "correct"} <= STATEMENTS.keys()
 
 
-def test_update_is_flagged_if_it_does_not_increment_the_export_version() -> None:
+def test_check_detects_a_missing_version_increment() -> None:
     """Negative control: the check must detect a `change_terms` statement that does not increment `version`."""
     text = STATEMENTS["change_terms"].text
     assert writes_terms_without_increment(text.replace("version = j.version + 1, ", ""))

@@ -76,7 +76,7 @@ def test_derived_secrets_are_distinct_and_reproducible() -> None:
     assert variables["CREDENTIAL_KEYS"] == "0H3DSxctedcrHoB7muIUO1KM_xHtuS-VJGftj_lWKP4="
 
 
-def test_show_settings_prints_settings_only_for_the_named_process(tmp_path: Path) -> None:
+def test_show_settings_command_omits_settings_of_other_processes(tmp_path: Path) -> None:
     (tmp_path / "key").write_text("first line\n\nit's the last\n")
     with mock.patch.dict(os.environ, REQUIRED, PGP_SIGNING_KEY_FILE=str(tmp_path / "key")):
         expected = build_environment("worker", resolve_variables())
@@ -101,7 +101,7 @@ def test_show_settings_prints_settings_only_for_the_named_process(tmp_path: Path
         (["run-data"], {"WORKER_DATABASE_URL_FILE": "elsewhere"}, None),
     ],
 )
-def test_settings_come_from_the_highest_priority_local_installation(
+def test_local_installations_are_searched_in_priority_order(
     tmp_path: Path,
     monkeypatch: pytest.MonkeyPatch,
     existing: list[str],

@@ -21,7 +21,7 @@ def test_every_queue_has_a_consumer_with_the_right_database_role() -> None:
 
 
 def test_preload_module_reads_no_settings_and_starts_no_threads() -> None:
-    """Import `config.preload` in a plain subprocess, because a fork server would hide import errors.
+    """The import runs in a plain subprocess, because a fork server would hide import errors.
 
     The subprocess has no Django settings, so reading a setting raises an exception.
     """
@@ -33,5 +33,5 @@ def test_every_periodic_job_refers_to_an_existing_function() -> None:
     assert all(callable(job.load()) for job in settings.PERIODIC_JOBS)
 
 
-def test_queues_are_monitored_if_they_have_periodic_tasks() -> None:
+def test_every_queue_with_periodic_tasks_is_monitored() -> None:
     assert {job.queue for job in settings.PERIODIC_JOBS if job.queue} == set(heartbeats.QUEUES)

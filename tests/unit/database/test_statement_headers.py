@@ -14,7 +14,7 @@ _TRANSITION = re.compile(
 
 
 @pytest.mark.parametrize("name", sorted(STATEMENTS))
-def test_sql_statements_have_no_uncast_parameters_or_bare_percent_signs(name: str) -> None:
+def test_every_percent_sign_in_sql_starts_a_typed_parameter(name: str) -> None:
     text = STATEMENTS[name].text
     assert not re.search(r"%(?!\(\w+\)s)", text)
     assert not re.search(r"%\(\w+\)s(?!::)", text)
@@ -32,7 +32,7 @@ def parse_transitions(header: str) -> set[tuple[Status | None, Status]]:
     return {(source, status) for status in targets} | back
 
 
-def test_sql_file_headers_match_the_transition_table() -> None:
+def test_transitions_declared_in_sql_files_match_the_transition_table() -> None:
     stated = {
         (*transition, Role(role))
         for statement in STATEMENTS.values()
@@ -43,7 +43,7 @@ def test_sql_file_headers_match_the_transition_table() -> None:
 
 
 @pytest.mark.parametrize("name", sorted(STATEMENTS))
-def test_statement_inserts_an_event_only_if_its_database_roles_have_permission(name: str) -> None:
+def test_statement_inserts_only_permitted_events(name: str) -> None:
     statement = STATEMENTS[name]
     for kind, writers in EVENT_WRITERS.items():
         if f"'{kind}', " in statement.text and "INTO export_attempt_events" in statement.text:

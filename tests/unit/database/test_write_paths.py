@@ -1,6 +1,6 @@
-"""Only registered SQL statements may write to the tables that store export state.
+"""Tests that scan the source code for writes to the tables that store export state.
 
-These tests check this rule by scanning the source code.
+Only registered SQL statements may write to those tables.
 """
 
 from __future__ import annotations
@@ -33,7 +33,10 @@ RETENTION = re.compile(r"\$retention\$.*?\$retention\$", re.DOTALL)
 Only those functions may delete expired history.
 """
 DEMO_HISTORY = PROJECT / "config" / "dev" / "demo" / "backdate.sql"
-"""The SQL script that builds the demo's history as the schema owner. The production image omits this script."""
+"""The SQL script that builds the demo's history.
+
+It runs as the schema owner and is not included in the production image.
+"""
 MODELS = {
     "ExportJob",
     "Delivery",
@@ -104,7 +107,7 @@ def test_python_code_never_writes_directly_to_the_state_tables() -> None:
     assert found == []
 
 
-def test_only_registered_sql_statements_write_to_export_state_tables() -> None:
+def test_sql_files_that_change_export_state_are_registered() -> None:
     writing = {file.stem for file in sql_files() if file != DEMO_HISTORY and WRITES_SQL.search(_without_comments(file))}
     assert writing <= STATEMENTS.keys()
 
@@ -129,7 +132,7 @@ def test_migrations_do_not_write_to_export_state_tables() -> None:
         "cursor.execute('INSERT INTO terms_changes VALUES (1)')",
     ],
 )
-def test_source_scan_detects_a_direct_write_to_an_export_state_table(source: str) -> None:
+def test_source_scanner_detects_direct_writes_to_state_tables(source: str) -> None:
     tree = ast.parse(source)
     assert [*orm_writes(tree), *sql_in_strings(tree)] == [1]
 

@@ -78,7 +78,7 @@ def test_address_error_names_the_rejected_address(monkeypatch: pytest.MonkeyPatc
         resolve("partner.example", 22, (), 5)
 
 
-def test_resolving_a_host_has_a_timeout(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_slow_dns_lookup_times_out(monkeypatch: pytest.MonkeyPatch) -> None:
     never = threading.Event()
 
     def hanging(*_: Any, **__: Any) -> list[Any]:

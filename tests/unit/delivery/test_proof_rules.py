@@ -76,14 +76,12 @@ def expect(facts: Facts) -> Conclusion:
     return Conclusion.COMPLETED if any(proofs) else Conclusion.OUTCOME_UNKNOWN
 
 
-def test_delivery_conclusions_match_a_reference_implementation_for_every_input() -> None:
+def test_proof_rules_always_agree_with_the_reference_implementation() -> None:
     assert [each for each in EVERY_COMBINATION if apply_rules(each).conclusion is not expect(each)] == []
 
 
 @pytest.mark.parametrize("rule", proof_rules.RULES, ids=lambda rule: rule.name)
-def test_proof_rules_reach_a_wrong_conclusion_if_any_rule_is_removed(
-    rule: proof_rules.Rule, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_every_proof_rule_is_necessary(rule: proof_rules.Rule, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(proof_rules, "RULES", tuple(each for each in proof_rules.RULES if each is not rule))
 
     assert any(apply_rules(each).conclusion is not expect(each) for each in EVERY_COMBINATION)
@@ -156,7 +154,7 @@ def test_recorded_evidence_determines_whether_a_file_counts_as_delivered(
         (LaterCheck(files={FILE.name: OURS_BY_CONTENT}), "people.csv", UNKNOWN),
     ],
 )
-def test_ambiguous_evidence_is_trusted_only_if_recorded_before_fencing(
+def test_ambiguous_evidence_must_precede_fencing_to_prove_delivery(
     proof: Evidence, pattern: str, after_fence: Conclusion
 ) -> None:
     fence = Fenced(by_job_id=UUID(int=1))
@@ -172,7 +170,7 @@ def test_ambiguous_evidence_is_trusted_only_if_recorded_before_fencing(
         (Reply.ACCEPTED, OURS, UNKNOWN),
     ],
 )
-def test_identical_overwrite_is_proven_only_by_accepted_rename_and_matching_hash(
+def test_proving_an_identical_overwrite_requires_both_confirmation_and_hash(
     reply: Reply, after: StatResult, outcome: Conclusion
 ) -> None:
     assert conclude(plan(OURS_BY_CONTENT), result(reply, after), if_name_taken=IfNameTaken.OVERWRITE) is outcome
@@ -186,7 +184,7 @@ def test_missing_file_no_longer_proves_pickup_after_one_hour() -> None:
     assert conclude(*late, immediate_pickup=True) is UNKNOWN
 
 
-def test_successful_rename_proves_delivery_only_if_the_contract_allows_it() -> None:
+def test_contract_determines_whether_a_rename_proves_delivery() -> None:
     hidden: list[Evidence] = [plan(HIDDEN), result(Reply.ACCEPTED, HIDDEN)]
 
     assert conclude(*hidden) is UNKNOWN
@@ -234,9 +232,7 @@ REJECTED = Acknowledged(binding=Binding.ATTEMPT, accepted=False)
         ([plan(), result(Reply.REFUSED, ABSENT, PRESENT), VAGUE], UNKNOWN),
     ],
 )
-def test_partner_response_is_proof_only_if_conclusive_and_not_contradicted(
-    evidence: list[Evidence], outcome: Conclusion
-) -> None:
+def test_partner_response_must_be_unambiguous_to_count_as_proof(evidence: list[Evidence], outcome: Conclusion) -> None:
     assert conclude(*evidence, evaluator=Evaluator.USER, acknowledgment_name="{name}.ok") is outcome
 
 
@@ -263,7 +259,7 @@ def test_partner_response_is_proof_only_if_conclusive_and_not_contradicted(
         (Evaluator.USER, [NotPublished(reason=NotPublishedReason.NAME_TAKEN)], {}, UNKNOWN),
     ],
 )
-def test_delivery_verdict_depends_on_who_evaluates_the_evidence(
+def test_delivery_verdict_depends_on_the_evaluator(
     evaluator: Evaluator, evidence: list[Evidence], changes: dict[str, object], outcome: Conclusion
 ) -> None:
     assert conclude(*evidence, evaluator=evaluator, **changes) is outcome
@@ -282,7 +278,7 @@ def test_delivery_verdict_depends_on_who_evaluates_the_evidence(
         (ABSENT, {"original_acknowledged": True}, NotPublishedReason.ORIGINAL_DELIVERED),
     ],
 )
-def test_publishing_is_allowed_or_refused_based_on_existing_remote_files(
+def test_existing_remote_files_determine_whether_publishing_is_allowed(
     found: StatResult, changes: dict[str, object], reason: NotPublishedReason | None
 ) -> None:
     case = replace(Case(CONTRACT, (FILE,)), **changes)  # type: ignore[arg-type]
@@ -298,14 +294,14 @@ def test_replacement_is_blocked_if_the_partner_acknowledges_the_original() -> No
     assert find_obstacle(replace(case, evidence=[]), {}) is None
 
 
-def test_replacement_is_not_completed_if_the_confirmation_also_matches_the_original() -> None:
+def test_ambiguous_confirmation_does_not_complete_a_replacement() -> None:
     case = Case(CONTRACT, (FILE,), [*INCONCLUSIVE, RECEIVED])
 
     assert evaluate(replace(case, original=FILE), Evaluator.USER).conclusion is UNKNOWN
     assert evaluate(replace(case, original=replace(FILE, sha256="dd" * 32)), Evaluator.USER).conclusion is COMPLETED
 
 
-def test_verdict_uses_the_default_reason_without_more_specific_evidence() -> None:
+def test_verdict_falls_back_to_the_default_reason() -> None:
     both = Case(CONTRACT, (FILE, MARKER), [plan()])
     interrupted = Case(CONTRACT, (FILE,), [Interrupted(step="writing")])
 
@@ -313,7 +309,7 @@ def test_verdict_uses_the_default_reason_without_more_specific_evidence() -> Non
     assert evaluate(interrupted, Evaluator.ATTEMPT).reason == proof_rules.RULES[0].verdict.reason
 
 
-def test_outcome_is_unknown_if_a_directly_uploaded_file_is_missing() -> None:
+def test_missing_file_makes_a_direct_upload_outcome_unknown() -> None:
     contract = CONTRACT.model_copy(update={"publishing": Publishing.DIRECT})
     case = Case(contract, (FILE,), [plan(directly=True), result(Reply.ACCEPTED, ABSENT)])
 

@@ -25,7 +25,7 @@ APP = COMPOSE["services"]["app"]
 UNIT = DEPLOY / "contact-exports.service"
 
 
-def test_compose_file_specifies_the_restart_policy_environment_and_security_options() -> None:
+def test_compose_file_has_the_expected_container_settings() -> None:
     assert {service["restart"] for service in COMPOSE["services"].values()} == {"unless-stopped"}
     assert APP["env_file"] == ".env"
     assert APP["environment"].keys() <= VARIABLES.keys()

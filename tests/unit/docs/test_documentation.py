@@ -1,4 +1,4 @@
-"""The documentation is consistent with the code."""
+"""Tests that the documentation is consistent with the code."""
 
 import re
 from enum import StrEnum

@@ -1,4 +1,4 @@
-"""Tests for classifying an evidence record by whether it supports or contradicts a file's delivery."""
+"""Tests for classifying evidence as supporting or contradicting a delivery."""
 
 from typing import Any
 

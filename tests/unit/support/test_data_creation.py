@@ -1,6 +1,6 @@
-"""Checks that test code outside the factories does not insert rows through the ORM.
+"""Checks that tests insert ORM rows only through factories.
 
-When a model gains a required column, only its factory then needs to change.
+This way, adding a required column to a model means updating just one factory.
 """
 
 import ast
@@ -20,7 +20,7 @@ MANAGERS = {"objects"} | {
 
 
 def find_direct_inserts(node: ast.AST) -> Iterator[int]:
-    """Yield the line number of each ORM insert, except for inserts that the test expects the database to reject."""
+    """Yield the line number of each ORM insert outside a `pytest.raises()` block."""
     if isinstance(node, ast.With) and any(ast.unparse(item).startswith("pytest.raises(") for item in node.items):
         return
     match node:
@@ -53,5 +53,5 @@ def test_only_factories_insert_rows_through_the_orm() -> None:
         ("with pytest.raises(IntegrityError): Tenant.objects.create()", []),
     ],
 )
-def test_linter_flags_orm_inserts_and_ignores_other_calls(source: str, lines: list[int]) -> None:
+def test_linter_detects_direct_orm_inserts(source: str, lines: list[int]) -> None:
     assert list(find_direct_inserts(ast.parse(source))) == lines

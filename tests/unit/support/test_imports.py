@@ -39,5 +39,5 @@ def test_no_module_imports_a_test_module_or_conftest() -> None:
         "if TYPE_CHECKING: from tests.integration.api.conftest import caller",
     ],
 )
-def test_forbidden_imports_include_test_modules_and_conftest(source: str) -> None:
+def test_importing_a_test_file_is_forbidden(source: str) -> None:
     assert list(find_forbidden_imports(source)) == [1]

@@ -29,7 +29,7 @@ def test_starting_graceful_shutdown_twice_keeps_the_first_deadline() -> None:
     assert drain.ends_at == ends_at
 
 
-def test_drain_timeout_runs_only_callbacks_that_are_still_registered(settings: Any) -> None:
+def test_unregistered_callback_is_not_called_when_draining_times_out(settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, drain_seconds=0.05)
     drain = Drain()
     unregistered = threading.Event()

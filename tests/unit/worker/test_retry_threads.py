@@ -1,7 +1,4 @@
-"""Tests for shutting down a worker while a thread that retries a delivery is blocked.
-
-The worker waits for the thread only until the shutdown deadline.
-"""
+"""Tests that a worker's shutdown does not wait past its deadline for a stuck retry thread."""
 
 import threading
 import time

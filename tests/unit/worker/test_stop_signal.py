@@ -11,7 +11,7 @@ if TYPE_CHECKING:
     import pytest
 
 
-def test_stop_signal_keeps_the_first_reason_when_set_twice() -> None:
+def test_first_stop_reason_is_not_overwritten() -> None:
     stop = StopSignal()
     assert (stop.is_set, stop.reason) == (False, None)
 
@@ -75,7 +75,7 @@ def test_failing_callback_does_not_prevent_other_callbacks_from_running(
     assert [record.message for record in caplog.records] == ["stop_callback_failed"]
 
 
-def test_callback_can_register_another_callback_without_a_deadlock() -> None:
+def test_callback_can_register_another_callback() -> None:
     stop = StopSignal()
     calls = list[StopReason | None]()
     stop.on_set(lambda: stop.on_set(lambda: calls.append(stop.reason)))
@@ -116,7 +116,7 @@ def race(stop: StopSignal, calls: list[int]) -> None:
         thread.join(20)
 
 
-def test_callbacks_run_once_if_threads_set_the_stop_signal_concurrently() -> None:
+def test_concurrent_stop_requests_run_each_callback_once() -> None:
     for _ in range(200):
         stop = StopSignal()
         calls = list[int]()
