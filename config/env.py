@@ -56,7 +56,8 @@ def read_variable(name: str) -> str:
 class _VariableSource(PydanticBaseSettingsSource):
     """Reads settings from environment variables.
 
-    NAME_FILE variables and comma-separated tuples are supported. An empty variable counts as unset.
+    If `<name>_FILE` is set, the value is read from the file at that path. Values for tuple settings are
+    split at commas. An empty variable counts as unset.
     """
 
     def get_field_value(self, field: FieldInfo, field_name: str) -> tuple[str, str, bool]:

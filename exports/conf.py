@@ -15,7 +15,7 @@ from django.conf import settings
 from pydantic import Field, NonNegativeInt, PositiveFloat, PositiveInt
 
 MIN_RENEWALS_PER_LEASE = 3
-"""The minimum number of renewal intervals in a lease, so that it survives two failed renewals in a row."""
+"""The minimum number of renewal intervals per lease. A lease must survive two failed renewals in a row."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -55,7 +55,7 @@ class EventKind(StrEnum):
 
 
 RETURNED = "returned"
-"""The `detail` value of a `RequeuedByRecovery` event when the worker released its lease voluntarily.
+"""The `detail` of a `RequeuedByRecovery` event, used if the worker released its lease voluntarily.
 
 An export attempt that ends this way does not count toward the attempt limit.
 """
@@ -255,9 +255,9 @@ class HoldCause(StrEnum):
     FROZEN = "Frozen"
     """A user has frozen all exports, so they stay queued."""
     REWOUND = "Rewound"
-    """A restore or failover may have lost committed transactions.
+    """A database rewind (a restore or failover) may have lost committed transactions.
 
-    All exports wait until a user has reviewed this database rewind.
+    All exports wait until a user has reviewed the rewind.
     """
     FULL = "Full"
     """The destination has reached its concurrency limit, so its remaining exports must wait."""
@@ -280,7 +280,7 @@ class HoldCause(StrEnum):
 
 
 AUTOMATIC_HOLDS = frozenset({HoldCause.FULL, HoldCause.UNREACHABLE, HoldCause.REFUSED})
-"""The hold causes for which a partner is automatically put on hold and later released.
+"""The causes of partner holds that are created and released automatically.
 
 A partner has at most one active hold for each of these causes.
 """

@@ -198,7 +198,8 @@ def _read_hashes(session: SftpSession, awaited: AwaitedResponse, stat: StatResul
 def _is_stale(session: SftpSession, awaited: AwaitedResponse, hashes: set[str]) -> bool:
     """Return whether an acknowledgment or rejection file is left over from before this delivery.
 
-    The file is not stale if it has changed since then and now contains the hash of the delivered file.
+    A file that existed before publishing is stale, unless it has changed and now contains the hash of the
+    delivered file.
     """
     case = awaited.case
     file = awaited.file
@@ -249,9 +250,9 @@ def _find_other_candidates(awaited: AwaitedResponse) -> QuerySet[ExportJob]:
 
     If the contract does not reuse file names, these are the deliveries with the same delivery key.
 
-    Otherwise, they are the deliveries that have the same file name and have not failed. A delivery that is
-    older than `awaited.job` is excluded if it already has a response, or if the partner responds by
-    removing a file.
+    Otherwise, they are the deliveries that have the same file name and have not failed. A delivery older
+    than `awaited.job` is excluded if it was already acknowledged or rejected, or if the expected
+    acknowledgment is the removal of a file.
     """
     job = awaited.job
     contract = awaited.case.contract

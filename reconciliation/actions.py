@@ -168,7 +168,7 @@ def append_record(job_id: UUID, attempt_id: UUID, record: UserEvidence) -> bool:
 def find_other_replacement(job: ExportJob) -> ExportJob | None:
     """Return another export that replaces the same original as `job`, or None.
 
-    The other export must be in progress or possibly delivered.
+    Ignore exports that ended without delivering a file.
     """
     others = ExportJob.objects.filter(tenant_id=job.tenant_id, replaces_job_id=job.replaces_job_id)
     return others.exclude(id=job.id).exclude(status__in=UNDELIVERED).first()

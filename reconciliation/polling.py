@@ -68,7 +68,10 @@ MAX_AUTHENTICATION_RETRY_DELAY: Final = timedelta(minutes=15)
 It is long because many servers block an IP address after repeated failures.
 """
 HOLD_EXTENSION_MARGIN: Final = timedelta(seconds=5)
-"""How long before an `Unreachable` hold expires to poll the partner and extend the hold."""
+"""The time left on an `Unreachable` hold when the partner is polled again.
+
+The margin allows the hold to be extended before it expires.
+"""
 MAX_DUE_DESTINATIONS: Final = 100
 """The maximum number of partners that are polled in one cycle."""
 

@@ -47,7 +47,7 @@ LOCK_TIMEOUT_MS = 100
 """How long the recovery job waits to lock an export's row.
 
 If the wait times out, the export is skipped until the next run. A short wait is enough, because
-a cancellation locks the row only for milliseconds.
+other transactions, such as a cancellation, lock the row only for milliseconds.
 """
 RETURNED_LEASE = datetime.fromtimestamp(0, UTC)
 """A sentinel value for a lease's expiry time. It means that the worker released the lease voluntarily."""

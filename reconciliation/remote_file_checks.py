@@ -28,7 +28,7 @@ from reconciliation.control_files import are_control_files_missing, deliver_miss
 logger = logging.getLogger(__name__)
 
 MAX_WAIT_SECONDS = 10.0
-"""How many seconds the recovery job waits while partners' servers are checked for files.
+"""How many seconds the recovery job waits for its file checks on partners' servers to finish.
 
 This time is much shorter than an export attempt's lease, and much longer than a server's normal
 response time.

@@ -144,7 +144,7 @@ def _list_locations(contract: Contract) -> list[tuple[str, str]]:
 def _predict_names(scan: RewindScan, contract: Contract) -> list[str]:
     """Predict the file names for a partner's unfinished exports and for its missed scheduled runs.
 
-    Return an empty list if the file name pattern does not depend on the delivery key alone.
+    Return an empty list if the file name pattern has any placeholder other than the delivery key.
     """
     if not depends_only_on_key(contract.file_name):
         return []
@@ -159,8 +159,8 @@ def _filter_unrecorded(names: Iterable[str], scan: RewindScan, contract: Contrac
     """Return the file names that may belong to exports lost in a database rewind.
 
     A name must match the contract's file name pattern. The names of completed exports are normally
-    omitted. If the pattern allows reuse, they are omitted only if they contain a date well before the
-    lost period.
+    omitted. If the pattern can produce the same name twice, such a name is omitted only if it contains a
+    date well before the earliest time that data may have been lost.
     """
     days = {name: parsed.day for name in names if (parsed := parse_name(contract.file_name, name))}
     completed = ExportJob.objects.filter(status=Status.COMPLETED, expected_file_name__in=days)

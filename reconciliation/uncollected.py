@@ -37,7 +37,8 @@ def release_waiting_exports(session: SftpSession, destination_id: UUID, contract
     An export is on hold while the partner's server has an earlier file with the same name. Once the name
     is free, only the oldest waiting export is released, because its file will occupy the name again.
 
-    Any export that no longer needs the name is also released.
+    A hold also ends if its export is neither queued nor running, or if the contract no longer requires
+    exports to wait.
     """
     jobs = ExportJob.objects.filter(destination_id=destination_id)
     is_busy = jobs.filter(status__in=(Status.RUNNING, Status.DELIVERING)).exists()

@@ -30,8 +30,8 @@ immediately.
 class PauseRequest:
     """A request to pause exports for a tenant, a destination or the whole installation.
 
-    Omit both `tenant_id` and `destination_id` to pause all exports (a freeze). The new hold uses `id` as
-    its ID.
+    The request creates a hold with the given `id`. Omit both `tenant_id` and `destination_id` to pause all
+    exports (a freeze).
     """
 
     id: UUID

@@ -1,4 +1,4 @@
-"""Records that a partner has agreed to let an export overwrite a remote file (invariant I8)."""
+"""The action that records a partner's permission to overwrite a remote file (invariant I8)."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Agreement:
-    """A partner's permission to overwrite a file on the partner's server.
+    """A record that a partner allows a file on its server to be overwritten.
 
     Replacement exports refer to the agreement by its `ref`. `agreed_by` is the partner's representative
     who gave permission. `recorded_by` is the console user who recorded the agreement.

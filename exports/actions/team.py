@@ -212,11 +212,12 @@ def read_invitation_token(token: str) -> InvitationLink:
 def accept_invitation(token: str, user: User) -> None:
     """Create the invited user with the invitation's roles and tenants, or raise InvalidLinkError.
 
-    An invitation has two links: one is emailed, and the other is shown to the inviter. Using the second
-    link does not prove that the new user owns the email address. The account is then created without an
-    address, unless the inviter is an owner.
+    An invitation has two links: one is emailed, and the other is shown to the inviter. The second link does
+    not verify the email address, so it creates an account without one, unless the inviter has the owner
+    role.
 
-    Single sign-on cannot find an account that has no address. The address can still be invited again.
+    Single sign-on cannot find an account that has no address. A new invitation can still be sent to the
+    unverified address.
     """
     with lock_team():
         link = read_invitation_token(token)
@@ -262,8 +263,8 @@ def change_access(user: User, member: User, access: Access, *, is_active: bool) 
 
     Raises:
         PermissionDenied: `user` is not allowed to make this change.
-        UnconfirmedAccountError: The member's email address is unconfirmed, and the change would add access
-            that their inviter is not allowed to grant.
+        UnconfirmedAccountError: The member's email address is unconfirmed, and the user who invited the
+            member is not allowed to grant the new access.
     """
     with lock_team():
         # Reload both users: two owners may be demoting each other.

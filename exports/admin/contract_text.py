@@ -166,7 +166,7 @@ def list_changes(
 
 
 def describe_counts(counts: BuildCounts, fields: Fields) -> Iterator[str]:
-    """Yield lines that count the omitted contacts and invalid values in one export (invariant I13)."""
+    """Yield lines of text with an export's counts of omitted contacts and invalid values (invariant I13)."""
     reasons = (
         (counts.suppressed, "suppressed"),
         (counts.unmatched_invalid, "a condition tests an invalid value"),

@@ -20,7 +20,10 @@ Choices = list[tuple[str, "StrOrPromise"]]
 
 
 def export_list_links(request: HttpRequest, **filters: object) -> list[tuple[str, str]]:
-    """Return `[(label, URL)]` for the filtered export list, or `[]` if the user may not view exports."""
+    """Return `[(label, URL)]` for a link to the export list, with `filters` as the query string.
+
+    Return `[]` if the user does not have permission to view exports.
+    """
     url = f"{reverse('admin:exports_exportjob_changelist')}?{urlencode(filters)}"
     return [(_("View exports"), url)] if request.user.has_perm("exports.view_exportjob") else []
 

@@ -31,8 +31,8 @@ MAX_SHOWN_IDS: Final = 50
 def describe_selection(selection: Selection) -> list[str]:
     """Describe a contact selection as lines of text.
 
-    There is one line for each condition. Further lines give the numbers of listed contacts, unknown IDs
-    and erased values, if any.
+    There is one line for each condition. Where relevant, further lines show how many contacts are listed
+    by ID, how many IDs were unknown and how many values were erased.
     """
     fields = get_fields(selection.tenant_id)
     try:
@@ -170,7 +170,7 @@ class SelectionFormView(ConsoleFormView):
         return {"destination": self.request.GET.get("destination", ids[0] if len(ids) == 1 else None)}
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Pass the form a list of partners and the contact selection to prefill."""
+        """Add the available partners and any previous contact selection to the form's arguments."""
         return super().get_form_kwargs() | {"partners": self.get_partners(), "previous": self.get_previous_selection()}
 
     def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:

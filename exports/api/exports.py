@@ -176,9 +176,10 @@ class ExportViewSet(ClientViewSet):
 
     @schema.SEND_NOW
     def send_now(self, _request: Request, job_id: str) -> Response:
-        """Let an export start now, instead of at its start time or after its cancellation window.
+        """Let a delayed export start now.
 
-        Pauses and other holds still apply.
+        The export no longer waits for its start time or for the end of its cancellation window. Pauses and
+        other holds still apply.
         """
         job = self.find(job_id)
         self.read_body(StrictSerializer)

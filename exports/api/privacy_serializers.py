@@ -43,7 +43,7 @@ class MatchSerializer(serializers.Serializer[Any]):
 
 
 class DisclosedColumnSerializer(serializers.Serializer[Any]):
-    """One column of an exported file that contained the person's data."""
+    """One column of a file that disclosed a person's data to a partner."""
 
     field = serializers.CharField()
     header = serializers.CharField(source="title")
@@ -103,7 +103,7 @@ class PersonSerializer(DisclosureListSerializer):
 
 
 class NoticeSerializer(serializers.Serializer[Any]):
-    """A notice to one partner that a person has objected or requested the erasure of their data."""
+    """A notice to one partner about a person's objection or erasure request."""
 
     id = serializers.UUIDField()
     destination_id = serializers.UUIDField()

@@ -302,7 +302,8 @@ class EventSerializer(serializers.ModelSerializer[ExportAttemptEvent]):
     def to_representation(self, instance: ExportAttemptEvent) -> dict[str, Any]:
         """Serialize the event. If the event records a user's decision, append a note to `detail`.
 
-        The note either summarizes the delivery evidence or states that a user approved their own correction.
+        If a user corrected the export's outcome and also approved that correction, the note is "self-approved".
+        Otherwise, it summarizes the delivery evidence.
         """
         return super().to_representation(instance) | {"detail": instance.detail and format_detail(instance)}
 

@@ -1,11 +1,12 @@
 """Gives access to the psycopg connection behind a Django database connection.
 
-The application needs psycopg features for export files, response timeouts and lost responses. Django
-does not wrap these features, so this module reads Django's undocumented `connection` attribute. The
-module cannot use a cursor instead, because Django may reconnect when it creates a cursor. The
-attribute could change, so Django is pinned to one feature release.
+The application uses psycopg features to build export files, enforce response timeouts and handle lost
+responses. Django does not wrap these features, so this module reads Django's undocumented
+`connection` attribute. Getting the connection from a cursor would not work, because Django may
+reconnect when it creates a cursor.
 
-The attribute is tested in tests/integration/database/test_driver_connection.py.
+The attribute could change, so Django is pinned to one feature release. The attribute is tested in
+tests/integration/database/test_driver_connection.py.
 """
 
 from typing import cast

@@ -241,10 +241,9 @@ def _add_fields(tenant_id: UUID, table: Table, settings: ImportSettings) -> None
 
 
 def _find_confirmation_warning(record: ContactImport, result: _Result) -> str | None:
-    """Return the warning to show if a contact import must wait for a user's confirmation.
+    """Return None if a contact import may commit now, or a string if a user must confirm it first.
 
-    An empty string means that the import must wait, but there is no warning. None means that the import
-    may commit now.
+    The string is the warning to show. It may be empty.
     """
     risk = _describe_risk(result)
     if not record.confirmed_by:

@@ -183,7 +183,7 @@ def _get_earlier_imports(record: ContactImport) -> QuerySet[ContactImport]:
 
 
 def _find_earlier_settings(record: ContactImport, header: Sequence[str]) -> ImportSettings:
-    """Find the recent import whose columns best match `header`, and return its settings."""
+    """Compare `header` with the columns of recent imports, and return the settings of the best match."""
     stored = _get_earlier_imports(record).values_list("settings", flat=True)[:MAX_EARLIER_IMPORTS]
     candidates = [each for each in map(ImportSettings.model_validate, stored) if each.id_column in header]
     return max(candidates, key=lambda each: len({*each.columns, each.id_column} & set(header)), default=AUTOMATIC)

@@ -87,8 +87,8 @@ class Report:
     def reject(self, line: int, reason: str) -> None:
         """Count an unreadable row as skipped, and record it as a problem.
 
-        Skipping a row can cause data loss, because a full import deletes contacts that appear to be missing
-        from the file.
+        Skipping a row can cause data loss. A full import deletes every contact that it does not find in the
+        imported file, including the contact in a skipped row.
         """
         self.counts["skipped"] += 1
         self.add_problem("unreadable", line, f"Unreadable: {reason}.")

@@ -229,7 +229,7 @@ class ContactWriter:
             yield address
 
     def _parse(self, values: Mapping[str, str], stored: _Stored) -> tuple[Values, Values]:
-        """Merge `values` into the stored values of a contact, and return `(originals, normalized)`."""
+        """Merge `values` into a contact's stored values, and return the raw and normalized results."""
         if unknown := values.keys() - self._fields.keys():
             raise ContactDataError(f"Unknown fields: {', '.join(sorted(unknown))}.")
         originals = self._pad(stored.originals)

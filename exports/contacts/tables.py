@@ -63,10 +63,10 @@ class Table:
     def _find_footer(self, rows: Sequence[Row], id_index: int) -> int:
         """Return the index in `rows` at which the file's footer starts, or `len(rows)` if there is no footer.
 
-        A row with only one non-empty cell could be a report title or a contact that has only an ID. The row
-        is treated as part of the footer in two cases:
+        A row with a single value could be a report title or a contact that has only an ID. The row is treated
+        as part of the footer in two cases:
 
-        - It has no other cells, not even empty ones, and the next row is part of the footer.
+        - It is only one cell wide, and the next row is part of the footer.
         - It follows a blank line, and a later row starts with a word such as "Total".
         """
         start = len(rows)
@@ -90,7 +90,7 @@ class Table:
     def _is_footer(self, cells: list[str], id_index: int) -> bool:
         """Return whether a row is a footer, such as a total or a remark.
 
-        Missing cells alone do not make a row a footer. It could be the last contact in a truncated file.
+        A row with missing cells is not necessarily a footer. It may be the last contact in a truncated file.
         """
         filled = _get_filled(cells)
         if not filled:

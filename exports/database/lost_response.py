@@ -91,9 +91,9 @@ def write_or_reread(
 
 
 def reread_after_loss(reread: Callable[[], Result], *, unknown: Result, using: str = DEFAULT_DB_ALIAS) -> Result:
-    """Terminate the disconnected database session, then return the result of `reread()`.
+    """Terminate the database session of a lost connection, then return the result of `reread()`.
 
-    Both steps are retried for up to REREAD_TIMEOUT_SECONDS. On timeout, return `unknown`.
+    Both steps are retried for up to REREAD_TIMEOUT_SECONDS. On timeout, return the `unknown` argument.
     """
     old = get_session(using)
     connections[using].close()

@@ -226,9 +226,9 @@ def _ensure_schema(owner: Connection, urls: ConnectionUrls) -> list[str]:
 
 
 def _transfer(admin: Connection, target: sql.Composable) -> bool:
-    """Try to transfer ownership of `target` (a database or schema) to the tables' owner.
+    """Try to transfer ownership of `target` (a database or schema) to the owner role.
 
-    Return True on success. If PostgreSQL denies the transfer, try to grant that owner all privileges on
+    Return True on success. If PostgreSQL denies the transfer, try to grant that role all privileges on
     `target` instead, and return False.
     """
     try:

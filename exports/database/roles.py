@@ -1,6 +1,6 @@
 """Defines the attributes and default session settings of each database role.
 
-Values that have been changed in the database are reset.
+`repair_roles()` restores these values if they have been changed in the database.
 
 No role is a member of another role, so a process cannot gain privileges with SET ROLE.
 """

@@ -114,7 +114,7 @@ class DeliveryConnection:
 
         Raises:
             ConnectError: The connection could not be opened.
-            BuildStoppedError: `stop` was set.
+            BuildStoppedError: The `stop` signal was set.
         """
         failpoint("connect.before")
         try:

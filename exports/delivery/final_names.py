@@ -121,8 +121,8 @@ class FinalNames:
     def _rename(self, file: File, all_files: Sequence[File]) -> ServerResponse:
         """Rename a temporary file to its final name.
 
-        Prefer the atomic `posix-rename` extension if that name is already taken, or if the partner collects
-        files as soon as they appear.
+        If the final name is already taken, or if the partner collects files as soon as they appear, prefer
+        the atomic `posix-rename` extension.
         """
         session = self._connection.session
         is_posix = (self._was_taken(file.expected.name) or self._contract.immediate_pickup) and self.has_posix_rename
@@ -153,8 +153,8 @@ class FinalNames:
     ) -> tuple[StatResults, StatResults]:
         """Check whether each file exists on the server under its temporary name or its final name.
 
-        If any rename was not accepted, check the temporary names first. In the opposite order, a file could be
-        renamed between the two checks and be found under neither name.
+        Unless the server accepted every rename, check the temporary names first. If the final names were
+        checked first, a file that is renamed between the two checks would not be found under either name.
         """
         accepted = all(responses.get(file.expected.name, _NOT_SENT).reply is Reply.ACCEPTED for file in files)
         if not accepted:

@@ -395,10 +395,12 @@ class SftpSession:
         return {name.decode(): _describe(each) for name, each in found.items() if name.isascii()}
 
     def _read_content(self, path: str, observed: StatResult, opened: Callable[[], bytes] | None) -> StatResult:
-        """Return a `StatResult` with the remote file's hash, or `observed` if the file cannot be read.
+        """Add a remote file's hash to `observed`, the file's earlier `StatResult`.
 
-        Some servers hide files from `stat` requests. A hidden file is reported as present if it can be read,
-        and as absent if the server responds with "no such file".
+        If the file cannot be read, return `observed` unchanged.
+
+        Some servers hide files from `stat` requests. Reading a hidden file changes the result to "present" if
+        the read succeeds, or to "absent" if it fails with "no such file".
         """
         try:
             digest = self._query_hash(path)

@@ -139,8 +139,8 @@ class TemporaryFiles:
 
         Return the `stat` results, keyed by name.
 
-        To save time, this method may also start opening the files that still need verification. For each
-        such file, it adds a function to `opened`. That function waits for the file handle.
+        To save time, this method may also start opening the files that still need verification. In the
+        `opened` dictionary, it maps each of their names to a function that waits for the file's SFTP handle.
         """
         with ExitStack() as writing:  # Started uploads are finished even if a later file is refused.
             for file in files:

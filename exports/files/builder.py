@@ -79,7 +79,7 @@ _FAILURES: Final = {
     "42501": ("The worker's database role may not read the contacts.", "Run provision_roles."),
     "53100": ("The disk of the database is full.", ""),
 }
-"""The (cause, advice) pair for each database error that permanently fails a build, keyed by SQLSTATE."""
+"""Maps the SQLSTATE of each permanent database error to the (cause, advice) pair for the failed build."""
 _INTERRUPTIONS: Final = {
     "": "The database could not be reached, or the connection was lost.",
     "08": "The connection to the database was lost.",
@@ -88,7 +88,7 @@ _INTERRUPTIONS: Final = {
     "55": "The contacts stayed locked by another session for too long.",
     "57": "The database was shut down, or ended the build's session.",
 }
-"""The message to report when a transient database error interrupts a file build, by SQLSTATE class."""
+"""Maps each SQLSTATE class to the message for a transient database error that interrupts a file build."""
 _DISK_FAILURES: Final = {
     errno.ENOSPC: "The disk of the spool directory is full.",
     errno.EDQUOT: "The disk quota of the spool directory is used up.",
@@ -189,8 +189,9 @@ def _get_cached_queries(tenant_id: UUID, contract: Contract, _contract_id: UUID,
     Caching is safe, because a contact field cannot be changed while a contract uses it.
 
     Two arguments serve only as cache keys. `_today` is needed because the SQL for a filter such as
-    "within 30 days" depends on the current date. `_contract_id` is needed because restoring the database
-    can change where a field is stored, even though the contract's terms stay the same.
+    "within 30 days" depends on the current date. `_contract_id` distinguishes versions with identical
+    terms. After a database restore, such versions may need different SQL, because a recreated contact
+    field can have a different position.
     """
     return sql.SQL(_compose_full_queries(ContactQuery.load(tenant_id, contract)).as_string())
 

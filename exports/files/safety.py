@@ -26,8 +26,8 @@ MAX_SIZE_FACTOR: Final = 2
 class Check(StrEnum):
     """The safety checks that run before a file is sent.
 
-    A failed check produces a `Finding`. The comments below describe its `value` and `reference`, in
-    that order.
+    A failed check produces a `Finding`. Each comment below describes `Finding.value`, then
+    `Finding.reference`.
     """
 
     NO_CONTACTS = "no_contacts"

@@ -26,7 +26,7 @@ class Destination(models.Model):
     polled_at = models.DateTimeField(null=True, editable=False)
     """When the partner's server was last polled for acknowledgments and leftover files."""
     wake_requested_at = models.DateTimeField(null=True, editable=False)
-    """When new wake-up messages were requested for this partner's waiting exports.
+    """The time of the request for new wake-up messages for this partner's waiting exports.
 
     The maintenance worker creates the messages (invariant I5), and then resets this field to None.
     """
@@ -115,8 +115,8 @@ class ContractDecision(models.Model):
 
     The table is append-only and has at most one row per version.
 
-    `is_self_approved` is True if the approver is an author of this version, or of an undecided earlier
-    version that it is based on.
+    `is_self_approved` is True if the approver is an author of this version. If this version is based on
+    earlier undecided versions, their authors also count.
     """
 
     contract = models.OneToOneField(

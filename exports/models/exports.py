@@ -22,8 +22,8 @@ class ExportJob(StatementOwned):
     The constraints and indexes are defined in SQL, in the first migration. `version` increases whenever
     the export is moved to another destination.
 
-    An attempt does not end when its lease expires. It ends when the recovery job then takes over the
-    export and commits (invariant I3).
+    An attempt does not end when its lease expires. Expiry only allows the recovery job to take over the
+    export. The attempt ends when that takeover is committed (invariant I3).
     """
 
     id = models.UUIDField(primary_key=True)

@@ -38,7 +38,7 @@ class PrivacyRequest(models.Model):
     process_at = models.DateTimeField(db_default=ClockTimestamp(), null=True)
     """The time at which this privacy request is next due for processing, or None if it is fully processed."""
     planned_at = models.DateTimeField(null=True)
-    """When a worker finished creating the partner notices for this privacy request.
+    """The time at which a worker finished creating the partner notices for this privacy request.
 
     The notices cover every export that began before the request was recorded.
     """
@@ -48,7 +48,7 @@ class PrivacyRequest(models.Model):
     That data cannot be erased, because contract versions are immutable.
     """
     dismissed_removals = ArrayField(models.UUIDField(), default=list)
-    """The IDs of the partners that this erasure no longer waits for, because a user dismissed them.
+    """The IDs of the partners that this erasure no longer waits for, as decided by a user.
 
     An erasure normally waits until each partner has received a delta file that removes the person.
     """

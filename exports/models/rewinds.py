@@ -36,7 +36,7 @@ class DatabaseIdentity(models.Model):
 
 
 class RewindSignal(models.TextChoices):
-    """A sign of a database restore or failover, which may have lost transactions."""
+    """A sign that the database was restored or failed over, and may have lost transactions."""
 
     SYSTEM_IDENTIFIER = "system_identifier", gettext_lazy("The data is in a different PostgreSQL cluster.")
     TIMELINE = "timeline", gettext_lazy("A replica was promoted, or the server was recovered to a point in time.")

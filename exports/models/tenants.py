@@ -72,9 +72,9 @@ class Invitation(models.Model):
 class UnconfirmedAccount(models.Model):
     """Marks a new user account whose email address has not been confirmed.
 
-    An account created from a copied invitation link starts without an email address, because the inviter
-    could have used the link to pose as the invited person. When an owner confirms `invited_email`, the
-    address is added to the account and this row is deleted.
+    An inviter who copies an invitation link could use it to pose as the invited person. An account created
+    from such a link therefore starts without an email address. When an owner (a superuser) confirms
+    `invited_email`, the address is added to the account and this row is deleted.
     """
 
     user = models.OneToOneField(settings.AUTH_USER_MODEL, models.CASCADE, primary_key=True, related_name="unconfirmed")

@@ -1,4 +1,4 @@
-"""Assigns sequence numbers to feed events, and adds an event when an export stays queued too long.
+"""Assigns a sequence number to each feed event, and adds an event when an export stays queued too long.
 
 A database trigger writes each event in the same transaction as the change that caused it. Transactions
 can commit in any order, so an event gets its sequence number only after it has been committed. The
@@ -75,7 +75,7 @@ def number_events() -> int:
 
 @contextmanager
 def lock_numbering() -> Iterator[int]:
-    """Lock the numbering of feed events, and yield the highest number so far.
+    """Take the lock for numbering feed events, and yield the highest event number assigned so far.
 
     No new events are numbered until the transaction ends.
     """

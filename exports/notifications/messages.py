@@ -152,7 +152,7 @@ def _get_url(kind: FeedKind, events: Sequence[FeedEvent]) -> str:
 
 
 def get_subject(summaries: Sequence[Summary]) -> str:
-    """Return the email subject: the first summary's headline, plus "and N more" if there are others."""
+    """Return the email subject: the first headline in `summaries`, plus "and N more" if there are others."""
     more = len(summaries) - 1
     return summaries[0].headline + (ngettext(" and {} more", " and {} more", more).format(more) if more else "")
 

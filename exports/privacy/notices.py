@@ -83,9 +83,9 @@ def get_content(notice: PrivacyNotice) -> Content:
 
 
 def close_notice(notice: PrivacyNotice, content: Content, **values: str) -> bool:
-    """Close a privacy notice after the partner has been informed.
+    """Close a privacy notice after the partner has been informed or a user has dismissed the notice.
 
-    Also save any field values given in `values`. Return False if the notice was already closed.
+    `values` sets additional fields on the notice. Return False if the notice was already closed.
 
     The notice covers only the exports in `content.export_ids`. Failed exports are never included, so the
     partner gets a new notice if a failed export is later corrected to `Completed`.

@@ -29,7 +29,7 @@ The delay grows with the request's age: a request that is ten minutes old waits 
 delay always stays between MIN_DELAY and MAX_DELAY.
 """
 COMMIT_MARGIN: Final = timedelta(minutes=1)
-"""The maximum time that a new privacy request is expected to take to commit.
+"""The maximum expected duration of the transaction that creates a privacy request.
 
 An export or correction that starts during this time may not see the request.
 """

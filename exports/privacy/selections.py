@@ -31,7 +31,7 @@ class PersonalValues:
 
     Args:
         tenant_id: The person's tenant.
-        numbers: The internal IDs (contact numbers) of the person's contacts.
+        numbers: The primary keys of the person's contacts.
         hashes: Keyed hashes of the person's IDs and email addresses, including those that match no
             contact.
     """

@@ -114,8 +114,8 @@ def is_placeholder(address: bytes) -> bool:
 def find_named_contacts(request: PrivacyRequest) -> list[Contact]:
     """Return the contacts whose external IDs are suppressed by a privacy request.
 
-    The result includes the contacts that were confirmed as matches, and any contact imported later with
-    the request's external ID.
+    The result includes the contacts in `request.contact_ids`. It also includes any contact that was
+    imported later and has the external ID given in the request.
     """
     named = Contact.all_objects.filter(tenant_id=request.tenant_id, id_hash__in=request.suppressions.values("hash"))
     return sorted(named, key=lambda contact: contact.id)

@@ -29,8 +29,9 @@ MAX_EXPORTS = 5_000
 MAX_RECENT_EVIDENCE = 5_000
 """The maximum number of recent evidence records to check for contradictions.
 
-A contradiction is delivery evidence that disagrees with an export's recorded outcome. Ordinary
-delivery steps and positive acknowledgments do not count toward this limit.
+A contradiction is delivery evidence that disagrees with an export's recorded outcome. Routine
+evidence (records of normal delivery steps and positive acknowledgments) does not count toward
+this limit.
 """
 MAX_RECENT_DECISIONS = 1_000
 """The maximum number of recent manual decisions to check for contradictions with the delivery evidence.

@@ -140,8 +140,8 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
 def _describe_exhaustion(job: ExportJob, history: History) -> str:
     """Return the message for an export that failed because it used up all its attempts.
 
-    The message gives a lost worker as the cause. If any attempt was stopped deliberately (for example,
-    because of a hold), the message gives no cause.
+    If any attempt was stopped deliberately (for example, because of a hold), the message gives no cause.
+    Otherwise, it states that the worker was lost while building the file.
     """
     if any(event.kind == EventKind.REQUEUED_BY_RECOVERY and event.detail == RETURNED for event in history.events):
         return _("None of its {} attempts reached delivery. Nothing was sent.").format(job.attempt_count)
@@ -178,7 +178,7 @@ def describe_contradiction(history: History) -> str:
 
 
 def _find_cause(history: History) -> str:
-    """Return a message that explains why a delivery failed or its outcome is unknown.
+    """Return a message that explains why a delivery failed or why its outcome is unknown.
 
     The message is based on the current attempt's evidence, and may quote the server's error.
     """
@@ -233,7 +233,7 @@ def explain_outcome(event: ExportAttemptEvent) -> str:
     If a user reconciled or corrected the export, the text can also include:
 
     - A reference cited by the user, such as a ticket number.
-    - Either a summary of what the evidence proved or a "self-approved" label.
+    - Either a "self-approved" label or a summary of what the evidence proved.
     """
     reference = "" if event.evidence_ref is None else f"{event.evidence_ref}; "
     return f"{reference}{event.explanation}{_format_remark(event)}"
@@ -242,9 +242,9 @@ def explain_outcome(event: ExportAttemptEvent) -> str:
 def format_detail(event: ExportAttemptEvent) -> str:
     """Return an event's `detail` as text for display.
 
-    If the event records a user's decision, append a note in brackets. For a self-approved correction, the
-    note reads "self-approved". Otherwise, it contains what the evidence proved and the user's
-    justification, if there is one.
+    If the event records a user's decision, append a note in brackets. The note marks a self-approved
+    correction as such. For any other decision, the note gives the conclusion drawn from the evidence,
+    followed by the user's justification, if any.
     """
     return f"{event.detail or ''}{_format_remark(event)}"
 
@@ -278,7 +278,7 @@ class EvidenceSide(StrEnum):
 
 
 def classify_evidence(record: evidence.Evidence, expected: ExpectedFile | None) -> EvidenceSide:
-    """Return whether an evidence record suggests that the file arrived, did not arrive, or neither."""
+    """Classify an evidence record as evidence for delivery, against delivery, or inconclusive."""
     match record:
         case evidence.Published(files=(data, *_others)):
             if data.response.reply is evidence.Reply.ACCEPTED:

@@ -44,8 +44,8 @@ def visible_exports(scope: TenantScope) -> QuerySet[ExportJob]:
 def find_export(scope: TenantScope, job_id: UUID | None, *, actor: str) -> ExportJob | None:
     """Return an export, or None if it does not exist or belongs to a tenant outside `scope`.
 
-    The same query runs in both cases, so timing does not reveal whether the ID exists. Only the access log
-    distinguishes the two cases. The log entry includes `actor`.
+    The same query runs whether or not the ID exists, so timing does not reveal another tenant's export.
+    Only the access log records why None was returned. The log entry includes `actor`.
     """
     rows = ExportJob.objects.select_related("tenant", "destination")
     job = rows.filter(id=job_id).first() if job_id else None

@@ -104,7 +104,7 @@ class History:
 
     @cached_property
     def terms(self) -> list[TermsChange]:
-        """The latest moves of this export from one destination to another, in chronological order."""
+        """The most recent changes to this export's destination, oldest first."""
         rows = TermsChange.objects.select_related("from_destination", "to_destination").filter(job_id=self.job.id)
         return _newest(rows, "version")
 
@@ -136,9 +136,9 @@ class History:
 
     @property
     def replacement(self) -> ExportJob | None:
-        """Another export that is a replacement and has the same delivery key, or None.
+        """The first export in `related` that is a replacement, or None.
 
-        The replacement must be in progress or possibly delivered.
+        Replacements that ended without delivering a file are ignored.
         """
         return next((job for job in self.related if job.replaces_job_id and job.status not in UNDELIVERED), None)
 
@@ -166,7 +166,7 @@ class History:
 
     @cached_property
     def file(self) -> AuthorizedFile | None:
-        """The current attempt's `AuthorizedFile`, which stores the row counts, or None if there is none."""
+        """The current attempt's `AuthorizedFile`, or None. This record stores the row counts."""
         return AuthorizedFile.objects.filter(attempt_id=self.job.attempt_id).first() if self.job.attempt_id else None
 
     @cached_property

@@ -21,13 +21,13 @@ _UNSENT: Final = {Conclusion.NOT_DELIVERED, Conclusion.FINAL_NAME_OCCUPIED}
 
 
 def is_proven_unsent(original_ids: Collection[UUID]) -> bool:
-    """Return whether it is proven that the given exports and their replacements published no files.
+    """Return True if the given exports and their replacements are proven to have published no files.
 
     The status `Failed` is not proof. A user may have set it without evidence, or later evidence may
     contradict it.
 
     Return False if any of the exports was created before a database rewind, such as a restore from
-    backup. The record of its replacement may have been lost.
+    backup. The rewind may have erased the record of a replacement.
     """
     rewound_at = DatabaseRewind.objects.aggregate(latest=Max("detected_at"))["latest"]
     if rewound_at and ExportJob.objects.filter(any_of("id", original_ids), created_at__lt=rewound_at).exists():

@@ -20,8 +20,8 @@ def find_open_rewind() -> DatabaseRewind | None:
 class DisclosureGap:
     """A period in which deliveries may be unrecorded because of a database restore or failover.
 
-    Afterward, each partner's server is scanned. `scans` contains the scans that found files, and is
-    limited to one tenant.
+    After a restore or failover, each partner's server is scanned. `scans` contains one tenant's scans
+    that found files.
     """
 
     start: datetime

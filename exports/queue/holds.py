@@ -51,9 +51,9 @@ IN_FLIGHT_WINDOW: Final = timedelta(seconds=30)
 During this time, the export counts toward its partner's concurrency limit.
 """
 MAX_BATCH_SIZE: Final = 500
-"""The maximum number of exports to wake at once for a destination that has no concurrency limit.
+"""The maximum number of exports to wake at once if a destination is disabled or has no valid contract.
 
-A destination has no limit if it is disabled or lacks a valid contract.
+Those exports cannot start, so no concurrency limit applies.
 """
 MAINTENANCE: Final = "the maintenance worker"
 _IS_FULL: Final = """
@@ -106,7 +106,7 @@ def record_connection_error(destination_id: UUID, contract: Contract, error: Exc
 def hold_full(destination_id: UUID, created_by: str) -> None:
     """Put a `Full` hold on a destination that has reached its concurrency limit.
 
-    While the hold is active, each attempt that ends triggers a wake-up message for the next waiting export.
+    While the hold is active, the next waiting export gets a wake-up message whenever an attempt ends.
     """
     reason = "The limit of concurrent exports is reached."
     hold_destination(destination_id, HoldCause.FULL, reason, created_by)
@@ -162,8 +162,8 @@ def end_refused_hold(destination_id: UUID, ended_by: str) -> None:
 def wake_next(destination_id: UUID) -> None:
     """Send a wake-up message for the destination's longest-waiting export.
 
-    This function is called whenever an export attempt ends. It does nothing unless the destination has
-    reached its concurrency limit and exports are waiting.
+    This function is called whenever an export attempt ends. It does nothing unless an export is waiting
+    and the destination has reached its concurrency limit.
     """
     if sql.execute(_IS_FULL, {"destination_id": destination_id})[0][0]:
         _wake(destination_id, batch=1, woken_before="infinity", job_id=None)
@@ -194,8 +194,8 @@ def run() -> WakeResult:
 def run_once() -> WakeResult:
     """End expired holds, and send wake-up messages for exports that are no longer on hold.
 
-    The number of exports woken is capped by each partner's concurrency limit. The rest are put on hold
-    with the cause `Full`.
+    Each partner's concurrency limit caps the number of exports woken. If exports remain, the partner
+    gets a `Full` hold.
 
     A hold is marked as released only after its exports are woken. If the process crashes before then, the
     next run repeats the work.
@@ -295,7 +295,7 @@ def _find_wakeable(*conditions: Q) -> QuerySet[Destination]:
 
 
 def _find_waiting(hold: Hold, before: datetime | None) -> QuerySet[Destination]:
-    """Return the destinations in the hold's scope where an export needs a wake-up message.
+    """Return the destinations with an export that is in the hold's scope and needs a wake-up message.
 
     If `before` is given, consider only exports whose last wake-up message was sent before that time.
     """
@@ -344,10 +344,9 @@ def _wake(destination_id: UUID, batch: int, woken_before: datetime | str, job_id
 
 
 def _release(hold: Hold) -> int:
-    """Mark a hold as released, and return the number of updated rows (0 or 1).
+    """Set a hold's `released_at`, and return the number of updated rows (0 or 1).
 
-    If the hold is still active, it is also marked as ended. An active hold is left unchanged if any export
-    is waiting for it.
+    If the hold has not ended yet, end and release it only if no export is waiting for it.
     """
     unreleased = Hold.objects.filter(id=hold.id, released_at=None)
     if hold.ended_at is not None:

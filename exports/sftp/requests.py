@@ -42,9 +42,9 @@ _MAX_LISTED_NAMES: Final = 20_000
 
 _READ_BYTES: Final = 32_256
 _MIN_WRITE_LIMIT: Final = 1_024
-"""The lower bound for an SFTP server's maximum write size, in bytes.
+"""An SFTP server's write size limit is ignored if it is below this number of bytes.
 
-A smaller maximum is ignored. This includes zero, which means "no limit".
+A value of zero, which means "no limit", is therefore ignored too.
 """
 _SHA256_BYTES: Final = 32
 

@@ -28,13 +28,12 @@ SELECT exports_contains_suppressed(%(tenant_id)s::uuid, %(revision)s::bigint, %(
 
 @dataclass(frozen=True, slots=True)
 class BitmapPiece:
-    """A piece of a contact bitmap, small enough to save in one SQL statement.
+    """A batch of contact bitmap parts, small enough to save in one SQL statement.
 
-    A contact bitmap records which contacts are in a file. It is divided into numbered parts, which are
-    grouped into pieces.
+    A contact bitmap records which contacts are in a file. It is divided into numbered parts.
 
     Attributes:
-        parts: The numbers of the parts in this piece.
+        parts: The numbers of the parts in this batch.
         members: The bits of those parts, concatenated.
     """
 
@@ -56,8 +55,8 @@ def split_bitmap(contacts: ContactSet) -> Iterator[BitmapPiece]:
 def record_piece(tenant_id: UUID, attempt_id: UUID, revision: int, piece: BitmapPiece) -> bool:
     """Store one piece of the bitmap that records which contacts are in a file. Idempotent.
 
-    `revision` is the revision of the contact store when the file was built. Return True if a privacy
-    request has since suppressed any contact in this piece.
+    Return True if a privacy request suppressed any contact in this piece after `revision`, the contact
+    store revision that the file was built from.
     """
     values = {"tenant_id": tenant_id, "attempt_id": attempt_id, "parts": piece.parts, "members": piece.members}
     return bool(execute(_RECORD, values | {"revision": revision})[0][0])

@@ -4,7 +4,8 @@ A worker can freeze after it records `AboutToPublish` but before it renames its 
 worker then loses its lease, but it may resume much later and try to rename the file.
 
 A later attempt therefore removes the frozen attempt's temporary files, so that nothing is left to
-rename. If that fails, the later attempt waits until the frozen attempt's deadline has passed.
+rename. If the files cannot be removed, the later attempt waits until the frozen attempt's deadline
+has passed.
 """
 
 import time
@@ -67,9 +68,9 @@ class _EarlierAttempt:
 
 
 def begin_fencing(attempt: Attempt) -> list[EarlierFile]:
-    """Start fencing, so that earlier export attempts cannot publish a file after `attempt` does.
+    """Start fencing, so that earlier export attempts cannot publish files later than `attempt`.
 
-    The export determines which attempts are fenced:
+    Attempts are fenced in three cases:
 
     - A replacement export fences the attempts that have the same delivery key.
     - Under a sequential contract, files must arrive in order, so an export fences all earlier attempts
@@ -106,10 +107,10 @@ def _find_attempts_for_key(attempt: Attempt) -> list[_EarlierAttempt]:
 
 
 def _mark_predecessors(attempt: Attempt) -> list[_EarlierAttempt]:
-    """Fence this partner's earlier export attempts, and return them with their temporary file names.
+    """Fence this partner's earlier export attempts, and return each one with its temporary file names.
 
-    A fenced attempt may no longer publish files. However, another process may already be publishing one
-    of the attempt's missing control files. The order of the steps makes this race safe:
+    A fenced attempt may no longer publish files. However, another process may already be publishing a
+    missing control file for that attempt. The order of the steps makes this race safe:
 
     - This function records the fence, and then reads the names of the temporary files.
     - The other process records the name of its temporary file, and then checks for a fence.

@@ -52,8 +52,8 @@ class Prepared:
 def prepare(attempt: Attempt) -> Prepared | None:
     """Build the export file, connect to the partner's server and authorize the delivery.
 
-    If the delivery is not authorized, record why and return None. If the export attempt has lost its lease,
-    no reason is recorded.
+    Return None if the delivery is not authorized. The reason is recorded unless the attempt has lost its
+    lease.
     """
     file: ExportFile | None = None
     delivery: PartnerDelivery | None = None

@@ -74,7 +74,7 @@ class ListForm(ActionForm):
     )
 
     def clean(self) -> dict[str, Any]:
-        """Reject an oversized upload, and require a list of files if the user chose the "list" answer."""
+        """Reject an oversized upload, and require the partner's list of files if `answer` is "list"."""
         file = self.cleaned_data.get("file")
         if file is not None and file.size > MAX_UPLOAD_BYTES:
             self.add_error("file", _("This file is larger than 20 MB. Split it into several lists."))
@@ -103,8 +103,8 @@ class DecisionForm(ActionForm):
 
     Exports with a proven outcome are always included. For unproven outcomes, the user has two options:
 
-    - Mark the exports on the partner's list (`NAMED`) as delivered.
-    - Mark the exports that are not on the list (`MISSING`) as not delivered.
+    - Mark exports as delivered if they are on the partner's list of received files (`NAMED`).
+    - Mark exports as not delivered if they are not on that list (`MISSING`).
     """
 
     named = forms.BooleanField(required=False)
@@ -125,9 +125,9 @@ class DecisionForm(ActionForm):
 
     @property
     def groups(self) -> list[Group]:
-        """The groups of exports that the bulk action will reconcile.
+        """The categories of exports that the bulk action will reconcile.
 
-        A group is always included if evidence proves its outcome. Other groups are included only if the user
+        Exports with a proven outcome are always included. Other categories are included only if the user
         selected them.
         """
         return [*PROVED, *(Group(name) for name in ("named", "missing") if self.cleaned_data.get(name))]

@@ -83,8 +83,8 @@ class AttemptCase:
     def missing_proof(self) -> str:
         """A message that explains what the partner must confirm to prove the delivery.
 
-        Each possible confirmation (the file's size, then its SHA-256) is evaluated as if it were real
-        evidence. If neither would prove the delivery, the message explains that instead.
+        If neither the file's size nor its SHA-256 would be enough, the message explains that the partner
+        cannot prove the delivery.
         """
         case = delivery_case.load_case(self.job)
         if case is not None and _would_prove(case, size=case.files[0].size):

@@ -1,4 +1,4 @@
-"""A generator for a sample CRM file, and a simple delivery script that serves as a baseline.
+"""Generates a sample CRM file, and provides a simple delivery script for comparison in benchmarks.
 
 The file has 20 fields. The script is what a company might write if it did not use this application.
 """

@@ -1,4 +1,4 @@
-"""Formats benchmark results and their targets as a table and as JSON."""
+"""Output of benchmark results and their targets, as a table and as JSON."""
 
 import json
 import os

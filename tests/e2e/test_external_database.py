@@ -56,7 +56,7 @@ class Installation:
 
 
 def find_in_memory(process: psutil.Process, values: dict[str, str]) -> set[str]:
-    """Search a process's memory for each string in `values`, and return the keys of the matches.
+    """Return the keys of `values` whose strings appear in a process's memory.
 
     All writable memory is searched, including the environment variables.
     """

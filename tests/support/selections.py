@@ -1,7 +1,4 @@
-"""A test partner that uses a real SFTP server.
-
-It is used to test when exports start and which contacts they include.
-"""
+"""A test partner with a real SFTP server, for testing the timing and contents of exports."""
 
 import csv
 from typing import Any

@@ -18,7 +18,10 @@ def refresh(subscription: Subscription) -> Subscription:
 
 
 def make_due(subscription: Subscription, **values: Any) -> None:
-    """Make a subscription due again by restoring its original `due_at`. Also save `values`."""
+    """Make a subscription due again by restoring its original `due_at`.
+
+    `values` contains any other fields to update.
+    """
     Subscription.objects.filter(id=subscription.id).update(due_at=subscription.due_at, **values)
 
 

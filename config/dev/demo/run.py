@@ -200,7 +200,7 @@ def make_plan(stack: Stack) -> dict[str, Any]:
 
 
 def make_postal_terms(file_name: str, *countries: str) -> dict[str, Any]:
-    """Return the terms of a postal contract. It selects contacts in `countries` who have consented."""
+    """Return the terms of a postal contract that selects consenting contacts in `countries`."""
     return {
         "file_name": file_name,
         "columns": [

@@ -1,6 +1,7 @@
 """The `show_settings` command, which prints the settings for one process.
 
-Use it to configure a machine that must not store the master secret.
+The output includes that process's secrets. Use it to configure a machine that must not store the
+master secret.
 """
 
 from argparse import ArgumentParser

@@ -29,10 +29,10 @@ from exports.models import DatabaseEngine, DatabaseSync, ImportMode, ImportStatu
 
 DEFAULT_PORTS: Final = {DatabaseEngine.POSTGRESQL: 5432, DatabaseEngine.MYSQL: 3306}
 PASSWORD_REMOVED: Final = "password_removed"  # noqa: S105 - the name of a form field
-"""The name of a form field that indicates that the CRM database's password was removed.
+"""The name of a marker field in the POST data.
 
-If the user must authenticate again before the form is processed, the view replaces the password in the
-POST data with this field.
+If the user must authenticate again before the form is processed, the view removes the CRM database's
+password from the POST data and adds this field.
 """
 SERVER_FIELDS: Final = ("engine", "host", "port", "database", "username", "tls_mode", "ca_certificate")
 """The form fields that identify a sync's database server.

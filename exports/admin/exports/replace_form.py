@@ -100,7 +100,7 @@ class ReplaceForm(ActionForm):
     def clean(self) -> dict[str, Any]:
         """Validate the replacement form.
 
-        Require a justification if the answers indicate that the partner could receive a duplicate.
+        Require a justification if the partner could receive a duplicate.
         """
         if self.cleaned_data.get("deduplicates") == "yes" and self.cleaned_data.get("deduplicates_source") == "":
             self.add_error(
@@ -114,7 +114,7 @@ class ReplaceForm(ActionForm):
         return self.cleaned_data
 
     def get_answers(self) -> Answers | None:
-        """Return the answers about the risk of a duplicate delivery.
+        """Return the answers to the form's questions about the risk of a duplicate delivery.
 
         Each answer comes from the original export's records if possible, and otherwise from the user.
         Return None if the records prove that no file was sent.

@@ -46,8 +46,8 @@ class ColumnForm(RowForm):
     def from_row(self, row: Row) -> dict[str, Any]:
         """Convert a column definition into this form's input values.
 
-        If the column has no contact field (a constant or `change` column), the `field` input shows the
-        column's format instead.
+        Constant columns and change marker columns have no contact field, so the field picker shows their
+        format instead.
         """
         key = f":{row.get('format')}"
         return row | {"field": key} if key in _WITHOUT_FIELD else row
@@ -55,8 +55,8 @@ class ColumnForm(RowForm):
     def to_row(self) -> Row:
         """Convert the form's data to a column definition for the export file.
 
-        Constant columns and change marker columns have no contact field, so they set `format` and leave `field`
-        empty.
+        A column that contains a constant or a change marker has no contact field, so it sets `format` and
+        leaves `field` empty.
         """
         row = super().to_row()
         if row["field"] in _WITHOUT_FIELD:

@@ -69,7 +69,7 @@ class HostKeyView(PartnerMixin, ConsoleFormView):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add the fingerprints of the approved host keys and of the server's current key to the context.
 
-        Also add anything that prevents proposing the current key, such as a connection error.
+        Also add any connection error and any contract version that is awaiting approval.
         """
         host_keys = self.contract.host_keys if self.contract else ()
         return super().get_context_data(

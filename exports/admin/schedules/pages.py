@@ -161,7 +161,7 @@ class ScheduleAdmin(ConsoleAdmin):
 
     @admin.display(description=gettext_lazy("contacts"))
     def contacts(self, schedule: Schedule) -> str:
-        """Show whether the schedule exports a selection or all contacts that the contract allows."""
+        """Show which contacts the schedule exports: selected ones, or all that the contract allows."""
         return _("Selected") if schedule.selection_id else _("All in the contract")
 
     @admin.display(description=gettext_lazy("next run"))

@@ -36,10 +36,10 @@ RAW_RECORDS: Final = (
 
 
 def find_outages(request: HttpRequest, _scope: TenantScope) -> Iterator[AttentionItem]:
-    """Yield a "Needs attention" item for each system component that is down.
+    """Yield a "Needs attention" item for each process or queue that is down.
 
-    If a process is down, other components are omitted, because a stopped process also makes its queues
-    fail their health checks.
+    If any process is down, queues are omitted, because a stopped process also makes its queues appear
+    to be down.
     """
     if not request.user.has_perm("exports.view_exportjob"):
         return

@@ -125,7 +125,7 @@ def may_end(request: HttpRequest, hold: Hold) -> bool:
     """Return whether the user may end a hold.
 
     The hold must be active and within the user's tenant scope. Its cause must be in
-    `MANUALLY_ENDED_CAUSES`. An operator may end a hold that a failed safety check created. Other holds
+    `MANUALLY_ENDED_CAUSES`. If a failed safety check caused the hold, an operator may end it. Other holds
     require an administrator.
     """
     cause = HoldCause(hold.cause)

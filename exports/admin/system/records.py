@@ -47,8 +47,8 @@ class ExportAttemptEventAdmin(ConsoleAdmin):
     ) -> tuple[QuerySet[ExportAttemptEvent], bool]:
         """Return the attempt events of the export whose ID is `search_term`.
 
-        Without a search term, return the events of all exports. In that case, a user who is restricted to
-        specific tenants sees nothing older than the last `MAX_SCANNED_EVENTS` events in the table.
+        Without a search term, return the events of all exports. In that case, if the user is restricted to
+        specific tenants, only the newest `MAX_SCANNED_EVENTS` rows of the table are scanned.
         """
         if search_term.strip():
             return queryset.filter(job_id=as_uuid(search_term.strip())), False

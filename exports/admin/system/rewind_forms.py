@@ -1,7 +1,7 @@
 """Forms for the review that follows a database rewind, such as a restore from backup.
 
-In the first form, a user decides which unfinished exports and missed scheduled runs to send. The
-second form finishes the review, so that exports can resume.
+In the first form, a user decides whether to send each unfinished export and each scheduled run that was
+missed. The second form finishes the review, so that exports can resume.
 """
 
 from collections.abc import Iterator, Sequence
@@ -66,9 +66,9 @@ class DecisionsForm(forms.Form):
     def get_decisions(self) -> Iterator[tuple[ReviewItem, Decision]]:
         """Yield an `(item, decision)` pair for each item decided in this review of a database rewind.
 
-        An item is an unfinished export or a missed scheduled run. Items that were displayed but left blank
-        get the decision in the `others` field. If that decision is "send", it applies only to items whose
-        file is known to be absent from the partner's server.
+        An item is an unfinished export or a missed scheduled run. The `others` field sets the default decision
+        for items that were displayed but left blank. A default of "send" applies only to items whose file is
+        known to be absent from the partner's server.
         """
         others = self.cleaned_data["others"]
         for item, field in self.rows():

@@ -144,7 +144,7 @@ def is_same_file(observed: StatResult, expected: ExpectedFile, *, size_identifie
 
 
 def read_facts(case: Case, expected: ExpectedFile) -> Facts:
-    """Summarize a delivery's evidence about one file (`expected`) as a `Facts` object.
+    """Summarize the delivery evidence for the expected file as a `Facts` object.
 
     This function accepts any combination of evidence records, in any order.
     """
@@ -182,7 +182,8 @@ def read_facts(case: Case, expected: ExpectedFile) -> Facts:
 def _may_be_from_replacement(case: Case, after: After) -> bool:
     """Return whether the file found on the server could have come from a replacement export.
 
-    This is possible if both exports' files have the same name, and the same size or content.
+    This is possible if the original export and its replacement have files with the same name, and the
+    same size or content.
     """
     if case.contract.has_reusable_name:
         return False

@@ -104,9 +104,9 @@ def _not_delivered(name: str, proof: Proof, reason: str, applies: Callable[[Fact
 
 
 def _is_invisible(facts: Facts) -> bool:
-    """Return whether the partner's server cannot be checked for a published file.
+    """Return True if checking the partner's server cannot show whether the file was published.
 
-    This is true in two cases:
+    This happens in two cases:
 
     - The server or the contract does not allow checking whether the file exists.
     - The file was written directly under its final name, and is now gone. The partner may have picked it
@@ -247,10 +247,10 @@ def find_missing_files(case: Case) -> list[ExpectedFile]:
 
 
 def _explain_not_delivered(case: Case, verdict: Verdict) -> Verdict:
-    """Return a verdict that explains why the file was not delivered.
+    """Return a verdict that explains why this export did not deliver its file.
 
-    If the original export already delivered the file, or the file name is taken, return a new verdict.
-    Otherwise, return `verdict` with the last error message, if any, appended to its `reason`.
+    Return a new verdict if the file name is taken, or if this export replaces one that already delivered
+    the file. Otherwise, return `verdict` with the last error message, if any, appended to its `reason`.
     """
     obstacles = {each.reason for each in case.evidence if isinstance(each, NotPublished)}
     if NotPublishedReason.ORIGINAL_DELIVERED in obstacles:

@@ -51,7 +51,7 @@ def test_process_does_not_run_if_its_pid_cannot_be_saved(tmp_path: Path, monkeyp
     assert not mark.exists()
 
 
-def test_child_does_not_run_if_its_parent_dies_early(tmp_path: Path) -> None:
+def test_child_process_does_not_run_if_devstack_dies_while_starting_it(tmp_path: Path) -> None:
     mark = tmp_path / "it ran"
     gate = subprocess.Popen([*processes._GATE, "/bin/touch", mark], stdin=subprocess.PIPE)
     gate.communicate(timeout=10)

@@ -99,7 +99,7 @@ def has_resumed(another: set[UUID], requested: set[UUID], pid: int, before: set[
     """Return whether the worker process `pid` has claimed a new export.
 
     Args:
-        another: Newly requested export IDs, which this function adds to `requested`.
+        another: A set of export IDs to add to `requested`.
         requested: The IDs of all exports requested so far.
         before: The IDs of earlier exports, which do not count as new.
     """

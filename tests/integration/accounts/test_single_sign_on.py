@@ -73,7 +73,7 @@ def test_sso_rejects_an_unverified_or_unknown_email_address(subject: str) -> Non
     assert (User.objects.count(), SocialAccount.objects.count()) == (1, 0)
 
 
-def test_sso_rejects_a_user_invited_by_a_copied_link(administrator: User) -> None:
+def test_sso_rejects_a_user_whose_invitation_was_not_emailed(administrator: User) -> None:
     web_client = signed_in(administrator)
     role = Group.objects.get(name="Export viewers")
     invited = submit_form(web_client, "/admin/team/invite/", email="eve@example.com", roles=role.id, send_email="")

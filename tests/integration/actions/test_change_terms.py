@@ -248,7 +248,7 @@ def test_edit_succeeds_if_the_connection_drops_after_the_commit(
     assert TermsChange.objects.count() == 1
 
 
-def test_disconnect_before_an_edit_is_reported_as_busy(
+def test_edit_returns_busy_if_the_database_connection_is_lost_beforehand(
     destination: Destination, other_destination: Destination, admin_url: str
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -259,7 +259,7 @@ def test_disconnect_before_an_edit_is_reported_as_busy(
 
 
 @pytest.mark.parametrize("differs", [{"changed_by": "user:bob"}, {"reason": "another reason"}], ids=["who", "why"])
-def test_concurrent_edit_is_detected_after_a_lost_connection(
+def test_edit_detects_a_competing_edit_after_losing_the_database_connection(
     destination: Destination, other_destination: Destination, admin_url: str, differs: dict[str, str]
 ) -> None:
     job = ExportFactory.create(destination=destination)

@@ -94,7 +94,7 @@ def test_concurrent_cancellations_of_different_exports_cannot_share_a_request_id
     assert reload(job).status == Status.QUEUED
 
 
-def test_concurrent_duplicate_cancellation_returns_the_original_outcome(
+def test_cancellation_returns_the_original_outcome_if_a_duplicate_request_commits_first(
     destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -180,7 +180,7 @@ def try_claim(job: ExportJob, destination: Destination) -> Claim:
     return ExportJob.objects.db_manager("worker").claim(**claim_arguments(job, destination))
 
 
-def test_worker_can_claim_an_export_if_cancellation_skips_locking(
+def test_cancellation_does_not_block_a_claim_without_the_row_lock(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
     """This control test shows why a cancellation needs the row lock.
@@ -197,7 +197,7 @@ def test_worker_can_claim_an_export_if_cancellation_skips_locking(
     assert reload(job).status == Status.RUNNING
 
 
-def test_cancellation_lock_does_not_block_new_evidence(
+def test_worker_can_add_evidence_while_a_cancellation_locks_the_export(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
@@ -210,7 +210,9 @@ def test_cancellation_lock_does_not_block_new_evidence(
     assert len(appended) == 1
 
 
-def test_stronger_lock_would_block_new_evidence(destination: Destination, holder: psycopg.Connection[Any]) -> None:
+def test_locking_an_export_for_update_would_block_new_evidence(
+    destination: Destination, holder: psycopg.Connection[Any]
+) -> None:
     """This negative control shows why exports are not locked with FOR UPDATE.
 
     When delivery evidence is inserted, PostgreSQL checks its foreign key to the export. A FOR UPDATE lock would

@@ -36,7 +36,7 @@ def terminate_connection(alias: str, admin_url: str) -> None:
         admin.execute("SELECT pg_terminate_backend(%s, 5000)", [pid])
 
 
-def test_cancellation_can_be_retried_after_disconnecting_before_commit(admin_url: str) -> None:
+def test_cancellation_can_be_retried_if_the_connection_drops_before_commit(admin_url: str) -> None:
     job = ExportFactory.create()
     cancellation = build_cancellation(job)
     failpoints.arm("cancel.commit.before", lambda: terminate_connection("api", admin_url))
@@ -71,7 +71,7 @@ def test_cancellation_succeeds_if_the_connection_drops_after_commit(
     assert CancellationRequest.objects.count() == 1
 
 
-def test_cancellation_returns_busy_if_disconnected_while_waiting(
+def test_cancellation_returns_busy_if_the_database_disconnects_during_a_lock_wait(
     admin_url: str,
 ) -> None:
     job = ExportFactory.create()
@@ -88,7 +88,7 @@ def test_cancellation_returns_busy_if_disconnected_while_waiting(
     assert (CancellationRequest.objects.count(), reload(job).status) == (0, Status.QUEUED)
 
 
-def test_cancellation_result_is_busy_if_the_database_is_unreachable(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_cancellation_returns_busy_if_the_database_is_unreachable(monkeypatch: pytest.MonkeyPatch) -> None:
     job = ExportFactory.create()
     cancellation = build_cancellation(job)
     connections["api"].close()

@@ -22,7 +22,7 @@ def mapped_columns(model: type[ExportJob | CancellationRequest]) -> list[str]:
     return [str(field.column) for field in model._meta.concrete_fields]
 
 
-def test_locking_query_selects_columns_in_model_order() -> None:
+def test_cancellation_lock_statement_returns_columns_in_model_order() -> None:
     columns = re.search(r"SELECT(.*?)FROM", STATEMENTS["lock_for_cancellation"].text, re.DOTALL)
     assert columns is not None
     assert [name.strip() for name in columns[1].split(",")] == mapped_columns(ExportJob)

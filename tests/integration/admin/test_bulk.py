@@ -253,7 +253,9 @@ def test_bulk_action_continues_after_one_item_raises_an_exception(
     assert not ExportJob.objects.exclude(status=Status.CANCELED).exists()
 
 
-def test_bulk_replacement_skips_exports_that_need_the_questionnaire(destination: Destination, tenant: Tenant) -> None:
+def test_bulk_replacement_skips_an_export_whose_outcome_became_unknown(
+    destination: Destination, tenant: Tenant
+) -> None:
     ruth = sign_in_as("Export replacement approvers", tenant)
     failed = ExportFactory.create(destination=destination, failed=True)
     sending = ExportFactory.create(destination=destination, delivering=True)

@@ -167,7 +167,7 @@ def test_user_can_retry_a_cancellation_after_a_database_outage(
     with psycopg.connect(admin_url, autocommit=True) as admin:
 
         def disconnect(_point: str) -> None:
-            """Terminate the `api` role's database session, and prevent it from reconnecting."""
+            """Terminate the `api` role's database session, and block new connections for that role."""
             pid = connections["api"].connection.info.backend_pid
             admin.execute("ALTER ROLE exports_api CONNECTION LIMIT 0")
             admin.execute("SELECT pg_terminate_backend(%s, 5000)", [pid])

@@ -160,7 +160,7 @@ def test_api_requires_an_approver_token_to_replace_an_export(ada: RoleClient, de
     assert f"API client {api_client.name}" in text_of(ada.get(f"/admin/exports/exportjob/{replacement['id']}/change/"))
 
 
-def test_administrator_has_limited_control_of_a_shared_client(ada: RoleClient, tenant: Tenant) -> None:
+def test_administrator_has_limited_control_of_a_multi_tenant_api_client(ada: RoleClient, tenant: Tenant) -> None:
     api_client = ApiTestClientFactory.create(tenants=[tenant, TenantFactory.create()])
 
     assert ada.get(get_url(api_client)).status_code == 200

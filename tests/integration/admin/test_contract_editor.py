@@ -257,7 +257,9 @@ def test_preview_lists_contacts_with_unencodable_values(
     assert "turkish" not in restricted.content.decode()
 
 
-def test_editor_can_prefill_the_columns(ann: RoleClient, destination: Destination) -> None:
+def test_contract_editor_prefills_columns_from_a_header_row_or_preset(
+    ann: RoleClient, destination: Destination
+) -> None:
     activate(destination, filters=GERMAN)
 
     submit_form(ann, url(destination, "selection"), header_row='"EMAIL";PLZ;Shoe;Customer ID')
@@ -316,7 +318,7 @@ def test_contract_draft_is_private_and_can_be_discarded(
     assert "filters-0-field" in fields_of(ann.get(url(destination, "selection")))
 
 
-def test_concurrent_proposal_forces_another_review_of_the_draft(
+def test_draft_needs_another_review_after_another_user_proposes_a_version(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
     activate(destination)
@@ -483,7 +485,7 @@ def test_contract_editor_shows_an_error_if_filters_use_a_renamed_field(
         assert "no field city" in text_of(submit_form(ann, url(destination, step), reason="x"))
 
 
-def test_author_can_start_again_from_a_declined_first_contract(
+def test_editor_prefills_a_declined_first_contract_only_for_its_author(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
     decline(propose(destination, contract=make_contract(folder="/typo")))

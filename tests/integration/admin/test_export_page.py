@@ -322,7 +322,7 @@ def test_page_shows_the_stages_that_an_export_reached(viewer: RoleClient, destin
         assert [stage.label for stage in shown if stage.tone] == reached
 
 
-def test_export_page_blames_the_crash_not_an_earlier_error(
+def test_export_page_shows_the_worker_crash_instead_of_an_earlier_error(
     viewer: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, delivering=True)

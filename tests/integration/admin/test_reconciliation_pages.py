@@ -132,7 +132,7 @@ def test_reconciling_a_proven_outcome_requires_no_explanation(
     assert status_of(job) == Status.COMPLETED
 
 
-def test_reconciling_an_unproven_outcome_requires_a_reference_and_reason(
+def test_reconciliation_requires_an_evidence_reference_if_the_outcome_is_unproven(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
@@ -220,7 +220,7 @@ def test_cannot_change_a_failed_export_to_delivered_without_proof(
     assert status_of(job) == Status.COMPLETED
 
 
-def test_correction_can_record_that_the_original_was_delivered(
+def test_correcting_a_replacement_can_record_that_its_original_was_delivered(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     replacement = replacement_of(ExportFactory.create(destination=approved_destination, reconciled_to_failed=True))

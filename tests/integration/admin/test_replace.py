@@ -66,7 +66,7 @@ def test_replacing_an_unsent_export_requires_just_a_reason(approver: RoleClient,
 
 
 @pytest.mark.parametrize("later", ["statement", "blanked"])
-def test_new_evidence_triggers_a_warning_about_duplicates(
+def test_replacement_form_warns_of_duplicates_if_the_delivery_evidence_changes(
     approver: RoleClient, destination: Destination, later: str
 ) -> None:
     attempt = transitions.finish(
@@ -88,7 +88,9 @@ def test_new_evidence_triggers_a_warning_about_duplicates(
     assert replacements_of(attempt) == []
 
 
-def test_replacement_form_takes_known_answers_from_the_evidence(approver: RoleClient, destination: Destination) -> None:
+def test_replacement_form_uses_the_evidence_to_answer_questions_about_duplicates(
+    approver: RoleClient, destination: Destination
+) -> None:
     job = ExportFactory.create(destination=destination, publish_timed_out=True)
     decisions.reconcile(job, Status.FAILED)
 
@@ -211,7 +213,7 @@ def test_rejected_replacement_can_be_retried(approver: RoleClient, failed: Expor
     assert len(replacements_of(failed)) == 2
 
 
-def test_new_overwrite_agreement_is_preselected_in_the_replacement_form(
+def test_replacement_form_preselects_a_newly_recorded_overwrite_agreement(
     approver: RoleClient, failed: ExportJob, tenant: Tenant
 ) -> None:
     back = submit_form(approver, f"{get_url(failed)}agreement/", **AGREEMENT)

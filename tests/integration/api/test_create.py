@@ -78,7 +78,7 @@ def test_repeated_creation_request_returns_the_same_export(api_client: ApiTestCl
     assert ExportJob.objects.count() == OutboxMessage.objects.count() == 1
 
 
-def test_repeated_post_returns_the_edited_export(
+def test_repeated_post_returns_the_new_destination_after_an_export_is_moved(
     api_client: ApiTestClient, destination: Destination, tenant: Tenant
 ) -> None:
     request = build_body(destination, uuid.uuid4())
@@ -136,7 +136,7 @@ def test_repeated_request_returns_the_existing_export_even_after_cancellation(
     assert again.json()["cancellable"] == "AlreadyCanceled"
 
 
-def test_export_id_conflicts_return_identical_409_responses(
+def test_reusing_an_export_id_always_returns_the_same_409_response(
     api_client: ApiTestClient, destination: Destination, tenant: Tenant
 ) -> None:
     request_id = uuid.uuid4()

@@ -193,7 +193,7 @@ def test_query_count_does_not_reveal_whether_an_export_exists(
     assert counts[0] == counts[1]
 
 
-def test_api_logs_requests_for_exports_of_other_tenants(
+def test_request_for_an_export_of_another_tenant_is_logged(
     destination: Destination, caplog: pytest.LogCaptureFixture
 ) -> None:
     inaccessible = ExportFactory.create(destination=destination)

@@ -48,7 +48,7 @@ def test_identical_concurrent_requests_create_one_export(
     assert ExportJob.objects.count() == OutboxMessage.objects.count() == 1
 
 
-def test_new_export_is_returned_with_its_latest_destination(
+def test_api_response_includes_a_destination_change_made_right_after_export_creation(
     api_client: ApiTestClient, destination: Destination
 ) -> None:
     other_destination = DestinationFactory.create(tenant=destination.tenant)
@@ -130,7 +130,7 @@ def test_client_can_retry_if_the_insert_never_reaches_the_database(
     assert [response.status_code for response in again] == [201, 200]
 
 
-def test_duplicate_request_returns_200_despite_a_lost_database_response(
+def test_duplicate_request_returns_200_if_the_database_response_is_lost(
     api_client: ApiTestClient, destination: Destination, proxy: WireProxy, proxied_api: str
 ) -> None:
     body = {"id": str(uuid.uuid4()), "destination_id": str(destination.id)}

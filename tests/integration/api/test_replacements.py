@@ -75,7 +75,7 @@ def count_replacements() -> int:
     return ExportJob.objects.exclude(replaces_job_id=None).count()
 
 
-def test_replacement_is_attributed_to_the_linked_user(api_client: ApiTestClient, failed: ExportJob) -> None:
+def test_replacement_is_attributed_to_the_user_of_the_api_client(api_client: ApiTestClient, failed: ExportJob) -> None:
     response = post_replacement(api_client, failed)
 
     assert response.status_code == 201
@@ -230,7 +230,7 @@ def test_replacing_an_export_does_not_change_its_status(api_client: ApiTestClien
     assert ExportJob.objects.get(id=failed.id).status == Status.FAILED
 
 
-def test_replacement_requires_answers_if_the_original_may_have_arrived(
+def test_replacement_requires_risk_answers_if_the_original_may_have_arrived(
     api_client: ApiTestClient, failed: ExportJob
 ) -> None:
     unknown = ExportFactory.create(destination=failed.destination, publish_timed_out=True)

@@ -103,10 +103,10 @@ EXPORTS = {
     ",Mobile Phone=,Account=x,E-mail Address=E,E-mail 2 Address=F,Notes=N",
     "Thunderbird": "First Name=G,Last Name=L,Primary Email=E,Secondary Email=F,Work Phone=P,Organization=O,Notes=N",
 }
-"""Maps each CRM or address book program to a sample contact, written as `header=value` pairs.
+"""A sample contact from each CRM or address book program, written as `header=value` pairs.
 
-The headers are the ones that the program exports. The values are placeholders: `1` is the contact ID,
-and `LETTERS` gives the letter for each contact field.
+The headers match each program's export format. The values are placeholders: `1` is the contact ID,
+and single letters stand for contact fields (see `LETTERS`).
 """
 LETTERS = {
     "email": "E",

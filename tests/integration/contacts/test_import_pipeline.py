@@ -190,7 +190,7 @@ def test_new_import_supersedes_an_unconfirmed_import(tenant: Tenant) -> None:
     assert not ContactImport.objects.filter(finished_at=None).exists()
 
 
-def test_import_detects_a_stale_preview_with_identical_counts(tenant: Tenant) -> None:
+def test_import_detects_a_stale_preview_even_if_the_counts_are_unchanged(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12"))
     queue(tenant, make_csv("1"), mode="full")
     run_imports()

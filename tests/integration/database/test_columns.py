@@ -71,7 +71,9 @@ def test_sample_values_cover_every_export_column_except_status() -> None:
 
 @pytest.mark.parametrize("status", Status)
 @pytest.mark.parametrize("role", NON_OWNER_ROLES)
-def test_column_restrictions_apply_when_the_status_is_unchanged(sandbox: Sandbox, role: str, status: Status) -> None:
+def test_roles_can_update_only_permitted_columns_without_a_status_change(
+    sandbox: Sandbox, role: str, status: Status
+) -> None:
     sandbox.grant_all()
     row = job(status)
     sandbox.seed(row)

@@ -122,7 +122,7 @@ def test_completed_export_cannot_have_a_failure_reason(sandbox: Sandbox) -> None
     assert sandbox.update(Role.RECONCILER, row, {"status": Status.COMPLETED}) == CHECK_VIOLATED
 
 
-def test_worker_needs_no_lease_to_record_that_attempts_are_exhausted(sandbox: Sandbox) -> None:
+def test_worker_needs_no_lease_to_mark_an_exhausted_export_as_failed(sandbox: Sandbox) -> None:
     row = job(Status.RUNNING, lease_expires_at=ago() + EXPIRED)
     sandbox.seed(row)
     changes = changes_for(Status.RUNNING, Status.FAILED) | {"failure_reason": FailureReason.ATTEMPTS_EXHAUSTED}

@@ -52,7 +52,7 @@ def insert_request(row: Row) -> tuple[str, list[Any]]:
 
 
 @pytest.mark.parametrize("role", NON_OWNER_ROLES)
-def test_exports_must_be_inserted_as_queued_by_the_api_role(sandbox: Sandbox, role: str) -> None:
+def test_only_the_api_role_can_insert_exports_and_only_as_queued(sandbox: Sandbox, role: str) -> None:
     sandbox.grant_all()
     results = {status: sandbox.attempt(role, *insert_job(job(status))) for status in Status}
     allowed = {Status.QUEUED} if role == Role.API else set()

@@ -26,7 +26,7 @@ from tests.support.database.initial_states import Row, ago, changes_for, job
 
 
 @pytest.mark.parametrize("role", NON_OWNER_ROLES)
-def test_role_cannot_insert_forbidden_event_kinds(sandbox: Sandbox, role: str) -> None:
+def test_trigger_rejects_forbidden_event_kinds_even_from_fully_privileged_roles(sandbox: Sandbox, role: str) -> None:
     sandbox.grant_all()
     row = job(Status.OUTCOME_UNKNOWN)
     sandbox.seed(row)
@@ -116,7 +116,7 @@ def test_database_requires_a_request_record_for_every_cancellation(
     assert results == {what: OK if what == "the request" else MISSING_PROOF for what in recorded}
 
 
-def test_rejecting_an_export_requires_a_reason_for_its_current_version(sandbox: Sandbox) -> None:
+def test_rejection_requires_a_reason_recorded_for_the_current_export_version(sandbox: Sandbox) -> None:
     row = job(Status.QUEUED, version=3)
     sandbox.seed(row)
     reasons = "INSERT INTO export_rejections (job_id, version, reasons) VALUES (%s, %s, '[]')"

@@ -9,7 +9,7 @@ pytestmark = pytest.mark.django_db(transaction=True)
 
 
 @pytest.mark.parametrize("prepare", [True, False])
-def test_prepare_argument_determines_whether_a_statement_is_prepared(*, prepare: bool) -> None:
+def test_cursor_uses_a_prepared_statement_only_if_requested(*, prepare: bool) -> None:
     connection.close()
 
     for number in range(10):  # By default, psycopg prepares a statement after five executions.

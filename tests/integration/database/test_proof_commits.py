@@ -92,7 +92,7 @@ def test_cancellation_cannot_commit_unless_its_request_is_recorded(connect_as: C
     assert get_status(connect_as, row) == Status.QUEUED
 
 
-def test_checking_constraints_early_does_not_bypass_the_event_requirement(connect_as: Connect) -> None:
+def test_status_change_requires_an_event_even_if_constraints_are_checked_early(connect_as: Connect) -> None:
     row = commit_job(connect_as, job(Status.DELIVERING))
     worker = connect_as(Role.WORKER)
     worker.execute("BEGIN")

@@ -203,7 +203,7 @@ def test_provisioning_restores_the_configured_database_passwords(provisioned: Co
     assert value(provisioned.role_urls[Role.API], "SELECT 1") == 1
 
 
-def test_provisioning_keeps_the_password_of_an_unconfigured_role(provisioned: ConnectionUrls) -> None:
+def test_provisioning_keeps_the_password_of_a_role_omitted_from_settings(provisioned: ConnectionUrls) -> None:
     fewer = replace(
         provisioned, role_urls={role: url for role, url in provisioned.role_urls.items() if role is not Role.RECONCILER}
     )

@@ -21,7 +21,7 @@ PERMITTED_TO_OTHERS = {
     ("wake_waiting", Role.API),
     ("complete_acknowledged", Role.RECONCILER),
 }
-"""The (statement, role) pairs in which a role can run an SQL statement meant for other roles.
+"""The SQL statements that an unintended database role can also run, as (statement, role) pairs.
 
 The statement's header comment does not list the role, but the role has the necessary privileges.
 The database triggers still check every write.

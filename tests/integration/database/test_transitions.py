@@ -105,7 +105,9 @@ def test_status_change_cannot_be_committed_without_its_event(
 
 
 @pytest.mark.parametrize("transition", REQUIRED_EVENTS)
-def test_status_change_requires_the_right_kind_of_event(sandbox: Sandbox, transition: tuple[Status, Status]) -> None:
+def test_status_change_is_rejected_with_an_event_of_the_wrong_kind(
+    sandbox: Sandbox, transition: tuple[Status, Status]
+) -> None:
     row = row_before(*transition)
     changes = changes_for(*transition)
     sandbox.seed(row)

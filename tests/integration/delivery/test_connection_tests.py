@@ -30,7 +30,7 @@ def failed_steps(report: ConnectionReport) -> list[StepName]:
     return [step.name for step in report.steps if not step.passed]
 
 
-def test_connection_test_leaves_the_folder_unchanged(partner: TestPartner) -> None:
+def test_connection_test_leaves_no_files_on_the_server(partner: TestPartner) -> None:
     partner.put("contacts-1.csv", b"unrelated")
     before = partner.names()
 
@@ -83,7 +83,7 @@ async def _change(request: str, _: FlakyFiles, *, after: str, change: Callable[[
         ("rename", {"immediate_pickup": True}),
     ],
 )
-def test_immediate_file_removal_is_detected(
+def test_connection_test_detects_that_the_partner_removes_files_immediately(
     tmp_path: Path, taken_after: str, changes: dict[str, Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(connection_test, "MAX_VISIBILITY_DELAY_SECONDS", 0.2)

@@ -69,7 +69,7 @@ def test_files_arrive_once_despite_dropped_connections(tmp_path: Path, count: in
 
 
 @failure_rates
-def test_dropped_connections_cause_no_duplicates_with_immediate_pickup(
+def test_dropped_connections_cause_no_duplicates_if_the_partner_collects_files_immediately(
     tmp_path: Path, count: int, chance: float
 ) -> None:
     behaviour = Behaviour(chance=chance)

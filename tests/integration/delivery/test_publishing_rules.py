@@ -231,7 +231,9 @@ def test_confirmed_rename_is_not_repeated_after_reconnecting(partner: TestPartne
     assert behaviour.requests.count("rename") == 1
 
 
-def test_leftover_temporary_file_does_not_cause_a_second_rename(partner: TestPartner, behaviour: Behaviour) -> None:
+def test_rename_is_not_repeated_if_the_server_keeps_the_temporary_file(
+    partner: TestPartner, behaviour: Behaviour
+) -> None:
     """The rename is not repeated, even though the folder looks unchanged.
 
     The server confirms the rename but keeps the temporary file. The partner then removes the renamed file.
@@ -250,7 +252,7 @@ def test_leftover_temporary_file_does_not_cause_a_second_rename(partner: TestPar
 
 
 @pytest.mark.parametrize("offered", [True, False])
-def test_immediate_pickup_prevents_retrying_a_non_atomic_rename(
+def test_non_atomic_rename_is_not_retried_if_partner_collects_files_immediately(
     partner: TestPartner, behaviour: Behaviour, monkeypatch: pytest.MonkeyPatch, *, offered: bool
 ) -> None:
     if not offered:
@@ -285,7 +287,9 @@ def test_full_remote_disk_causes_a_temporary_hold(partner: TestPartner, behaviou
     assert export.recorder.ended_holds == 1
 
 
-def test_partner_is_paused_for_collecting_temporary_files(partner: TestPartner, behaviour: Behaviour) -> None:
+def test_deliveries_are_paused_if_the_partner_collects_temporary_files(
+    partner: TestPartner, behaviour: Behaviour
+) -> None:
     async def take(request: str, _files: FlakyFiles) -> None:
         if request == "close":
             for path in partner.root.iterdir():

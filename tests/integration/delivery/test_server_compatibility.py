@@ -43,7 +43,7 @@ def test_export_is_delivered_to_an_erlang_sftp_server(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("publishing", ["rename", "direct"])
-def test_file_is_not_overwritten_when_the_server_requires_truncation(
+def test_file_is_not_overwritten_if_the_server_requires_the_truncate_flag(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, publishing: str
 ) -> None:
     original_open = FlakyFiles.open

@@ -88,7 +88,7 @@ def test_suspended_worker_does_not_publish_a_failed_export(point: str, spool: Pa
     assert (recipient.list_files(), list(spool.iterdir())) == ([], [])
 
 
-def test_late_delivery_can_be_reconciled_with_no_justification(
+def test_reconciling_a_late_delivery_requires_no_justification(
     recipient: Recipient,
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

@@ -1,4 +1,4 @@
-"""Tests for losing a database request or response during an export.
+"""Tests in which a database request or response is lost during an export.
 
 Each test runs a complete export attempt against a real SFTP server.
 """
@@ -74,7 +74,7 @@ def test_worker_delivers_despite_a_lost_authorization_response(
     assert recipient.has_authorized_file(job)
 
 
-def test_export_runs_once_after_a_lost_claim_request(
+def test_export_runs_once_if_the_first_claim_request_is_lost(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

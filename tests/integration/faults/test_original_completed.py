@@ -37,7 +37,7 @@ def assert_refused_with_nothing_sent(job: ExportJob, recipient: Recipient, spool
     assert (recipient.list_files(), list(spool.iterdir())) == ([], [])
 
 
-def test_queued_replacement_fails_if_the_original_has_completed(
+def test_queued_replacement_export_fails_if_the_original_export_has_completed(
     recipient: Recipient, local_worker: LocalWorker, spool: Path
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination, replacement=True)

@@ -43,7 +43,7 @@ def restart(stack: Stack) -> Iterator[Callable[[], None]]:
 
 
 @each_write
-def test_blocked_write_handles_a_database_restart(
+def test_worker_handles_a_database_restart_while_its_write_is_blocked(
     write: AttemptWrite, restart: Callable[[], None], recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     context = write.prepare(recipient, "worker")

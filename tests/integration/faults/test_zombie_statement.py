@@ -80,7 +80,7 @@ def test_worker_terminates_its_abandoned_database_session(
 
 @pytest.fixture
 def _without_termination(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Prevent the application from terminating the old database session after a lost response."""
+    """Prevent the worker from terminating its abandoned database session after losing the connection."""
     monkeypatch.setattr("exports.database.lost_response.end_session", lambda _old, _using: True)
 
 

@@ -164,7 +164,7 @@ def test_build_can_be_stopped_while_it_waits_for_a_lock(
     assert list(spool.iterdir()) == []
 
 
-def test_build_stopped_in_advance_creates_no_file(tenant: Tenant, spool: Path) -> None:
+def test_build_creates_no_file_if_the_stop_signal_is_already_set(tenant: Tenant, spool: Path) -> None:
     stop = StopSignal()
     stop.set(StopReason.DRAINING)
 
@@ -174,7 +174,7 @@ def test_build_stopped_in_advance_creates_no_file(tenant: Tenant, spool: Path) -
     assert not spool.exists()
 
 
-def test_stopping_after_the_last_row_discards_the_file(tenant: Tenant, spool: Path) -> None:
+def test_build_leaves_no_file_if_stopped_after_the_last_row(tenant: Tenant, spool: Path) -> None:
     stop = StopSignal()
 
     with pytest.raises(BuildStoppedError):
@@ -183,7 +183,7 @@ def test_stopping_after_the_last_row_discards_the_file(tenant: Tenant, spool: Pa
     assert list(spool.iterdir()) == []
 
 
-def test_progress_increases_to_the_final_totals(tenant: Tenant) -> None:
+def test_build_reports_increasing_progress_up_to_the_final_totals(tenant: Tenant) -> None:
     samples.load(tenant, samples.edge_case_rows(3_000))
     counts: list[tuple[int, int]] = []
 
@@ -205,7 +205,7 @@ def refill(holder: psycopg.Connection[Any], tenant: Tenant) -> None:
         holder.execute("INSERT INTO contacts (tenant_id, external_id, id_hash) VALUES (%s, %s, %s)", values)
 
 
-def test_blocked_build_sees_the_newly_committed_contacts(
+def test_build_includes_contacts_committed_while_it_waits_for_a_lock(
     tenant: Tenant, holder: psycopg.Connection[Any], admin_url: str
 ) -> None:
     refill(holder, tenant)
@@ -219,7 +219,7 @@ def test_blocked_build_sees_the_newly_committed_contacts(
     assert file.rows == 2
 
 
-def test_plain_sql_copy_misses_concurrently_reloaded_rows(
+def test_plain_copy_statement_returns_no_rows_during_a_contact_reload(
     tenant: Tenant, holder: psycopg.Connection[Any], admin_url: str
 ) -> None:
     refill(holder, tenant)

@@ -61,7 +61,7 @@ def test_only_one_concurrent_claim_gets_the_last_concurrency_slot() -> None:
     ],
     ids=["advisory lock", "count with a fresh snapshot"],
 )
-def test_concurrency_limit_is_exceeded_if_any_guard_is_removed(guard: str, replacement: str) -> None:
+def test_concurrency_limit_requires_the_advisory_lock_and_a_fresh_snapshot(guard: str, replacement: str) -> None:
     """Negative control: if any guard is removed from the claim statement, too many exports run at once."""
     assert guard in CLAIM
     assert claim_concurrently(CLAIM.replace(guard, replacement)) == [Claim.CLAIMED, Claim.CLAIMED]

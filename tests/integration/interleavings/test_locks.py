@@ -68,9 +68,7 @@ def _race_with_authorization(state: str, holder: str, text: str | None = None) -
 
 
 @pytest.mark.parametrize(("state", "holder"), HOLDERS)
-def test_delivery_is_not_authorized_if_the_lease_expires_while_waiting(
-    harness: Harness, state: str, holder: str
-) -> None:
+def test_authorization_fails_if_the_lease_expires_during_a_lock_wait(harness: Harness, state: str, holder: str) -> None:
     expect_all(harness, _race_with_authorization(state, holder), "expiring")
 
 
@@ -98,7 +96,7 @@ def test_reading_the_clock_before_locking_misses_an_expired_lease(
 FROZEN_LATER = "INSERT INTO holds (id, cause, reason, created_by) VALUES (gen_random_uuid(), 'Frozen', 'stop', 'anna')"
 
 
-def test_blocked_authorization_detects_a_new_freeze(
+def test_authorization_detects_a_freeze_added_while_it_waits_for_a_lock(
     harness: Harness,
 ) -> None:
     holder = harness.session(0, Role.API)
@@ -170,7 +168,7 @@ def test_correcting_an_outcome_does_not_deadlock_with_authorizing_a_delivery(har
     assert result == "OriginalCompleted"
 
 
-def test_reversed_lock_order_causes_a_deadlock_during_correction(harness: Harness) -> None:
+def test_outcome_correction_deadlocks_if_the_lock_order_is_reversed(harness: Harness) -> None:
     race = CorrectionRace(harness)
     assert DEADLOCK in race.run(race.correct, race.authorize, race.lock)
 
@@ -182,7 +180,7 @@ def test_replacement_authorization_deadlocks_if_the_lock_order_is_reversed(
     assert DEADLOCK in race.run(race.lock, REVERSED, race.correct)
 
 
-def test_early_clock_statement_differs_from_the_real_statement() -> None:
+def test_sql_mutant_reads_the_clock_earlier_than_the_real_statement() -> None:
     assert "read_at AS evaluated_at" in EARLY_CLOCK
     assert EARLY_CLOCK.count("clock_timestamp()") == 1
     assert replace(STATEMENTS["authorize_delivery"], text=EARLY_CLOCK) != STATEMENTS["authorize_delivery"]

@@ -1,7 +1,8 @@
 """Concurrency tests for every pair of conflicting transactions.
 
 Each pair runs in every possible order of statements, commits and rollbacks. The in-memory model must
-predict each run's results, rows and waits for locks. The audit must also pass after each run.
+predict the results, the rows and which statements wait for locks. After each run, the database must
+satisfy its invariants.
 """
 
 import pytest
@@ -13,6 +14,6 @@ from tests.support.interleavings.pairs import all_pairs
 pytestmark = pytest.mark.django_db
 
 
-def test_database_matches_the_model_when_two_transactions_conflict(harness: Harness) -> None:
+def test_two_conflicting_transactions_produce_the_predicted_results(harness: Harness) -> None:
     for pair in all_pairs():
         expect_all(harness, pair, "pairs")

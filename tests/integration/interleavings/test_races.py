@@ -39,6 +39,8 @@ def test_interleaving_model_matches_the_database_in_a_three_way_race(
 
 
 @pytest.mark.parametrize(("setup", "recovery"), AUTHORIZE_STOP_RECOVERY_RENEW)
-def test_four_way_race_behaves_as_the_model_predicts(harness: Harness, setup: str, recovery: str) -> None:
+def test_interleaving_model_matches_the_database_in_a_four_way_race(
+    harness: Harness, setup: str, recovery: str
+) -> None:
     scenario = _scenario(setup, "authorize_delivery", "cancel", recovery, "renew_lease", with_rollbacks=False)
     expect_all(harness, scenario, "quadruples")

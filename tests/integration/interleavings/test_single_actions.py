@@ -14,7 +14,7 @@ pytestmark = pytest.mark.django_db
 
 
 @pytest.mark.parametrize("name", SETUPS)
-def test_model_predicts_the_result_of_each_single_action(harness: Harness, name: str) -> None:
+def test_in_memory_model_predicts_the_result_of_each_single_action(harness: Harness, name: str) -> None:
     setup = SETUPS[name]
     for action in generate_actions(setup):
         expect_all(harness, Interleaving(setup, (action,)), "alone")

@@ -166,7 +166,7 @@ def test_subscribers_receive_all_outcomes_despite_crashes(count: int, partner: P
 
 
 def count_mailed(server: MailServer) -> Counter[str]:
-    """Return the number of exports per event kind in the emails that `server` received."""
+    """Count the exports that are reported in the emails on `server`, grouped by event kind."""
     kinds = {str(title): kind.value for kind, (title, _meaning) in TEXTS.items()}
     text = "\n".join(mail.get_content() for mail in server.mails)
     found: Counter[str] = Counter()

@@ -1,6 +1,6 @@
-"""Tests that the randomized model-based test can detect bugs.
+"""Tests for the randomized model-based test itself.
 
-Each test reintroduces a past bug.
+Each test reintroduces a past bug and checks that the bug is detected.
 """
 
 import os

@@ -122,7 +122,9 @@ def test_disclosure_records_match_the_delivered_files(
         assert received == {job_id for job_id, ids in files.items() if contact.external_id in ids}
 
 
-def test_disclosure_is_kept_while_the_partner_has_the_data(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+def test_disclosure_record_is_kept_while_the_partner_has_the_data(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
     recipient = RecipientFactory.create(
         account=partner, terms={"keep_days": 30, "columns": ["email"], "notices_to": "/privacy"}
     )

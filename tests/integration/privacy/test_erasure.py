@@ -210,7 +210,7 @@ def test_database_refuses_to_erase_a_merely_suppressed_contact(recipient: Recipi
         cursor.execute("SELECT exports_erase(%s)", [objection.id])
 
 
-def test_concurrent_delta_export_leaves_no_erased_data_behind(
+def test_delta_export_built_during_an_erasure_retains_no_erased_data(
     stack: Stack, partner: PartnerAccount, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms=DELTAS)

@@ -101,7 +101,7 @@ def test_privacy_notice_is_sent_during_an_unfinished_delivery(
         assert len(collect_notices(recipient)) == 1
 
 
-def test_correcting_an_export_to_delivered_triggers_privacy_notices(
+def test_privacy_notice_is_sent_after_an_export_is_corrected_to_delivered(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"columns": ["email"], "notices_to": "/privacy"})
@@ -117,7 +117,7 @@ def test_correcting_an_export_to_delivered_triggers_privacy_notices(
 
 
 @pytest.mark.parametrize("pgp_keys", ["", PUBLIC_KEY], ids=["plain", "encrypted"])
-def test_pgp_key_determines_whether_the_email_is_encrypted(
+def test_emailed_privacy_notice_is_encrypted_only_with_a_pgp_key(
     partner: PartnerAccount, local_worker: LocalWorker, settings: Any, pgp_keys: str
 ) -> None:
     recipient = RecipientFactory.create(
@@ -175,7 +175,9 @@ class Unavailable(BaseHTTPRequestHandler):
         self.send_error(503)
 
 
-def test_failing_webhook_is_tried_once_per_run(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+def test_privacy_job_calls_a_failing_webhook_only_once_per_run(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
     with WebhookReceiver(Unavailable) as receiver:
         recipient = RecipientFactory.create(account=partner, terms={"notices_to": receiver.url})
         deliver(recipient, local_worker)
@@ -251,7 +253,7 @@ def test_privacy_notice_is_sent_again_after_an_outcome_is_corrected(
 
 
 @pytest.mark.parametrize("cause", ["lifted", "address passed on"])
-def test_delta_resends_a_valid_address_after_a_privacy_notice(
+def test_delta_export_resends_an_email_address_that_is_no_longer_suppressed(
     partner: PartnerAccount, local_worker: LocalWorker, cause: str
 ) -> None:
     terms = {"only_changes": True, "key_column": "email", "columns": ["email"], "notices_to": "/privacy"}

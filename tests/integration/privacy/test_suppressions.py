@@ -1,4 +1,7 @@
-"""Tests that export files omit every person who was suppressed by a privacy request (invariant I11)."""
+"""Tests for omitting suppressed people from export files (invariant I11).
+
+No file may include a person who was suppressed by a privacy request.
+"""
 
 import csv
 from collections.abc import Callable

@@ -121,7 +121,7 @@ def test_removal_of_a_published_marker_counts_as_acknowledgment(
     assert poll(with_marker, without_marker) == [Status.COMPLETED, Status.OUTCOME_UNKNOWN]
 
 
-def test_file_that_disappears_too_late_is_not_considered_acknowledged(
+def test_file_is_not_acknowledged_if_it_disappears_after_the_deadline(
     server: AcknowledgingServer,
 ) -> None:
     job = ExportFactory.create(
@@ -251,7 +251,7 @@ def test_export_is_not_completed_if_the_acknowledgment_hash_is_wrong(server: Ack
     assert get_responses(job) == [(Binding.KEY, True)]
 
 
-def test_concurrent_evidence_postpones_completion_until_the_next_poll(
+def test_export_completes_one_poll_later_if_evidence_arrives_during_polling(
     server: AcknowledgingServer,
 ) -> None:
     job = ExportFactory.create(destination=server.create_destination(), publish_timed_out=True)

@@ -139,10 +139,10 @@ def test_first_of_two_concurrent_reconciliations_wins() -> None:
 
 
 def prepare_decision(action: str) -> tuple[ExportJob, Callable[[], Any]]:
-    """Return a new export and a function that changes its outcome to `Failed`.
+    """Return a new export and a function that submits a decision to mark the export as `Failed`.
 
-    `action` is "reconcile" or "correct". The decision is built now and submitted when the function is
-    called, so it does not include any delivery evidence that is added in between.
+    `action` is "reconcile" or "correct". The decision is built immediately, so it does not include
+    delivery evidence that is added later.
     """
     if action == "reconcile":
         job = ExportFactory.create(unknown=True)
@@ -175,7 +175,7 @@ def test_outcome_decision_is_refused_if_evidence_is_added_concurrently(action: s
     assert reload(job).status == job.status
 
 
-def test_cannot_change_export_outcomes_of_another_tenant() -> None:
+def test_tenant_cannot_change_the_export_outcomes_of_another_tenant() -> None:
     job = ExportFactory.create(unknown=True)
     other_tenant_id = DestinationFactory.create(approved=True).tenant.id
     assert decisions.reconcile(job, tenant_id=other_tenant_id) is DecisionResult.NOT_FOUND

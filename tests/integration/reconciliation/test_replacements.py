@@ -229,7 +229,7 @@ def test_another_user_cannot_repeat_a_replacement_request() -> None:
 
 
 @pytest.mark.parametrize("building", [False, True])
-def test_correcting_the_original_to_completed_blocks_its_replacement(*, building: bool) -> None:
+def test_replacement_is_blocked_if_its_original_is_corrected_as_completed(*, building: bool) -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, reconciled_to_failed=True)
     job = replace_export(original)
@@ -267,7 +267,7 @@ def test_replacement_is_blocked_once_the_original_is_reconciled_as_completed(by:
     assert transitions.authorize(job, destination) is Authorization.ORIGINAL_COMPLETED
 
 
-def test_correcting_the_original_concurrently_blocks_its_replacement() -> None:
+def test_replacement_is_not_authorized_if_the_original_is_corrected_concurrently() -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, reconciled_to_failed=True)
     job = start_replacement(original, destination)
@@ -309,7 +309,7 @@ def test_correction_waits_for_a_concurrent_delivery_authorization() -> None:
     assert reload(job).status == Status.DELIVERING
 
 
-def test_active_replacement_prevents_marking_an_earlier_one_as_delivered() -> None:
+def test_failed_replacement_cannot_be_marked_delivered_while_another_is_active() -> None:
     destination = DestinationFactory.create(approved=True, terms={"acknowledgment_name": "{name}.ack"})
     original = ExportFactory.create(destination=destination, reconciled_to_failed=True)
     job = start_replacement(original, destination)

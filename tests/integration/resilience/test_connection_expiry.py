@@ -7,7 +7,7 @@ from exports.compat.connection_expiry import expire_connection
 
 
 @pytest.mark.django_db(transaction=True)
-def test_expired_connection_stays_open_until_the_task_ends(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_expired_database_connection_stays_open_until_the_task_ends(monkeypatch: pytest.MonkeyPatch) -> None:
     connection = connections["default"]
     monkeypatch.setitem(connection.settings_dict, "CONN_MAX_AGE", None)
     connection.close()

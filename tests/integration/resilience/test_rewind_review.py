@@ -110,7 +110,7 @@ def test_cancellation_warns_if_the_export_predates_a_database_rewind(
     assert ("nothing was sent" in page) is not predates_rewind
 
 
-def test_rewind_reviewer_chooses_which_missed_runs_to_start(
+def test_administrator_chooses_which_missed_runs_start_after_a_database_rewind(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     schedule = ScheduleFactory.create(destination=recipient.destination)
@@ -211,7 +211,7 @@ def test_reviewer_can_set_the_next_file_number_for_a_past_date(
     assert recipient.list_files() == [f"{lost_time.date()}_008.csv"]
 
 
-def test_rewind_scan_infers_deliveries_from_related_files(
+def test_rewind_scan_infers_deliveries_from_acknowledgment_rejection_and_control_files(
     partner: PartnerAccount,
 ) -> None:
     terms = {
@@ -261,7 +261,9 @@ def test_unapproved_server_is_not_scanned_after_a_database_rewind(
     assert RewindScan.objects.get().files == ["moved-1.csv"]
 
 
-def test_file_found_by_rewind_scan_is_a_possible_disclosure(recipient: Recipient, administrator: RoleClient) -> None:
+def test_privacy_request_lists_files_from_rewind_scans_as_possible_disclosures(
+    recipient: Recipient, administrator: RoleClient
+) -> None:
     name = f"contacts-{uuid4()}.csv"
     (recipient.inbox / name).touch()
     rewind_and_scan()
@@ -283,7 +285,9 @@ def test_file_found_by_rewind_scan_is_a_possible_disclosure(recipient: Recipient
         assert [each["file_names"] for each in gap["possible_disclosures"]] == expected
 
 
-def test_rewind_scan_always_reports_files_with_fixed_names(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+def test_rewind_scan_always_reports_a_file_whose_name_never_changes(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
     job = ExportFactory.create(
         destination=RecipientFactory.create(account=partner, terms={"file_name": "people.csv"}).destination
     )
@@ -316,7 +320,7 @@ def test_rewind_review_cannot_finish_while_exports_are_running(administrator: Ro
     assert "Already authorized" in page
 
 
-def test_earlier_decisions_are_invalidated_by_a_second_database_rewind(administrator: RoleClient) -> None:
+def test_second_database_rewind_invalidates_earlier_review_decisions(administrator: RoleClient) -> None:
     job = ExportFactory.create()
     first = rewind_database()
     stale_form = fields_of(administrator.get(REVIEW_URL), "decide-form")
@@ -349,7 +353,7 @@ def test_rewind_cannot_be_reviewed_without_access_to_inactive_tenants() -> None:
     assert administrator.get(REVIEW_URL).status_code == 403
 
 
-def test_privacy_notices_from_before_a_rewind_wait_for_review(
+def test_rewind_holds_earlier_privacy_notices_until_the_review_is_finished(
     partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     def collect_ids() -> list[str]:
@@ -396,7 +400,7 @@ def test_worker_exports_the_correct_field_after_fields_are_reordered(
         assert recipient.file_path(deliver(recipient, local_worker)).read_text() == "segment\ngold\n"
 
 
-def test_replacing_an_export_from_before_a_rewind_requires_justification(
+def test_replacement_requires_justification_if_the_original_predates_a_database_rewind(
     recipient: Recipient,
 ) -> None:
     create_failed = partial(

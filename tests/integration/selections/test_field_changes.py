@@ -35,7 +35,7 @@ def get_field_url(german_partner: GermanPartner, key: str, page: str = "") -> st
 def confirm_change(manager: RoleClient, preview_url: str) -> ContactImport:
     """Preview a change to a contact field, and try to confirm it.
 
-    Field changes run as imports, so return the resulting `ContactImport`.
+    Return the `ContactImport` that represents the change.
     """
     run_imports()
     submit_form(manager, preview_url, action="confirm")
@@ -108,7 +108,9 @@ def test_erasing_a_deleted_contact_removes_its_data_from_filters(
     assert Selection.objects.get().conditions[0]["values"] == []
 
 
-def test_field_is_not_deleted_if_its_key_was_reassigned(german_partner: GermanPartner, manager: RoleClient) -> None:
+def test_contact_field_deletion_fails_if_another_field_takes_over_its_key(
+    german_partner: GermanPartner, manager: RoleClient
+) -> None:
     preview_url = submit_form(manager, get_field_url(german_partner, "city", "delete/")).url
     run_imports()
     submit_form(manager, get_field_url(german_partner, "city"), key="town")
@@ -118,7 +120,7 @@ def test_field_is_not_deleted_if_its_key_was_reassigned(german_partner: GermanPa
     assert read_values(german_partner.tenant, "city")["ann"] == "ann@example.org"
 
 
-def test_filters_keep_a_widely_shared_address_after_an_erasure(
+def test_erasure_does_not_remove_a_placeholder_email_from_filters(
     german_partner: GermanPartner,
 ) -> None:
     placeholder = {"email": "none@example.org", "country": "DE"}

@@ -197,7 +197,7 @@ def test_integration_guide_has_a_working_selection_example(german_partner: Germa
     assert german_partner.receive(german_partner.create(**json.loads(example))) == ["ann"]
 
 
-def test_erasure_removes_the_person_from_a_selection(german_partner: GermanPartner) -> None:
+def test_erasure_removes_contact_identifiers_from_an_export_selection(german_partner: GermanPartner) -> None:
     addresses = ["ann@example.org", "CY@Example.org", "stranger@example.org"]
     by_email = {"field": "email", "operator": "one_of", "values": addresses}
     by_id = {"field": "external_id", "operator": "one_of", "values": ["ann", "cy"]}

@@ -120,7 +120,7 @@ def test_delta_identifies_a_removed_contact_only_by_its_key(series: ExportSeries
     assert series.path(series.deliver()).read_bytes() == b'1\r\n"acme","","+49301234567","-%"\r\n'
 
 
-def test_delta_needs_a_change_column_to_report_removals(series: ExportSeries) -> None:
+def test_delta_omits_removals_if_the_contract_has_no_change_column(series: ExportSeries) -> None:
     series.change_contract(columns=("external_id", "email"))
     delete(series.recipient.tenant, ONE)
 
@@ -158,7 +158,7 @@ def test_delta_is_held_if_it_would_remove_all_contacts(series: ExportSeries) -> 
     assert export(series) == []
 
 
-def test_changes_are_sent_again_after_an_unknown_outcome(series: ExportSeries) -> None:
+def test_delta_rows_are_sent_again_after_an_unknown_outcome(series: ExportSeries) -> None:
     save(series, ONE, email="new@example.org")
     save(series, TWO, email="two@example.org")
     series.run_and_lose_file()
@@ -276,7 +276,7 @@ def test_retention_deletes_unneeded_rows_from_the_delta_baseline(series: ExportS
     assert (DeltaRow.objects.count(), DeltaFile.objects.count()) == (0, 0)
 
 
-def test_erased_contact_stays_in_the_baseline_until_the_partner_acknowledges(
+def test_baseline_keeps_an_erased_contact_until_the_partner_acknowledges_removal(
     series: ExportSeries,
 ) -> None:
     series.change_contract(acknowledgment_name="{name}.ack", rejection_name="{name}.nak")

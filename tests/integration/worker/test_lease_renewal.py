@@ -142,7 +142,7 @@ def test_lease_renewer_survives_a_database_outage(proxy: WireProxy, proxied_work
     holder.leases[0].finish()
 
 
-def test_lease_is_timed_from_when_the_renewal_was_sent(
+def test_renewed_lease_starts_when_the_worker_sends_the_renewal(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
     holder = LeaseHolder(proxied_worker)
@@ -187,7 +187,7 @@ def test_immediate_lease_renewal_gives_up_after_repeated_failures(
     assert run_as(proxied_worker, lease.renew) is WriteResult.APPLIED
 
 
-def test_lease_is_not_finished_while_it_is_being_renewed(
+def test_finishing_a_lease_waits_for_a_renewal_in_progress(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
     holder = LeaseHolder(proxied_worker)

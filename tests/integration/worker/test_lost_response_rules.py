@@ -111,7 +111,7 @@ def test_lock_timeout_is_classified_as_not_applied(recipient: Recipient, local_w
     assert failures == [Failure.NOT_APPLIED]
 
 
-def test_error_on_a_closed_connection_is_classified_as_unanswered() -> None:
+def test_error_is_classified_as_no_response_if_the_connection_is_closed() -> None:
     with pytest.raises(IntegrityError) as refusal:
         run(raising("23505"))
     assert classify_failure(refusal.value, "worker") is Failure.ERROR
@@ -163,7 +163,7 @@ def test_query_is_retried_after_an_idle_connection_is_lost(
     assert run_as("worker", retry_idempotent, read_name, deadline=time.monotonic() + 5) == name
 
 
-def test_retries_raise_a_database_error_at_the_deadline(proxy: WireProxy, proxied_worker: str) -> None:
+def test_retry_idempotent_raises_a_database_error_at_the_deadline(proxy: WireProxy, proxied_worker: str) -> None:
     proxy.set_accept_mode(AcceptMode.CLOSED)
     with pytest.raises(DatabaseError):
         run_as(
@@ -205,7 +205,7 @@ def test_cannot_terminate_a_session_on_another_database_server() -> None:
     assert not end_session(replace(here, address="192.0.2.1"), "worker")
 
 
-def test_database_restart_counts_as_the_end_of_a_session() -> None:
+def test_ending_a_session_succeeds_if_the_database_has_restarted() -> None:
     run("SELECT 1", "worker")
     here = get_session("worker")
     assert here is not None
@@ -213,7 +213,7 @@ def test_database_restart_counts_as_the_end_of_a_session() -> None:
     assert is_alive(here.pid)
 
 
-def test_ending_a_session_ignores_a_reused_pid() -> None:
+def test_end_session_spares_another_database_session_with_the_same_pid() -> None:
     run("SELECT 1", "worker")
     run("SELECT 1", "api")
     other = get_session("api")
@@ -222,7 +222,7 @@ def test_ending_a_session_ignores_a_reused_pid() -> None:
     assert is_alive(other.pid)
 
 
-def test_session_is_remembered_until_the_connection_reopens() -> None:
+def test_database_session_id_is_kept_until_the_connection_reopens() -> None:
     run("SELECT 1", "worker")
     first = get_session("worker")
     connections["worker"].close()

@@ -58,7 +58,7 @@ def test_message_is_acknowledged_between_claiming_and_building(recipient: Recipi
         running.result()
 
 
-def test_lease_is_timed_from_when_the_claim_is_sent(
+def test_lease_starts_when_the_worker_sends_the_claim(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

@@ -152,7 +152,7 @@ def test_fenced_worker_cannot_remove_a_newer_marker_file(
     assert names == (["people.csv", "people.csv.ready"] if is_fenced else ["people.csv"])
 
 
-def test_frozen_attempt_cannot_publish_after_a_contract_change(series: ExportSeries) -> None:
+def test_stalled_worker_cannot_publish_after_a_contract_change(series: ExportSeries) -> None:
     with series.freeze():
         series.change_contract(file_name="contacts-{key}.csv")
         later = series.deliver()

@@ -29,7 +29,7 @@ STOPPING = "Stopping"
 """Two extra export statuses, which `Status` does not define.
 
 `MISSING`: The export does not exist.
-`STOPPING`: The export is running and has been requested to stop.
+`STOPPING`: The export is running and has a pending stop request.
 """
 EXISTS = frozenset({*Status, STOPPING})
 

@@ -27,8 +27,8 @@ EXPORTS_PER_FAULT = 8
 PROBABILITIES = {"read": 0.7, "cancel": 0.4, "edit": 0.3, "replace": 0.2}
 """The probability of each operation that a test client may perform on an export.
 
-Each operation is drawn twice, independently: first with this probability, then with half of it. An
-operation can therefore run twice on the same export.
+Each operation also gets a second, independent chance at half the listed probability, so it can run
+twice on the same export.
 """
 Step = tuple[int, Operation | None]
 """One step of a test workload, as (client index, operation). If the operation is None, the step injects a fault."""

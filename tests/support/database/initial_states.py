@@ -110,7 +110,7 @@ def insert(connection: psycopg.Connection[Any], row: Row) -> None:
 
 
 def past_events(row: Row) -> list[str]:
-    """Return the kinds of events that must appear in the history of the export `row`."""
+    """Return the kinds of events that an export's history must contain, given its database row."""
     claimed = ["Claimed"] if row["attempt_id"] else []
     return claimed + (["DeliveryAuthorized"] if row.get("delivery_authorized_at") else [])
 

@@ -1,6 +1,6 @@
 """Test cases for the worker's database writes.
 
-Each case specifies what should happen if the query is lost, and if the database's response is lost.
+Each case gives the expected results of two faults: a lost query and a lost response.
 """
 
 from __future__ import annotations
@@ -84,7 +84,7 @@ class AttemptWrite:
         return WriteContext(recipient, job, writes)
 
     def retries(self) -> bool:
-        """Return whether the worker retries this write when it fails to reach the database."""
+        """Return whether the worker retries this write if the request never reaches the database."""
         return bool(self.after_lost_request == self.applied)
 
 

@@ -166,7 +166,7 @@ class Relay:
 def _pump(source: socket.socket, handle: Callable[[bytes], None], other: socket.socket, link: Link) -> None:
     """Pass each block of data from `source` to `handle()` until the socket closes.
 
-    Then shut down `other` for writing, unless `link` is muted.
+    Then send EOF on the `other` socket, unless the relay is discarding this connection's traffic.
     """
     with suppress(OSError):
         while data := source.recv(BUFFER_SIZE):

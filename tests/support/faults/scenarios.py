@@ -94,7 +94,7 @@ def _cancel(job_id: uuid.UUID, using: str) -> None:
 
 
 def _wake_and_stop(job_id: uuid.UUID, using: str) -> None:
-    """Run an export, and request that it stop just before its file is built."""
+    """Run an export, and record a stop request just before its file is built."""
     failpoints.arm("build.before", lambda: _request_stop(job_id, using))
     try:
         wake(job_id, using)
@@ -327,4 +327,4 @@ POINTS_WITHOUT_SCENARIO = frozenset(
         "bulk.item.after",
     )
 )
-"""The failpoints in console actions and notifications, which have no crash scenario."""
+"""The failpoints that have no crash scenario. They are all in console actions or notifications."""

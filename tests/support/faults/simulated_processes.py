@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
 CANCEL_EVERY = 3
-"""The simulated web process tries to cancel one in this many exports, regardless of their status."""
+"""The simulated web process tries to cancel every nth export, regardless of its status."""
 
 
 def run_web(ids: list[uuid.UUID], destination_ids: list[uuid.UUID]) -> None:

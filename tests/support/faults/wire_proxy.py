@@ -1,8 +1,9 @@
 """A proxy that parses PostgreSQL's wire protocol to inject a fault at a specific SQL statement.
 
-The proxy supports the simple and extended query protocols, but not TLS. It waits for the server's
-ReadyForQuery message before dropping a response. In autocommit mode, this ensures that the statement
-has already committed.
+The proxy supports the simple and extended query protocols, but not TLS.
+
+To simulate a lost response, the proxy waits for the server's ReadyForQuery message and then drops
+the response. In autocommit mode, the statement has already committed by then.
 """
 
 from __future__ import annotations

@@ -139,7 +139,7 @@ class Job:
 
     @property
     def blocks_replacement(self) -> bool:
-        """Whether this export is a replacement that prevents the original from being replaced again."""
+        """Whether this export replaces another export and blocks any further replacement of it."""
         free = self.status in INACTIVE_STATUSES and self.reason is not FailureReason.ORIGINAL_DELIVERED
         return self.original is not None and not free
 
@@ -218,11 +218,11 @@ class History:
         return self.changed(status=Status.REJECTED)
 
     def authorized(self) -> Self:
-        """Return a copy of this `History` in which delivery has been authorized and has one evidence record."""
+        """Return a copy of this `History` with the delivery authorized and one evidence record added."""
         return self._ends(EventKind.DELIVERY_AUTHORIZED, status=Status.DELIVERING, authorized=True).observed("worker-0")
 
     def failed(self, reason: FailureReason) -> Self:
-        """Return a copy of this history in which the export then fails before its delivery is authorized."""
+        """Return a copy of this history in which the export has failed before delivery was authorized."""
         return self._ends(EventKind.FAILED, status=Status.FAILED, reason=reason, lease=Lease.NONE)
 
     def stopped(self) -> Self:

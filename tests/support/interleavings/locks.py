@@ -57,7 +57,7 @@ class Transactions:
         mine.required_locks = MODELS[step.statement].required_locks(self._view(name), step.call)
 
     def waits_for(self, name: str, step: StatementCall, *, certain_only: bool = True) -> set[str]:
-        """Return the names of the sessions that block the given session in the Python model.
+        """Return the names of the simulated sessions that block the given session.
 
         A session acquires its locks in order, and stops at the first conflict.
 

@@ -22,16 +22,17 @@ _OTHER_RESOURCES: dict[str, Callable[[Call], set[str]]] = {
     "create_export": lambda call: {f"id {call.new}", f"key {call.key}"},
     **dict.fromkeys(READS, lambda _: set()),
 }
-"""Maps each SQL statement to the locks that it may take, other than on an existing export.
+"""Maps each SQL statement to the locks that it may take, excluding locks on existing exports.
 
 Each value is a function that takes a `Call` and returns the names of the locked rows and unique keys.
 """
 _DECIDES = {"cancel": ("cancel_queued", "request_stop")}
-"""The SQL statements that can change an export, listed for each multi-statement transaction."""
+"""Maps a multi-statement transaction to those of its SQL statements that can change an export."""
 _NON_BLOCKING = "append_evidence"
 """The name of the transaction that appends evidence.
 
-This transaction never blocks others, so rollbacks are tested only when it is paired with itself.
+This transaction never blocks other kinds of transactions. A pair that includes it is tested with
+rollbacks only if both transactions perform the same action.
 """
 _MAY_BE_REPEATED = frozenset({"cancel", "create_export"})
 """The transactions that a client might send twice with the same ID.

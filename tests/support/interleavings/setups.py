@@ -66,7 +66,7 @@ class Setup:
 
 
 def _after_many(history: History, attempts: int) -> History:
-    """Return a copy of `history` with `attempts` released attempts, followed by a running attempt."""
+    """Return a copy of `history` with many released attempts, followed by one running attempt."""
     for _ in range(attempts):
         history = history.claimed().requeued(released=True)
     return history.claimed()

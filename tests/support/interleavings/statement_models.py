@@ -28,7 +28,7 @@ from tests.support.interleavings.rules import (
 
 
 def slot_of(original: str | None) -> str:
-    """Return the name of the lock that the model uses for replacements of `original`.
+    """Return the name of the simulated lock for replacements of the export `original`.
 
     The lock represents an entry in the unique index `uq_export_jobs_one_replacement`. That index allows
     only one active replacement per export.
@@ -143,7 +143,7 @@ class AppendEvidence:
     role: Role = Role.WORKER
 
     def required_locks(self, view: View, call: Call) -> list[Lock]:
-        """Return the lock on the export's row that PostgreSQL takes during the foreign key check."""
+        """Return the lock that PostgreSQL takes on the export's row to check the new record's foreign key."""
         return [Lock(call.target, Mode.KEY_SHARE)] if self._is_known(view, call) else []
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:
@@ -165,7 +165,7 @@ class RecordPublishing:
     role: Role = Role.WORKER
 
     def required_locks(self, _: View, call: Call) -> list[Lock]:
-        """Return the lock on the export's row. The statement takes this lock for every export status."""
+        """Return the lock on the export's row. The statement takes this lock regardless of the export's status."""
         return [Lock(call.target, Mode.CHANGE)]
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:

@@ -117,7 +117,10 @@ def require_root() -> None:
 
 
 def skewed_clocks(minutes: int) -> list[dict[str, str]]:
-    """Return environment variables for three clocks: correct, `minutes` ahead and `minutes` behind."""
+    """Return three sets of environment variables that control a process's clock.
+
+    The first leaves the clock correct, the second sets it `minutes` ahead, and the third `minutes` behind.
+    """
     found = sorted(Path("/usr/lib").glob(f"{platform.machine()}-*/faketime/libfaketimeMT.so.1"))
     if not found:
         skip_or_fail("faketime is not installed")

@@ -239,5 +239,5 @@ class Partner:
             assert not forgotten, f"I14: no record shows that the partner holds {forgotten}"
 
     def _was_sent(self, cells: Row) -> set[str]:
-        """Return the IDs of the contacts that were exported to this partner with all the values in `cells`."""
+        """Return the IDs of contacts whose row in any export to this partner matches `cells`."""
         return {who for each in self.exports for who, row in each.rows.items() if cells.items() <= row.items()}

@@ -32,11 +32,11 @@ def test_editing_an_export_always_increments_its_version(name: str) -> None:
     assert not writes_terms_without_increment(STATEMENTS[name].text)
 
 
-def test_version_check_covers_the_reconciliation_sql() -> None:
+def test_version_increment_check_includes_reconciliation_statements() -> None:
     assert {"change_terms", "sweep", "requeue", "correct"} <= STATEMENTS.keys()
 
 
-def test_check_detects_a_missing_version_increment() -> None:
+def test_version_check_detects_a_missing_increment() -> None:
     """Negative control: the check must detect a `change_terms` statement that does not increment `version`."""
     text = STATEMENTS["change_terms"].text
     assert writes_terms_without_increment(text.replace("version = j.version + 1, ", ""))

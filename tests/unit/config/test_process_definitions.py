@@ -21,7 +21,7 @@ def test_every_queue_has_a_consumer_with_the_right_database_role() -> None:
 
 
 def test_preload_module_reads_no_settings_and_starts_no_threads() -> None:
-    """The import runs in a plain subprocess, because a fork server would hide import errors.
+    """Import the module in a plain subprocess, because a fork server would hide import errors.
 
     The subprocess has no Django settings, so reading a setting raises an exception.
     """

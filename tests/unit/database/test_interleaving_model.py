@@ -19,12 +19,12 @@ def test_every_sql_statement_is_covered_by_an_interleaving_test() -> None:
     assert run == STATEMENTS.keys()
 
 
-def test_interleaving_model_supplies_every_sql_parameter() -> None:
+def test_every_sql_parameter_has_a_value_in_the_interleaving_tests() -> None:
     bound = parameters(Call(target="original"), 0).keys()
     assert {name: each.parameters - bound for name, each in STATEMENTS.items() if each.parameters - bound} == {}
 
 
-def test_every_modeled_statement_uses_a_permitted_role() -> None:
+def test_interleaving_model_uses_a_permitted_role_for_every_statement() -> None:
     wrong = {name for name, each in STATEMENTS.items() if MODELS[name].role.value not in each.roles}
     assert wrong == set()
 
@@ -37,7 +37,7 @@ def test_interleaving_model_agrees_with_the_transition_table() -> None:
     assert transitions == {transition for transition in TRANSITIONS if transition[0] is not None}
 
 
-def test_modeled_transitions_are_permitted_for_their_roles() -> None:
+def test_reference_model_uses_a_permitted_role_for_each_transition() -> None:
     wrong = {
         (name, transition)
         for name, rule in RULES.items()

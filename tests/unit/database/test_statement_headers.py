@@ -43,7 +43,7 @@ def test_transitions_declared_in_sql_files_match_the_transition_table() -> None:
 
 
 @pytest.mark.parametrize("name", sorted(STATEMENTS))
-def test_statement_inserts_only_permitted_events(name: str) -> None:
+def test_each_sql_statement_inserts_only_events_permitted_for_its_roles(name: str) -> None:
     statement = STATEMENTS[name]
     for kind, writers in EVENT_WRITERS.items():
         if f"'{kind}', " in statement.text and "INTO export_attempt_events" in statement.text:

@@ -107,7 +107,7 @@ def test_python_code_never_writes_directly_to_the_state_tables() -> None:
     assert found == []
 
 
-def test_sql_files_that_change_export_state_are_registered() -> None:
+def test_statement_registry_includes_every_sql_file_that_changes_export_state() -> None:
     writing = {file.stem for file in sql_files() if file != DEMO_HISTORY and WRITES_SQL.search(_without_comments(file))}
     assert writing <= STATEMENTS.keys()
 

@@ -154,7 +154,7 @@ def test_recorded_evidence_determines_whether_a_file_counts_as_delivered(
         (LaterCheck(files={FILE.name: OURS_BY_CONTENT}), "people.csv", UNKNOWN),
     ],
 )
-def test_ambiguous_evidence_must_precede_fencing_to_prove_delivery(
+def test_indirect_evidence_proves_delivery_only_if_recorded_before_fencing(
     proof: Evidence, pattern: str, after_fence: Conclusion
 ) -> None:
     fence = Fenced(by_job_id=UUID(int=1))
@@ -170,7 +170,7 @@ def test_ambiguous_evidence_must_precede_fencing_to_prove_delivery(
         (Reply.ACCEPTED, OURS, UNKNOWN),
     ],
 )
-def test_proving_an_identical_overwrite_requires_both_confirmation_and_hash(
+def test_overwriting_an_identical_file_requires_server_confirmation_and_a_matching_hash(
     reply: Reply, after: StatResult, outcome: Conclusion
 ) -> None:
     assert conclude(plan(OURS_BY_CONTENT), result(reply, after), if_name_taken=IfNameTaken.OVERWRITE) is outcome
@@ -259,7 +259,7 @@ def test_partner_response_must_be_unambiguous_to_count_as_proof(evidence: list[E
         (Evaluator.USER, [NotPublished(reason=NotPublishedReason.NAME_TAKEN)], {}, UNKNOWN),
     ],
 )
-def test_delivery_verdict_depends_on_the_evaluator(
+def test_delivery_verdict_depends_on_who_evaluates_the_evidence(
     evaluator: Evaluator, evidence: list[Evidence], changes: dict[str, object], outcome: Conclusion
 ) -> None:
     assert conclude(*evidence, evaluator=evaluator, **changes) is outcome
@@ -301,7 +301,7 @@ def test_ambiguous_confirmation_does_not_complete_a_replacement() -> None:
     assert evaluate(replace(case, original=replace(FILE, sha256="dd" * 32)), Evaluator.USER).conclusion is COMPLETED
 
 
-def test_verdict_falls_back_to_the_default_reason() -> None:
+def test_inconclusive_delivery_evidence_produces_the_default_reason() -> None:
     both = Case(CONTRACT, (FILE, MARKER), [plan()])
     interrupted = Case(CONTRACT, (FILE,), [Interrupted(step="writing")])
 
@@ -309,7 +309,7 @@ def test_verdict_falls_back_to_the_default_reason() -> None:
     assert evaluate(interrupted, Evaluator.ATTEMPT).reason == proof_rules.RULES[0].verdict.reason
 
 
-def test_missing_file_makes_a_direct_upload_outcome_unknown() -> None:
+def test_direct_upload_has_an_unknown_outcome_if_the_file_is_missing() -> None:
     contract = CONTRACT.model_copy(update={"publishing": Publishing.DIRECT})
     case = Case(contract, (FILE,), [plan(directly=True), result(Reply.ACCEPTED, ABSENT)])
 

@@ -12,7 +12,7 @@ from exports.states import Role
 from exports.worker.writes import CLAIM_TIMEOUT_SECONDS
 
 
-def test_visibility_timeout_is_longer_than_the_slowest_claim() -> None:
+def test_visibility_timeout_exceeds_the_maximum_time_to_claim_an_export() -> None:
     statement = float(DEFAULTS[Role.WORKER]["statement_timeout"].removesuffix("s"))
     slowest_response = statement + RESPONSE_MARGIN_SECONDS
     slowest_claim = CLAIM_TIMEOUT_SECONDS + slowest_response + REREAD_TIMEOUT_SECONDS + slowest_response

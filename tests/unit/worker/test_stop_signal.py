@@ -75,7 +75,7 @@ def test_failing_callback_does_not_prevent_other_callbacks_from_running(
     assert [record.message for record in caplog.records] == ["stop_callback_failed"]
 
 
-def test_callback_can_register_another_callback() -> None:
+def test_stop_signal_allows_a_callback_to_register_another_callback() -> None:
     stop = StopSignal()
     calls = list[StopReason | None]()
     stop.on_set(lambda: stop.on_set(lambda: calls.append(stop.reason)))
