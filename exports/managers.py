@@ -189,7 +189,7 @@ class ExportJobManager(StatementManager[Model]):
         return job
 
     def authorized_for_key(self, original_id: UUID) -> models.QuerySet[Model]:
-        """Return the exports that were authorized for delivery, among an original and its replacements."""
+        """Return an original export and its replacements, omitting any never authorized for delivery."""
         same_key = models.Q(id=original_id) | models.Q(replaces_job_id=original_id)
         return self.filter(same_key, delivery_authorized_at__isnull=False)
 

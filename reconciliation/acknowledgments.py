@@ -196,10 +196,10 @@ def _read_hashes(session: SftpSession, awaited: AwaitedResponse, stat: StatResul
 
 
 def _is_stale(session: SftpSession, awaited: AwaitedResponse, hashes: set[str]) -> bool:
-    """Return whether an acknowledgment or rejection file is left over from before this delivery.
+    """Return whether a response (an acknowledgment or rejection file) predates this delivery.
 
-    A file that existed before publishing is stale, unless it has changed and now contains the hash of the
-    delivered file.
+    A response that existed before the export was published is stale, unless the response has changed and
+    now contains the hash of the delivered file.
     """
     case = awaited.case
     file = awaited.file
@@ -251,8 +251,10 @@ def _find_other_candidates(awaited: AwaitedResponse) -> QuerySet[ExportJob]:
     If the contract does not reuse file names, these are the deliveries with the same delivery key.
 
     Otherwise, they are the deliveries that have the same file name and have not failed. A delivery older
-    than `awaited.job` is excluded if it was already acknowledged or rejected, or if the expected
-    acknowledgment is the removal of a file.
+    than `awaited.job` is excluded in either of these cases:
+
+    - It was already acknowledged or rejected.
+    - The partner acknowledges deliveries by removing a file.
     """
     job = awaited.job
     contract = awaited.case.contract

@@ -53,7 +53,7 @@ STATUS_BY_GROUP: Final = {
 Exports in the `UNCLEAR` group are skipped.
 """
 PROVED: Final = frozenset({Group.DELIVERED, Group.NOT_DELIVERED})
-"""The groups in which each export has a proven outcome.
+"""The bulk reconciliation groups whose exports have a proven outcome.
 
 Exports in the `NAMED` and `MISSING` groups lack proof, so the user must confirm them explicitly.
 """
@@ -176,7 +176,7 @@ def _make_statement(file: ListedFile, action: BulkAction, reference: str, *, rec
 
 
 def choose_groups(action: BulkAction, groups: Sequence[Group]) -> None:
-    """Limit a bulk reconciliation to the exports in `groups`. Mark its other exports as skipped."""
+    """Limit a bulk reconciliation to the exports in `groups`, and mark the rest as skipped."""
     action.items.exclude(proposal__group__in=groups).update(outcome=SKIPPED)
 
 

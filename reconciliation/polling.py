@@ -68,9 +68,9 @@ MAX_AUTHENTICATION_RETRY_DELAY: Final = timedelta(minutes=15)
 It is long because many servers block an IP address after repeated failures.
 """
 HOLD_EXTENSION_MARGIN: Final = timedelta(seconds=5)
-"""The time left on an `Unreachable` hold when the partner is polled again.
+"""How long before an `Unreachable` hold expires to poll the partner again.
 
-The margin allows the hold to be extended before it expires.
+The margin leaves time to extend the hold.
 """
 MAX_DUE_DESTINATIONS: Final = 100
 """The maximum number of partners that are polled in one cycle."""

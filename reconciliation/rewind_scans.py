@@ -158,9 +158,9 @@ def _predict_names(scan: RewindScan, contract: Contract) -> list[str]:
 def _filter_unrecorded(names: Iterable[str], scan: RewindScan, contract: Contract) -> set[str]:
     """Return the file names that may belong to exports lost in a database rewind.
 
-    A name must match the contract's file name pattern. The names of completed exports are normally
-    omitted. If the pattern can produce the same name twice, such a name is omitted only if it contains a
-    date well before the earliest time that data may have been lost.
+    Keep the names that match the contract's file name pattern, and exclude those of completed exports. If
+    the pattern can produce the same name twice, exclude a completed export's name only if it contains a
+    date well before the period of possible data loss.
     """
     days = {name: parsed.day for name in names if (parsed := parse_name(contract.file_name, name))}
     completed = ExportJob.objects.filter(status=Status.COMPLETED, expected_file_name__in=days)

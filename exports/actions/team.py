@@ -212,12 +212,12 @@ def read_invitation_token(token: str) -> InvitationLink:
 def accept_invitation(token: str, user: User) -> None:
     """Create the invited user with the invitation's roles and tenants, or raise InvalidLinkError.
 
-    An invitation has two links: one is emailed, and the other is shown to the inviter. The second link does
-    not verify the email address, so it creates an account without one, unless the inviter has the owner
-    role.
+    An invitation has two links: one is emailed, and the other is shown to the inviter. The second link
+    does not verify the email address, so the address is not saved on the account unless the inviter is an
+    owner.
 
-    Single sign-on cannot find an account that has no address. A new invitation can still be sent to the
-    unverified address.
+    If the address is not saved, single sign-on cannot find the account, and a new invitation can still be
+    sent to that address.
     """
     with lock_team():
         link = read_invitation_token(token)

@@ -31,8 +31,8 @@ MAX_SHOWN_IDS: Final = 50
 def describe_selection(selection: Selection) -> list[str]:
     """Describe a contact selection as lines of text.
 
-    There is one line for each condition. Where relevant, further lines show how many contacts are listed
-    by ID, how many IDs were unknown and how many values were erased.
+    There is one line for each condition. Where relevant, further lines count the contacts listed by ID,
+    the unknown IDs, and the entries that erasure requests have removed.
     """
     fields = get_fields(selection.tenant_id)
     try:

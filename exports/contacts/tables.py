@@ -61,12 +61,12 @@ class Table:
             on_footer(line)
 
     def _find_footer(self, rows: Sequence[Row], id_index: int) -> int:
-        """Return the index in `rows` at which the file's footer starts, or `len(rows)` if there is no footer.
+        """Return the index in `rows` at which the footer starts, or `len(rows)` if there is no footer.
 
-        A row with a single value could be a report title or a contact that has only an ID. The row is treated
-        as part of the footer in two cases:
+        A row with only one non-empty cell could be a report title or a contact that has only an ID. The row is
+        treated as part of the footer in two cases:
 
-        - It is only one cell wide, and the next row is part of the footer.
+        - It has no other cells, not even empty ones, and the next row is part of the footer.
         - It follows a blank line, and a later row starts with a word such as "Total".
         """
         start = len(rows)

@@ -77,8 +77,8 @@ class Versions:
     def redirects_credential(self, terms: Mapping[str, Any]) -> bool:
         """Return whether using `terms` would send a stored credential to a different server or account.
 
-        The host, port, user and host keys are compared with those of the active contract version, if it uses
-        the same credential. Otherwise, they are compared with the earliest version that uses the credential.
+        Compare the host, port, user and host keys in `terms` with a contract version that uses the same
+        credential: the active version if possible, or else the earliest.
         """
         credential_id = terms.get("credential_id")
         with_credential = [version for version in self.all if version.terms.get("credential_id") == credential_id]

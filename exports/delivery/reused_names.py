@@ -28,8 +28,8 @@ def find_existing_responses(session: SftpSession, contract: Contract, name: str)
 
     Call this function before publishing the data file.
 
-    Some servers do not reveal whether a file exists. In that case, if the contract reuses file names,
-    assume that the file remains from an earlier delivery.
+    Some servers do not reveal whether an acknowledgment or rejection file exists. In that case, if the
+    contract reuses file names, assume that it does exist, left over from an earlier delivery.
 
     Raises:
         RetryableError: The connection was lost.

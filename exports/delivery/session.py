@@ -395,12 +395,10 @@ class SftpSession:
         return {name.decode(): _describe(each) for name, each in found.items() if name.isascii()}
 
     def _read_content(self, path: str, observed: StatResult, opened: Callable[[], bytes] | None) -> StatResult:
-        """Add a remote file's hash to `observed`, the file's earlier `StatResult`.
+        """Return a `StatResult` that marks a remote file as present and includes its hash.
 
-        If the file cannot be read, return `observed` unchanged.
-
-        Some servers hide files from `stat` requests. Reading a hidden file changes the result to "present" if
-        the read succeeds, or to "absent" if it fails with "no such file".
+        If the file cannot be read, return the earlier result, `observed`. There is one exception: if the server
+        hid the file from `stat` and the read fails with "no such file", report the file as absent.
         """
         try:
             digest = self._query_hash(path)

@@ -135,12 +135,13 @@ class TemporaryFiles:
         progress: Progress,
         opened: dict[str, Callable[[], bytes]],
     ) -> dict[str, StatResult]:
-        """Upload any unwritten files, then call `stat` on each file's temporary name and final name.
+        """Upload the files that are not yet written, then `stat` every file's temporary and final names.
 
         Return the `stat` results, keyed by name.
 
-        To save time, this method may also start opening the files that still need verification. In the
-        `opened` dictionary, it maps each of their names to a function that waits for the file's SFTP handle.
+        To save time, this method may also start opening the files that still need verification. For each of
+        these files, it stores a function in `opened`, keyed by temporary name. The function waits for the
+        file's SFTP handle.
         """
         with ExitStack() as writing:  # Started uploads are finished even if a later file is refused.
             for file in files:

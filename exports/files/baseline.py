@@ -3,7 +3,7 @@
 The baseline consists of the rows of all previously sent files. Each contact is identified by its value
 in the key column.
 
-These functions only mark data as discarded or to be resent, so they run quickly even if the partner has
+These functions only flag data for deletion or resending, so they run quickly even if the partner has
 many contacts. Obsolete rows are deleted later, when the next file is built or the retention job runs.
 """
 

@@ -26,7 +26,7 @@ class Destination(models.Model):
     polled_at = models.DateTimeField(null=True, editable=False)
     """When the partner's server was last polled for acknowledgments and leftover files."""
     wake_requested_at = models.DateTimeField(null=True, editable=False)
-    """The time of the request for new wake-up messages for this partner's waiting exports.
+    """When new wake-up messages were requested for this partner's waiting exports.
 
     The maintenance worker creates the messages (invariant I5), and then resets this field to None.
     """

@@ -48,7 +48,7 @@ class PrivacyRequest(models.Model):
     That data cannot be erased, because contract versions are immutable.
     """
     dismissed_removals = ArrayField(models.UUIDField(), default=list)
-    """The IDs of the partners that this erasure no longer waits for, as decided by a user.
+    """The IDs of the partners that a user has chosen to stop waiting for.
 
     An erasure normally waits until each partner has received a delta file that removes the person.
     """

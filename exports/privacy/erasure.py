@@ -64,7 +64,7 @@ def continue_erasure(request: PrivacyRequest) -> bool:
 
 
 def find_pending_removals(request: PrivacyRequest) -> list[Destination]:
-    """Return the partners that have not yet received the delta file that removes an erased person.
+    """Return the partners that still need a delta file to remove an erased person from their lists.
 
     The person's row key is kept until that file is delivered, because the file must contain the key.
     """

@@ -31,7 +31,7 @@ delay always stays between MIN_DELAY and MAX_DELAY.
 COMMIT_MARGIN: Final = timedelta(minutes=1)
 """The maximum expected duration of the transaction that creates a privacy request.
 
-An export or correction that starts during this time may not see the request.
+An export or correction that starts before the transaction commits may miss the request.
 """
 
 

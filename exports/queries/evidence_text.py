@@ -140,8 +140,8 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
 def _describe_exhaustion(job: ExportJob, history: History) -> str:
     """Return the message for an export that failed because it used up all its attempts.
 
-    If any attempt was stopped deliberately (for example, because of a hold), the message gives no cause.
-    Otherwise, it states that the worker was lost while building the file.
+    The message states that the worker was lost while building the file. If any attempt was stopped
+    deliberately (for example, because of a hold), return a general message instead.
     """
     if any(event.kind == EventKind.REQUEUED_BY_RECOVERY and event.detail == RETURNED for event in history.events):
         return _("None of its {} attempts reached delivery. Nothing was sent.").format(job.attempt_count)
@@ -242,9 +242,9 @@ def explain_outcome(event: ExportAttemptEvent) -> str:
 def format_detail(event: ExportAttemptEvent) -> str:
     """Return an event's `detail` as text for display.
 
-    If the event records a user's decision, append a note in brackets. The note marks a self-approved
-    correction as such. For any other decision, the note gives the conclusion drawn from the evidence,
-    followed by the user's justification, if any.
+    If the event records a user's decision, append a note in brackets. A self-approved correction is labeled
+    "self-approved". For other decisions, the note contains what the evidence proves and any justification
+    from the user.
     """
     return f"{event.detail or ''}{_format_remark(event)}"
 
@@ -278,7 +278,7 @@ class EvidenceSide(StrEnum):
 
 
 def classify_evidence(record: evidence.Evidence, expected: ExpectedFile | None) -> EvidenceSide:
-    """Classify an evidence record as evidence for delivery, against delivery, or inconclusive."""
+    """Return whether an evidence record suggests that the file arrived, that it did not, or neither."""
     match record:
         case evidence.Published(files=(data, *_others)):
             if data.response.reply is evidence.Reply.ACCEPTED:

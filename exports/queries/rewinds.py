@@ -20,8 +20,8 @@ def find_open_rewind() -> DatabaseRewind | None:
 class DisclosureGap:
     """A period in which deliveries may be unrecorded because of a database restore or failover.
 
-    After a restore or failover, each partner's server is scanned. `scans` contains one tenant's scans
-    that found files.
+    Each partner's server is scanned afterward. `scans` is limited to one tenant and excludes scans that
+    found no files.
     """
 
     start: datetime

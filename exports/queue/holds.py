@@ -51,9 +51,9 @@ IN_FLIGHT_WINDOW: Final = timedelta(seconds=30)
 During this time, the export counts toward its partner's concurrency limit.
 """
 MAX_BATCH_SIZE: Final = 500
-"""The maximum number of exports to wake at once if a destination is disabled or has no valid contract.
+"""The maximum number of exports to wake per batch if a destination is disabled or has no valid contract.
 
-Those exports cannot start, so no concurrency limit applies.
+The exports of such a destination cannot start, so no concurrency limit applies.
 """
 MAINTENANCE: Final = "the maintenance worker"
 _IS_FULL: Final = """
@@ -160,10 +160,10 @@ def end_refused_hold(destination_id: UUID, ended_by: str) -> None:
 
 
 def wake_next(destination_id: UUID) -> None:
-    """Send a wake-up message for the destination's longest-waiting export.
+    """Send a wake-up message for the destination's longest-waiting export, if there is one.
 
-    This function is called whenever an export attempt ends. It does nothing unless an export is waiting
-    and the destination has reached its concurrency limit.
+    This function is called whenever an export attempt ends and frees a concurrency slot. It does nothing
+    unless the destination has an active `Full` hold.
     """
     if sql.execute(_IS_FULL, {"destination_id": destination_id})[0][0]:
         _wake(destination_id, batch=1, woken_before="infinity", job_id=None)
@@ -346,7 +346,8 @@ def _wake(destination_id: UUID, batch: int, woken_before: datetime | str, job_id
 def _release(hold: Hold) -> int:
     """Set a hold's `released_at`, and return the number of updated rows (0 or 1).
 
-    If the hold has not ended yet, end and release it only if no export is waiting for it.
+    If the hold is still active, also set `ended_at`. An active hold is left unchanged if an export is
+    waiting for it.
     """
     unreleased = Hold.objects.filter(id=hold.id, released_at=None)
     if hold.ended_at is not None:

@@ -68,7 +68,7 @@ class _EarlierAttempt:
 
 
 def begin_fencing(attempt: Attempt) -> list[EarlierFile]:
-    """Start fencing, so that earlier export attempts cannot publish files later than `attempt`.
+    """Start fencing, so that earlier export attempts cannot publish their files after `attempt` does.
 
     Attempts are fenced in three cases:
 

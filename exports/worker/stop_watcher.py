@@ -139,9 +139,9 @@ class StopWatcher:
     def _mark_reported(
         self, watched: _Attempts, snapshots: Mapping[tuple[UUID, UUID], progress.ProgressSnapshot]
     ) -> None:
-        """Mark the progress snapshots as saved to the database.
+        """Record that each attempt's progress snapshot was saved to the database.
 
-        If an attempt ended while its snapshot was being saved, schedule the saved row for deletion.
+        If an attempt ended during the save, schedule its progress row for deletion.
         """
         with self._changed:
             for (_, attempt_id), snapshot in snapshots.items():

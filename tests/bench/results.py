@@ -1,4 +1,4 @@
-"""Output of benchmark results and their targets, as a table and as JSON."""
+"""Writes benchmark results and their targets as a table and as JSON."""
 
 import json
 import os

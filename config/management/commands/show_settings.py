@@ -1,7 +1,6 @@
-"""The `show_settings` command, which prints the settings for one process.
+"""The `show_settings` command, which prints the settings and secrets for one process.
 
-The output includes that process's secrets. Use it to configure a machine that must not store the
-master secret.
+Use the output to configure a machine that must not store the master secret.
 """
 
 from argparse import ArgumentParser

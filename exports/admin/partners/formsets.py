@@ -46,8 +46,8 @@ class ColumnForm(RowForm):
     def from_row(self, row: Row) -> dict[str, Any]:
         """Convert a column definition into this form's input values.
 
-        Constant columns and change marker columns have no contact field, so the field picker shows their
-        format instead.
+        A column that contains a constant or a change marker has no contact field, so the field picker shows
+        the column's format instead.
         """
         key = f":{row.get('format')}"
         return row | {"field": key} if key in _WITHOUT_FIELD else row

@@ -64,11 +64,10 @@ class DecisionsForm(forms.Form):
         return [(item, self[str(item.export_id)]) for item in self.items]
 
     def get_decisions(self) -> Iterator[tuple[ReviewItem, Decision]]:
-        """Yield an `(item, decision)` pair for each item decided in this review of a database rewind.
+        """Yield an `(item, decision)` pair for each unfinished export or missed run that has a decision.
 
-        An item is an unfinished export or a missed scheduled run. The `others` field sets the default decision
-        for items that were displayed but left blank. A default of "send" applies only to items whose file is
-        known to be absent from the partner's server.
+        If an item was displayed but left blank, use the value of the `others` field. If that value is "send",
+        use it only if the item's file is known to be absent from the partner's server.
         """
         others = self.cleaned_data["others"]
         for item, field in self.rows():

@@ -96,10 +96,10 @@ def test_network_partition_neither_loses_nor_duplicates_exports(
 
 
 def has_resumed(another: set[UUID], requested: set[UUID], pid: int, before: set[UUID]) -> bool:
-    """Return whether the worker process `pid` has claimed a new export.
+    """Add `another` to `requested`, then return whether worker process `pid` has claimed a new export.
 
     Args:
-        another: A set of export IDs to add to `requested`.
+        another: The IDs of newly requested exports.
         requested: The IDs of all exports requested so far.
         before: The IDs of earlier exports, which do not count as new.
     """

@@ -111,7 +111,7 @@ def test_only_the_inviter_sees_the_invitation_link(owner: User, administrator: U
     assert "vera@" not in text_of(outsider.get("/admin/team/"))
 
 
-def test_account_has_no_email_address_if_created_from_a_copied_invitation(
+def test_account_has_no_email_address_if_its_invitation_link_was_copied(
     administrator: User, tenant: Tenant, mail_server: MailServer
 ) -> None:
     other = TenantFactory.create()

@@ -248,7 +248,7 @@ def test_edit_succeeds_if_the_connection_drops_after_the_commit(
     assert TermsChange.objects.count() == 1
 
 
-def test_edit_returns_busy_if_the_database_connection_is_lost_beforehand(
+def test_edit_returns_busy_if_the_connection_drops_before_the_update(
     destination: Destination, other_destination: Destination, admin_url: str
 ) -> None:
     job = ExportFactory.create(destination=destination)

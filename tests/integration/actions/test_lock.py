@@ -180,7 +180,7 @@ def try_claim(job: ExportJob, destination: Destination) -> Claim:
     return ExportJob.objects.db_manager("worker").claim(**claim_arguments(job, destination))
 
 
-def test_cancellation_does_not_block_a_claim_without_the_row_lock(
+def test_worker_can_claim_an_export_if_cancellation_omits_the_row_lock(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
     """This control test shows why a cancellation needs the row lock.

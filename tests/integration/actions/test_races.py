@@ -80,7 +80,7 @@ def test_unguarded_update_would_start_a_canceled_export(destination: Destination
     assert len(ran) == 1
 
 
-def test_cancellation_becomes_a_stop_request_if_a_concurrent_claim_commits(
+def test_cancellation_becomes_a_stop_request_if_a_worker_claim_commits_first(
     destination: Destination, worker: psycopg.Connection[Any]
 ) -> None:
     job = ExportFactory.create(destination=destination)

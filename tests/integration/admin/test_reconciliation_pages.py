@@ -220,7 +220,7 @@ def test_cannot_change_a_failed_export_to_delivered_without_proof(
     assert status_of(job) == Status.COMPLETED
 
 
-def test_correcting_a_replacement_can_record_that_its_original_was_delivered(
+def test_user_can_correct_a_replacement_to_record_that_the_original_arrived(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     replacement = replacement_of(ExportFactory.create(destination=approved_destination, reconciled_to_failed=True))

@@ -88,7 +88,7 @@ def test_replacement_form_warns_of_duplicates_if_the_delivery_evidence_changes(
     assert replacements_of(attempt) == []
 
 
-def test_replacement_form_uses_the_evidence_to_answer_questions_about_duplicates(
+def test_replacement_form_fills_in_its_duplicate_risk_answers_from_the_evidence(
     approver: RoleClient, destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination, publish_timed_out=True)

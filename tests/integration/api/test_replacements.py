@@ -230,7 +230,7 @@ def test_replacing_an_export_does_not_change_its_status(api_client: ApiTestClien
     assert ExportJob.objects.get(id=failed.id).status == Status.FAILED
 
 
-def test_replacement_requires_risk_answers_if_the_original_may_have_arrived(
+def test_replacement_requires_a_risk_questionnaire_if_the_original_may_have_arrived(
     api_client: ApiTestClient, failed: ExportJob
 ) -> None:
     unknown = ExportFactory.create(destination=failed.destination, publish_timed_out=True)

@@ -109,7 +109,9 @@ def test_user_cannot_approve_while_their_own_version_is_pending(
 
 
 @pytest.mark.parametrize("decide", [approve, decline])
-def test_user_can_approve_once_their_own_version_is_no_longer_pending(destination: Destination, decide: Any) -> None:
+def test_user_can_approve_contracts_once_their_proposal_is_no_longer_pending(
+    destination: Destination, decide: Any
+) -> None:
     decide(propose(destination, ANN), CID)
 
     assert approve(propose(destination, BOB), ANN) is ApprovalResult.RECORDED

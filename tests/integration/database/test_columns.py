@@ -71,7 +71,7 @@ def test_sample_values_cover_every_export_column_except_status() -> None:
 
 @pytest.mark.parametrize("status", Status)
 @pytest.mark.parametrize("role", NON_OWNER_ROLES)
-def test_roles_can_update_only_permitted_columns_without_a_status_change(
+def test_roles_can_update_only_permitted_columns_if_the_status_is_unchanged(
     sandbox: Sandbox, role: str, status: Status
 ) -> None:
     sandbox.grant_all()

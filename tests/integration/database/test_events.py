@@ -116,7 +116,7 @@ def test_database_requires_a_request_record_for_every_cancellation(
     assert results == {what: OK if what == "the request" else MISSING_PROOF for what in recorded}
 
 
-def test_rejection_requires_a_reason_recorded_for_the_current_export_version(sandbox: Sandbox) -> None:
+def test_rejecting_an_export_requires_a_reason_for_its_current_version(sandbox: Sandbox) -> None:
     row = job(Status.QUEUED, version=3)
     sandbox.seed(row)
     reasons = "INSERT INTO export_rejections (job_id, version, reasons) VALUES (%s, %s, '[]')"

@@ -21,7 +21,7 @@ PERMITTED_TO_OTHERS = {
     ("wake_waiting", Role.API),
     ("complete_acknowledged", Role.RECONCILER),
 }
-"""The SQL statements that an unintended database role can also run, as (statement, role) pairs.
+"""The (statement, role) pairs in which a database role can run SQL that is meant for other roles.
 
 The statement's header comment does not list the role, but the role has the necessary privileges.
 The database triggers still check every write.

@@ -105,7 +105,7 @@ def test_status_change_cannot_be_committed_without_its_event(
 
 
 @pytest.mark.parametrize("transition", REQUIRED_EVENTS)
-def test_status_change_is_rejected_with_an_event_of_the_wrong_kind(
+def test_status_change_fails_if_the_wrong_kind_of_event_is_recorded(
     sandbox: Sandbox, transition: tuple[Status, Status]
 ) -> None:
     row = row_before(*transition)

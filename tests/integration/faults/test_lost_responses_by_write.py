@@ -50,7 +50,7 @@ def test_worker_detects_a_successful_write_despite_a_lost_response(
 
 
 @each_write
-def test_write_is_applied_at_most_once_if_its_request_is_lost(
+def test_worker_writes_at_most_once_if_its_database_request_is_lost(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
     context = write.prepare(recipient, proxied_worker)

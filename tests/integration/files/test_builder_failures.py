@@ -183,7 +183,7 @@ def test_build_leaves_no_file_if_stopped_after_the_last_row(tenant: Tenant, spoo
     assert list(spool.iterdir()) == []
 
 
-def test_build_reports_increasing_progress_up_to_the_final_totals(tenant: Tenant) -> None:
+def test_reported_build_progress_increases_to_the_final_totals(tenant: Tenant) -> None:
     samples.load(tenant, samples.edge_case_rows(3_000))
     counts: list[tuple[int, int]] = []
 
@@ -219,7 +219,7 @@ def test_build_includes_contacts_committed_while_it_waits_for_a_lock(
     assert file.rows == 2
 
 
-def test_plain_copy_statement_returns_no_rows_during_a_contact_reload(
+def test_unguarded_sql_copy_returns_no_rows_during_a_contact_reload(
     tenant: Tenant, holder: psycopg.Connection[Any], admin_url: str
 ) -> None:
     refill(holder, tenant)

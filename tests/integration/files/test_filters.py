@@ -155,7 +155,7 @@ def test_formatted_columns_replace_invalid_values_with_blanks(tenant: Tenant) ->
     assert file.counts.blanked == {"phone": 1, "email": 1}
 
 
-def test_invalid_count_omits_contacts_that_another_filter_excludes(tenant: Tenant) -> None:
+def test_count_of_invalid_values_omits_contacts_excluded_by_another_filter(tenant: Tenant) -> None:
     ContactFactory.create(tenant=tenant, country="FR", opt_out="perhaps")
 
     counts = build_file(tenant, filters=[where("country", "is", "DE"), where("opt_out", "is", "no")]).counts

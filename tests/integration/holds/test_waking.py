@@ -158,7 +158,7 @@ def test_disabling_a_destination_rejects_all_of_its_waiting_exports() -> None:
     assert all(isinstance(evaluate_policy(job), Reject) for job in jobs)
 
 
-def test_busy_destination_does_not_delay_others_after_a_global_hold() -> None:
+def test_busy_destination_does_not_delay_other_destinations_after_a_global_hold() -> None:
     busy = DestinationFactory.create(approved=True)
     ExportBatchFactory.create(destination=busy, count=1_000)
     alone = create_overdue_export(DestinationFactory.create(approved=True))

@@ -34,10 +34,10 @@ def backdate(job: ExportJob, days: int) -> None:
 
 
 def get_retained(job: ExportJob) -> tuple[bool, set[bool]]:
-    """Return `(has_list, has_detail)` to show which of an export's records still exist.
+    """Return a pair that shows which of an export's records still exist.
 
-    `has_list` is True if the list of exported contacts exists. `has_detail` is a set. It contains True if
-    any evidence record still has its `detail`, and False if any record does not.
+    The first item is True if the list of exported contacts exists. The second is a set of booleans: True
+    for evidence records that still have their `detail`, and False for those that do not.
     """
     events = ExportAttemptEvent.objects.filter(job_id=job.id, kind=EventKind.DELIVERY_EVIDENCE)
     has_list = ExportedContacts.objects.filter(attempt_id=get_attempt_id(job)).exists()

@@ -117,7 +117,7 @@ def test_privacy_notice_is_sent_after_an_export_is_corrected_to_delivered(
 
 
 @pytest.mark.parametrize("pgp_keys", ["", PUBLIC_KEY], ids=["plain", "encrypted"])
-def test_emailed_privacy_notice_is_encrypted_only_with_a_pgp_key(
+def test_privacy_notice_email_is_encrypted_only_if_a_pgp_key_exists(
     partner: PartnerAccount, local_worker: LocalWorker, settings: Any, pgp_keys: str
 ) -> None:
     recipient = RecipientFactory.create(

@@ -194,7 +194,7 @@ def test_policy_error_does_not_suppress_warnings_about_lost_messages(destination
     assert count_loss_reports(ExportFactory.create(destination=destination)) == 2
 
 
-def test_sweeper_checks_only_the_newest_exports_against_the_policy(
+def test_sweeper_checks_only_the_newest_stuck_exports_for_a_policy_hold(
     destination: Destination, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
     monkeypatch.setattr(sweeper, "MAX_POLICY_CHECKS", 1)

@@ -251,7 +251,7 @@ def test_export_is_not_completed_if_the_acknowledgment_hash_is_wrong(server: Ack
     assert get_responses(job) == [(Binding.KEY, True)]
 
 
-def test_export_completes_one_poll_later_if_evidence_arrives_during_polling(
+def test_next_poll_completes_the_export_if_evidence_arrives_during_polling(
     server: AcknowledgingServer,
 ) -> None:
     job = ExportFactory.create(destination=server.create_destination(), publish_timed_out=True)

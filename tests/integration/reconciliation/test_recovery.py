@@ -365,7 +365,7 @@ def end_own_session(admin_url: str) -> Callable[[], None]:
     return end
 
 
-def test_recovery_reports_exports_as_unfinished_if_it_times_out(
+def test_recovery_counts_an_export_as_unfinished_after_reaching_the_time_limit(
     destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     expire_lease(ExportFactory.create(destination=destination, running=True))

@@ -229,7 +229,7 @@ def test_another_user_cannot_repeat_a_replacement_request() -> None:
 
 
 @pytest.mark.parametrize("building", [False, True])
-def test_replacement_is_blocked_if_its_original_is_corrected_as_completed(*, building: bool) -> None:
+def test_replacement_is_blocked_if_a_correction_marks_the_original_as_completed(*, building: bool) -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, reconciled_to_failed=True)
     job = replace_export(original)

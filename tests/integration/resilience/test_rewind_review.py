@@ -211,7 +211,7 @@ def test_reviewer_can_set_the_next_file_number_for_a_past_date(
     assert recipient.list_files() == [f"{lost_time.date()}_008.csv"]
 
 
-def test_rewind_scan_infers_deliveries_from_acknowledgment_rejection_and_control_files(
+def test_rewind_scan_infers_deliveries_from_acknowledgments_rejections_and_control_files(
     partner: PartnerAccount,
 ) -> None:
     terms = {
@@ -261,7 +261,7 @@ def test_unapproved_server_is_not_scanned_after_a_database_rewind(
     assert RewindScan.objects.get().files == ["moved-1.csv"]
 
 
-def test_privacy_request_lists_files_from_rewind_scans_as_possible_disclosures(
+def test_privacy_request_lists_possibly_disclosed_files_after_a_database_rewind(
     recipient: Recipient, administrator: RoleClient
 ) -> None:
     name = f"contacts-{uuid4()}.csv"
@@ -285,7 +285,7 @@ def test_privacy_request_lists_files_from_rewind_scans_as_possible_disclosures(
         assert [each["file_names"] for each in gap["possible_disclosures"]] == expected
 
 
-def test_rewind_scan_always_reports_a_file_whose_name_never_changes(
+def test_scan_after_a_database_rewind_always_reports_files_with_fixed_names(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(
@@ -353,7 +353,7 @@ def test_rewind_cannot_be_reviewed_without_access_to_inactive_tenants() -> None:
     assert administrator.get(REVIEW_URL).status_code == 403
 
 
-def test_rewind_holds_earlier_privacy_notices_until_the_review_is_finished(
+def test_privacy_notices_wait_for_review_if_they_predate_a_database_rewind(
     partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     def collect_ids() -> list[str]:

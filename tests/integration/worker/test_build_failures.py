@@ -14,7 +14,9 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 EXPORTS = "/admin/exports/exportjob/"
 
 
-def test_export_list_shows_a_build_error_without_its_advice(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+def test_export_list_shows_a_build_error_but_not_the_suggested_fix(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
     filters = [{"field": "country", "operator": "contains", "values": ["D"]}]
     recipient = RecipientFactory.create(account=partner, terms={"filters": filters})
     ContactField.objects.filter(tenant=recipient.tenant, key="country").update(label="Ctry. of res.")

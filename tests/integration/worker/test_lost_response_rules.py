@@ -205,7 +205,7 @@ def test_cannot_terminate_a_session_on_another_database_server() -> None:
     assert not end_session(replace(here, address="192.0.2.1"), "worker")
 
 
-def test_ending_a_session_succeeds_if_the_database_has_restarted() -> None:
+def test_end_session_succeeds_if_the_database_has_restarted() -> None:
     run("SELECT 1", "worker")
     here = get_session("worker")
     assert here is not None

@@ -108,7 +108,7 @@ def test_export_page_shows_that_the_host_key_changed(
     assert "On hold: Host key changed" in text_of(page)
 
 
-def test_export_page_names_the_temporary_file_that_the_partner_collected(
+def test_export_page_shows_which_temporary_file_the_partner_collected(
     recipient: Recipient, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     collected: list[str] = []

@@ -40,7 +40,7 @@ CRASH_POINTS = {
     "beat": (),
     "dispatcher": ("dispatch.",),
 }
-"""Maps each process to the name prefixes of the failpoints at which a test may crash it."""
+"""The failpoints at which a test may crash each process, given as name prefixes."""
 MAX_FREEZE_SECONDS = 6.0
 """The longest time for which a test suspends a process.
 

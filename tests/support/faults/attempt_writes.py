@@ -84,7 +84,7 @@ class AttemptWrite:
         return WriteContext(recipient, job, writes)
 
     def retries(self) -> bool:
-        """Return whether the worker retries this write if the request never reaches the database."""
+        """Return whether the worker retries this write if the first try never reaches the database."""
         return bool(self.after_lost_request == self.applied)
 
 

@@ -139,7 +139,7 @@ class Job:
 
     @property
     def blocks_replacement(self) -> bool:
-        """Whether this export replaces another export and blocks any further replacement of it."""
+        """Whether this export is a replacement that prevents its original from being replaced again."""
         free = self.status in INACTIVE_STATUSES and self.reason is not FailureReason.ORIGINAL_DELIVERED
         return self.original is not None and not free
 

@@ -27,12 +27,11 @@ _OTHER_RESOURCES: dict[str, Callable[[Call], set[str]]] = {
 Each value is a function that takes a `Call` and returns the names of the locked rows and unique keys.
 """
 _DECIDES = {"cancel": ("cancel_queued", "request_stop")}
-"""Maps a multi-statement transaction to those of its SQL statements that can change an export."""
+"""The SQL statements that can change an export, keyed by the name of a multi-statement transaction."""
 _NON_BLOCKING = "append_evidence"
-"""The name of the transaction that appends evidence.
+"""The name of the `append_evidence` transaction, which never blocks other kinds of transactions.
 
-This transaction never blocks other kinds of transactions. A pair that includes it is tested with
-rollbacks only if both transactions perform the same action.
+A scenario that pairs it with a different action is tested without rollbacks.
 """
 _MAY_BE_REPEATED = frozenset({"cancel", "create_export"})
 """The transactions that a client might send twice with the same ID.

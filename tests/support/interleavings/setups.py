@@ -66,7 +66,7 @@ class Setup:
 
 
 def _after_many(history: History, attempts: int) -> History:
-    """Return a copy of `history` with many released attempts, followed by one running attempt."""
+    """Return a copy of `history` after adding `attempts` claim-and-release cycles and a final claim."""
     for _ in range(attempts):
         history = history.claimed().requeued(released=True)
     return history.claimed()

@@ -143,7 +143,7 @@ class AppendEvidence:
     role: Role = Role.WORKER
 
     def required_locks(self, view: View, call: Call) -> list[Lock]:
-        """Return the lock that PostgreSQL takes on the export's row to check the new record's foreign key."""
+        """Return the lock on the export's row. PostgreSQL takes it to check the evidence record's foreign key."""
         return [Lock(call.target, Mode.KEY_SHARE)] if self._is_known(view, call) else []
 
     def apply(self, view: View, call: Call) -> tuple[str, Change]:

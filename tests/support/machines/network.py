@@ -117,9 +117,9 @@ def require_root() -> None:
 
 
 def skewed_clocks(minutes: int) -> list[dict[str, str]]:
-    """Return three sets of environment variables that control a process's clock.
+    """Return three sets of environment variables: for a correct clock, a fast clock, and a slow clock.
 
-    The first leaves the clock correct, the second sets it `minutes` ahead, and the third `minutes` behind.
+    `minutes` is the offset of the fast and slow clocks.
     """
     found = sorted(Path("/usr/lib").glob(f"{platform.machine()}-*/faketime/libfaketimeMT.so.1"))
     if not found:

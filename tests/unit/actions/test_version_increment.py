@@ -32,11 +32,11 @@ def test_editing_an_export_always_increments_its_version(name: str) -> None:
     assert not writes_terms_without_increment(STATEMENTS[name].text)
 
 
-def test_version_increment_check_includes_reconciliation_statements() -> None:
+def test_reconciliation_statements_are_checked_for_a_missing_version_increment() -> None:
     assert {"change_terms", "sweep", "requeue", "correct"} <= STATEMENTS.keys()
 
 
-def test_version_check_detects_a_missing_increment() -> None:
+def test_sql_check_detects_an_edit_that_leaves_the_export_version_unchanged() -> None:
     """Negative control: the check must detect a `change_terms` statement that does not increment `version`."""
     text = STATEMENTS["change_terms"].text
     assert writes_terms_without_increment(text.replace("version = j.version + 1, ", ""))

@@ -259,7 +259,7 @@ def test_partner_response_must_be_unambiguous_to_count_as_proof(evidence: list[E
         (Evaluator.USER, [NotPublished(reason=NotPublishedReason.NAME_TAKEN)], {}, UNKNOWN),
     ],
 )
-def test_delivery_verdict_depends_on_who_evaluates_the_evidence(
+def test_delivery_verdict_depends_on_which_process_or_user_evaluates_the_evidence(
     evaluator: Evaluator, evidence: list[Evidence], changes: dict[str, object], outcome: Conclusion
 ) -> None:
     assert conclude(*evidence, evaluator=evaluator, **changes) is outcome
@@ -301,7 +301,7 @@ def test_ambiguous_confirmation_does_not_complete_a_replacement() -> None:
     assert evaluate(replace(case, original=replace(FILE, sha256="dd" * 32)), Evaluator.USER).conclusion is COMPLETED
 
 
-def test_inconclusive_delivery_evidence_produces_the_default_reason() -> None:
+def test_verdict_has_a_generic_reason_if_delivery_evidence_is_inconclusive() -> None:
     both = Case(CONTRACT, (FILE, MARKER), [plan()])
     interrupted = Case(CONTRACT, (FILE,), [Interrupted(step="writing")])
 

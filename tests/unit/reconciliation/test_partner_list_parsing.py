@@ -55,7 +55,7 @@ def test_parser_rejects_an_invalid_size_or_hash(content: bytes, message: str) ->
         read_partner_list(content, ["a.csv"])
 
 
-def test_bulk_reconciliation_has_a_status_for_every_group_except_unclear() -> None:
+def test_bulk_reconciliation_maps_all_but_the_unclear_group_to_a_status() -> None:
     assert set(bulk_reconciliation.STATUS_BY_GROUP) == set(bulk_reconciliation.Group) - {
         bulk_reconciliation.Group.UNCLEAR
     }

@@ -29,7 +29,7 @@ def test_starting_graceful_shutdown_twice_keeps_the_first_deadline() -> None:
     assert drain.ends_at == ends_at
 
 
-def test_callback_is_not_called_on_drain_timeout_after_being_removed(settings: Any) -> None:
+def test_drain_timeout_does_not_call_an_unregistered_callback(settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, drain_seconds=0.05)
     drain = Drain()
     unregistered = threading.Event()
