@@ -9,17 +9,14 @@ ROLES_WITHOUT_CONSOLE = frozenset({"owner", "worker", "acknowledger", "dispatche
 
 
 class ConsoleAdminConfig(SimpleAdminConfig):
-    """The app configuration for the console's admin site.
-
-    The console's pages are loaded only in processes that serve the console.
-    """
+    """The app configuration for the console's admin site."""
 
     default_site = "exports.admin.site.ConsoleSite"
 
     def ready(self) -> None:
         """Load the console's pages, and connect a `post_migrate` handler that creates the user roles.
 
-        The pages are not loaded in processes that do not serve them. This saves a third of the startup time.
+        The pages are not loaded for `ROLES_WITHOUT_CONSOLE`. This saves a third of the startup time.
         """
         from exports.access import create_groups  # noqa: PLC0415 - requires loaded apps
 

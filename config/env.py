@@ -56,8 +56,7 @@ def read_variable(name: str) -> str:
 class _VariableSource(PydanticBaseSettingsSource):
     """Reads settings from environment variables.
 
-    If `<name>_FILE` is set, the value is read from the file at that path. Values for tuple settings are
-    split at commas. An empty variable counts as unset.
+    Values for tuple settings are split at commas. An empty variable counts as unset.
     """
 
     def get_field_value(self, field: FieldInfo, field_name: str) -> tuple[str, str, bool]:

@@ -1,6 +1,6 @@
 """Named points at which tests inject failures. A failpoint has no effect unless it is armed.
 
-There is a failpoint before and after every commit and external call. To arm a failpoint in the current
+Failpoints are placed around an export's commits and external calls. To arm a failpoint in the current
 process, call `arm()`. To arm failpoints in a child process, set EXPORT_FAILPOINTS, for example to
 "claim.after=kill,build.before=raise:2".
 """

@@ -4,6 +4,7 @@ Malicious input can make libraries such as openpyxl and the database drivers do 
 would not help, because it cannot be limited or stopped.
 
 The child process inherits no secrets. The parsing function must therefore work without Django's settings.
+It must also set its own CPU limit by calling `limit_cpu()`.
 """
 
 import json

@@ -353,8 +353,8 @@ class ExportJobManager(StatementManager[Model]):
     def sweep(self, *, sweep_after_seconds: float, batch: int) -> list[UUID]:
         """Create new wake-up messages for exports that have been queued too long, and return the exports' IDs.
 
-        An export qualifies if its last wake-up message is older than `sweep_after_seconds`. At most `batch` exports
-        are handled.
+        An export qualifies if it is not on hold and its last wake-up message is older than `sweep_after_seconds`.
+        At most `batch` exports are handled.
         """
         rows = self._execute("sweep", prepare=False, sweep_after_seconds=sweep_after_seconds, batch=batch)
         return [job_id for (job_id,) in rows]

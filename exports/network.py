@@ -188,7 +188,7 @@ class OutboundConnection:
         return connection
 
     def _track(self, connection: socket.socket) -> None:
-        """Store `connection` as the current socket, so that `abort()` and `close()` act on it."""
+        """Close the current socket and replace it with `connection`, so that `abort()` and `close()` act on it."""
         self.close()
         self._socket = connection
         if self.is_aborted:

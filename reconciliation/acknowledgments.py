@@ -1,6 +1,6 @@
 """Reads partners' acknowledgment and rejection files, and saves them as delivery evidence (invariant I6).
 
-A file from a partner counts as proof of a delivery only if all of the following are true:
+These files are called responses. A response counts as proof of a delivery only if all of the following are true:
 
 - The file refers unambiguously to the delivery.
 - The file is in the delivery's folder.
@@ -94,8 +94,6 @@ def find_unacknowledged(destination_id: UUID, since: datetime) -> list[ExportJob
 def list_awaited_responses(jobs: list[ExportJob], now: datetime) -> dict[Account, list[AwaitedResponse]]:
     """Return the responses that are still expected from partners, grouped by SFTP account.
 
-    A response is an acknowledgment file or a rejection file for one export.
-
     Args:
         jobs: The exports to consider, as returned by `find_unacknowledged()`.
         now: The current time on the database clock.
@@ -154,7 +152,8 @@ def _was_published(case: Case, name: str) -> bool:
 def _append(session: SftpSession, awaited: AwaitedResponse, stat: StatResult) -> None:
     """Store a partner's acknowledgment or rejection as delivery evidence.
 
-    Nothing is stored if the partner's response is about a different delivery.
+    A stale response is ignored, unless it refers to the export that this one replaces. A response about an
+    unrelated delivery with the same file name is also ignored.
     """
     job = awaited.job
     case = awaited.case
@@ -196,7 +195,7 @@ def _read_hashes(session: SftpSession, awaited: AwaitedResponse, stat: StatResul
 
 
 def _is_stale(session: SftpSession, awaited: AwaitedResponse, hashes: set[str]) -> bool:
-    """Return whether a response (an acknowledgment or rejection file) predates this delivery.
+    """Return whether a response predates this delivery.
 
     A response that existed before the export was published is stale, unless the response has changed and
     now contains the hash of the delivered file.
@@ -215,8 +214,8 @@ def _is_stale(session: SftpSession, awaited: AwaitedResponse, hashes: set[str]) 
 def _is_for_other_export(awaited: AwaitedResponse, hashes: set[str]) -> bool:
     """Return whether a partner's response is about a different delivery that had the same file name.
 
-    The response is an acknowledgment or rejection file. If it contains SHA-256 hashes, they identify the
-    delivery. Otherwise, the response is assumed to be about the most recent delivery.
+    If the response contains SHA-256 hashes, they identify the delivery. Otherwise, it is assumed to be about the
+    most recent delivery.
     """
     if hashes:
         return awaited.case.files[0].sha256 not in hashes
@@ -226,8 +225,6 @@ def _is_for_other_export(awaited: AwaitedResponse, hashes: set[str]) -> bool:
 
 def _find_binding(awaited: AwaitedResponse, hashes: set[str]) -> Binding:
     """Determine which delivery a partner's response refers to (invariant I8).
-
-    A response is an acknowledgment or a rejection.
 
     Returns:
         - `Binding.ATTEMPT` if the response refers to the delivery of `awaited.job`.

@@ -24,15 +24,14 @@ BATCH_SIZE: Final = 500
 class Group(StrEnum):
     """The category of an export in a bulk reconciliation.
 
-    The partner provides a list of the files that it received. The category depends on how that list
-    compares with the export's delivery evidence.
+    The category depends on how the partner's list compares with the export's delivery evidence.
 
     Attributes:
         NAMED: The file's name is on the list, but the list does not prove that the partner received the
             correct content.
-        MISSING: The file's name is not on the list.
-        UNCLEAR: The list is ambiguous or contradicts the evidence, or the export's outcome was already
-            decided.
+        MISSING: The file's name is not on the list, and the evidence proves neither outcome.
+        UNCLEAR: The file's entry in the list is ambiguous or contradicts the evidence, or there is nothing to
+            reconcile.
     """
 
     DELIVERED = "delivered"
@@ -130,8 +129,7 @@ def _propose(
 def _classify(case: Case, entries: set[ListedFile], statement: PartnerStatement | None) -> tuple[Group, str]:
     """Return an export's `Group` in a bulk reconciliation, and the reason for choosing that group.
 
-    The partner provides a list of received files. `entries` contains the lines that match the export's
-    file name.
+    `entries` contains the entries in the partner's list that match the export's file name.
     """
     if len(entries) > 1:
         return Group.UNCLEAR, "The partner's list names this file twice, with different sizes or content."

@@ -25,7 +25,7 @@ from exports.delivery.verdicts.proof_rules import find_missing_files
 
 
 def are_control_files_missing(case: Case | None) -> bool:
-    """Return whether the partner has reported that a delivery's control files are missing.
+    """Return whether the partner's latest statement reports that a delivery's control files are missing.
 
     The report is ignored in either of these cases:
 

@@ -112,7 +112,7 @@ def _read_columns(lines: list[str]) -> list[tuple[str, str, str]] | None:
 def _read_free_text(lines: list[str], wanted: frozenset[str]) -> Iterator[tuple[str, str, str]]:
     """Search unstructured text for the file names in `wanted`, and yield (name, size, hash) for each match.
 
-    The size is read from lines in `ls -l` format. The hash is read from lines in `sha256sum` format.
+    The size is read from lines in `ls -l` format. The hash is the line's first word of 64 hex digits.
     """
     for line in lines:
         words = [word for word in _SEPARATORS.split(line) if word]

@@ -1,7 +1,7 @@
 """Searches partner servers for the files of interrupted export attempts.
 
-Each search is called a remote file check. Its results are recorded as delivery evidence. If a partner
-has reported a missing control file, that file is delivered before the search.
+Each search is called a remote file check. Its results are recorded as delivery evidence. If an export's
+outcome is unknown and the partner has reported a missing control file, that file is delivered before the search.
 
 The recovery job starts one check per destination. Each check runs in its own thread, so that an
 unresponsive server does not delay the other checks. If a check finishes after the job has ended, its

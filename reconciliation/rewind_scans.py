@@ -1,8 +1,8 @@
-"""A search for delivered files that are on a partner's server but not recorded in the database.
+"""Scans partners' servers for delivered files that are not recorded in the database.
 
 The record of a delivery can be lost in a database rewind, such as a restore from backup.
 
-The search changes nothing on the server. It runs in the periodic polling job, because the admin
+A scan changes nothing on the server. It runs in the periodic polling job, because the admin
 console cannot decrypt SFTP credentials.
 """
 
@@ -41,10 +41,9 @@ After the lease expires, another worker may repeat the scan.
 
 
 def create_scans() -> None:
-    """Schedule a scan of each partner's server after a database rewind, such as a restore from backup.
+    """Schedule a scan of each partner's server after a database rewind.
 
-    A scan finds files that were sent but are no longer recorded in the database. A finished scan is
-    repeated only if the partner's contract has changed.
+    A finished scan is scheduled again if the partner's contract has changed since the scan started.
     """
     if rewind := find_open_rewind():
         missing = find_scanned_destinations().exclude(id__in=rewind.scans.values("destination_id"))
@@ -55,20 +54,13 @@ def create_scans() -> None:
 
 
 def find_due_scans() -> QuerySet[RewindScan]:
-    """Return the scans that are waiting to run. Scans in progress are excluded.
-
-    A scan lists the files on a partner's server after a database rewind, such as a restore from backup.
-    """
+    """Return the scans that are waiting to run. This includes unfinished scans whose lease has expired."""
     is_free = Q(started_at=None) | Q(started_at__lt=ClockTimestamp() - LEASE)
     return RewindScan.objects.filter(is_free, finished_at=None)
 
 
 def run_scans(destination_id: UUID) -> None:
-    """Run a destination's pending scans, and save the results.
-
-    A scan searches the partner's server for exported files after a database rewind, such as a restore
-    from backup.
-    """
+    """Run a destination's pending scans, and save the results."""
     due = find_due_scans().filter(destination_id=destination_id)
     while scan := claim_next(due.select_related("destination", "rewind"), started_at=ClockTimestamp()):
         names, error = _search(scan)

@@ -23,10 +23,7 @@ POLL_INTERVAL: Final = timedelta(seconds=15)
 
 
 def find_waiting_exports(destination_id: UUID | OuterRef) -> QuerySet[ExportJob]:
-    """Return a partner's exports that are waiting for a file name to become free, oldest first.
-
-    A name becomes free when the partner downloads and removes the earlier file with that name.
-    """
+    """Return a partner's exports that are waiting for a file name to become free, oldest first."""
     jobs = ExportJob.objects.filter(id__in=_find_holds().values("job_id"))
     return jobs.filter(destination_id=destination_id).order_by("created_at")
 
@@ -34,8 +31,8 @@ def find_waiting_exports(destination_id: UUID | OuterRef) -> QuerySet[ExportJob]
 def release_waiting_exports(session: SftpSession, destination_id: UUID, contract: Contract) -> None:
     """End the holds on exports whose file name is no longer in use.
 
-    An export is on hold while the partner's server has an earlier file with the same name. Once the name
-    is free, only the oldest waiting export is released, because its file will occupy the name again.
+    Only the oldest export whose name is free is released, because its file will occupy the name again. None is
+    released while one of the partner's exports is running or delivering.
 
     A hold also ends if its export is neither queued nor running, or if the contract no longer requires
     exports to wait.

@@ -109,7 +109,7 @@ class ReplacementExists:
     A new replacement is refused in three cases:
 
     - The existing replacement is in progress.
-    - The existing replacement was delivered.
+    - The existing replacement was delivered, or its outcome is unknown.
     - The existing replacement failed because the original export's file was already on the partner's server.
     """
 
@@ -246,7 +246,7 @@ class _PlannedReplacement:
         return None if ref is None or agreements.exists() else AgreementNotFound()
 
     def write(self) -> ReplacementResult:
-        """Insert the replacement export into the database, and return a `ReplacementResult`."""
+        """Insert the replacement export into the database."""
         try:
             failpoint("replace.before")
             written = ExportJob.objects.create_replacement(

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 MANUALLY_ENDED_CAUSES = frozenset({HoldCause.PAUSED, HoldCause.FROZEN, HoldCause.GUARD, HoldCause.UNREACHABLE})
 """The kinds of hold that a user can end manually.
 
-`Full` (the partner is at capacity) is excluded, because the system would recreate such a hold
+`Full` (the partner is at capacity), for example, is excluded because the system would recreate such a hold
 immediately.
 """
 
@@ -88,10 +88,7 @@ class EndHoldRequest:
 
 @dataclass(frozen=True, slots=True)
 class HoldEnded:
-    """Returned when `end_hold()` has ended the hold.
-
-    Within seconds, wake-up messages are sent for the exports that were on hold.
-    """
+    """Returned when `end_hold()` has ended the hold."""
 
     hold: Hold
 

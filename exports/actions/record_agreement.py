@@ -45,10 +45,7 @@ class AgreementRecorded:
 
 @dataclass(frozen=True, slots=True)
 class ReferenceReused:
-    """Returned when a different agreement already uses this `ref`. Nothing was saved.
-
-    An agreement records that a partner allows a file to be overwritten.
-    """
+    """Returned when a different agreement already uses this `ref`. Nothing was saved."""
 
 
 def record_agreement(agreement: Agreement) -> AgreementRecorded | ReferenceReused:

@@ -31,8 +31,7 @@ class ReviewError(ExportError):
 def send_item(rewind: DatabaseRewind, item: ReviewItem, actor: str) -> None:
     """Record a user's decision to send an export or start a missed scheduled run. Idempotent.
 
-    Users make this decision while reviewing a database rewind. Nothing is sent until the `Frozen` hold
-    ends.
+    Nothing is sent until the `Frozen` hold ends.
     """
     if item.schedule is not None:
         _record_missed_run(item.schedule, item, RunOutcome.STARTED)
@@ -43,10 +42,7 @@ def send_item(rewind: DatabaseRewind, item: ReviewItem, actor: str) -> None:
 def drop_item(rewind: DatabaseRewind, item: ReviewItem, actor: str) -> None:
     """Record a user's decision not to send an export or a scheduled run.
 
-    Users make this decision during the review that follows a database restore or failover. If `item` is an
-    export, request its cancellation. If `item` is a scheduled run, record the run as missed.
-
-    This function is idempotent.
+    Request the export's cancellation, or record the run as missed. This function is idempotent.
 
     Raises:
         ReviewError: The export's cancellation was not recorded.

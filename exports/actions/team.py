@@ -3,8 +3,7 @@
 Users can grant only the permissions and tenant access that they have themselves. An owner (a Django
 superuser) has all permissions and can access all tenants.
 
-A lock ensures that changes are made one at a time. Each change is checked against the acting user's
-current access, and is then written to the audit log.
+A lock ensures that changes are made one at a time. Each change is written to the audit log.
 """
 
 from collections.abc import Collection, Iterator
@@ -212,12 +211,8 @@ def read_invitation_token(token: str) -> InvitationLink:
 def accept_invitation(token: str, user: User) -> None:
     """Create the invited user with the invitation's roles and tenants, or raise InvalidLinkError.
 
-    An invitation has two links: one is emailed, and the other is shown to the inviter. The second link
-    does not verify the email address, so the address is not saved on the account unless the inviter is an
-    owner.
-
-    If the address is not saved, single sign-on cannot find the account, and a new invitation can still be
-    sent to that address.
+    The email address is saved only if it is trusted; see `InvitationLink.confirms_address`. Otherwise, single
+    sign-on cannot find the account, and a new invitation can still be sent to that address.
     """
     with lock_team():
         link = read_invitation_token(token)

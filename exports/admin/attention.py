@@ -156,8 +156,8 @@ PROVIDERS: Final[list[Provider]] = [
 ]
 """The functions that build the "Needs attention" list.
 
-Each function checks the user's permission. The functions run on every page load, so their queries must
-use an index and a row limit.
+Each function checks the user's permission. The functions run whenever the sidebar's count is refreshed,
+so their queries must use an index and a row limit.
 """
 
 
@@ -251,7 +251,7 @@ def list_items(request: HttpRequest, max_exports: int) -> list[AttentionItem]:
 
 
 class AttentionView(ConsoleView):
-    """Lists every item that needs attention, each with an action button."""
+    """Lists the items that need attention, each with an action button."""
 
     permission_required = "exports.view_exportjob"
     template_name = "admin/exports/attention.html"

@@ -7,8 +7,10 @@ reveals the same information.
 
 For a user without that permission, these rules are checked in order:
 
-- If the selection uses only conditions from the approved contract, the count is shown but not logged.
-- If the selection can identify a person, for example by name or email address, the count is hidden.
+- If the selection has no ID list and uses only the approved contract's conditions, the count is shown but
+  not logged.
+- If an unapproved condition can identify a person, for example by name or email address, or is combined
+  with an ID list, the count is hidden.
 - Otherwise, the count is shown and recorded in the audit log. Each user may see only a limited number
   of these counts per day.
 """
@@ -41,14 +43,13 @@ _IDENTIFYING_TYPES: Final = frozenset({FieldType.EMAIL, FieldType.PHONE})
 def authorize_count(user: User, query: ContactQuery, approved: Contract | None) -> str:
     """Decide whether a user may see the number of contacts that match a query.
 
-    A count can reveal facts about individual people. Some counts are therefore withheld, and some are
-    shown but recorded in the audit log.
+    Record the count in the audit log if the rules in the module docstring require it.
 
     Args:
         user: The user who would see the count.
         query: The selection to count.
         approved: The partner's active contract. A count is always allowed if the query uses only this
-            contract's conditions.
+            contract's conditions and has no ID list.
 
     Returns:
         A message that explains why the count is withheld, or an empty string if it may be shown.

@@ -30,7 +30,7 @@ MAX_RECENT_EXPORTS: Final = 30
 
 @dataclass(frozen=True, slots=True)
 class SetupStep:
-    """One line of the setup checklist. `url` is empty if the user lacks the permission for the step."""
+    """One line of the setup checklist. `url` is empty if the user lacks permission or must do an earlier step."""
 
     label: str
     hint: str

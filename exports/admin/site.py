@@ -161,7 +161,7 @@ class ConsoleSite(AdminSite):
         return bool(super().has_permission(request)) and has_second_factor(request.user)
 
     def admin_view(self, view: Any, cacheable: bool = False) -> Any:  # noqa: FBT001, FBT002 - the framework's signature
-        """Wrap a view to authenticate the user, reject null characters and use the browser's time zone."""
+        """Wrap a view to authenticate the user, reject null characters in the query and use the browser's time zone."""
         protected_view = super().admin_view(view, cacheable)
 
         @wraps(protected_view)

@@ -131,10 +131,7 @@ def describe_page_status(history: History, held: ActiveHold | None) -> StatusTex
 
 
 def _describe_lost_delivery(history: History) -> str:
-    """Return a warning if this export may have been sent even though no delivery is recorded.
-
-    A database rewind, such as a restore from backup, can erase the record of a delivery.
-    """
+    """Return a warning if this export may have been sent even though no delivery is recorded."""
     job = history.job
     if job.status not in (Status.QUEUED, Status.RUNNING, Status.CANCELED, Status.STOPPED):
         return ""
@@ -346,7 +343,7 @@ END_HOLD: Mapping[HoldCause, Promise] = {
 }
 """Maps a hold's cause to the label of the button that ends the hold.
 
-If a cause is not listed, users cannot end the hold.
+If a cause is not listed, users cannot end the hold directly.
 """
 
 

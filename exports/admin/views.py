@@ -119,7 +119,7 @@ class ConsoleMixin(PermissionRequiredMixin, ContextMixin):
 
 
 class ConsoleView(ConsoleMixin, TemplateView):
-    """The base class for read-only console pages."""
+    """The base class for console pages that do not use `FormView`."""
 
 
 class ConsoleFormView(ConsoleMixin, FormView):  # type: ignore[type-arg] # generic to the type checker only

@@ -109,7 +109,7 @@ class ClientViewSet(GenericViewSet[Any]):
     """Base class for all endpoints that API clients call.
 
     Attributes:
-        required_scopes: The token scope that each action requires.
+        required_scopes: The client scope that each action requires.
         throttle_scopes: Maps an action to the name of its rate limit. Unlisted actions that write data
             share the rate limit named "write".
         queries: Maps an action to the serializer for its query string. Actions that are not listed

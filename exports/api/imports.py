@@ -37,7 +37,7 @@ CSV_OPTIONS: Final = ("encoding", "delimiter", "header_line", "decimal_separator
 class ImportQuery(ParseQuery):
     """The query parameters of a contact import.
 
-    If an option is omitted, its value is inferred from the file or copied from an earlier import.
+    If a format or parsing option is omitted, its value is inferred from the file or copied from an earlier import.
     """
 
     id = serializers.UUIDField(required=False, help_text="Becomes the import's ID, and makes the request idempotent.")

@@ -300,11 +300,7 @@ class EventSerializer(serializers.ModelSerializer[ExportAttemptEvent]):
         fields = ("id", "attempt_id", "kind", "version", "worker_id", "observed_by", "detail", "recorded_at")
 
     def to_representation(self, instance: ExportAttemptEvent) -> dict[str, Any]:
-        """Serialize the event. If the event records a user's decision, append a note to `detail`.
-
-        If a user corrected the export's outcome and also approved that correction, the note is "self-approved".
-        Otherwise, it summarizes the delivery evidence.
-        """
+        """Serialize the event. If the event records a user's decision, append a note to `detail`."""
         return super().to_representation(instance) | {"detail": instance.detail and format_detail(instance)}
 
 
@@ -396,7 +392,7 @@ class ErrorSerializer(serializers.Serializer[Any]):
 
 
 def represent(jobs: Iterable[ExportJob]) -> list[dict[str, Any]]:
-    """Serialize exports, loading all their holds in one query."""
+    """Serialize exports, loading their holds in bulk."""
     listed = list(jobs)
     attach_summaries(listed)
     return list(ExportSerializer(listed, many=True, context={"held": find_holds(listed)}).data)

@@ -23,7 +23,7 @@ else:
 class RecordAdmin(_ModelAdmin):
     """A base ModelAdmin that returns a 404 response if a record does not exist.
 
-    Subclasses can add context to a record's page by implementing `get_record_context()`.
+    Subclasses must implement `get_record_context()`, which adds context to a record's page.
     """
 
     @property

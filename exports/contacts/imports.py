@@ -124,8 +124,8 @@ def check_file(
 def run_import(record: ContactImport, file: IO[bytes] | None = None, on_progress: Progress | None = None) -> None:
     """Run a contact import that this process has claimed, and record the result.
 
-    `file` contains the data to import. Omit this argument if the data comes from a stored upload or a
-    database sync.
+    `file` contains the data to import. Omit this argument if the data comes from a stored upload, a
+    database sync or a contact field.
     """
     with ImportLease(record, on_progress) as lease, ExitStack() as files:
         try:

@@ -35,8 +35,8 @@ class ImportLease:
     must commit while the import's own transaction is still open.
 
     Attributes:
-        owned: A queryset that matches the import only while this worker has the lease. All status changes
-            are made through this queryset, so they have no effect once the lease is lost.
+        owned: A queryset that matches the import only while this worker has the lease. The worker makes its
+            status changes through this queryset, so they have no effect once the lease is lost.
     """
 
     def __init__(self, record: ContactImport, on_progress: Progress | None = None) -> None:

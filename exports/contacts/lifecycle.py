@@ -34,7 +34,8 @@ def submit_import(record: ContactImport, file: IO[bytes]) -> None:
 def start_sync(sync: DatabaseSync, created_by: str, *, needs_review: bool = False) -> ContactImport:
     """Queue an import for a `DatabaseSync`, or return the import that is already in progress.
 
-    The first import for each `DatabaseSync` waits until a user maps the columns to contact fields.
+    If `needs_review` is true, an unfinished import is canceled and replaced. The first import for each
+    `DatabaseSync` waits until a user maps the columns to contact fields.
     """
     with transaction.atomic():
         DatabaseSync.objects.select_for_update(no_key=True).get(id=sync.id)

@@ -23,7 +23,7 @@ MAX_EARLIER_IMPORTS: Final = 50
 MIN_TYPE_SHARE: Final = 0.8
 """The threshold for suggesting a field type for an imported column.
 
-At least this fraction of the column's sample values must be valid for that type.
+At least this fraction of the column's non-empty sample values must be valid for that type.
 """
 FALLBACK_TYPES: Final = (FieldType.EMAIL, FieldType.PHONE)
 """The types of contact field that can be imported from several columns. The first non-empty value is used."""
@@ -195,7 +195,7 @@ def describe_missing_columns(record: ContactImport, settings: ImportSettings, he
     Return an empty string otherwise. If a column is missing, its contact field is not updated. A field
     such as consent could then become outdated without anyone noticing.
 
-    The previous import is chosen as follows:
+    The previous import is chosen from the completed imports:
 
     - For a database sync, it is the last run of that sync.
     - For a full import, it is the last full import.

@@ -1,6 +1,6 @@
 """Converts imported text to one canonical form per field type, independent of any locale.
 
-Every function returns None for text that it cannot parse without guessing.
+Each parser returns None for text that it cannot parse without guessing.
 """
 
 import gettext

@@ -64,7 +64,7 @@ _Batch = dict[str, tuple[int, bytes, bytes]]
 class Report:
     """The report of a contact import: row counts and a list of problems (invariant I13).
 
-    `COUNTS` lists the keys of `counts`. Each problem gives a line number, and never includes contact data.
+    `COUNTS` lists the counts that are saved. Each problem gives a line number, and never includes contact data.
     """
 
     counts: Counter[str] = field(default_factory=Counter)

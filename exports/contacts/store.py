@@ -1,6 +1,6 @@
 """Saves contacts to the database.
 
-Every write goes through `ContactWriter`, so values from all sources are parsed the same way.
+Contacts are added and updated through `ContactWriter`, so values from all sources are parsed the same way.
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -229,7 +229,7 @@ class ContactWriter:
             yield address
 
     def _parse(self, values: Mapping[str, str], stored: _Stored) -> tuple[Values, Values]:
-        """Merge `values` into a contact's stored values, and return the raw and normalized results."""
+        """Merge `values` into a contact's stored values, and return the original and normalized results."""
         if unknown := values.keys() - self._fields.keys():
             raise ContactDataError(f"Unknown fields: {', '.join(sorted(unknown))}.")
         originals = self._pad(stored.originals)

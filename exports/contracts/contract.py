@@ -135,8 +135,7 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
     def final_name(self, delivery_key: str, file_time: datetime | None = None, number: int = 1) -> str:
         """Return the file name generated from the contract's pattern.
 
-        `file_time` defaults to the current time, and `number` defaults to 1. These defaults are useful for
-        showing an example name.
+        Omit `file_time` and `number` to get an example name for the current time.
         """
         local_time = (file_time or datetime.now(UTC)).astimezone(ZoneInfo(self.time_zone))
         return name_patterns.format_name(self.file_name, delivery_key, local_time, number)

@@ -16,9 +16,9 @@ from pysequoia import Cert, Tsk, encrypt
 from pysequoia.packet import Packet, PacketPile, PublicKeyAlgorithm, SignatureType
 
 EXPIRY_WARNING_PERIOD: Final = timedelta(days=30)
-"""How many days in advance to warn that a PGP key will expire, so that a new key can be obtained and approved."""
+"""How far in advance to warn that a PGP key will expire, so that a new key can be obtained and approved."""
 MAX_CHARACTERS: Final = 100_000
-"""The maximum length of a PGP public key, in characters.
+"""The maximum combined length of a contract's PGP public keys, in characters.
 
 Keys are passed to the encryption process as arguments, and the operating system limits argument size.
 """

@@ -23,11 +23,7 @@ logger = logging.getLogger(__name__)
 TRANSIENT_SQLSTATES = frozenset({"55P03", "57014", "40001", "40P01"})
 """The transient errors: lock_not_available, query_canceled, serialization_failure and deadlock_detected."""
 REREAD_TIMEOUT_SECONDS = 5.0
-"""How long to keep trying to find out whether a database write was applied.
-
-If the response to a write is lost, a query checks the result. That query is retried while the database is
-unreachable.
-"""
+"""How long to keep trying to find out whether a write was applied, after its response is lost."""
 PAUSE_SECONDS = 0.1
 """The delay before a failed database query is retried."""
 
@@ -112,8 +108,8 @@ def reread_after_loss(reread: Callable[[], Result], *, unknown: Result, using: s
 def retry_idempotent(statement: Callable[[], Result], *, deadline: float) -> Result:
     """Run a read or an idempotent write, retrying until it succeeds or `deadline` passes.
 
-    After a lost connection or a transient error, reconnect and try again. If `deadline` has passed, raise
-    the last error instead. `deadline` is a `time.monotonic()` value.
+    After a lost connection or a transient error, reconnect and try again. If the error is permanent or
+    `deadline` has passed, raise the error instead. `deadline` is a `time.monotonic()` value.
     """
     while True:
         try:

@@ -9,11 +9,11 @@ The rewind check looks for four signs:
 * The system identifier changes when the data is loaded into another cluster.
 * The WAL timeline changes after a replica is promoted, and after a point-in-time recovery.
 * The OID of `export_jobs` changes when a dump is restored.
-* The time of the last check (the high-water mark) is stored in both the database and Redis. After a
-  disk snapshot is restored, the time in the database is earlier than the time in Redis.
+* The time of the last check is stored in both the database and Redis. After a disk snapshot is
+  restored, the time in the database is earlier than the time in Redis (the high-water mark).
 
-The check runs on every new connection, before the application can use that connection. Workers repeat
-the check every second to keep the high-water mark current.
+For the roles in `CHECKED_ROLES`, the check runs on each new connection before that connection is used.
+Workers repeat the check every second to keep the high-water mark current.
 """
 
 import logging
@@ -42,13 +42,13 @@ logger = logging.getLogger(__name__)
 
 MARK_KEY = "exports:high-water-mark"
 REDIS_TIMEOUT_SECONDS = 0.5
-"""The Redis timeout used when checking for a database rewind, such as a restore from backup.
+"""The Redis timeout for the rewind check.
 
 Cancellations and lease renewals wait for this check. The timeout is short so that a Redis outage delays
 them only briefly.
 """
 CHECKED_ROLES = frozenset({Role.API, Role.WORKER, Role.ACKNOWLEDGER})
-"""The database roles whose connections are checked for a rewind, such as a restore from backup.
+"""The database roles whose connections are checked for a rewind.
 
 These roles are used by the processes that create exports or connect to partners.
 """
@@ -58,9 +58,9 @@ _REDIS_ERRORS = (KombuError, RedisError, OSError)
 
 
 class Mark(BaseModel):
-    """A marker in Redis that records when the database was last checked for lost transactions.
+    """The high-water mark that is stored in Redis.
 
-    The check ignores a marker that is empty or that belongs to another installation.
+    The check ignores a mark that is empty or that belongs to another installation.
     """
 
     installation_id: UUID | None = None
@@ -68,13 +68,13 @@ class Mark(BaseModel):
 
 
 def check_on_connect(connection: BaseDatabaseWrapper, **_: object) -> None:
-    """Check each new connection for a database rewind (a loss of committed transactions).
+    """Check a new connection for a rewind, if its role is in `CHECKED_ROLES`.
 
     This function receives Django's `connection_created` signal. If the check raises an exception, the
     connection is closed.
 
-    The check always fails on a standby server, because it writes to the database. As a result, no process
-    stays connected to a standby. After a promotion, each process reconnects and runs the check again.
+    The check always fails on a standby server, because it writes to the database. As a result, these roles
+    never stay connected to a standby. After a promotion, each process reconnects and runs the check again.
     """
     role = get_role_name(connection)
     if connection.alias != DEFAULT_DB_ALIAS or role not in CHECKED_ROLES:
@@ -90,14 +90,9 @@ def check_on_connect(connection: BaseDatabaseWrapper, **_: object) -> None:
 
 
 def check_for_rewind() -> bool:
-    """Check for a database rewind: a restore or failover that lost committed transactions.
+    """Check for a rewind, and freeze all exports if one is detected.
 
-    If a rewind is detected, freeze all exports.
-
-    The time of the last check is stored both in the database and in Redis. The value in Redis is called the
-    high-water mark. If the mark is newer than the database's value, the database has been rewound.
-
-    This function reads the mark before it queries the database, and updates the mark only after the commit.
+    The high-water mark is read before the database is queried, and is updated only after the commit.
     Concurrent checks therefore cannot cause a false alarm.
 
     Returns:
@@ -124,10 +119,9 @@ def check_for_rewind() -> bool:
 
 
 def _read_mark() -> Mark | None:
-    """Return a `Mark` with the time when the database was last checked for a rewind.
+    """Read the high-water mark from Redis.
 
-    The `Mark` is read from Redis, and is empty if no valid value is stored. Return None if Redis is
-    unreachable.
+    Return an empty `Mark` if no valid value is stored, or None if Redis is unreachable.
     """
     try:
         return Mark.model_validate_json(get_redis_client(_get_channel()).get(MARK_KEY) or "{}")

@@ -58,11 +58,7 @@ class FinalNames:
         recorder: DeliveryRecorder,
     ) -> None:
         self.before: StatResults = {}
-        """The state of the partner's server before any file is published.
-
-        Each key is a final file name. Each value is the result of an SFTP `stat` request for that name. The
-        caller sets this attribute.
-        """
+        """The `StatResult` for each final name before any file is published. The caller sets this attribute."""
         self._contract: Final = contract
         self._directly: Final = contract.publishing is Publishing.DIRECT
         self._connection: Final = connection
@@ -94,7 +90,7 @@ class FinalNames:
     def observe(self, files: Sequence[File], responses: dict[str, ServerResponse]) -> tuple[PublishedFile, ...]:
         """Check on the server whether the files were published, and return an evidence record for each file.
 
-        Each file is looked up under its temporary name and its final name. This method reconnects if necessary.
+        Each file is looked up under its final name and, if needed, its temporary name. A broken connection is reopened.
         """
         temporaries: StatResults = {}
         finals: StatResults = {}

@@ -1,7 +1,8 @@
 """Delivers the files of one export attempt to the partner's server.
 
 The worker uploads the files under temporary names and verifies them. It then records that it is about
-to publish the files. Finally, it publishes each file by renaming it.
+to publish the files. Finally, it publishes each file by renaming it. If the contract requires direct
+publishing, the worker instead writes each file under its final name.
 
 After a successful rename, the temporary file no longer exists, so repeating the rename cannot publish
 the file twice. To find out whether a rename succeeded, the worker can check whether the temporary file
@@ -116,7 +117,7 @@ class PartnerDelivery:
 
         1. Prevent earlier export attempts from publishing their files.
         2. Check whether the final file names are already in use.
-        3. Create an empty temporary file.
+        3. Create an empty temporary file, unless the files are written directly.
 
         Returns:
             None if the delivery may proceed. Otherwise, a verdict with one of these reasons:
@@ -150,7 +151,7 @@ class PartnerDelivery:
         """Try once to upload, verify and publish the remaining files.
 
         The delivery must already be authorized. If the previous call ended with a retryable error, this
-        method first waits briefly.
+        method first waits for the backoff delay.
 
         Returns:
             The delivery's `Verdict`, which the caller must record together with `last_evidence`.
@@ -327,7 +328,9 @@ class PartnerDelivery:
     def _may_retry(self, remaining: Sequence[Facts], results: Sequence[PublishedFile]) -> bool:
         """Return whether the worker can safely try again to publish the files in `remaining`.
 
-        A retry is never safe if the server accepted an earlier request to publish one of these files.
+        A retry is never safe if the server accepted an earlier request to publish one of these files. If a
+        retry is safe but the server refused the request, raise RetryableError so that the caller backs off. If the
+        server does not support the publishing method, pause the partner's exports and return False.
         """
         if not all(map(is_unpublished, remaining)):
             return False

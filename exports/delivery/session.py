@@ -71,7 +71,7 @@ class SftpSession:
 
     @property
     def has_posix_rename(self) -> bool:
-        """Whether the server supports an atomic rename that overwrites an existing file."""
+        """Whether the server advertises an atomic rename that overwrites an existing file."""
         return POSIX_RENAME in self._channel.extensions
 
     def inspect(self, name: str, folder: str = "") -> StatResult:

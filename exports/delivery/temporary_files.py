@@ -45,8 +45,8 @@ class File:
 
     Attributes:
         open: A function that opens the local content. It can raise OSError.
-        is_checked: Whether the upload has been verified. A verified upload is never repeated. If the
-            temporary file later disappears from the server, the file is assumed to have been published.
+        is_checked: Whether the upload has been verified. A verified upload is never repeated, even if
+            the temporary file later disappears from the server, because the file may have been published.
     """
 
     expected: ExpectedFile

@@ -69,8 +69,8 @@ def resend_all(destination_id: UUID) -> None:
 def resend_keys(destination_id: UUID, keys: Iterable[str]) -> None:
     """Mark rows to be sent again in a later delta file.
 
-    `keys` contains the rows' values in the contract's key column. A row is resent only if the contact still
-    matches the contract's filter.
+    `keys` contains the rows' values in the contract's key column. A row is sent as changed if its contact
+    is still selected, and as removed otherwise.
     """
     execute(_RESEND_KEYS, {"destination_id": destination_id, "keys": list(keys)}, prepare=False)
 

@@ -41,7 +41,7 @@ _TEMPLATES: Final = {
     **_DATES,
     **_HASHES,
 }
-"""The SQL template for each column format.
+"""The SQL template for each column format that uses the normalized value.
 
 `{0}` is the field's normalized value. For booleans, `{1}` and `{2}` are the texts to write for true and false.
 If the value is NULL, every template evaluates to NULL.

@@ -100,7 +100,6 @@ def compose_preparation(job_id: UUID, attempt_id: UUID, settings: sql.Composable
 def compose_comparison(query: ContactQuery, attempt_id: UUID) -> sql.Composed:
     """Return the SQL that computes a delta by comparing the current contacts with the partner's baseline.
 
-    The partner identifies each contact by a row key, which is the value in the contract's key column.
     The statement stores the delta's row keys in the `delta_rows` table. It returns row counts in a column
     named `statistics`.
 

@@ -116,7 +116,8 @@ def next_sequence_number(destination_id: UUID, contract: Contract, day: date) ->
 def advance_sequence(destination_id: UUID, contract: Contract, day: date, next_number: int) -> None:
     """Increase a destination's next file sequence number to at least `next_number`.
 
-    This is necessary after a database restore, for example. The number never decreases.
+    This is necessary after a database restore, for example. The destination's unused reservations are released.
+    A number that has been used is never issued again.
     """
     names = FileName.objects.filter(destination_id=destination_id)
     period = _get_period(contract, day)

@@ -1,4 +1,4 @@
-"""Compresses and encrypts a file while it is built, so that no plaintext reaches the disk."""
+"""Compresses and encrypts a file while it is built, so that an encrypted file's plaintext never reaches the disk."""
 
 import gzip
 import struct

@@ -103,7 +103,7 @@ class ContactQuery:
         self.select(self.cells())
 
     def count(self) -> int:
-        """Return the number of contacts that the export would currently include."""
+        """Return the number of contacts that are currently selected."""
         ((count,),) = execute(self.select(sql.SQL("count(*)")).as_string(), prepare=False)
         return int(count)
 

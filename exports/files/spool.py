@@ -1,8 +1,8 @@
 """The spool: a private local directory that stores export files until they are uploaded.
 
 The directory is opened without following symlinks, and is then validated through its file descriptor. Files
-are created and removed relative to the same descriptor. An attacker therefore cannot swap the directory
-after it has been validated.
+are created relative to the same descriptor. An attacker therefore cannot redirect a write by swapping the
+directory after it has been validated.
 """
 
 import errno

@@ -36,14 +36,11 @@ class StatementOwned(models.Model):
         abstract = True
 
     def save(self, *_: Any, **__: Any) -> NoReturn:
-        """Raise DirectWriteError in every case.
-
-        This table may be written only by the application's dedicated SQL statements, never through the ORM.
-        """
+        """Raise DirectWriteError, because only dedicated SQL statements may write to this table."""
         raise DirectWriteError
 
     def delete(self, *_: Any, **__: Any) -> NoReturn:
-        """Raise DirectWriteError, because only the export protocol's SQL statements may write to this table."""
+        """Raise DirectWriteError, because only dedicated SQL statements may write to this table."""
         raise DirectWriteError
 
 

@@ -126,7 +126,7 @@ class Contact(models.Model):
     If the contact's external ID is an email address, its hash is included too.
     """
     known_email_hashes = ArrayField(models.BinaryField(), db_default=[])
-    """Keyed hashes of the contact's current and former email addresses. They are used only for searching."""
+    """Keyed hashes of the contact's current and former email addresses. Searches and privacy requests use them."""
     search_terms = SearchVectorField(null=True)
     row_hash = models.BinaryField(null=True)
     """A hash of the imported row and the import settings.

@@ -58,7 +58,8 @@ class Channel(models.TextChoices):
 class Interval(models.IntegerChoices):
     """The minimum number of seconds between two notifications for the same subscription.
 
-    Events that occur during the interval are sent together in the next notification.
+    Events that occur during the interval are sent together in the next notification. The interval does not apply
+    to signed webhooks.
     """
 
     MINUTE = 60, "Once a minute"
@@ -69,8 +70,8 @@ class Interval(models.IntegerChoices):
 class Subscription(models.Model):
     """A subscription that sends some of a tenant's events to a user or an external system.
 
-    Events are numbered. All events up to and including `cursor` have been sent. `newest` is the number of
-    the last event that is waiting to be sent.
+    Events are numbered. All events up to and including `cursor` have been sent, skipped or recorded as a
+    `RefusedEvent`. The events after it, up to and including `newest`, are waiting to be sent.
 
     Before sending, a worker takes a lease on the subscription, so only one worker sends at a time. The
     value of `lease_expires_at` also serves as the lease's ID (a fencing token).
@@ -124,7 +125,7 @@ class Subscription(models.Model):
 
 
 class RefusedEvent(models.Model):
-    """An event that a webhook receiver rejected.
+    """An event that could not be delivered to a webhook, or that a user has queued for redelivery.
 
     The event is retried separately, so that it does not block later events. `due_at` is the time of the next
     retry, or None if no automatic retries remain.

@@ -45,7 +45,7 @@ class RewindSignal(models.TextChoices):
 
 
 class DatabaseRewind(models.Model):
-    """The record of a database rewind: a restore or failover that may have lost committed transactions.
+    """The record of a database rewind.
 
     Any transaction that was committed between `lost_from` and `detected_at` may be missing. All exports are therefore
     put on hold. The hold ends when a user has reviewed this rewind, or when a later rewind supersedes this one.

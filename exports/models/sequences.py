@@ -86,7 +86,7 @@ class DeltaFile(models.Model):
 class DeltaRow(models.Model):
     """One row of a delta file. The partner uses the row's `key` to identify the contact.
 
-    This table stores the delta baseline: our record of the contacts that the partner already has. Only
+    This table stores the delta baseline: the record of the contacts that the partner already has. Only
     files that may have reached the partner count toward the baseline. If several of those files contain
     the same key, the latest row applies.
     """

@@ -59,7 +59,6 @@ def post(url: str, body: bytes, headers: dict[str, str]) -> None:
 
     Raises:
         NotificationError: The request failed or the status was not 2xx. Redirects are not followed, to prevent SSRF.
-
     """
     try:
         status, reason = _send_request(url, body, headers)

@@ -1,6 +1,6 @@
 """Assigns a sequence number to each feed event, and adds an event when an export stays queued too long.
 
-A database trigger writes each event in the same transaction as the change that caused it. Transactions
+Most events are written by a database trigger, in the same transaction as their cause. Transactions
 can commit in any order, so an event gets its sequence number only after it has been committed. The
 numbers always increase, and readers see only numbered events. As a result, a reader's cursor never
 skips an event.

@@ -123,7 +123,11 @@ def _summarize(kind: FeedKind, partner: str, events: Sequence[FeedEvent]) -> Sum
 
 
 def _describe_cause(kind: FeedKind, events: Sequence[FeedEvent]) -> str:
-    """Describe the common cause of a group of events. Return an empty string if the causes differ or are unknown."""
+    """Describe the cause of a group of events, or return an empty string.
+
+    For holds and scheduled runs, use the latest event's cause. For a failed export or an unknown outcome, describe
+    the cause only if the group has a single event.
+    """
     if kind in {FeedKind.UNREACHABLE, FeedKind.REFUSING, FeedKind.GUARDED, FeedKind.MISSED, FeedKind.SKIPPED}:
         return make_printable(events[-1].detail or "", MAX_DETAIL_LENGTH)
     if len(events) == 1 and events[0].job_id and kind in {FeedKind.FAILED, FeedKind.OUTCOME_UNKNOWN}:

@@ -21,7 +21,7 @@ from exports.states import FeedKind
 MIN_RETRY_DELAY = timedelta(seconds=1)
 MAX_RETRY_DELAY = timedelta(hours=6)
 MAX_RETRY_PERIOD: Final = timedelta(days=2)
-"""How long failed webhook deliveries are retried. Email is retried indefinitely."""
+"""How long failed webhook and chat messages are retried. Email is retried indefinitely."""
 MAX_REFUSED_EVENTS: Final = 100
 """The maximum number of rejected events in a webhook's retry queue.
 

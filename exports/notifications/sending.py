@@ -2,7 +2,7 @@
 
 A worker takes a lease on one subscription at a time. It sends a message, waits for the receiver to
 accept it, and only then marks it as sent. If the worker dies between the last two steps, the message is
-sent again with the same ID.
+sent again. A webhook event keeps its ID, and a retried one can arrive out of order.
 """
 
 import json

@@ -33,7 +33,8 @@ def live(_request: HttpRequest) -> JsonResponse:
 def ready(_request: HttpRequest) -> JsonResponse:
     """Return 200 if the database, the broker and all background components are healthy.
 
-    Otherwise, return 503. Both responses include the result of each check.
+    Return 503 otherwise, or if a database restore or failover is waiting for review. Both responses include
+    the result of each check.
     """
     has_database, is_rewound, components = _check_database()
     checks = {"database": has_database, "database_history": not is_rewound, "broker": is_broker_ready()}

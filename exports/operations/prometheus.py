@@ -3,7 +3,7 @@
 `/metrics` serves gauges that are read from the database. Each background process serves its counters on
 a separate port.
 
-Every gauge query uses a partial index and has a row limit and a timeout. The gauges exclude finished
+Every gauge query has a timeout, and the queries on exports also have a row limit. The gauges exclude finished
 exports, whose number grows without limit. To see how fast exports finish, use the counters in
 `exports.metrics`.
 """

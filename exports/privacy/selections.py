@@ -25,7 +25,8 @@ class PersonalValues:
 
     - Every ID or email address whose hash is in `hashes`.
     - The person's other email addresses, except for placeholder addresses that many contacts share.
-    - The values in the person's other fields, unless someone else has the same value.
+    - The values in the person's other fields (except boolean and country fields), unless someone else has the
+      same value.
 
     Create the instance while the contact store is locked, and before deleting the person's contacts.
 

@@ -76,11 +76,11 @@ def find_matches(tenant_id: UUID, subject: Subject) -> list[Match]:
     `subject` gives an external ID, an email address, or both. These contacts match:
 
     - the contact with the given external ID;
-    - any contact that has ever used one of that contact's email addresses;
+    - any contact that has ever used one of that contact's current email addresses, except placeholders;
     - any contact that has ever used the given email address.
 
     Raises:
-        SubjectError: The subject is invalid, or more than MAX_MATCHES contacts have the given address.
+        SubjectError: The subject is invalid, or more than MAX_MATCHES contacts have used the given address.
     """
     hashes = subject.hash(tenant_id)
     contacts = Contact.all_objects.filter(tenant_id=tenant_id)

@@ -1,1 +1,1 @@
-"""Tenant-scoped, indexed read queries for the console and the API."""
+"""Read queries, mainly for the console and the API. Most are limited to a tenant scope."""

@@ -66,7 +66,10 @@ def find_undecided_exports(scope: TenantScope, limit: int = MAX_EXPORTS) -> list
 
 
 def find_open_failures(scope: TenantScope) -> QuerySet[ExportJob]:
-    """Return the `Failed` and `OutcomeUnknown` exports that were neither replaced nor dismissed."""
+    """Return the `Failed` and `OutcomeUnknown` exports that were neither replaced nor dismissed.
+
+    A replacement is also omitted if its original export is `Completed`.
+    """
     original = Coalesce(OuterRef("replaces_job_id"), OuterRef("id"))
     later = ExportJob.objects.filter(replaces_job_id=original, created_at__gt=OuterRef("created_at"))
     replacements = later.exclude(status__in=(Status.CANCELED, Status.STOPPED, Status.REJECTED))
@@ -118,7 +121,7 @@ class Waiting:
     """A summary of a destination's queued exports.
 
     Attributes:
-        count: The number of queued exports.
+        count: The number of exports that have waited longer than MIN_WAIT, up to MAX_WAITING.
         since: When the longest-waiting export began to wait.
         held: The hold that keeps the exports waiting, if any.
     """

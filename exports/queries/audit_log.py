@@ -99,8 +99,8 @@ def read_audit_log(scope: TenantScope, condition: Q, *, actor: str, category: st
 def _select(rows: QuerySet[Any], **columns: Any) -> QuerySet[Any]:
     """Annotate a queryset with the columns that the audit log needs.
 
-    These columns are the fields of `LogLine`, plus `owner` (the tenant) and `event_id` (the event that
-    records a user's decision, if any). Each value in `columns` is an expression or a field lookup string.
+    These columns are `owner` (the tenant) and the fields of `LogLine`, with `event_id` in place of `decision`.
+    Each value in `columns` is an expression or a field lookup string.
     """
     defaults = {
         "at": "recorded_at",

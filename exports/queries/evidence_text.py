@@ -35,7 +35,7 @@ def format_actor(actor: str | None) -> str:
 
 
 def describe_evidence(record: evidence.Evidence) -> str:  # noqa: C901, PLR0912 - one branch per kind of evidence
-    """Return a one-sentence description of a delivery evidence record."""
+    """Return a short description of a delivery evidence record."""
     match record:
         case evidence.AboutToPublish(files=files):
             return _("The upload is complete. Publishing {}.").format(", ".join(file.final for file in files))
@@ -240,12 +240,7 @@ def explain_outcome(event: ExportAttemptEvent) -> str:
 
 
 def format_detail(event: ExportAttemptEvent) -> str:
-    """Return an event's `detail` as text for display.
-
-    If the event records a user's decision, append a note in brackets. A self-approved correction is labeled
-    "self-approved". For other decisions, the note contains what the evidence proves and any justification
-    from the user.
-    """
+    """Return an event's `detail` as text for display, followed by any remark from `_format_remark()`."""
     return f"{event.detail or ''}{_format_remark(event)}"
 
 
@@ -253,7 +248,7 @@ def _format_remark(event: ExportAttemptEvent) -> str:
     """Return a bracketed remark to append to an event's description, or an empty string.
 
     The remark is "self-approved" if a user approved their own correction of an export's outcome.
-    Otherwise, it describes what the delivery evidence proved.
+    Otherwise, it describes what the delivery evidence proved, with any justification from the user.
     """
     if event.is_self_approved:
         return " [self-approved by the person who reconciled it]"

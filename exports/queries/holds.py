@@ -48,7 +48,7 @@ class ActiveHold:
 
     @property
     def is_full(self) -> bool:
-        """Whether the export is waiting only because the destination has reached its concurrency limit."""
+        """Whether the cause of this hold is that the destination has reached its concurrency limit."""
         return self.cause == HoldCause.FULL
 
 

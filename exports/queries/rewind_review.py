@@ -31,7 +31,7 @@ from exports.states import EventKind, Status, derive_delivery_key
 
 UNFINISHED = (Status.QUEUED, Status.RUNNING, Status.DELIVERING)
 MAX_LOST_DAYS = 14
-"""The number of recent days to review after a database rewind, such as a restore from backup.
+"""The number of recent days to review after a rewind.
 
 If a partner's sequence numbers restart daily, the review form has one field per day for that partner.
 """
@@ -40,8 +40,7 @@ If a partner's sequence numbers restart daily, the review form has one field per
 def find_scanned_destinations() -> QuerySet[Destination]:
     """Return the destinations whose servers must be scanned after a database rewind.
 
-    Restoring a backup is one kind of rewind. Disabled partners are excluded, because they are never
-    contacted.
+    Disabled partners are excluded, because they are never contacted.
     """
     return Destination.objects.filter(is_enabled=True, tenant__is_active=True, active_contract__isnull=False)
 
@@ -49,8 +48,7 @@ def find_scanned_destinations() -> QuerySet[Destination]:
 def list_possible_versions(destination: Destination, rewind: DatabaseRewind) -> list[DestinationContract]:
     """Return the contract versions that may have been in use before a database rewind, newest first.
 
-    A rewind, such as a restore from backup, loses all records from `rewind.lost_from` onward. The result
-    therefore includes:
+    Any record from `rewind.lost_from` onward may have been lost. The result therefore includes:
 
     - every version that has been active at any time since `rewind.lost_from`;
     - every version under which an unfinished export was claimed;
@@ -73,8 +71,7 @@ def list_possible_versions(destination: Destination, rewind: DatabaseRewind) -> 
 def list_missed_runs(schedule: Schedule, rewind: DatabaseRewind) -> list[datetime]:
     """Return the times of the runs that were missed because of a database rewind, oldest first.
 
-    A rewind is a restore or failover. A run counts as missed if it was due when the rewind was detected
-    and the database has no record of the run.
+    A run counts as missed if it was due when the rewind was detected and the database has no record of it.
     """
     first = schedule.next_run_at
     if first is None or first > rewind.detected_at:
@@ -86,7 +83,7 @@ def list_missed_runs(schedule: Schedule, rewind: DatabaseRewind) -> list[datetim
 
 @dataclass(frozen=True)
 class PartnerState:
-    """One partner's details for the review that follows a database rewind (such as a restore from backup).
+    """One partner's details for the review that follows a database rewind.
 
     The details include the partner's current contract and the result of scanning the partner's server.
     """
@@ -127,7 +124,7 @@ class PartnerState:
 
 @dataclass(frozen=True)
 class ReviewItem:
-    """An item that a user must review after a database rewind, such as a restore from backup.
+    """An item that a user must review after a database rewind.
 
     The item is either an unfinished export (`job` is set) or a missed run of a schedule (`schedule` is
     set). In both cases, a file may already have been sent, because a rewind can erase the record of a
@@ -271,7 +268,7 @@ class Review:
     def _find_past_days(self, partner: PartnerState, contract: Contract) -> set[date]:
         """Return the past dates whose daily sequence numbers might be reused in this partner's file names.
 
-        A database rewind, such as a restore from backup, can lose track of which numbers were used.
+        A rewind can erase the record of which numbers were used.
         Past dates matter because a delayed export keeps its original date in its file name.
         """
         zone = ZoneInfo(contract.time_zone)

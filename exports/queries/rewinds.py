@@ -30,10 +30,9 @@ class DisclosureGap:
 
 
 def find_disclosure_gaps(tenant_id: UUID) -> list[DisclosureGap]:
-    """Return the periods for which records of exports were lost, newest first.
+    """Return the periods for which records of exports may have been lost, newest first.
 
-    Each database rewind, such as a restore from backup, leaves one such period. Files sent during that
-    period may include any contact.
+    Each rewind leaves one such period. Files sent during that period may include any contact.
     """
     with_files = RewindScan.objects.filter(destination__tenant_id=tenant_id).exclude(files=[])
     scans = with_files.select_related("destination").order_by("destination__name")

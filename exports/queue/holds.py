@@ -1,6 +1,6 @@
 """Opens and ends holds. A hold is a recorded reason why queued exports must wait (invariant I5).
 
-Holds have several sources:
+Common causes of holds are:
 
 - A user pauses a destination or a tenant, or freezes all exports.
 - A destination is unreachable, refuses files or is at its concurrency limit.
@@ -36,7 +36,7 @@ logger = logging.getLogger(__name__)
 HOLD_SECONDS: Final = {HoldCause.UNREACHABLE: 15.0, HoldCause.REFUSED: 40.0}
 """Maps a hold's cause to the number of seconds after which the hold expires.
 
-Holds with any other cause never expire.
+A hold on a destination never expires if it has any other cause.
 
 A hold can be extended before it expires:
 
@@ -68,7 +68,7 @@ def _is_held(*columns: Any, ignore: Iterable[HoldCause]) -> Func:
 
 
 IS_EXPORT_HELD: Final = _is_held("id", "version", "destination_id", "tenant_id", ignore=[HoldCause.FULL])
-"""A query filter for the exports that are on hold and therefore cannot start."""
+"""A query filter for the exports that are on hold. `Full` holds are ignored."""
 
 
 def is_destination_held(ignore: Iterable[HoldCause]) -> Func:

@@ -43,7 +43,6 @@ are checked first, so that newly stuck exports are reported.
 class SweepResult:
     """The counters for one sweeper run.
 
-    The sweeper writes a new wake-up message for each export that has been queued for too long.
     `finished` is False if the run timed out or a database error occurred.
     """
 

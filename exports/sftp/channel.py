@@ -25,7 +25,7 @@ _RECEIVE_BYTES: Final = 64 * 1024
 _BUFFER_BYTES: Final = 16 * 1024
 """The size of the buffer for outgoing SFTP requests. Buffering lets small requests share one SSH packet."""
 _SEND_BYTES: Final = 32_600
-"""The number of bytes that are sent in one SSH packet.
+"""The maximum number of bytes that are sent in one SSH packet.
 
 Servers accept 32 KiB, but this value is deliberately a little lower. Memory copies are ten times
 slower when the buffer size is very close to 32 KiB (measured on AMD EPYC with glibc 2.36).

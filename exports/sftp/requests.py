@@ -74,14 +74,14 @@ class Requests:
         return self._begin_open(PacketType.OPEN, string(path), uint32(OPEN_READ), NO_ATTRIBUTES)
 
     def begin_close(self, handle: bytes) -> Callable[[], object]:
-        """Send a request to close a remote file handle, and return a function that waits for the response.
+        """Send a request to close a remote file handle.
 
-        Some servers report an exceeded disk quota only in this response.
+        Some servers report an exceeded disk quota only in the response to this request.
         """
         return self._begin_ordered(PacketType.CLOSE, string(handle))
 
     def begin_fsync(self, handle: bytes) -> Callable[[], object]:
-        """Send a request to flush a remote file to disk, and return a function that waits for the response.
+        """Send a request to flush a remote file to disk.
 
         An "unsupported" response is ignored, because some servers announce fsync without implementing it.
         """
@@ -109,7 +109,7 @@ class Requests:
         return min(stated, default=None)
 
     def begin_rename(self, old: str, new: str) -> Callable[[], object]:
-        """Send a request to rename a file, and return a function that waits for the response.
+        """Send a request to rename a file.
 
         If the new name is already in use, some servers overwrite that file and others return an error.
         """

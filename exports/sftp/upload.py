@@ -22,7 +22,7 @@ WRITE_BYTES: Final = 32_256
 """The default size of an SFTP write request. Every server accepts this size, and it fits in one SSH packet."""
 
 MAX_WRITE_BYTES: Final = 260_000
-"""The size of an SFTP write request for servers that allow large requests.
+"""The maximum size of an SFTP write request for servers that allow large requests.
 
 A request of this size fits in eight SSH packets and is just under OpenSSH's limit.
 """

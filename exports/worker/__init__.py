@@ -1,5 +1,5 @@
 """Runs one export attempt, from receiving the wake-up message to recording the outcome.
 
-An attempt does nothing irreversible until its delivery is authorized. The local copy of the export file is always
+An attempt does nothing irreversible until its delivery is authorized. The local copy of the export file is
 deleted when the attempt ends.
 """

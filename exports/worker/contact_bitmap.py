@@ -9,10 +9,7 @@ from exports.files.contact_set import ContactSet
 from exports.sql import execute
 
 MAX_PARTS: Final = 100
-"""The maximum number of bitmap parts that are saved in one SQL statement.
-
-The bitmap records which contacts are in a file. It is split into parts of 8 KiB.
-"""
+"""The maximum number of bitmap parts, of 8 KiB each, that are saved in one SQL statement."""
 # An asynchronous commit is safe: the authorization's commit flushes it before any data is sent.
 _RECORD: Final = """
 WITH stored AS (
@@ -29,8 +26,6 @@ SELECT exports_contains_suppressed(%(tenant_id)s::uuid, %(revision)s::bigint, %(
 @dataclass(frozen=True, slots=True)
 class BitmapPiece:
     """A batch of contact bitmap parts, small enough to save in one SQL statement.
-
-    A contact bitmap records which contacts are in a file. It is divided into numbered parts.
 
     Attributes:
         parts: The numbers of the parts in this batch.
@@ -53,7 +48,7 @@ def split_bitmap(contacts: ContactSet) -> Iterator[BitmapPiece]:
 
 
 def record_piece(tenant_id: UUID, attempt_id: UUID, revision: int, piece: BitmapPiece) -> bool:
-    """Store one piece of the bitmap that records which contacts are in a file. Idempotent.
+    """Store one piece of a file's contact bitmap. Idempotent.
 
     Return True if a privacy request suppressed any contact in this piece after `revision`, the contact
     store revision that the file was built from.

@@ -95,8 +95,7 @@ def begin_fencing(attempt: Attempt) -> list[EarlierFile]:
 def _was_sequential(contract_id: UUID) -> bool:
     """Return whether any earlier version of the given contract was sequential.
 
-    Under a sequential contract, files must arrive in order. The result is cached, because contract
-    versions are immutable.
+    The result is cached, because contract versions are immutable.
     """
     return bool(execute(_WAS_SEQUENTIAL, {"contract_id": contract_id}, prepare=False)[0][0])
 

@@ -38,8 +38,8 @@ def _load_accepted_findings(job: ExportJob) -> list[Finding]:
     """Return the safety findings that a user has already accepted.
 
     The result includes all findings accepted for this export at its current `version`. It also includes
-    `INVALID_VALUES` findings accepted for earlier exports to the same destination, unless those exports
-    had a one-off selection.
+    `INVALID_VALUES` findings accepted for earlier authorized exports to the same destination, unless those
+    exports had a one-off selection.
     """
     holds = Hold.objects.filter(cause=HoldCause.GUARD, job_id__isnull=False, ended_at__isnull=False)
     own = _parse_findings(holds.filter(job_id=job.id, version=job.version))

@@ -1,10 +1,10 @@
 """Renews the leases of all export attempts in a worker process (invariant I3).
 
-All renewals share one thread and one database connection. A renewal that raises an exception is
+Periodic renewals share one thread and one database connection. A renewal that raises an exception is
 retried.
 
 If a renewal updates no row, the lease is lost: the recovery job has taken over the attempt. The worker
-then stops the attempt if the delivery is still being prepared. An upload is never interrupted.
+then stops the attempt if the delivery is still being prepared. A lost lease never interrupts an upload.
 """
 
 import logging

@@ -52,8 +52,8 @@ class Prepared:
 def prepare(attempt: Attempt) -> Prepared | None:
     """Build the export file, connect to the partner's server and authorize the delivery.
 
-    Return None if the delivery is not authorized. The reason is recorded unless the attempt has lost its
-    lease.
+    Return None if the delivery is not authorized. In that case, the attempt has either ended or been left to the
+    recovery job.
     """
     file: ExportFile | None = None
     delivery: PartnerDelivery | None = None
@@ -238,7 +238,7 @@ def _end_stopped(attempt: Attempt) -> None:
 
 
 def _release(attempt: Attempt) -> None:
-    """End this attempt and return the export to the queue.
+    """End this attempt by releasing its lease, so that the recovery job requeues the export.
 
     The attempt does not count toward the attempt limit. If a cancellation was requested, the export is
     marked as `Stopped` instead of being queued.

@@ -38,7 +38,7 @@ class RetryThreads:
     def join(self, *, deadline: float) -> None:
         """Wait until all threads have finished or `deadline` (a `time.monotonic()` value) is reached.
 
-        A thread that is still running at the deadline ends when the process exits. The recovery task then
+        A thread that is still running at the deadline ends when the process exits. The recovery job then
         resolves that thread's export attempt.
         """
         for thread in list(self._threads):

@@ -241,7 +241,7 @@ class AttemptWrites:
         )
 
     def record_intent(self, detail: str, deadline_seconds: int) -> bool:
-        """Record that the attempt is about to publish its file, and return whether the database confirmed the write."""
+        """Record that the attempt is about to publish its files, and return whether publishing is allowed."""
         return self._append(
             detail,
             lambda: (

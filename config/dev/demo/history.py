@@ -18,7 +18,7 @@ _UNDELIVERED: Final = "SELECT 1 FROM export_jobs WHERE id = ANY(%s::uuid[]) AND 
 def add_history(owner_url: str, partners: Sequence[str], create_export: Callable[[str], str]) -> None:
     """Fill the demo's history with one delivered export per partner for each of the last `DAYS` days.
 
-    Do nothing if the demo already has past exports. `create_export` is a callback that takes a partner's name
+    Do nothing if the demo already has an export older than a week. `create_export` takes a partner's name
     and returns the ID of a new export.
     """
     with psycopg.connect(owner_url, autocommit=True) as owner:

@@ -90,7 +90,7 @@ SAMPLES = (
 
 
 def run_demo(directory: Path, report: Callable[[str], None], *, once: bool) -> bool:
-    """Run the demo in `directory`, and return whether every sample export had its expected result.
+    """Run the demo in `directory`, and return whether the sample exports and notifications were as expected.
 
     If `once` is false, the servers keep running afterward until the user stops them.
     """
@@ -125,7 +125,7 @@ def run_demo(directory: Path, report: Callable[[str], None], *, once: bool) -> b
 def wait_for_notifications(mail_server: MailServer, receiver: WebhookReceiver, report: Callable[[str], None]) -> bool:
     """Wait for the notifications about the first tenant's sample exports, and print them.
 
-    Return whether all emails and webhooks arrived.
+    Return whether at least one email and all expected types of webhook event arrived.
     """
     wanted = {f"export.{sample.status}" for sample in SAMPLES if sample.tenant == "nordwind"}
 
@@ -276,7 +276,7 @@ def start_processes(stack: Stack, environment: Mapping[str, str]) -> str:
 
 
 def run_sample(stack: Stack, sample: Sample, address: str, seeded: Mapping[str, Any]) -> Sequence[str]:
-    """Run one sample export to completion, and return a row for the demo's results table.
+    """Run one sample export until it reaches its expected or a final status, and return a row for the results table.
 
     The export is started through the API or by a schedule.
     """

@@ -203,11 +203,7 @@ def _propose(destination: Destination, contract: Contract, latest_number: int, *
 
 
 def _choose_secret(spec: Mapping[str, Any]) -> Secret:
-    """Return the credential for a destination's authentication method.
-
-    The credential contains only the password if the method is "password", and only the private key if the
-    method is "key". For any other method, it contains both.
-    """
+    """Return a credential with the password, the private key or both, depending on `spec["method"]`."""
     return Secret(
         password="" if spec["method"] == "key" else spec["password"],
         private_key="" if spec["method"] == "password" else spec["private_key"],

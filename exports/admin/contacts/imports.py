@@ -60,7 +60,7 @@ class ImportSummary:
 
 
 def list_import_problems(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
-    """Yield the imports that failed or need a user's input."""
+    """Yield an item for each of the latest imports that failed or need a user's input, unless it was dismissed."""
     if not request.user.has_perm("exports.view_contactimport"):
         return
     records = ContactImport.objects.filter(status__in=(ImportStatus.FAILED, *PAUSED_STATUSES), is_dismissed=False)
@@ -147,7 +147,7 @@ class MappingView(ImportsMixin, ConsoleFormView):
     form_class = MappingForm
 
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
-        """Redirect to the import's detail page if it is too late to change the column mapping."""
+        """Redirect to the import's detail page if its column mapping cannot be changed."""
         if self.has_permission() and not ImportSummary(self.record).can_map:
             messages.warning(request, _("The mapping of this import cannot be changed now."))
             return redirect("admin:import", self.record.id)
@@ -179,7 +179,7 @@ class ImportView(ImportsMixin, ConsoleView):
     template_name = "admin/exports/contacts/import.html"
 
     def get_title(self) -> str:
-        """Return a title that names the import's source: an uploaded file or a database sync."""
+        """Return the import's name."""
         return ImportSummary(self.record).name
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:

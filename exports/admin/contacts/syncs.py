@@ -175,7 +175,7 @@ class SyncFormView(SyncMixin, ConsoleFormView):
         """Save the settings of the database sync.
 
         If the server, password, query or mode has changed, also start an import. That import waits until the user
-        has reviewed its column mapping and preview.
+        has reviewed it.
         """
         if not self.kwargs:
             form.instance.tenant = self.tenant
@@ -193,7 +193,7 @@ class RunSyncView(SyncMixin, View):
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
         """Queue one run of the database sync.
 
-        If the POST data contains `review`, the run pauses until the user has reviewed the column mapping.
+        If the POST data contains `review`, the run pauses until the user has reviewed it.
         """
         record = start_sync(self.sync, actor_name(request.user), needs_review="review" in request.POST)
         return redirect("admin:import", record.id)

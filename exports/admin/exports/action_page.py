@@ -108,7 +108,7 @@ def export_urls(admin_view: Callable[[View], View]) -> list[URLPattern]:
 def get_export_or_404(request: HttpRequest, job_id: str) -> ExportJob:
     """Return an export that the user may view.
 
-    Raise Http404 if the ID is malformed or unknown, or if the export belongs to another tenant.
+    Raise Http404 if the ID is malformed or unknown, or if the export belongs to a tenant that the user may not access.
     """
     require_permission(request, "exports.view_exportjob")
     job = find_export(tenant_scope(request), as_uuid(job_id), actor=actor_name(request.user))
@@ -176,7 +176,7 @@ def render_export_notice(
 def render_confirmation(
     request: HttpRequest, job: ExportJob, title: str, form: ActionForm, **context: Any
 ) -> TemplateResponse:
-    """Render the page that asks the user to confirm the values entered in a form."""
+    """Render the page on which the user confirms the values entered in a form."""
     return render_export_page(request, job, "admin/exports/check.html", title, form=form, **context)
 
 

@@ -53,7 +53,7 @@ MAX_SHOWN = 200
 
 
 class ReasonForm(ActionForm):
-    """The form that asks for the reason for a bulk action. The reason is recorded for each export."""
+    """The form for entering the reason for a bulk action. The reason is recorded for each export."""
 
     reason = long_text(gettext_lazy("Reason"), help_text=gettext_lazy("Shown in each export's timeline."))
     proposal: ClassVar[dict[str, Any]] = {}

@@ -15,7 +15,7 @@ from exports.models import ExportJob
 
 
 class DismissForm(ActionForm):
-    """The form that asks why an export is being dismissed from "Needs attention"."""
+    """The form for entering the reason for a dismissal, or for undoing one."""
 
     reason = long_text(gettext_lazy("Reason"), help_text=gettext_lazy("Shown in the timeline."))
 

@@ -135,11 +135,7 @@ class ReplaceForm(ActionForm):
 
     @property
     def proposal(self) -> dict[str, Any]:
-        """The form's data as JSON, to be stored on each `BulkActionItem` of a bulk replacement.
-
-        The data contains the user's answers to the form's questions about the risk of a duplicate delivery.
-        If the user selected an `OverwriteAgreement`, the data also identifies that agreement.
-        """
+        """The answers and the selected overwrite agreement, to be stored as JSON on each `BulkActionItem`."""
         answers = self.get_answers()
         return {"answers": asdict(answers) if answers else None, "agreement": self.cleaned_data["agreement"] or None}
 

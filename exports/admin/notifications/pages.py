@@ -83,7 +83,7 @@ class SubscriptionView(AddSubscriptionView):
         return str(self.subscription)
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Bind the form to the notification."""
+        """Pass the subscription to the form as its `instance`."""
         return super().get_form_kwargs() | {"instance": self.subscription}
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
@@ -115,7 +115,7 @@ class SubscriptionView(AddSubscriptionView):
 
 
 class BaseWebhookView(ConsoleFormView):
-    """The base class for pages that ask the user to confirm an action on a webhook."""
+    """The base class for pages on which the user confirms an action on a webhook."""
 
     permission_required = "exports.view_exportjob"
     form_class = forms.Form
@@ -219,7 +219,7 @@ class SubscriptionAdmin(ConsoleAdmin):
         return find_subscriptions(request)
 
     def has_view_permission(self, request: HttpRequest, obj: Model | None = None) -> bool:  # noqa: ARG002 - the framework's signature
-        """Let users of any role view the notification list."""
+        """Let any user who may view exports view the notification list."""
         return request.user.has_perm("exports.view_exportjob")
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:  # noqa: ARG002 - the base class's signature

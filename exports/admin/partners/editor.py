@@ -144,11 +144,7 @@ class StepView(EditorMixin, ConsoleView):
         return self.render_form(self.get_form(self.draft.terms), self.draft.terms)
 
     def post(self, request: HttpRequest, **_: Any) -> HttpResponse:
-        """Handle the form for the current step of the contract editor.
-
-        Depending on which button the user clicked, show a preview, edit the rows of a formset, or save the
-        draft.
-        """
+        """Show a preview, edit the rows of a formset, or save the draft, depending on the button clicked."""
         reject_null_characters(request.POST)
         form = self.get_form(self.draft.terms, request.POST)
         is_valid = form.is_valid()
@@ -181,7 +177,8 @@ class StepView(EditorMixin, ConsoleView):
     def get_preview(self, terms: dict[str, Any]) -> dict[str, Any]:
         """Return the template context for the file preview.
 
-        The context contains either `preview` or `problem`. If the filter conditions are valid, `count` is included too.
+        The context contains either `preview` or `problem`. It also contains `count` if the filter conditions are
+        valid and the contacts could be read in time.
         """
         # `count` is not called here, so that the query runs only if the template shows the total.
         context: dict[str, Any] = {"total": Contact.objects.filter(tenant=self.destination.tenant).count}

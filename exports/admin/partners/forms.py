@@ -71,7 +71,7 @@ class StepForm(forms.Form):
     groups: ClassVar[dict[type[Terms], str]]
     """The titles of the form's sections, keyed by `Terms` subclass.
 
-    Each section is initially collapsed. The fields in `main_terms` appear outside these sections.
+    A section is collapsed unless it has errors. The fields in `main_terms` appear outside these sections.
     """
     main_terms: ClassVar[tuple[str, ...]] = ()
     """The contract terms that are always visible in the form. The other terms are in collapsed sections."""
@@ -117,7 +117,7 @@ class StepForm(forms.Form):
     def clean(self) -> None:
         """Copy the submitted values into `terms`, and validate the resulting contract.
 
-        Each step of the contract editor has its own form. Errors that belong to other steps are ignored.
+        Errors that belong to other steps are ignored.
         """
         for name in self.plain_terms:
             value = self.cleaned_data.get(name, "")

@@ -107,7 +107,7 @@ class SettingsView(PartnerMixin, ConsoleFormView):
         return {"name": self.destination.name, "state": ENABLED if self.destination.is_enabled else DISABLED}
 
     def form_valid(self, form: SettingsForm) -> HttpResponse:
-        """Save the partner's settings. If the change disables the partner, ask for confirmation first."""
+        """Save the partner's settings. If the change disables the partner, show a confirmation page first."""
         data = form.cleaned_data
         step = current_step(self.request, form)
         if step is FormStep.FILL_IN:

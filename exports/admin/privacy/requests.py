@@ -31,7 +31,7 @@ MAX_ATTENTION_ITEMS: Final = 20
 
 
 def list_failed_notices(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
-    """Yield a "Needs attention" item for each privacy notice that could not be sent to a partner."""
+    """Yield a "Needs attention" item for each failed privacy notice, up to `MAX_ATTENTION_ITEMS`."""
     if not request.user.has_perm("exports.view_privacyrequest"):
         return
     failed = scope.narrow(PrivacyNotice.objects.filter(closed_at=None).exclude(problem=""), "destination__tenant_id")
@@ -68,7 +68,7 @@ class RequestMixin(ConsoleMixin):
 
     @cached_property
     def privacy_request(self) -> PrivacyRequest:
-        """The privacy request identified by the URL. Raises Http404 if it belongs to another tenant."""
+        """The privacy request identified by the URL. Raises Http404 if the user may not access its tenant."""
         visible = tenant_scope(self.request).narrow(PrivacyRequest.objects.all())
         return get_object_or_404(visible, id=self.kwargs["request_id"])
 

@@ -49,8 +49,8 @@ class ContactNumbersField(forms.TypedMultipleChoiceField):
 class ConfirmationForm(forms.Form):
     """The form on which a user confirms which contacts belong to the person in a privacy request.
 
-    If `kind` is empty, no privacy request is created. The page then just lists the exports that contained the
-    confirmed contacts.
+    If `kind` is empty, no privacy request is created. The disclosure records of the confirmed contacts are downloaded
+    instead.
     """
 
     request_id = forms.UUIDField(widget=forms.HiddenInput, initial=uuid.uuid4, validators=[validate_request_id])

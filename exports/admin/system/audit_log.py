@@ -68,7 +68,7 @@ class AuditLogView(ConsoleView):
     def _get_scope(self) -> TenantScope:
         """Return the tenants whose audit log entries are shown.
 
-        If the user is viewing all tenants, the scope also covers entries that belong to no tenant.
+        If the user may access every tenant and has selected none, the scope also covers entries without a tenant.
         """
         if selected_tenant(self.request) is None and len(available_tenants(self.request)) == Tenant.objects.count():
             return TenantScope(None)

@@ -74,7 +74,7 @@ class ExportAttemptEventAdmin(ConsoleAdmin):
 
     @admin.display(description=gettext_lazy("detail"))
     def full_detail(self, event: ExportAttemptEvent) -> SafeString:
-        """Show the event's full `detail` text, with control characters escaped."""
+        """Show the event's `detail` text, up to `MAX_DETAIL_LENGTH`, with control characters escaped."""
         return render_component("raw_text", text=make_printable(format_detail(event), MAX_DETAIL_LENGTH))
 
     @admin.display(description=gettext_lazy("recorded"))

@@ -57,10 +57,7 @@ class DecisionsForm(forms.Form):
             )
 
     def rows(self) -> list[tuple[ReviewItem, forms.BoundField]]:
-        """Return an (item, decision field) pair for each item under review.
-
-        An item is either an unfinished export or a missed run of a schedule.
-        """
+        """Return an (item, decision field) pair for each item under review."""
         return [(item, self[str(item.export_id)]) for item in self.items]
 
     def get_decisions(self) -> Iterator[tuple[ReviewItem, Decision]]:
@@ -78,7 +75,7 @@ class DecisionsForm(forms.Form):
 
 
 class FinishForm(forms.Form):
-    """The form that completes the review of a database rewind (data loss after a restore or failover).
+    """The form that completes the review of a database rewind.
 
     The reviewer confirms that everything lost in the rewind, such as cancellations and privacy requests,
     has been entered again. If a partner's files are numbered, the reviewer also enters the next sequence

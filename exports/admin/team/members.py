@@ -65,7 +65,10 @@ class TeamView(ConsoleView):
 
 @method_decorator(reauthentication_required, name="post")
 class BaseMemberView(ConsoleFormView):
-    """The base class for form pages about one team member. It returns 404 for members of other tenants."""
+    """The base class for form pages about one team member.
+
+    It returns 404 unless the member belongs to a tenant that the current user may access.
+    """
 
     form_class: type[forms.Form] = forms.Form
 
@@ -190,9 +193,9 @@ class RecoverAccountView(BaseMemberView):
     is_dangerous = True
 
     def form_valid(self, form: RecoveryForm) -> HttpResponse:
-        """Reset the selected credentials for the member.
+        """Reset the selected credentials and end the member's sessions.
 
-        If the password was selected, show a password reset link.
+        If the password was selected, show a password reset link. The old password works until the link is used.
         """
         credentials = form.cleaned_data["credentials"]
         with team.lock_team():

@@ -105,10 +105,7 @@ class AcceptInvitationView(SignupView):
     form_class = AccountForm
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Validate the invitation link, and set the form's initial username.
-
-        The link is validated before the form is displayed or processed.
-        """
+        """Check the invitation link before the form is shown or validated, and set the initial username."""
         invitation = team.read_invitation_token(self.kwargs["token"]).invitation
         self.extra_context = {"invitation": invitation}
         return super().get_form_kwargs() | {"initial": {"username": invitation.email.partition("@")[0]}}

@@ -69,7 +69,7 @@ class TenantFormView(ConsoleFormView):
 
     @cached_property
     def instance(self) -> Tenant | None:
-        """The tenant identified by the URL."""
+        """The tenant identified by the URL, or None when adding a tenant."""
         tenants = tenant_scope(self.request).narrow(Tenant.objects.all(), "id")
         return get_object_or_404(tenants, id=self.kwargs["tenant_id"]) if self.kwargs else None
 

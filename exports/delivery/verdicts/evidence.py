@@ -37,7 +37,7 @@ class Found(StrEnum):
 
 
 class Reply(StrEnum):
-    """The result of an SFTP request to publish a file. `NOT_SENT` means that no request was made."""
+    """The result of an SFTP request. `NOT_SENT` means that a file's rename or direct upload never started."""
 
     ACCEPTED = "accepted"
     REFUSED = "refused"
@@ -110,10 +110,10 @@ class FileToPublish(EvidenceRecord):
 
 
 class PublishedFile(EvidenceRecord):
-    """The result of renaming an uploaded file to its final name.
+    """The result of trying to publish one file, by a rename or a direct write.
 
     Attributes:
-        response: The server's response to the rename request.
+        response: The server's response to the publish request.
         after: The result of checking the final name after that request.
         temporary: The result of checking the temporary name after that request.
     """
@@ -142,7 +142,7 @@ class AboutToPublish(EvidenceRecord):
 class Published(EvidenceRecord):
     """An evidence record of how the server responded when the worker tried to publish the files.
 
-    `seconds` is the time from the first SFTP request to the last check of the files.
+    `seconds` is the time from the first publish request to the last check of the files.
     """
 
     kind: Literal["published"] = "published"
@@ -164,7 +164,7 @@ class NotPublished(EvidenceRecord):
 
 
 class Interrupted(EvidenceRecord):
-    """Evidence that a delivery step failed because the connection broke or the server refused a request."""
+    """Evidence that a delivery step failed, or that the delivery was aborted after `AboutToPublish` was recorded."""
 
     kind: Literal["interrupted"] = "interrupted"
     step: Text

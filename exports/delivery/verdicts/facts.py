@@ -28,8 +28,9 @@ from exports.delivery.verdicts.evidence import (
 MAX_CHECK_DELAY_SECONDS: Final = 3_600.0
 """The maximum delay between publishing a file and checking for it on the partner's server.
 
-If the file is gone within this time, the partner can be assumed to have collected it. A later check is
-inconclusive, because a clean-up job on the server may have removed the file.
+This applies if the response to a rename was lost and the partner collects files immediately. If the file is
+gone within this time, the partner can be assumed to have collected it. A later check is inconclusive,
+because a clean-up job on the server may have removed the file.
 """
 
 
@@ -243,8 +244,8 @@ def _read_after(
 ) -> After:
     """Determine which file, if any, was at the final path after the worker tried to publish.
 
-    The path may have been checked several times. If any check found the expected file, the file counts
-    as delivered, even if the partner later removed it. Otherwise, the last conclusive check is used.
+    The path may have been checked several times. If any check found the expected file, that result is
+    used, even if the partner later removed the file. Otherwise, the last conclusive check is used.
     """
     before = planned[0].before if planned else None
     found = [_compare(each, before, expected, may_be_partial=may_be_partial) for each in observed]
