@@ -71,8 +71,8 @@ def find_unacknowledged(destination_id: UUID, since: datetime) -> list[ExportJob
     a final response, or until the contract's response deadline passes. If more than `MAX_EXPORTS_PER_POLL`
     exports qualify, a random sample of that size is returned.
 
-    The `since` argument is the time of the previous poll. Deadlines are compared with that time rather than
-    the current time, so that a rejection is not missed after a pause in polling.
+    The `since` argument is the time of the last successful poll. Deadlines are compared with that time rather
+    than the current time, so that a rejection is not missed after a pause or an outage.
     """
     version_ids: dict[tuple[int, bool], list[str]] = defaultdict(list)
     for version_id in DestinationContract.objects.filter(destination_id=destination_id).values_list("id", flat=True):

@@ -126,11 +126,16 @@ def poll_destination(destination_id: UUID) -> None:
 
 
 def _poll(destination: Destination, contract: Contract, outage: Hold | None, now: datetime) -> None:
-    jobs = find_unacknowledged(destination.id, destination.polled_at or now)
+    since = destination.responses_unread_since or destination.polled_at or now
+    jobs = find_unacknowledged(destination.id, since)
     start_of_hour = now.replace(minute=0, second=0, microsecond=0)
     is_first_of_hour = destination.polled_at is None or destination.polled_at < start_of_hour
     if not (outage or jobs or is_first_of_hour or find_waiting_exports(destination.id).exists()):
         return
+    row = Destination.objects.filter(id=destination.id)
+    if jobs:
+        # If this poll fails, the next one must still check the exports whose deadline passes in the meantime.
+        row.update(responses_unread_since=since)
     session = _connect(destination, contract, outage, now)
     if session is None:
         return
@@ -140,12 +145,12 @@ def _poll(destination: Destination, contract: Contract, outage: Hold | None, now
             return
         awaited = list_awaited_responses(jobs, now)
         collect_responses(session, awaited.pop(contract.account, []))
+        row.exclude(responses_unread_since=None).update(responses_unread_since=None)
         release_waiting_exports(session, destination.id, contract)
         if is_first_of_hour and contract.may_remove:
             remove_orphaned_files(session, contract, destination)
-    if (
-        is_first_of_hour
-    ):  # A former account may be closed, and frequent authentication failures could get our address blocked.
+    # A former account may be closed, and frequent authentication failures could get our address blocked.
+    if is_first_of_hour:
         for responses in awaited.values():
             _poll_former_account(destination, responses)
     _act_on_evidence([job for job in jobs if job.status == Status.OUTCOME_UNKNOWN])

@@ -116,7 +116,9 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "api_tokens": insert("digest prefix client_id approver_id request_id created_at expires_at used_at")
         | {"UPDATE": "used_at", "DELETE": ALL},
         # A destination's tenant is immutable, because its exports belong to that tenant.
-        "destinations": insert("id tenant_id name is_enabled active_contract_id polled_at wake_requested_at")
+        "destinations": insert(
+            "id tenant_id name is_enabled active_contract_id polled_at responses_unread_since wake_requested_at"
+        )
         | update("name is_enabled active_contract_id wake_requested_at"),
         "contract_drafts": EDIT,
         "destination_contracts": insert("id destination_id version terms reason created_by created_at"),
@@ -236,7 +238,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "export_attempt_events": insert(f"{EVENT} evidence_ref"),
         "tenants": READ,
         "authorized_files": READ,
-        "destinations": update("polled_at"),
+        "destinations": update("polled_at responses_unread_since"),
         "destination_contracts": READ,
         "contract_decisions": READ,
         "destination_secrets": READ,

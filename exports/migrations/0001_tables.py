@@ -382,6 +382,7 @@ class Migration(migrations.Migration):
                 ("name", models.CharField(max_length=200)),
                 ("is_enabled", models.BooleanField(default=True)),
                 ("polled_at", models.DateTimeField(null=True, editable=False)),
+                ("responses_unread_since", models.DateTimeField(null=True, editable=False)),
                 ("wake_requested_at", models.DateTimeField(null=True, editable=False)),
             ],
             options={

@@ -3,11 +3,15 @@
 Each file must be attributed to the right delivery (invariants I6 and I8).
 """
 
+import errno
 import hashlib
+from datetime import timedelta
 from typing import Any
+from unittest.mock import patch
 
 import pytest
 from django.db import connections
+from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
@@ -198,6 +202,21 @@ def test_polling_ignores_acknowledgment_files_after_the_deadline(
     assert poll(fresh, late, rejected) == [Status.COMPLETED] * 3
     assert poll(fresh, late, rejected) == [Status.COMPLETED] * 3
     assert [len(get_responses(job)) for job in (fresh, late, rejected)] == [1, 0, 1]
+
+
+def test_rejection_is_found_even_if_its_deadline_passed_during_an_outage(server: AcknowledgingServer) -> None:
+    job = ExportFactory.create(destination=server.create_destination(), completed=True)
+    server.write(f"{job.expected_file_name}.nak")
+    backdate_authorization(job, hours=25)
+    Destination.objects.update(polled_at=timezone.now() - timedelta(hours=2))
+    with patch("socket.socket.connect_ex", return_value=errno.ECONNREFUSED):
+        run_as("acknowledger", poll_destination, job.destination_id)
+    assert get_responses(job) == []
+
+    poll(job)
+
+    assert get_responses(job) == [(Binding.ATTEMPT, False)]
+    assert Destination.objects.get().responses_unread_since is None
 
 
 def test_directory_does_not_count_as_an_acknowledgment_file(server: AcknowledgingServer) -> None:
