@@ -84,11 +84,15 @@ def mail_options(url: str) -> dict[str, Any]:
         raise ValueError("use smtps:// or smtp+ssl:// (TLS), smtp+tls:// (STARTTLS) or smtp:// (unencrypted)")
     if not parts.hostname or parts.path.strip("/") or parts.query or parts.fragment:
         raise ValueError("expected scheme://user:password@host:port, without a path or options")
+    try:
+        port = parts.port
+    except ValueError:  # Its message quotes the text after the colon, which is the password if "@host" is missing.
+        raise ValueError("expected scheme://user:password@host:port, with a number as the port") from None
     if parts.scheme == "smtp" and parts.password and get_host(url) not in LOOPBACK_HOSTS:
         raise ValueError("smtp:// would send the password unencrypted; use smtps:// or smtp+tls://")
     return {
         "EMAIL_HOST": parts.hostname,
-        "EMAIL_PORT": parts.port or MAIL_PORTS[parts.scheme],
+        "EMAIL_PORT": port or MAIL_PORTS[parts.scheme],
         "EMAIL_HOST_USER": unquote(parts.username or ""),
         "EMAIL_HOST_PASSWORD": unquote(parts.password or ""),
         "EMAIL_USE_SSL": parts.scheme in {"smtps", "smtp+ssl"},
