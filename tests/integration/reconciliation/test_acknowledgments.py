@@ -3,7 +3,6 @@
 Each file must be attributed to the right delivery (invariants I6 and I8).
 """
 
-import errno
 import hashlib
 from datetime import timedelta
 from typing import Any
@@ -209,7 +208,7 @@ def test_rejection_is_found_even_if_its_deadline_passed_during_an_outage(server:
     server.write(f"{job.expected_file_name}.nak")
     backdate_authorization(job, hours=25)
     Destination.objects.update(polled_at=timezone.now() - timedelta(hours=2))
-    with patch("socket.socket.connect_ex", return_value=errno.ECONNREFUSED):
+    with patch("socket.socket.connect", side_effect=ConnectionRefusedError):
         run_as("acknowledger", poll_destination, job.destination_id)
     assert get_responses(job) == []
 
