@@ -58,10 +58,10 @@ def find_undecided_exports(scope: TenantScope, limit: int = MAX_EXPORTS) -> list
     guards = Hold.objects.filter(
         cause=HoldCause.GUARD, ended_at=None, job_id=OuterRef("id"), version=OuterRef("version")
     )
-    guarded = Hold.objects.filter(cause=HoldCause.GUARD, ended_at=None).values("job_id")[:limit]
+    guarded = Hold.objects.filter(cause=HoldCause.GUARD, ended_at=None).values("job_id")
     queued = scope.narrow(ExportJob.objects.filter(Exists(guards), id__in=guarded, status=Status.QUEUED))
     failed = find_open_failures(scope).order_by("created_at", "id").values_list("id", flat=True)[:limit]
-    found = dict.fromkeys([*failed, *queued.values_list("id", flat=True), *_find_contradictions(scope)])
+    found = dict.fromkeys([*failed, *queued.values_list("id", flat=True)[:limit], *_find_contradictions(scope)])
     return list(found)[:limit]
 
 

@@ -195,3 +195,15 @@ def test_overview_uses_constant_number_of_queries(viewer: RoleClient, approved_d
         counts.append(len(queries))
 
     assert counts[0] == counts[1]
+
+
+def test_held_export_needs_attention_however_many_are_held_for_other_tenants(
+    viewer: RoleClient, approved_destination: Destination, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("exports.admin.attention.MAX_UNDECIDED", 2)
+    others = ExportFactory.create_batch(2, destination=DestinationFactory.create(approved=True))
+    own = ExportFactory.create(destination=approved_destination)
+    for job in (*others, own):
+        HoldFactory.create(cause=HoldCause.GUARD, tenant=job.tenant, job_id=job.id, version=job.version)
+
+    assert str(own.id) in viewer.get("/admin/").text
