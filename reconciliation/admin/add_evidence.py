@@ -8,6 +8,8 @@ from uuid import UUID
 
 from django import forms
 from django.contrib import messages
+from django.db.models import Window
+from django.db.models.functions import RowNumber
 from django.http import HttpRequest, HttpResponseRedirect
 from django.http.response import HttpResponseBase
 from django.utils.functional import Promise
@@ -186,8 +188,9 @@ def _add(request: HttpRequest, job: ExportJob, attempt_id: UUID, evidence: UserE
 def _find_attempts(job: ExportJob) -> list[tuple[str, str]]:
     """Return an export's attempts as choices for a form field, newest first."""
     claimed = ExportAttemptEvent.objects.filter(job_id=job.id, kind=EventKind.CLAIMED)
-    ids = claimed.order_by("id").values_list("attempt_id", flat=True)[:MAX_ATTEMPTS_SHOWN]
-    return [(str(attempt), _("Attempt {}").format(number)) for number, attempt in enumerate(ids, start=1)][::-1]
+    numbered = claimed.annotate(number=Window(RowNumber(), order_by="id"))
+    newest = numbered.order_by("-id").values_list("attempt_id", "number")[:MAX_ATTEMPTS_SHOWN]
+    return [(str(attempt_id), _("Attempt {}").format(number)) for attempt_id, number in newest]
 
 
 EVIDENCE = ExportAction(

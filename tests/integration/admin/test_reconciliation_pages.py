@@ -1,6 +1,7 @@
 """Tests for the pages that resolve an unknown delivery outcome, correct an outcome and add delivery evidence."""
 
 import os
+import re
 import subprocess
 import sys
 from datetime import timedelta
@@ -20,6 +21,7 @@ from tests.support.constants import ALIASES, CONTENT, SHA256
 from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by
 from tests.support.factories import ApiTestClientFactory, DestinationFactory, ExportFactory, UserFactory
 from tests.support.queries import reload
+from tests.support.recovery import recover
 from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -293,6 +295,23 @@ def test_reconciliation_and_correction_require_an_attempt_id(
 
 
 STATEMENT = {"statement": "received", "reference": "mail of 3 May", "observed_at": "2020-05-03T10:00"}
+
+
+def test_evidence_form_offers_the_newest_attempts(
+    staff: RoleClient, approved_destination: Destination, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("reconciliation.admin.add_evidence.MAX_ATTEMPTS_SHOWN", 2)
+    job = ExportFactory.create(destination=approved_destination)
+    for _ in range(2):
+        transitions.claim(job, approved_destination)
+        transitions.expire_lease(job)
+        recover()
+    transitions.claim(job, approved_destination)
+    transitions.authorize(reload(job), approved_destination)
+
+    page = staff.get(f"{get_url(job, 'evidence')}?kind=statement")
+
+    assert re.findall(r"Attempt \d", text_of(page)) == ["Attempt 3", "Attempt 2"]
 
 
 def test_submitting_a_partner_statement_twice_creates_one_evidence_record(
