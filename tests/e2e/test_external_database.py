@@ -1,6 +1,6 @@
 """Tests that run the `setup` and `serve` commands against an external PostgreSQL server.
 
-The server imitates a managed database service. The application is given only its four required settings.
+The server imitates a managed database service. `setup` runs with only the four required settings.
 """
 
 import json

@@ -24,7 +24,7 @@ def get_url(job: ExportJob, action: str = "change") -> str:
     return f"{LIST}{job.id}/{action}/"
 
 
-def test_cancellation_is_recorded_once_if_the_form_is_resubmitted(
+def test_cancellation_is_recorded_once_even_if_the_form_is_resubmitted(
     operator: BrowserTab, destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)

@@ -1,4 +1,4 @@
-"""Tests that run the application on three machines at once.
+"""Tests that run the application on three simulated machines.
 
 No export may be lost or duplicated, even during a network partition.
 """

@@ -41,7 +41,7 @@ def test_new_export_cannot_use_an_id_reserved_for_a_schedule(destination: Destin
     assert ExportJob.objects.get(id=job_id).created_by == schedule.actor
 
 
-def test_client_cannot_reuse_the_id_of_a_bulk_action(destination: Destination, owner: User) -> None:
+def test_client_cannot_reuse_a_request_id_generated_by_a_bulk_action(destination: Destination, owner: User) -> None:
     job = ExportFactory.create(destination=destination)
     web_client = signed_in(owner)
     submit_form(

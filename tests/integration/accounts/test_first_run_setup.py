@@ -53,7 +53,7 @@ def test_setup_creates_the_first_user_and_tenant(web_client: RoleClient) -> None
     assert web_client.get("/admin/team/").status_code == 200
 
 
-def test_initial_setup_redirects_to_the_second_factor_page(web_client: RoleClient, settings: Any) -> None:
+def test_setup_redirects_to_the_second_factor_page_if_one_is_required(web_client: RoleClient, settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, second_factor=True)
 
     response = web_client.post(setup_link(), FORM, follow=True)

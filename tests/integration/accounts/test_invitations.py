@@ -1,6 +1,6 @@
 """An invitation link works once and grants exactly the access that the inviter chose.
 
-The new user never gets more access than the inviter has.
+An invitation cannot grant more access than the inviter has.
 """
 
 import re

@@ -130,7 +130,7 @@ def edited(destination: Destination) -> ExportJob:
 
 
 @pytest.mark.parametrize("prepare", [valid_histories.running, cancelled, edited])
-def test_edit_is_rejected_if_the_export_version_is_outdated(
+def test_edit_is_rejected_if_the_export_was_already_started_canceled_or_edited(
     destination: Destination, other_destination: Destination, prepare: Callable[[Destination], ExportJob]
 ) -> None:
     job = prepare(destination)
@@ -231,7 +231,7 @@ def end_session(admin_url: str) -> None:
         admin.execute("SELECT pg_terminate_backend(%s, 5000)", [pid])
 
 
-def test_edit_succeeds_if_the_connection_drops_after_the_commit(
+def test_edit_succeeds_even_if_the_connection_drops_after_the_commit(
     destination: Destination, other_destination: Destination, admin_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     job = ExportFactory.create(destination=destination)

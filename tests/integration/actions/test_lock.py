@@ -54,7 +54,7 @@ def lock_export(connection: psycopg.Connection[Any], job: ExportJob) -> None:
     assert run_statement(connection, LOCK, tenant_id=job.tenant_id, job_id=job.id)
 
 
-def test_cancellation_is_recorded_once_if_submitted_twice_concurrently(
+def test_cancellation_is_recorded_once_even_if_submitted_twice_concurrently(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
     job = ExportFactory.create(destination=destination)
@@ -180,7 +180,7 @@ def try_claim(job: ExportJob, destination: Destination) -> Claim:
     return ExportJob.objects.db_manager("worker").claim(**claim_arguments(job, destination))
 
 
-def test_worker_can_claim_an_export_if_cancellation_omits_the_row_lock(
+def test_worker_could_claim_an_export_if_cancellation_omitted_the_row_lock(
     destination: Destination, holder: psycopg.Connection[Any]
 ) -> None:
     """This control test shows why a cancellation needs the row lock.

@@ -49,7 +49,7 @@ def test_cancellation_can_be_retried_if_the_connection_drops_before_commit(admin
     assert assert_recorded(submit(cancellation)).outcome == CancellationOutcome.CANCELED_WHILE_QUEUED
 
 
-def test_cancellation_succeeds_if_the_connection_drops_after_commit(
+def test_cancellation_succeeds_even_if_the_connection_drops_after_commit(
     admin_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     job = ExportFactory.create()

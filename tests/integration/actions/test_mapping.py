@@ -28,7 +28,7 @@ def test_cancellation_lock_statement_returns_columns_in_model_order() -> None:
     assert [name.strip() for name in columns[1].split(",")] == mapped_columns(ExportJob)
 
 
-def test_cancellation_statement_returns_columns_in_model_order() -> None:
+def test_record_cancellation_statement_returns_columns_in_model_order() -> None:
     columns = re.search(r"RETURNING(.*)", STATEMENTS["record_cancellation"].text, re.DOTALL)
     assert columns is not None
     assert [name.strip() for name in columns[1].split(",")] == mapped_columns(CancellationRequest)

@@ -56,7 +56,7 @@ def test_concurrent_workers_create_only_one_export_per_scheduled_run() -> None:
     assert schedule.next_run_at == new_year(-1)
 
 
-def test_schedule_does_not_run_twice_if_the_clock_goes_back() -> None:
+def test_schedule_does_not_run_twice_even_if_the_clock_goes_back() -> None:
     schedule = ScheduleFactory.create()
     run_as("api", run)
     Schedule.objects.update(next_run_at=new_year())  # as if the schedule was edited after the clock was set back
@@ -68,7 +68,7 @@ def test_schedule_does_not_run_twice_if_the_clock_goes_back() -> None:
     assert outcomes(schedule) == [STARTED]
 
 
-def test_schedule_skips_all_overdue_runs_except_the_latest() -> None:
+def test_all_overdue_runs_except_the_latest_are_marked_missed() -> None:
     schedule = ScheduleFactory.create(next_run_at=new_year(3))
     run_as("api", run)
     assert outcomes(schedule) == [MISSED, MISSED, MISSED, STARTED]

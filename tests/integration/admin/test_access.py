@@ -119,7 +119,7 @@ def get_url(name: str, key: object) -> str:
 
 
 def count_rows() -> tuple[int, ...]:
-    """Return a row count for each table that console actions can change."""
+    """Return the row counts that export and hold actions would change."""
     tables: tuple[Any, ...] = (CancellationRequest, ExportAttemptEvent, ExportJob, OverwriteAgreement, Dismissal)
     return (*(table.objects.count() for table in tables), Hold.objects.filter(ended_at=None).count())
 

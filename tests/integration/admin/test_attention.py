@@ -127,7 +127,7 @@ def test_completed_export_needs_no_attention_after_an_acknowledgment(
     assert list_export_ids(staff, ATTENTION) == []
 
 
-def test_changing_the_destination_removes_an_export_from_the_attention_list(
+def test_held_export_needs_no_attention_after_its_destination_changes(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = create_held_export(approved_destination)
@@ -176,7 +176,7 @@ def test_attention_list_uses_constant_number_of_queries(staff: RoleClient, appro
     assert counts[0] == counts[1]
 
 
-def test_reconciled_export_needs_attention_if_new_evidence_contradicts_it(
+def test_export_reconciled_as_delivered_needs_attention_if_publishing_was_refused(
     staff: RoleClient, destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination, unknown=True)

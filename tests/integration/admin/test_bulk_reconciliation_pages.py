@@ -29,10 +29,7 @@ def plan(web_client: RoleClient, *jobs: ExportJob) -> str:
 
 
 def submit_list(web_client: RoleClient, path: str, lines: str) -> str:
-    """Submit a list of the files that a partner received, and return the text of the resulting page.
-
-    That page shows the proposed reconciliation.
-    """
+    """Submit a list of the files that a partner received, and return the text of the proposed reconciliation."""
     sent = web_client.post(path, {"answer": "list", "lines": lines, **TICKET})
     assert (sent.status_code, sent["Location"]) == (302, path)
     return text_of(web_client.get(path))
@@ -77,7 +74,7 @@ def test_bulk_reconciliation_completes_exports_confirmed_by_the_partner(
     assert "Recorded as delivered" in text_of(staff.get(path))
 
 
-def test_empty_file_is_not_accepted_in_bulk_reconciliation(
+def test_file_listed_with_zero_bytes_does_not_count_as_delivered(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)

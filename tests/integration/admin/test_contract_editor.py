@@ -467,7 +467,7 @@ def test_approval_page_summarizes_contact_and_column_changes(bob: RoleClient, de
     assert "Conditions Country is DE None: all contacts are sent" in text
 
 
-def test_approval_page_opens_when_contacts_cannot_be_counted(bob: RoleClient, destination: Destination) -> None:
+def test_approval_page_opens_even_if_contacts_cannot_be_counted(bob: RoleClient, destination: Destination) -> None:
     version = propose(destination)
 
     with lock_contacts():

@@ -86,7 +86,9 @@ def test_search_finds_exports_and_their_replacements_by_delivery_key(
     assert list_export_ids(viewer, q=original.delivery_key) == [str(replacement.id), str(original.id)]
 
 
-def test_search_finds_an_export_by_its_file_name(viewer: RoleClient, destination: Destination) -> None:
+def test_search_finds_an_export_by_a_file_name_without_the_delivery_key(
+    viewer: RoleClient, destination: Destination
+) -> None:
     jobs = [ExportFactory.create(destination=destination, completed=True) for _ in range(2)]
     for number, job in enumerate(jobs):
         ExportJob.objects.filter(id=job.id).update(expected_file_name=f"acme_20260131_{number}.csv")
@@ -182,7 +184,9 @@ def test_export_list_shows_the_status_of_each_export(viewer: RoleClient, destina
 
 
 @pytest.mark.parametrize("path", [EXPORTS, "/admin/exports/exportattemptevent/", "/admin/exports/outboxmessage/"])
-def test_export_list_runs_a_fixed_number_of_queries(viewer: RoleClient, destination: Destination, path: str) -> None:
+def test_export_event_and_outbox_lists_run_a_fixed_number_of_queries(
+    viewer: RoleClient, destination: Destination, path: str
+) -> None:
     counts = []
     viewer.get(path)
     for more in (1, 9):

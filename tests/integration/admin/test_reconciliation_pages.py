@@ -100,7 +100,9 @@ def test_reconciliation_is_recorded_once_with_user_and_reason(
     assert "Delivered. rita confirmed it: ticket 7." in text_of(staff.get(get_url(job, "change")))
 
 
-def test_justifications_are_not_truncated_at_semicolons(staff: RoleClient, approved_destination: Destination) -> None:
+def test_evidence_references_are_not_truncated_at_semicolons(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
     job = create_proven_export(approved_destination)
     reference = "ticket 7; mail: Ann to Bob"
     reconciled = f"{reference}; the partner found the file [The evidence proves Completed.]"
@@ -181,7 +183,9 @@ def test_pages_show_the_old_and_new_status_of_a_corrected_export(
         assert "Delivered → Failed. ticket 9; the partner never had it" in text_of(owner.get(path)), path
 
 
-def test_form_rejects_corrections_that_are_not_allowed(staff: RoleClient, approved_destination: Destination) -> None:
+def test_form_rejects_a_second_correction_and_by_default_a_self_correction(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
     job = ExportFactory.create(destination=approved_destination, completed_without_proof=True)
     mine = ExportFactory.create(destination=approved_destination, unknown=True)
     assert fields_of(staff.get(get_url(job, "correct")))["failure_reason"] == "NotDelivered"

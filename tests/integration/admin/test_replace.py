@@ -1,7 +1,6 @@
 """Tests for the page on which a user replaces an export (invariant I8).
 
-The tests cover the questions on the form, requests that are refused, and overwrite agreements. An
-overwrite agreement records that a partner allows a file to be overwritten.
+An overwrite agreement records that a partner allows a file to be overwritten.
 """
 
 from datetime import timedelta
@@ -115,7 +114,7 @@ def doubtful(failed: ExportJob) -> ExportJob:
     return failed
 
 
-def test_replacement_that_risks_a_duplicate_needs_a_justification(approver: RoleClient, doubtful: ExportJob) -> None:
+def test_no_deduplication_needs_a_justification_but_no_source(approver: RoleClient, doubtful: ExportJob) -> None:
     answers = REPLACEMENT_ANSWERS | {"deduplicates": "no", "deduplicates_source": ""}
 
     assert "Explain why that risk is acceptable." in text_of(submit_form(approver, get_url(doubtful), **answers))
@@ -172,7 +171,7 @@ def test_replacement_requires_a_justification_if_the_outcome_is_unknown(
     assert submit_form(approver, get_url(job), **REPLACEMENT_ANSWERS, why_nevertheless="no answer").status_code == 302
 
 
-def test_form_rejects_a_second_replacement_for_the_same_export(
+def test_form_rejects_a_second_replacement_while_the_first_is_queued(
     approver: RoleClient, failed: ExportJob, tenant: Tenant
 ) -> None:
     other = sign_in_as("Export replacement approvers", tenant)

@@ -1,7 +1,4 @@
-"""Tests for console actions when a partner must receive its files in order.
-
-The tests perform an action, and then check the next file that the partner receives.
-"""
+"""Tests for console actions when a partner must receive its files in order."""
 
 from typing import Any
 

@@ -37,7 +37,7 @@ def move(job: ExportJob, target: Destination) -> None:
     assert isinstance(run_as("api", change_terms, edit), Changed)
 
 
-def test_partner_change_is_recorded_once_if_submitted_twice(
+def test_partner_change_is_recorded_once_even_if_submitted_twice(
     operator: RoleClient, destination: Destination, other_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)

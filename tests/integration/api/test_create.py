@@ -136,7 +136,7 @@ def test_repeated_request_returns_the_existing_export_even_after_cancellation(
     assert again.json()["cancellable"] == "AlreadyCanceled"
 
 
-def test_reusing_an_export_id_always_returns_the_same_409_response(
+def test_every_conflicting_use_of_an_export_id_returns_the_same_409_response(
     api_client: ApiTestClient, destination: Destination, tenant: Tenant
 ) -> None:
     request_id = uuid.uuid4()

@@ -40,7 +40,7 @@ BODY: dict[str, Any] = {"reason": "the partner lost it", "answers": ANSWERS}
 
 
 def bound_to(user: User | None, *tenants: Tenant, scopes: tuple[str, ...] = ("replace",)) -> ApiTestClient:
-    """Create an API client that can replace exports on behalf of `user`."""
+    """Create an API client whose token was issued by `user`."""
     return ApiTestClientFactory.create(tenants=tenants, scopes=scopes, approver=user)
 
 
@@ -75,7 +75,7 @@ def count_replacements() -> int:
     return ExportJob.objects.exclude(replaces_job_id=None).count()
 
 
-def test_replacement_is_attributed_to_the_user_of_the_api_client(api_client: ApiTestClient, failed: ExportJob) -> None:
+def test_replacement_is_attributed_to_the_issuer_of_the_token(api_client: ApiTestClient, failed: ExportJob) -> None:
     response = post_replacement(api_client, failed)
 
     assert response.status_code == 201

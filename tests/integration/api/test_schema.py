@@ -71,10 +71,7 @@ def document(live_server_url: str) -> OpenApiSchema:
 
 @pytest.fixture
 def client(tenant: Tenant) -> ApiTestClient:
-    """Create an API client that has every scope.
-
-    The client's token is issued to a user who can approve replacement exports.
-    """
+    """Create an API client that has every scope and a token issued by a replacement approver."""
     return ApiTestClientFactory.create(
         tenants=[tenant],
         scopes=ClientScope.values,

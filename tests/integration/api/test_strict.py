@@ -49,7 +49,7 @@ def test_unknown_query_parameter_is_rejected_by_every_operation(document: Any, t
             assert "colour" in response.json()["fields"]
 
 
-def test_api_rejects_unknown_fields_at_every_nesting_level(document: Any) -> None:
+def test_request_schemas_forbid_unknown_fields_at_every_nesting_level(document: Any) -> None:
     bodies = [operation.get("requestBody") for path in document["paths"].values() for operation in path.values()]
 
     schemas = list(object_schemas(bodies, document["components"]["schemas"]))

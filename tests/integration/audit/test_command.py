@@ -78,7 +78,7 @@ def test_audit_command_can_print_rules_and_findings_as_json() -> None:
 
 
 def test_audit_rules_do_not_time_out_on_large_tables(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The audit must check 5,000 exports without timing out. This catches rules that take quadratic time."""
+    """Auditing 5,000 exports exposes rules that take quadratic time."""
     destination = DestinationFactory.create(approved=True)
     ExportBatchFactory.create(destination=destination, state=BatchState.PUBLISHED, count=4_000, expired_seconds=-60)
     ExportBatchFactory.create(destination=destination, state=BatchState.LAST_ATTEMPT, count=1_000, expired_seconds=-60)

@@ -1,8 +1,7 @@
 """Tests that the audit accepts valid exports and detects corrupted ones.
 
-For each condition of each audit rule, one test case corrupts a valid export so that the condition is
-violated. The change is made in a transaction that is then rolled back. The tests connect as the table
-owner to bypass grants and triggers.
+Each rule that reports violations has at least one test case, which corrupts a valid export or the schema and
+then undoes the change. Exports are corrupted as the table owner, to bypass grants and triggers.
 """
 
 from collections.abc import Callable, Iterator
@@ -77,10 +76,7 @@ SECOND_REQUEST = "(SELECT id FROM cancellation_requests WHERE job_id = %(job)s A
 
 
 def privacy_request(kind: str) -> str:
-    """Return SQL that creates a privacy violation for the audit to find.
-
-    In the inserted rows, a contact is exported after a privacy request was made for that contact.
-    """
+    """Return SQL that records a contact as exported despite an earlier privacy request of the given kind."""
     return f"""
     WITH contact AS (
         INSERT INTO contacts (id, tenant_id, external_id, id_hash)
@@ -422,7 +418,7 @@ CASES = [(rule, history, statement) for rule, cases in VIOLATIONS.items() for hi
 
 @pytest.fixture(scope="module")
 def exports(shared_rows: None) -> dict[str, ExportJob]:  # noqa: ARG001 - commits and cleans up the rows
-    """Create one export for each valid sequence of events, and return the exports keyed by scenario name."""
+    """Create an export for each history in `valid_histories`, and return the exports keyed by history name."""
     destination = DestinationFactory.create(approved=True)
     return {
         history.__name__: history(destination)

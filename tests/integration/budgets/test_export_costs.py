@@ -62,10 +62,7 @@ def test_consecutive_exports_share_one_sftp_connection(deliver: Callable[[], Non
 
 
 def test_export_makes_one_database_round_trip_per_sql_statement(deliver: Callable[[], None]) -> None:
-    """Each SQL statement of an export must take only one round trip to the database.
-
-    The COPY statement that reads the contacts is not counted, because it uses libpq directly.
-    """
+    """The COPY statement that reads the contacts is not counted, because it uses libpq directly."""
     deliver()
     connections["worker"].close_if_unusable_or_obsolete()  # as before each Celery task
 

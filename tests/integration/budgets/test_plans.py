@@ -27,10 +27,7 @@ HALF_DELIVERING = """
 
 @pytest.fixture(autouse=True)
 def superuser(stack: Stack, transactional_db: None) -> Iterator[psycopg.Connection]:  # noqa: ARG001 - needs the database
-    """Fill the export tables with test data, and yield a superuser connection.
-
-    Triggers are disabled for this connection.
-    """
+    """Fill the export tables with test data, and yield a superuser connection that has triggers disabled."""
     url = stack.postgres.url(database=connections["default"].settings_dict["NAME"])
     with psycopg.connect(url, autocommit=True) as session:
         session.execute("SET session_replication_role = replica")
@@ -99,7 +96,7 @@ def test_sweeper_query_uses_an_index_range_scan() -> None:
     assert "Seq Scan on export_jobs" not in plan
 
 
-def test_expired_lease_query_uses_the_index_of_running_exports() -> None:
+def test_expired_lease_query_uses_an_index() -> None:
     with CaptureQueriesContext(connections["worker"]) as queries:
         assert run_as("worker", find_expired_attempts)
     with connections["worker"].cursor() as cursor:

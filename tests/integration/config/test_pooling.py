@@ -89,7 +89,7 @@ def test_startup_fails_if_pgbouncer_is_not_in_session_mode(
         if process.roles
     ],
 )
-def test_every_process_refuses_to_start_with_transaction_pooling(
+def test_every_process_with_a_database_role_refuses_to_start_with_transaction_pooling(
     name: str, stack: Stack, spool: Path, pooler_directory: Path
 ) -> None:
     with pgbouncer(pooler_directory, stack.postgres.port, get_role_urls(), "transaction") as port:

@@ -1,4 +1,4 @@
-"""Every process type refuses to start with unsafe settings or an overprivileged database role."""
+"""Processes refuse to start with unsafe settings or an overprivileged database role."""
 
 import os
 import sys
@@ -69,7 +69,7 @@ def test_command_refuses_to_run_as_the_database_superuser() -> None:
 
 
 @pytest.mark.parametrize("command", ["serve beat", "serve dispatcher worker"])
-def test_serve_command_exits_without_a_broker(command: str) -> None:
+def test_serve_command_exits_if_the_broker_url_is_not_set(command: str) -> None:
     assert_refused(command, "BROKER_URL is not set", BROKER_URL="")
 
 

@@ -87,10 +87,7 @@ def test_no_parser_subprocess_remains_after_a_workbook_upload(manager: RoleClien
 )
 @pytest.mark.parametrize("key", ["family_name", "email", "phone", "country"])
 def test_very_long_contact_value_is_processed_quickly(manager: RoleClient, tenant: Tenant, key: str, text: str) -> None:
-    """A very long field value must not make a request slow.
-
-    If any step took quadratic time, this test would time out.
-    """
+    """If any step took quadratic time, this test would time out."""
     api_client = ApiTestClientFactory.create(tenants=[tenant], scopes=[ClientScope.WRITE_CONTACTS])
     body = json.dumps({"values": {key: text}}, ensure_ascii=False)
 

@@ -67,7 +67,7 @@ def confirm_latest() -> None:
 
 
 def import_observed(tenant: Tenant, content: str, observe: Progress) -> ContactImport:
-    """Import a file, and call `observe` after each batch of rows.
+    """Import a file, and call `observe` whenever the import reports progress.
 
     `observe` uses a separate database connection and runs before the import commits.
     """
@@ -356,7 +356,7 @@ def test_import_command_shows_a_progress_bar_only_on_a_terminal(
     assert "3 rows: 100%|" in capsys.readouterr().err
 
 
-def test_importing_a_new_country_reparses_the_phone_number(
+def test_phone_number_is_parsed_again_even_if_the_new_country_is_the_default(
     tenant: Tenant,
 ) -> None:
     import_text(tenant, "id,phone\n1,030 1234567\n", "--default-country=DE")

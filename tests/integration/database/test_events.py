@@ -138,7 +138,7 @@ def test_editing_an_export_requires_history_and_outbox_rows(sandbox: Sandbox) ->
     assert sandbox.update(Role.API, row, changes, [change, insert_wake_up(row)], check_deferred=True) == OK
 
 
-def test_requeuing_an_export_requires_a_new_outbox_message(sandbox: Sandbox) -> None:
+def test_waking_a_queued_export_requires_a_new_outbox_message(sandbox: Sandbox) -> None:
     row = job(Status.QUEUED)
     another = job(Status.QUEUED)
     sandbox.seed(row, another)

@@ -110,7 +110,7 @@ def test_only_the_worker_and_acknowledger_roles_can_read_credentials(sandbox: Sa
     assert {role for role in ROLES if sandbox.attempt(role, read) != DENIED} == {Role.WORKER, Role.ACKNOWLEDGER}
 
 
-def test_auditor_can_read_everything_except_credentials(sandbox: Sandbox) -> None:
+def test_auditor_can_read_every_table_but_no_credentials(sandbox: Sandbox) -> None:
     assert {sandbox.attempt(Role.AUDITOR, f"SELECT FROM {table}") for table in TABLES} == {"ok"}
     for column, table in {"password": "auth_user", "session_key": "django_session", "digest": "api_tokens"}.items():
         assert sandbox.attempt(Role.AUDITOR, f"SELECT {column} FROM {table}") == DENIED

@@ -48,7 +48,7 @@ def test_status_change_cannot_use_a_previously_committed_event(connect_as: Conne
     assert get_status(connect_as, row) == Status.DELIVERING
 
 
-def test_status_change_requires_an_event_in_the_same_transaction(connect_as: Connect) -> None:
+def test_status_change_cannot_use_an_event_from_a_concurrent_transaction(connect_as: Connect) -> None:
     row = commit_job(connect_as, job(Status.DELIVERING))
     worker = connect_as(Role.WORKER)
     another = connect_as(Role.WORKER)

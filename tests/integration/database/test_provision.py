@@ -325,7 +325,7 @@ def test_provisioning_rejects_a_database_that_belongs_to_another_application(url
         provision(urls)
 
 
-def test_changing_role_passwords_requires_an_explicit_option(provisioned: ConnectionUrls) -> None:
+def test_changing_the_owner_password_requires_an_explicit_option(provisioned: ConnectionUrls) -> None:
     changed = replace(
         provisioned, role_urls={role: make_conninfo(url, password="new") for role, url in provisioned.role_urls.items()}
     )

@@ -158,7 +158,7 @@ def test_worker_waits_for_a_slow_rename_instead_of_repeating_it(
 ) -> None:
     """A rename can be slow, because some servers implement it by copying the file.
 
-    The worker therefore waits for the rename at least as long as the upload took.
+    If a rename gets no response, the worker therefore waits at least as long as the upload took.
     """
     monkeypatch.setattr(final_names, "MIN_RENAME_WAIT_SECONDS", min_wait)
 
@@ -231,13 +231,10 @@ def test_confirmed_rename_is_not_repeated_after_reconnecting(partner: TestPartne
     assert behaviour.requests.count("rename") == 1
 
 
-def test_rename_is_not_repeated_if_the_server_keeps_the_temporary_file(
+def test_rename_is_not_repeated_even_if_the_server_keeps_the_temporary_file(
     partner: TestPartner, behaviour: Behaviour
 ) -> None:
-    """The rename is not repeated, even though the folder looks unchanged.
-
-    The server confirms the rename but keeps the temporary file. The partner then removes the renamed file.
-    """
+    """The server confirms the rename and the partner removes the renamed file, so the folder looks unchanged."""
     export = DeliveryAttempt(partner)
 
     async def leave_old_name(request: str, _files: FlakyFiles) -> None:
@@ -346,7 +343,7 @@ def test_interrupted_direct_write_is_not_repeated(partner: TestPartner, behaviou
     assert behaviour.requests.count("open") == 1
 
 
-def test_delivery_completes_if_the_server_omits_file_sizes(
+def test_delivery_completes_even_if_the_server_omits_file_sizes(
     partner: TestPartner, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     async def lstat(self: FlakyFiles, path: bytes) -> asyncssh.SFTPAttrs:

@@ -43,7 +43,7 @@ def test_export_is_delivered_to_an_erlang_sftp_server(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("publishing", ["rename", "direct"])
-def test_file_is_not_overwritten_if_the_server_requires_the_truncate_flag(
+def test_file_is_not_overwritten_even_if_the_server_requires_the_truncate_flag(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, publishing: str
 ) -> None:
     original_open = FlakyFiles.open
@@ -71,7 +71,7 @@ def test_delivery_is_verified_by_download_if_the_server_hides_files(tmp_path: Pa
     assert read_folder(partner) == {export.file.name: export.content}
 
 
-def test_file_is_not_sent_if_the_server_forbids_stat_requests(tmp_path: Path) -> None:
+def test_file_is_not_sent_if_the_server_hides_files_and_the_contract_forbids_downloads(tmp_path: Path) -> None:
     with run_openssh(tmp_path, HIDES_FILES) as partner:
         with pytest.raises(PartnerRefusedError, match="could not be proved"):
             DeliveryAttempt(partner).deliver()

@@ -37,7 +37,7 @@ AFTERWARDS = "after the worker finishes"
 PHASES = ((BEFORE,), BEFORE_AUTHORIZATION, AFTER_AUTHORIZATION, (AFTERWARDS,))
 """The points at which the test may cancel an export, grouped by phase of the export's lifecycle.
 
-A cancellation has a different outcome in each phase. Each phase is equally likely to be chosen.
+The outcome of a cancellation depends on the phase. Each phase is equally likely to be chosen.
 """
 MOMENTS = tuple(moment for phase in PHASES for moment in phase)
 
@@ -54,8 +54,8 @@ ALLOWED_STATUSES = {
 class RandomCanceler:
     """Runs exports concurrently and tries to cancel them at random moments.
 
-    For each export, one failpoint is chosen at random. Two cancellation requests are sent when the export
-    reaches that failpoint.
+    For each export, one point in `PHASES` is chosen at random. Two cancellation requests are sent when the export
+    reaches that point.
     """
 
     def __init__(self, seed: int) -> None:
@@ -90,10 +90,7 @@ class RandomCanceler:
         connections["worker"].close()
 
     def _cancel_if_due(self, moment: str) -> None:
-        """Cancel the current export if it has reached its randomly chosen failpoint.
-
-        Two cancellation requests are sent in the background.
-        """
+        """Send two cancellation requests in the background if `moment` is the current export's chosen point."""
         job: ExportJob = self._local.job
         if self._moments.get(job.id) == moment:
             del self._moments[job.id]

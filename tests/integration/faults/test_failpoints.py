@@ -1,4 +1,4 @@
-"""Tests that the invariants survive an exception, a lost connection or SIGKILL at each failpoint."""
+"""Tests that the invariants survive an exception, a lost connection or SIGKILL at a failpoint."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ have no clean-up code.
 
 
 def get_marks(scenario: Scenario, point: str) -> list[pytest.MarkDecorator]:
-    """Return the pytest marks for a failpoint's test case.
+    """Return the pytest marks for a failpoint's exception and lost connection tests.
 
     The regular suite tests every failpoint of the `deliver` scenario and the first failpoint of every
     other scenario. The remaining failpoints get the `soak` mark.
@@ -78,7 +78,7 @@ def test_unarmed_failpoint_does_nothing() -> None:
 
 
 @multi_step_cases
-def test_invariants_hold_after_an_exception_at_any_failpoint(
+def test_invariants_hold_after_an_exception(
     case: tuple[Scenario, str], partner: PartnerAccount, increment_counter: IncrementCounter
 ) -> None:
     increment_counter("failpoints: exception")

@@ -94,7 +94,7 @@ def test_export_runs_once_if_the_first_claim_request_is_lost(
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
-def test_export_is_requeued_if_the_claim_response_is_lost(
+def test_export_is_requeued_if_the_claim_response_is_lost_and_the_reread_fails(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

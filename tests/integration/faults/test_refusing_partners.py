@@ -59,7 +59,7 @@ def test_export_fails_without_sending_if_its_file_name_already_exists(
     assert_existing_file_unchanged(recipient, job)
 
 
-def test_export_fails_if_a_conflicting_file_appears_just_before_publishing(
+def test_export_fails_if_a_conflicting_file_appears_just_before_authorization(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)

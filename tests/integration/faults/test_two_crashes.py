@@ -31,7 +31,7 @@ PAIRS = tuple(product(BY_NAME["deliver"].points, (*BY_NAME["deliver"].points, *R
 RECOVERY_STEPS = 3
 """The number of recovery steps that follow the first crash.
 
-First the recovery job runs, then the export is attempted again, and then the recovery job runs again.
+Each step runs the recovery job or a new attempt, depending on the export's status.
 The second crash can happen in any of these steps.
 """
 

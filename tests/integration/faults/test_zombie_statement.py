@@ -51,10 +51,7 @@ class Zombie:
 def make_zombie(
     write: AttemptWrite, context: WriteContext, holder: int, proxy: WireProxy, local_worker: LocalWorker
 ) -> Zombie:
-    """Create a "zombie": an SQL statement that keeps running after its client has disconnected.
-
-    A worker sends the statement. While the statement waits for a row lock, the worker is disconnected.
-    """
+    """Create a zombie by disconnecting the worker while its write waits for a row lock."""
     found: list[int] = []
 
     injected = proxy.inject(

@@ -1,6 +1,6 @@
 """Tests for column headers, constants and formats.
 
-The tests also check that arbitrary text is unchanged after it is exported and then parsed as CSV.
+The tests also check that arbitrary nonblank text is unchanged after it is exported and then parsed as CSV.
 """
 
 import csv

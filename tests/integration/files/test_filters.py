@@ -1,4 +1,4 @@
-"""Tests for contacts with invalid values (invariants I11 and I13).
+"""Tests for filters and for contacts with invalid values (invariants I11 and I13).
 
 An invalid value must not match a filter. The affected contacts must be counted when the file is built.
 """

@@ -1,6 +1,6 @@
 """Tests for compressed and encrypted export files.
 
-Standard tools must be able to open the files, and no plaintext may be written to disk.
+Standard tools must be able to open the files, and an encrypted build must not write plaintext to disk.
 """
 
 import gzip

@@ -142,7 +142,7 @@ def test_unfinished_file_is_removed_on_any_exception(spool: Path, error_type: ty
     assert list(spool.iterdir()) == []
 
 
-def test_spool_cleanup_logs_failures_with_the_attempt_id(spool: Path, caplog: pytest.LogCaptureFixture) -> None:
+def test_failed_file_deletion_is_logged_with_the_attempt_id(spool: Path, caplog: pytest.LogCaptureFixture) -> None:
     file = write(spool)
     file.delete()
     file.delete()

@@ -1,4 +1,4 @@
-"""Tests that a destination never runs more exports at once than its contract allows (invariant I5).
+"""Tests that a destination never runs more exports at once than its contract allows.
 
 To enforce this limit, workers claim a destination's exports one at a time.
 """
@@ -62,7 +62,7 @@ def test_only_one_concurrent_claim_gets_the_last_concurrency_slot() -> None:
     ids=["advisory lock", "count with a fresh snapshot"],
 )
 def test_concurrency_limit_requires_the_advisory_lock_and_a_fresh_snapshot(guard: str, replacement: str) -> None:
-    """Negative control: if any guard is removed from the claim statement, too many exports run at once."""
+    """Negative control: if either guard is removed from the claim statement, too many exports run at once."""
     assert guard in CLAIM
     assert claim_concurrently(CLAIM.replace(guard, replacement)) == [Claim.CLAIMED, Claim.CLAIMED]
 

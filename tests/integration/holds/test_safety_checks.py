@@ -55,7 +55,7 @@ def test_safety_check_compares_the_contact_count_with_the_last_delivery(
 
 
 @uses_database
-def test_export_is_held_again_if_more_values_become_invalid(local_worker: LocalWorker, partner: PartnerAccount) -> None:
+def test_later_export_is_held_if_more_values_become_invalid(local_worker: LocalWorker, partner: PartnerAccount) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=3)
     ContactFactory.create(tenant=recipient.tenant, phone="ask Bob")
     job = ExportFactory.create(destination=recipient.destination)

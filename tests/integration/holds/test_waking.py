@@ -1,6 +1,7 @@
 """Tests for sending new wake-up messages when a hold ends (invariant I5).
 
-The number of exports woken at once does not exceed the partner's concurrency limit.
+The number of exports woken at once does not exceed the destination's concurrency limit, unless the destination is
+disabled.
 """
 
 from datetime import timedelta
@@ -127,7 +128,7 @@ def test_concurrency_limit_applies_to_exports_released_from_a_hold() -> None:
         assert sum(were_woken(*jobs)) == number
 
 
-def test_freeing_a_slot_enqueues_nothing_if_no_export_is_waiting() -> None:
+def test_freeing_a_slot_enqueues_nothing_if_the_destination_was_not_full() -> None:
     destination = DestinationFactory.create(approved=True)
     job = create_overdue_export(destination)
     run_as("worker", wake_next, destination.id)

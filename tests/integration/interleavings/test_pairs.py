@@ -1,4 +1,4 @@
-"""Concurrency tests for every pair of conflicting transactions.
+"""Concurrency tests for each distinct kind of conflict between two transactions.
 
 Each pair runs in every possible order of statements, commits and rollbacks. The in-memory model must
 predict the results, the rows and which statements wait for locks. After each run, the database must

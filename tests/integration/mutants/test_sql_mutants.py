@@ -1,4 +1,6 @@
-"""Mutation tests: if any guard is removed from an SQL statement, an interleaving test must fail.
+"""Mutation tests: if a guard is removed from an SQL statement, an interleaving test must fail.
+
+The exceptions are listed in `EQUIVALENT` and `STATEMENT_GUARDS`.
 
 The mutated statements run as the table owner. Otherwise, database privileges or triggers could block
 the invalid write and hide the defect.

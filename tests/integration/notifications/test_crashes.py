@@ -63,7 +63,7 @@ class FlakyHandler(_WebhookHandler):
 class Deployment:
     """Runs one process for each application role, and kills the processes at random times.
 
-    Each process is killed and restarted `crash_count` times.
+    Each process is killed and restarted up to `crash_count` times.
     """
 
     def __init__(self, roles: dict[Role, tuple[Any, ...]], crash_count: int) -> None:

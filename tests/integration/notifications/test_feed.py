@@ -63,7 +63,7 @@ def test_each_terminal_transition_emits_one_event(history: Any) -> None:
     assert not has_ended or kinds[-1] == f"export.{job.status}"
 
 
-def test_routine_holds_do_not_emit_events(destination: Destination) -> None:
+def test_new_problems_and_proposals_emit_events_but_routine_holds_do_not(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     for reason in ("no route to host", "no route to host, still"):
         run_as("worker", hold_destination, destination.id, HoldCause.UNREACHABLE, reason, "worker:1")

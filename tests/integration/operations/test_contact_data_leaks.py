@@ -1,6 +1,6 @@
 """Tests for leaks of contact data.
 
-Values from the contacts table must never appear in other tables, logs, metrics or the export page.
+A full export must not copy values from the contacts table to other tables, logs, metrics or the export page.
 """
 
 from typing import Any

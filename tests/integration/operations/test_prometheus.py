@@ -93,7 +93,7 @@ def scrape(port: int) -> str:
 
 @pytest.mark.processes
 @pytest.mark.usefixtures("empty_broker")
-def test_worker_serves_metrics_even_if_the_dispatcher_port_is_in_use(
+def test_worker_serves_metrics_and_dispatcher_runs_even_if_its_metrics_port_is_in_use(
     stack: Stack, spool: Path, recipient: Recipient
 ) -> None:
     port = find_free_port()

@@ -141,7 +141,7 @@ def test_disclosure_record_is_kept_while_the_partner_has_the_data(
     assert not FormerIdentifiers.objects.exists()
 
 
-def test_disclosure_record_is_kept_if_exports_finish_out_of_order(
+def test_disclosure_record_is_kept_even_if_exports_finish_out_of_order(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"keep_days": 30, "max_running": 2})

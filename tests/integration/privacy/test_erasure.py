@@ -1,4 +1,7 @@
-"""The database contains none of a person's data once their erasure is complete."""
+"""Tests that a completed erasure removes a person's data from the database.
+
+Contract versions are immutable, so values in their filters remain.
+"""
 
 import io
 import subprocess

@@ -123,7 +123,7 @@ def test_throttled_dispatcher_resumes_when_the_broker_queue_is_half_empty(
     assert (len(get_queued_job_ids(empty_broker)), count_unpublished()) == (6, 0)
 
 
-def test_outbox_backlog_does_not_delay_other_tenants(
+def test_backlog_does_not_delay_other_tenants_when_a_throttled_dispatcher_resumes(
     depth: int, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
     add_wake_ups(uuid.uuid4(), 500)

@@ -1,4 +1,4 @@
-"""Tests for sending wake-up messages through a real Redis Sentinel."""
+"""Tests for sending messages through a real Redis Sentinel."""
 
 from pathlib import Path
 from typing import Any
@@ -11,7 +11,7 @@ from exports.queue.broker import count_waiting
 from tests.support.servers.sentinel import MASTER_NAME, run_sentinel
 
 
-def test_wake_up_messages_can_be_sent_through_redis_sentinel(stack: Stack, tmp_path: Path, settings: Any) -> None:
+def test_messages_can_be_sent_and_counted_through_redis_sentinel(stack: Stack, tmp_path: Path, settings: Any) -> None:
     settings.BROKER_MASTER = MASTER_NAME
     with (
         run_sentinel(stack, tmp_path) as url,

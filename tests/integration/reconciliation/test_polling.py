@@ -182,7 +182,7 @@ def test_concurrent_polls_open_one_connection() -> None:
 # Orphaned files
 
 
-def test_polling_removes_abandoned_temporary_files(partner: PartnerAccount) -> None:
+def test_polling_removes_only_abandoned_temporary_files(partner: PartnerAccount) -> None:
     destination = DestinationFactory.create(write_only=True, contract__account=partner, terms={"deadline_seconds": 10})
     ended = ExportFactory.create(destination=destination, running=True)
     live = ExportFactory.create(destination=destination, delivering=True)
@@ -202,7 +202,7 @@ def test_polling_removes_abandoned_temporary_files(partner: PartnerAccount) -> N
     assert len(list(partner.directory.iterdir())) == len(names) + 1
 
 
-def test_daily_polling_removes_orphaned_files(
+def test_polling_checks_for_orphaned_files_again_after_a_day(
     partner: PartnerAccount,
 ) -> None:
     destination = DestinationFactory.create(write_only=True, contract__account=partner, terms={"deadline_seconds": 10})

@@ -71,7 +71,7 @@ def test_canceling_a_requeued_export_records_the_number_of_attempts(
     assert get_event_kinds(job) == ["Claimed", "RequeuedByRecovery"]
 
 
-def test_worker_cannot_authorize_delivery_if_another_worker_requeues_the_export(destination: Destination) -> None:
+def test_worker_cannot_authorize_delivery_if_recovery_requeues_the_export(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     expire_lease(job)
     with session("worker") as taking_over:

@@ -1,6 +1,6 @@
 """A failure of one partner's server, or of the broker, does not stop other exports.
 
-These tests run real processes with their default timing settings.
+The tests that start real processes use the default timing settings, except for one shortened drain timeout.
 """
 
 import asyncio

@@ -1,7 +1,7 @@
 """Tests for the retention command.
 
-The command deletes rows that are no longer needed. It never deletes export history or rows that are
-still in use.
+The command deletes rows that are no longer needed. It keeps rows that are still in use, and all export history
+except expired delivery evidence and disclosure lists.
 """
 
 from datetime import datetime, timedelta

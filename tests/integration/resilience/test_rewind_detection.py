@@ -53,7 +53,9 @@ def detect() -> list[str]:
 
 @pytest.mark.parametrize("is_synchronous", [False, True])
 @pytest.mark.parametrize("signal", ["system_identifier", "timeline", "table_oid", "high_water_mark"])
-def test_synchronous_failover_is_not_a_database_rewind(signal: str, settings: Any, *, is_synchronous: bool) -> None:
+def test_every_signal_indicates_a_rewind_except_a_synchronous_failover(
+    signal: str, settings: Any, *, is_synchronous: bool
+) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, synchronous_replication=is_synchronous)
     if signal == "high_water_mark":
         simulate_lost_commits()

@@ -1,7 +1,7 @@
 """Tests for the page on which an administrator reviews exports after a database rewind.
 
-A rewind is a restore or failover that loses committed data. The tests check which files the partner receives
-after the review.
+A rewind is a restore or failover that loses committed data. Several tests check which files the partner
+receives after the review.
 """
 
 from datetime import timedelta
@@ -134,7 +134,7 @@ def test_administrator_chooses_which_missed_runs_start_after_a_database_rewind(
     assert schedule.runs.filter(outcome=RunOutcome.MISSED).count() == 2
 
 
-def test_database_rewind_does_not_cause_a_duplicate_delivery(
+def test_export_recreated_after_a_database_rewind_is_not_delivered_twice(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
     during_freeze = uuid4()
@@ -387,7 +387,7 @@ def test_console_shows_possible_data_loss_after_a_restore(recipient: Recipient, 
     assert f"Possibly disclosed {recipient.destination.name}: {name}" in text_of(page)
 
 
-def test_worker_exports_the_correct_field_after_fields_are_reordered(
+def test_worker_exports_the_correct_field_after_fields_are_recreated_in_another_order(
     recipient: Recipient, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     terms = {"columns": ["segment"], "credential_id": get_terms(recipient.destination).credential_id}

@@ -1,6 +1,6 @@
 """A one-off selection can remove contacts from an export, but never add them (invariant I11).
 
-The tests check the file that the partner receives.
+Most tests check the file that the partner receives.
 """
 
 import json

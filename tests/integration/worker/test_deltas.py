@@ -306,7 +306,7 @@ def test_erasure_can_skip_waiting_for_a_delta_acknowledgment(
 def test_deltas_keep_the_partner_in_sync_despite_random_failures(series: ExportSeries, steps: int) -> None:
     """The partner's contact list must stay correct even if some delta files do not arrive.
 
-    Each delivery randomly succeeds, fails, or has an unknown outcome that is reconciled later.
+    At random, each delivery either completes or has an unknown outcome, which may be reconciled later.
     """
     rng = random.Random(15)  # noqa: S311 - reproducible test data
     at_partner = {ZERO: "person0@example.org", ONE: "person1@example.org"}

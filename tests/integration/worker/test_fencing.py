@@ -1,4 +1,4 @@
-"""Tests for fencing when the contract has changed between two export attempts.
+"""Tests for replacement exports, including fencing after the contract has changed.
 
 Fencing prevents the earlier attempt from publishing its file after the later attempt has taken over.
 It must use the delivery folder and deadline from the earlier attempt's contract.

@@ -190,7 +190,7 @@ def test_sequence_number_never_decreases(series: ExportSeries) -> None:
     assert series.deliver().expected_file_name == "c_08.csv"
 
 
-def test_replacement_export_keeps_the_file_name_if_the_sftp_account_changes(
+def test_replacement_keeps_the_file_name_even_if_the_sftp_account_changes(
     series: ExportSeries, other_account: PartnerAccount
 ) -> None:
     with series.freeze() as original:

@@ -72,7 +72,7 @@ def stuck(
     return job, running
 
 
-def test_shutdown_releases_the_lease_if_the_sftp_server_hangs(
+def test_shutdown_releases_the_lease_even_if_the_sftp_server_hangs(
     stuck: tuple[ExportJob, Future[bool]], local_worker: LocalWorker
 ) -> None:
     job, running = stuck
@@ -87,7 +87,7 @@ def test_shutdown_releases_the_lease_if_the_sftp_server_hangs(
     assert ExportAttemptEvent.objects.get(job_id=job.id, kind="RequeuedByRecovery").detail == "returned"
 
 
-def test_cancellation_stops_an_export_if_the_sftp_server_hangs(stuck: tuple[ExportJob, Future[bool]]) -> None:
+def test_cancellation_stops_an_export_even_if_the_sftp_server_hangs(stuck: tuple[ExportJob, Future[bool]]) -> None:
     job, running = stuck
     transitions.cancel(job)
     running.result(TIMEOUT_SECONDS)

@@ -119,7 +119,7 @@ def test_overwriting_removes_the_old_marker_file_first(series: ExportSeries) -> 
     assert series.recipient.list_files() == ["people.csv", "people.csv.ready"]
 
 
-def test_stale_worker_does_not_remove_marker_file_of_a_newer_export(
+def test_worker_that_stalls_before_uploading_does_not_remove_a_newer_marker_file(
     series: ExportSeries,
 ) -> None:
     series.change_contract(**OVERWRITE, **MARKER)
@@ -296,7 +296,7 @@ def test_fenced_attempt_never_publishes_its_marker_file(series: ExportSeries, mo
     assert sorted(file.name for file in series.recipient.inbox.glob("d_*")) == ["d_1.csv", "d_2.csv", "d_2.csv.ready"]
 
 
-def test_delta_export_cannot_be_replaced_after_switching_to_full_files(
+def test_delta_export_cannot_be_replaced_even_after_switching_to_full_files(
     series: ExportSeries,
 ) -> None:
     series.change_contract(**DELTAS)

@@ -67,7 +67,7 @@ def test_cancellation_stops_only_the_current_attempt(recipient: Recipient) -> No
     watcher.forget(earlier_id)
 
 
-def test_watcher_ignores_an_unregistered_attempt(recipient: Recipient) -> None:
+def test_watcher_ignores_an_attempt_after_it_is_unregistered(recipient: Recipient) -> None:
     watcher = bind_role("worker", StopWatcher())
     forgotten = ExportFactory.create(destination=recipient.destination, running=True)
     other = ExportFactory.create(destination=recipient.destination, running=True)

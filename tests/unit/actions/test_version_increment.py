@@ -10,7 +10,7 @@ import pytest
 from exports.sql import STATEMENTS
 
 TERMS = ("destination_id",)
-"""A statement that updates one of these columns must also increment the export's `version`."""
+"""The columns that an edit can change."""
 
 ASSIGNMENTS = re.compile(
     r"\bUPDATE\s+export_jobs\b.*?\bSET\b(?P<set>.*?)(?:\bFROM\b|\bWHERE\b|\bRETURNING\b|$)", re.DOTALL | re.IGNORECASE

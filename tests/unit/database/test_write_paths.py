@@ -1,6 +1,6 @@
 """Tests that scan the source code for writes to the tables that store export state.
 
-Only registered SQL statements may write to those tables.
+Only registered SQL statements and the data retention functions may write to those tables.
 """
 
 from __future__ import annotations

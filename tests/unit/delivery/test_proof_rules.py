@@ -154,7 +154,7 @@ def test_recorded_evidence_determines_whether_a_file_counts_as_delivered(
         (LaterCheck(files={FILE.name: OURS_BY_CONTENT}), "people.csv", UNKNOWN),
     ],
 )
-def test_indirect_evidence_proves_delivery_only_if_recorded_before_fencing(
+def test_evidence_recorded_after_fencing_proves_delivery_only_if_unambiguous(
     proof: Evidence, pattern: str, after_fence: Conclusion
 ) -> None:
     fence = Fenced(by_job_id=UUID(int=1))
@@ -301,7 +301,7 @@ def test_ambiguous_confirmation_does_not_complete_a_replacement() -> None:
     assert evaluate(replace(case, original=replace(FILE, sha256="dd" * 32)), Evaluator.USER).conclusion is COMPLETED
 
 
-def test_verdict_has_a_generic_reason_if_delivery_evidence_is_inconclusive() -> None:
+def test_verdict_has_a_generic_reason_if_the_evidence_has_no_details() -> None:
     both = Case(CONTRACT, (FILE, MARKER), [plan()])
     interrupted = Case(CONTRACT, (FILE,), [Interrupted(step="writing")])
 

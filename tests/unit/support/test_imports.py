@@ -1,4 +1,4 @@
-"""Tests that no module imports a test module or a conftest.
+"""Tests that no module in tests/ imports a test module or a conftest.
 
 This rule allows each test module to be moved or deleted on its own.
 """
