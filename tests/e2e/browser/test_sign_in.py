@@ -175,9 +175,9 @@ def test_user_can_sign_out_other_sessions(open_tab: Callable[..., BrowserTab], r
         window.submit_password("rita")
         enter_code(window, generate_totp_code())
         window.page.wait_for_url(f"**{LIST}")
-    here, other_destination = windows
+    here, elsewhere = windows
     here.open("/admin/account/sessions/")
     here.check_accessibility("sessions")
     press(here, "Sign Out Other Sessions")
-    other_destination.open(LIST).wait_for_url("**/admin/account/login/**")
+    elsewhere.open(LIST).wait_for_url("**/admin/account/login/**")
     here.open(LIST).wait_for_url(f"**{LIST}")

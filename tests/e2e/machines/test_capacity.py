@@ -77,9 +77,8 @@ def test_throughput_is_measured_on_one_two_and_three_machines(
         subset = replace(network, machines=network.machines[:count])
         with run_deployment(subset, stack.broker.url(), tmp_path) as deployment:
             dispatchers = [process for process in deployment.processes if process.log.name.startswith("dispatcher")]
-            for (
-                process
-            ) in dispatchers:  # Build a backlog first, because creating exports is slower than delivering them.
+            # Build a backlog first, because creating exports is slower than delivering them.
+            for process in dispatchers:
                 process.send(signal.SIGSTOP)
             for _ in range(EXPORTS):
                 ExportFactory.create(destination=recipient.destination)

@@ -5,8 +5,6 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 import psycopg
 import pytest
 from django.db import connections
@@ -21,9 +19,6 @@ from tests.support.constants import ALIASES
 from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by
 from tests.support.factories import ExportFactory
 from tests.support.queries import reload
-
-if TYPE_CHECKING:
-    pass
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 

@@ -117,7 +117,7 @@ def test_user_is_redirected_to_set_up_two_factor_authentication(tenant: Tenant) 
     web_client = RoleClient()
     UserFactory.create(tenants=[tenant], role="Export viewers", username="vera")
     sign_in("vera", web_client=web_client)
-    for path in (LIST, "/admin/", "/admin/worklist/"):
+    for path in (LIST, "/admin/", "/admin/attention/"):
         response = web_client.get(path, follow=True)
         assert response.redirect_chain[-1][0] == "/admin/account/second-factor/", path
         assert "requires two-factor authentication" in text_of(response)

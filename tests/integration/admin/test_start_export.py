@@ -67,10 +67,10 @@ def test_resubmitting_the_form_for_another_partner_creates_another_export(
 
 
 def test_previewing_real_contacts_requires_permission(operator: RoleClient, approved_destination: Destination) -> None:
-    add_contacts(approved_destination, "zoe", "sean", "ingrid", "ali")
-    assert "zoe@example.org" in text_of(
-        submit_form(operator, START, destination=str(approved_destination.id))
-    )  # the fictitious sample contact
+    add_contacts(approved_destination, "mia", "sean", "ingrid", "ali")
+    hidden = text_of(submit_form(operator, START, destination=str(approved_destination.id)))
+    assert "zoe@example.org" in hidden  # the fictitious sample contact
+    assert "mia@example.org" not in hidden
     User.objects.get(username="olga").user_permissions.add(Permission.objects.get(codename="view_contact"))
 
     shown = text_of(submit_form(operator, START, destination=str(approved_destination.id)))

@@ -13,7 +13,7 @@ from django.db import connections
 from django.utils import timezone
 
 from exports.contacts.lifecycle import fail_open_imports, start_sync
-from exports.models import Contact, ContactImport, DatabaseSync, Tenant
+from exports.models import Contact, ContactImport, DatabaseSync, ImportStatus, Tenant
 from exports.network import LOOPBACK_NETWORKS
 from tests.support.console.pages import fields_of, submit_form, text_of
 from tests.support.constants import PASSWORD
@@ -150,6 +150,7 @@ def test_user_can_cancel_a_sync_if_the_crm_database_hangs(manager: RoleClient, c
         manager.post(f"/admin/imports/{ContactImport.objects.get().id}/", {"action": "cancel"})
 
         worker.result(timeout=20)
+    assert ContactImport.objects.get().status == ImportStatus.CANCELED
 
 
 def test_database_sync_cannot_write_to_the_source_database(manager: RoleClient, crm: CrmDatabase) -> None:

@@ -22,7 +22,7 @@ from tests.support import transitions
 from tests.support.constants import ALIASES
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.wire_proxy import Fault
-from tests.support.queries import get_attempt_id, get_transitions, is_lease_expired, reload
+from tests.support.queries import get_attempt_id, get_lease_expiry, get_transitions, is_lease_expired, reload
 from tests.support.recovery import recover
 from tests.support.roles import bind_role, run_as
 from tests.support.waiting import wait_until
@@ -229,10 +229,11 @@ def record_calls(order: list[str], label: str, method: Callable[..., Any]) -> Ca
 def test_lease_is_not_renewed_after_the_attempt_finishes(recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
     lost = threading.Event()
-    lease = bind_role("worker", LeaseRenewer()).start_renewing(job.id, uuid.uuid4(), lost.set, time.monotonic())
+    lease = bind_role("worker", LeaseRenewer()).start_renewing(job.id, job.get_attempt_id(), lost.set, time.monotonic())
     lease.finish()
 
     assert run_as("worker", lease.renew) is None
+    assert get_lease_expiry(job) == job.lease_expires_at
     assert not lost.is_set()
 
 

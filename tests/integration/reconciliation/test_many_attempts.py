@@ -25,9 +25,8 @@ def test_recovery_handles_all_expired_attempts_in_one_run(
     monkeypatch: pytest.MonkeyPatch,
     size: int,
 ) -> None:
-    monkeypatch.setattr(
-        recovery, "MAX_RUN_SECONDS", 2 * recovery.MAX_RUN_SECONDS
-    )  # the machine that runs tests is shared
+    # Allow extra time, because other tests run on the same machine.
+    monkeypatch.setattr(recovery, "MAX_RUN_SECONDS", 2 * recovery.MAX_RUN_SECONDS)
     unreachable = DestinationFactory.create(approved=True)
     tenth = size // 10
     ExportBatchFactory.create(destination=unreachable, state=BatchState.RUNNING, count=3 * tenth)

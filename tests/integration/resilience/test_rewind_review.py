@@ -318,6 +318,7 @@ def test_rewind_review_cannot_finish_while_exports_are_running(administrator: Ro
     page = text_of(finish_review(administrator))
     assert "returned to the queue" in page
     assert "Already authorized" in page
+    assert find_open_rewind() is not None
 
 
 def test_second_database_rewind_invalidates_earlier_review_decisions(administrator: RoleClient) -> None:

@@ -196,6 +196,7 @@ def test_finishing_a_lease_waits_for_a_renewal_in_progress(
     injected.wait()
     finishing = threading.Thread(target=lease.finish)
     finishing.start()
+    finishing.join(0.2)  # Waiting on a thread lock cannot be observed, so give the thread time to return too early.
     assert not lease.is_finished
     injected.release()
     finishing.join()

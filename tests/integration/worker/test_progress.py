@@ -109,10 +109,11 @@ def test_progress_is_not_saved_for_a_fast_export(
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, stop_poll_seconds=60.0)
     job = ExportFactory.create(destination=recipient.destination)
-    local_worker.run(job)
+    with patch("exports.worker.progress.save_progress", wraps=save_progress) as save:
+        local_worker.run(job)
 
     assert reload(job).status == Status.COMPLETED
-    assert not AttemptProgress.objects.exists()
+    save.assert_not_called()
 
 
 def make_snapshot(done: int) -> ProgressSnapshot:

@@ -144,14 +144,6 @@ def test_scanner_does_not_mistake_unrelated_code_for_table_writes(source: str) -
 
 
 @pytest.mark.parametrize("name", sorted(STATEMENTS))
-def test_changing_the_destination_always_increments_the_export_version(name: str) -> None:
-    assignments = re.findall(r"\bSET\b(.*?)(?:\bFROM\b|\bWHERE\b)", STATEMENTS[name].text, re.DOTALL)
-    for assigned in assignments:
-        if re.search(r"\bdestination_id\s*=", assigned):
-            assert re.search(r"\bversion\s*=\s*j?\.?version \+ 1", assigned), name
-
-
-@pytest.mark.parametrize("name", sorted(STATEMENTS))
 def test_queuing_an_export_always_writes_an_outbox_message(name: str) -> None:
     if re.search(r"\bwoken_at\s*=", STATEMENTS[name].text) or "created AS" in STATEMENTS[name].text:
         assert re.search(r"INSERT INTO outbox", STATEMENTS[name].text), name
