@@ -3,6 +3,7 @@
 import re
 from datetime import timedelta
 from typing import Any
+from uuid import UUID
 
 import pytest
 from django.db import connections
@@ -201,7 +202,9 @@ def test_held_export_needs_attention_however_many_are_held_for_other_tenants(
     viewer: RoleClient, approved_destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("exports.admin.attention.MAX_UNDECIDED", 2)
-    others = ExportFactory.create_batch(2, destination=DestinationFactory.create(approved=True))
+    # The lowest possible ID puts this tenant's holds first in the index.
+    other_destination = DestinationFactory.create(approved=True, tenant__id=UUID(int=1))
+    others = ExportFactory.create_batch(2, destination=other_destination)
     own = ExportFactory.create(destination=approved_destination)
     for job in (*others, own):
         HoldFactory.create(cause=HoldCause.GUARD, tenant=job.tenant, job_id=job.id, version=job.version)
