@@ -29,7 +29,7 @@ class ExportSettings:
     lease_seconds: PositiveFloat = 60.0
     """The duration of a worker's lease on an export.
 
-    If the worker does not renew the lease in time, the recovery task takes over the export.
+    If the worker does not renew the lease in time, the recovery job takes over the export.
     """
     renew_seconds: PositiveFloat = 20.0
     """Interval between lease renewals."""

@@ -2,9 +2,9 @@
 
 Private API: the `cursor` attribute of Django's `CursorWrapper`, which stores the psycopg cursor.
 
-Reason: The SQL statements in `exports/sql` must be prepared, because PostgreSQL takes longer to plan
-them than to run them. Django's `server_side_binding` option would affect every ORM query, and not all
-ORM queries can be prepared.
+Reason: The SQL statements in `exports/sql` are expensive to plan. Small exports take about 19% longer
+if these statements are not prepared. Django's `server_side_binding` option would affect every ORM query,
+and not all ORM queries can be prepared.
 
 Contract test: tests/integration/database/test_prepared_cursor.py. Django is pinned to one feature
 release.
