@@ -125,7 +125,7 @@ class JustificationRequired:
 
 @dataclass(frozen=True, slots=True)
 class AgreementNotFound:
-    """Returned when the agreement cited for a replacement does not exist for the destination.
+    """Returned when a replacement cites an overwrite agreement that its partner does not have.
 
     An agreement is the partner's recorded consent to overwriting files.
     """

@@ -91,7 +91,7 @@ TEXTS: Mapping[FeedKind, tuple[Promise, Promise]] = {
 
 @dataclass(frozen=True, slots=True)
 class Summary:
-    """A summary of similar events in a notification, with a link to the relevant console page."""
+    """A notification entry that summarizes events of the same kind, with a link to the relevant console page."""
 
     headline: str
     explanation: str

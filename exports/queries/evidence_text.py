@@ -247,7 +247,7 @@ def format_detail(event: ExportAttemptEvent) -> str:
 def _format_remark(event: ExportAttemptEvent) -> str:
     """Return a bracketed remark to append to an event's description, or an empty string.
 
-    The remark is "self-approved" if a user approved their own correction of an export's outcome.
+    If a user corrected an outcome that they had reconciled, the remark marks the correction as self-approved.
     Otherwise, it describes what the delivery evidence proved, with any justification from the user.
     """
     if event.is_self_approved:

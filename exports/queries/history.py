@@ -238,6 +238,6 @@ def _group_by_job(rows: QuerySet[_JobRecord], *columns: str) -> dict[UUID, list[
 
 
 def _newest(rows: QuerySet[Row], *columns: str) -> list[Row]:
-    """Return the last `MAX_HISTORY_ROWS` rows in ascending order of `columns`."""
+    """Sort the rows by `columns` in ascending order, and return the last `MAX_HISTORY_ROWS` of them."""
     latest = list(rows.order_by(*(f"-{column}" for column in columns))[:MAX_HISTORY_ROWS])
     return latest[::-1]

@@ -77,7 +77,7 @@ def reconcile(
     justification: str = "the evidence is inconclusive",
     **changes: Any,
 ) -> DecisionResult:
-    """Reconcile an export's unknown outcome as the user `RECONCILER`."""
+    """Reconcile an export's unknown outcome on behalf of the user `RECONCILER`."""
     return run_as("api", reconcile_outcome, build_decision(job, status, **changes), justification)
 
 

@@ -168,7 +168,7 @@ def published(job: ExportJob, reply: Reply = Reply.ACCEPTED, after: StatResult |
 
 
 def expire_lease(*jobs: ExportJob, seconds: float = 1.0) -> None:
-    """Set each export's lease expiry to `seconds` ago."""
+    """Make each export's lease expire the given number of seconds in the past."""
     _backdate("lease_expires_at", jobs, seconds)
 
 

@@ -37,7 +37,7 @@ class Found(StrEnum):
 
 
 class Reply(StrEnum):
-    """The result of an SFTP request. `NOT_SENT` means that a file's rename or direct upload never started."""
+    """The result of an SFTP request. `NOT_SENT` means that the request to publish a file was never sent."""
 
     ACCEPTED = "accepted"
     REFUSED = "refused"

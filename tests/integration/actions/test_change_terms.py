@@ -130,7 +130,7 @@ def edited(destination: Destination) -> ExportJob:
 
 
 @pytest.mark.parametrize("prepare", [valid_histories.running, cancelled, edited])
-def test_edit_is_rejected_if_the_export_was_already_started_canceled_or_edited(
+def test_edit_is_rejected_if_the_export_has_changed_in_the_meantime(
     destination: Destination, other_destination: Destination, prepare: Callable[[Destination], ExportJob]
 ) -> None:
     job = prepare(destination)
@@ -203,7 +203,7 @@ def test_editing_an_export_fails_if_a_worker_claims_it_first(
     assert (reload(job).status, reload(job).version) == (Status.RUNNING, 1)
 
 
-def test_worker_fails_to_claim_a_concurrently_edited_export(
+def test_worker_cannot_claim_a_concurrently_edited_export(
     destination: Destination, other_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination)

@@ -151,7 +151,7 @@ def test_export_never_contains_a_partially_applied_import(partner: PartnerAccoun
 
 
 @pytest.mark.parametrize("action", ["object", "erase", "opt_out", "delete"])
-def test_api_ignores_case_if_the_contact_id_is_an_email_address(
+def test_contact_id_is_case_insensitive_if_it_is_an_email_address(
     partner: PartnerAccount, local_worker: LocalWorker, action: str
 ) -> None:
     consenting = {"field": "notes", "operator": "empty"}

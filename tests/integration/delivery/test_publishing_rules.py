@@ -174,7 +174,7 @@ def test_worker_waits_for_a_slow_rename_instead_of_repeating_it(
     assert behaviour.requests.count("rename") == 1
 
 
-def test_delayed_rename_is_not_mistaken_for_a_missing_file(partner: TestPartner, behaviour: Behaviour) -> None:
+def test_file_is_not_reported_missing_if_its_rename_is_slow(partner: TestPartner, behaviour: Behaviour) -> None:
     """The worker must report a file as delivered even if the rename is delayed on the server.
 
     The connection drops during the rename request. The worker reconnects and finds the file under its

@@ -72,7 +72,7 @@ def running_replacement(recipient: Recipient) -> ExportJob:
 class Case:
     """A test case for a race between a worker and another process.
 
-    The worker calls the method identified by `write`, but the SQL statement never reaches the database.
+    The worker starts the database write in this case's `write` field, but the SQL statement never reaches the database.
     Meanwhile, the other process changes the export. The method must then return `result`.
     """
 

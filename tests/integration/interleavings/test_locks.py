@@ -173,7 +173,7 @@ def test_outcome_correction_deadlocks_if_the_lock_order_is_reversed(harness: Har
     assert DEADLOCK in race.run(race.correct, race.authorize, race.lock)
 
 
-def test_replacement_authorization_deadlocks_if_the_lock_order_is_reversed(
+def test_reversing_the_lock_order_would_cause_a_deadlock(
     harness: Harness,
 ) -> None:
     race = CorrectionRace(harness)

@@ -103,7 +103,7 @@ def test_lease_stays_expired_after_a_requeue_is_rolled_back(
 
 
 @pytest.mark.parametrize("commits", [True, False])
-def test_export_is_not_requeued_if_delivery_is_authorized_during_recovery(
+def test_recovery_does_not_requeue_if_the_worker_authorizes_delivery_first(
     destination: Destination, *, commits: bool
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)

@@ -76,7 +76,7 @@ def test_empty_or_invalid_selection_creates_nothing(german_partner: GermanPartne
     assert (ExportJob.objects.count(), Selection.objects.count()) == (0, 0)
 
 
-def test_idempotent_retry_must_repeat_the_original_selection(german_partner: GermanPartner) -> None:
+def test_client_must_send_the_same_selection_when_it_retries(german_partner: GermanPartner) -> None:
     job_id = str(german_partner.create(selection={"external_ids": ["ann", "bob"]}).id)
     delete(german_partner.tenant, "bob")
     german_partner.change_contract(file_name="people.csv")

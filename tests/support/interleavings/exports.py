@@ -243,7 +243,7 @@ class History:
         return self._concludes(EventKind.RESOLVED_BY_RECOVERY, to, lease=Lease.NONE)
 
     def reconciled(self, to: Status, reason: FailureReason | None = None) -> Self:
-        """Return a copy of this export history with one more step: the user `ANNA` reconciles the outcome."""
+        """Return a copy of this history, extended with a reconciliation by the user `ANNA`."""
         return self._concludes(EventKind.RECONCILED, to, reason=reason, reconciled_by=ANNA)
 
     def corrected(self, to: Status, reason: FailureReason | None = None) -> Self:
