@@ -190,7 +190,8 @@ def run_stuck_server(at: str) -> Iterator[dict[str, Any]]:
         transport = paramiko.Transport(sock)
         transports.append(transport)
         transport.add_server_key(key)
-        transport.start_server(server=interface)
+        # With an event, the call returns at once. A blocking call would raise if the connection closed quickly.
+        transport.start_server(threading.Event(), interface)
 
     with listen(serve) as port:
         yield {"port": port, "host_keys": [f"{key.get_name()} {key.get_base64()}"]}
@@ -302,7 +303,8 @@ def test_ssh_client_follows_the_required_order_of_authentication_methods(
         transports.append(transport)
         transport.add_server_key(host_key)
         transport.set_subsystem_handler("sftp", paramiko.SFTPServer)
-        transport.start_server(server=TwoMethodServer(methods))
+        # With an event, the call returns at once. A blocking call would raise if the connection closed quickly.
+        transport.start_server(threading.Event(), TwoMethodServer(methods))
 
     with listen(serve) as port:
         contract = make_contract(port, "anybody", f"{host_key.get_name()} {host_key.get_base64()}", Path("/"))
