@@ -1,8 +1,10 @@
 """Makes untrusted text safe to store, log and display."""
 
+import re
 from typing import Final
 
 MAX_TEXT_LENGTH: Final = 500
+CONTROL_CHARACTER: Final = re.compile(r"[\x00-\x1f\x7f-\x9f\u2028\u2029]")
 
 _CONTROL_PICTURES: Final = 0x2400
 _FIRST_PRINTABLE: Final = 0x20
@@ -19,6 +21,13 @@ def make_printable(raw: bytes | str, max_length: int = MAX_TEXT_LENGTH) -> str:
     text = truncated.decode("utf-8", "replace") if isinstance(truncated, bytes) else truncated
     escaped = text if text.isprintable() else "".join(map(_escape, text))
     return escaped if len(escaped) <= max_length else escaped[: max_length - 1] + "…"
+
+
+def check_line(value: str) -> str:
+    """Return `value`, or raise `ValueError` if it contains a line break or another control character."""
+    if CONTROL_CHARACTER.search(value):
+        raise ValueError("Remove line breaks and control characters.")
+    return value
 
 
 def _escape(character: str) -> str:

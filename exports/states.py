@@ -245,6 +245,7 @@ class FieldType(StrEnum):
     DATE = "date"
     NUMBER = "number"
     BOOLEAN = "boolean"
+    TAGS = "tags"
 
 
 class HoldCause(StrEnum):
@@ -336,11 +337,38 @@ class Operator(StrEnum):
     IS = "is"
     IS_NOT = "is_not"
     ONE_OF = "one_of"
+    NONE_OF = "none_of"
     CONTAINS = "contains"
     EMPTY = "empty"
     NOT_EMPTY = "not_empty"
     BEFORE = "before"
     AFTER = "after"
     WITHIN_DAYS = "within_days"
+    OLDER_THAN_DAYS = "older_than_days"
     GREATER = "greater"
     LESS = "less"
+    HAS_ANY = "has_any"
+    HAS_ALL = "has_all"
+    HAS_NONE = "has_none"
+
+
+class ColumnFormat(StrEnum):
+    """The format in which a column's values are written to the export file.
+
+    The formats that end in `_DIGITS` omit the leading plus sign of an E.164 phone number.
+    """
+
+    AS_STORED = "as_stored"
+    NORMALIZED = "normalized"
+    DATE_ISO = "yyyy-mm-dd"
+    DATE_COMPACT = "yyyymmdd"
+    DATE_DOTS = "dd.mm.yyyy"
+    DATE_SLASHES = "dd/mm/yyyy"
+    DATE_US = "mm/dd/yyyy"
+    E164 = "e164"
+    E164_DIGITS = "e164_digits"
+    BOOLEAN = "boolean"
+    SHA256 = "sha256"
+    SHA256_DIGITS = "sha256_digits"
+    CONSTANT = "constant"
+    CHANGE = "change"

@@ -1,45 +1,72 @@
 """The formset for the conditions that filter contacts. Render it with components/conditions.html."""
 
 import csv
+import json
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
-from typing import Any
+from itertools import groupby
+from typing import Any, Final
 
 from django import forms
+from django.http import QueryDict
 
 from exports.admin.contract_text import OPERATOR_LABELS, join_values
-from exports.admin.rows import Row, RowForm, TypedSelect, make_formset
-from exports.contracts.selection import MAX_CONDITIONS, Condition
-from exports.files.conditions import OPERATORS, compose_condition
-from exports.states import Operator
+from exports.admin.rows import Row, RowForm, RowFormSet, TypedSelect, make_formset
+from exports.contacts.conditions import (
+    MAX_CONDITIONS,
+    WITH_DAYS,
+    WITH_SEVERAL_VALUES,
+    WITHOUT_VALUE,
+    Condition,
+    Entry,
+    Group,
+    is_group,
+    read_stored,
+    walk,
+)
+from exports.contacts.field_types import TYPES
+from exports.files.conditions import Fields, compose_condition
+
+_HINTS: Final = (
+    {name: each.example for name, each in TYPES.items()}
+    | dict.fromkeys(WITH_SEVERAL_VALUES, "Separate with commas")
+    | dict.fromkeys(WITH_DAYS, "Number of days")
+    | dict.fromkeys(WITHOUT_VALUE, "")
+)
+"""The value's placeholder by comparison, or else by field type. rows.js hides the input if it is empty."""
 
 
 class ConditionForm(RowForm):
-    """The form for one filter condition. For the operator "is one of", the value is a comma-separated list."""
+    """The form for one condition. Several values are entered as a comma-separated list."""
 
     model = Condition
     prefix_name = "filters"
     main_inputs = ("field", "value")
 
     operator = forms.ChoiceField(
-        label="Comparison", choices=OPERATOR_LABELS, required=False, widget=TypedSelect.for_options(OPERATORS)
+        label="Comparison",
+        choices=OPERATOR_LABELS,
+        required=False,
+        widget=TypedSelect.for_options({name: each.operators for name, each in TYPES.items()}),
     )
-    value = forms.CharField(required=False)
+    value = forms.CharField(required=False, widget=forms.TextInput({"data-hints": json.dumps(_HINTS)}))
     include_empty = forms.BooleanField(label="or empty", required=False)
+    group = forms.CharField(required=False, widget=forms.HiddenInput)
+    """Adjacent rows with the same non-empty value form a group."""
 
     def __init__(self, **kwargs: Any) -> None:
         super().__init__(**kwargs)
         self.add_field_picker()
 
     def from_row(self, row: Row) -> dict[str, Any]:
-        """Return the form data for a filter condition, with the condition's values joined into one string."""
         values = row.get("values", ())
-        return row | {"value": join_values(values) if row.get("operator") == Operator.ONE_OF else "".join(values)}
+        return row | {"value": join_values(values) if row.get("operator") in WITH_SEVERAL_VALUES else "".join(values)}
 
     def to_row(self) -> Row:
-        """Return the form's data as a condition. For the `ONE_OF` operator, split the text into separate values."""
         row = super().to_row()
+        del row["group"]
         values = [row.pop("value")]
-        if row["operator"] == Operator.ONE_OF:
+        if row["operator"] in WITH_SEVERAL_VALUES:
             with suppress(csv.Error):  # the unsplit text then fails validation
                 values = next(csv.reader(values, skipinitialspace=True))
         return row | {"values": [value.strip() for value in values if value.strip()]}
@@ -49,4 +76,62 @@ class ConditionForm(RowForm):
         compose_condition(record, self.contact_fields)
 
 
-ConditionFormSet = make_formset(ConditionForm, MAX_CONDITIONS)
+class GroupingFormSet(RowFormSet):
+    """Edits conditions and groups as one flat list of rows.
+
+    Its `edit` commands are `<prefix>-add`, `<prefix>-group`, `<prefix>-<index>-remove`, and `<prefix>-<index>-or`,
+    which adds a row to the group that ends with the row at `index`.
+    """
+
+    def __init__(self, data: QueryDict | None = None, *, contact_fields: Fields, rows: Sequence[Row] = ()) -> None:
+        flat = [
+            condition.model_dump(warnings=False) | {"group": str(index) if isinstance(entry, Group) else ""}
+            for index, entry in enumerate(read_stored(list(rows)))
+            for condition in walk([entry])
+        ]
+        super().__init__(data, contact_fields=contact_fields, rows=flat)
+
+    @property
+    def sections(self) -> list[tuple[bool, list[tuple[int, RowForm]]]]:
+        """Runs of adjacent rows, as (whether they form a group, [(row number, form)])."""
+        runs = groupby(enumerate(self, start=1), key=lambda row: _get_group(row[1]))
+        return [(bool(group), list(rows)) for group, rows in runs]
+
+    @property
+    def rows(self) -> list[Row]:
+        groups = [_get_group(form) for form in self if not form.is_blank]
+        return _nest(zip(groups, super().rows, strict=True))
+
+    @property
+    def items(self) -> list[Entry]:
+        return [(Group if is_group(row) else Condition).model_validate(row) for row in self.rows]
+
+    def edit(self, command: str) -> list[Row]:
+        rows = [(_get_group(form), form.to_row()) for form in self]
+        with suppress(IndexError, ValueError):
+            match command.split("-"):
+                case [self.prefix, "add"]:
+                    rows.append(("", {}))
+                case [self.prefix, "group"]:
+                    rows += [("new", {}), ("new", {})]
+                case [self.prefix, index, "or"]:
+                    rows.insert(int(index) + 1, (rows[int(index)][0], {}))
+                case [self.prefix, index, "remove"]:
+                    del rows[int(index)]
+        return _nest(rows)
+
+
+def _get_group(form: RowForm) -> str:
+    return form["group"].value() or ""
+
+
+def _nest(rows: Iterable[tuple[str, Row]]) -> list[Row]:
+    """Turn (group, condition) pairs into stored entries."""
+    entries: list[Row] = []
+    for group, run in groupby(rows, key=lambda row: row[0]):
+        conditions = [condition for _, condition in run]
+        entries += [{"any_of": conditions}] if group else conditions
+    return entries
+
+
+ConditionFormSet = make_formset(ConditionForm, MAX_CONDITIONS, GroupingFormSet)

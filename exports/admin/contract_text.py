@@ -4,24 +4,30 @@ from collections.abc import Iterator, Mapping, Sequence
 from enum import StrEnum
 from typing import Any, Final
 
+from exports.contacts.conditions import WITH_DAYS, Condition, Entry, Group, walk
 from exports.contracts.checks import decode_host_key, fingerprint
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import ControlContent, ControlFile, ExistenceCheck, Publishing
 from exports.contracts.file_format import Encoding, LineBreaks, LineEnd
 from exports.contracts.pgp import describe_keys
-from exports.contracts.selection import Column, ColumnFormat, Condition
+from exports.contracts.selection import Column
 from exports.files.conditions import Fields
 from exports.files.counts import BuildCounts
-from exports.states import Operator
+from exports.states import ColumnFormat, Operator
 
 OPERATOR_LABELS: Final = {
     Operator.IS: "is",
     Operator.IS_NOT: "is not",
     Operator.ONE_OF: "is one of",
+    Operator.NONE_OF: "is none of",
+    Operator.HAS_ANY: "has any of",
+    Operator.HAS_ALL: "has all of",
+    Operator.HAS_NONE: "has none of",
     Operator.CONTAINS: "contains",
     Operator.BEFORE: "is before",
     Operator.AFTER: "is after",
     Operator.WITHIN_DAYS: "is within the last … days",
+    Operator.OLDER_THAN_DAYS: "is more than … days ago",
     Operator.GREATER: "is greater than",
     Operator.LESS: "is less than",
     Operator.EMPTY: "is empty",
@@ -89,13 +95,15 @@ def join_values(values: Sequence[str]) -> str:
     return ", ".join('"' + value.replace('"', '""') + '"' if {",", '"'} & set(value) else value for value in values)
 
 
-def describe_condition(condition: Condition, fields: Fields) -> str:
-    """Return a condition as text, such as "Country is one of DE, AT"."""
+def describe_condition(entry: Entry, fields: Fields) -> str:
+    """Return a condition or a group as text, such as "Country is one of DE, AT"."""
+    return " or ".join(_describe_comparison(condition, fields) for condition in walk([entry]))
+
+
+def _describe_comparison(condition: Condition, fields: Fields) -> str:
+    label = OPERATOR_LABELS[condition.operator]
     values = join_values(condition.values)
-    if condition.operator is Operator.WITHIN_DAYS:
-        comparison = f"is within the last {values} days"
-    else:
-        comparison = f"{OPERATOR_LABELS[condition.operator]} {values}".rstrip()
+    comparison = label.replace("…", values) if condition.operator in WITH_DAYS else f"{label} {values}".rstrip()
     or_empty = ", or is empty" if condition.include_empty else ""
     return f"{get_field_label(condition.field, fields)} {comparison}{or_empty}"
 
@@ -134,7 +142,7 @@ def describe_term(name: str, value: Any, fields: Fields) -> list[str]:
 
 def _describe_value(value: object, fields: Fields) -> str:
     match value:
-        case Condition():
+        case Condition() | Group():
             return describe_condition(value, fields)
         case Column():
             return describe_column(value, fields)

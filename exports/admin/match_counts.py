@@ -26,9 +26,9 @@ from django.utils.translation import gettext as _
 
 from exports.access import actor_name
 from exports.admin.keyed_hashes import make_keyed_hash
+from exports.contacts.conditions import Condition, Entry, walk
 from exports.contacts.fields import EXTERNAL_ID
 from exports.contracts.contract import Contract
-from exports.contracts.selection import Condition
 from exports.files.conditions import Fields, get_field
 from exports.files.source import ContactQuery
 from exports.models import AuditEntry
@@ -58,7 +58,7 @@ def authorize_count(user: User, query: ContactQuery, approved: Contract | None) 
         SelectionError: A condition names an unknown field.
     """
     conditions = [*query.contract.filters, *query.conditions]
-    unapproved = [each for each in conditions if approved is None or each not in approved.filters]
+    unapproved = list(walk(each for each in conditions if approved is None or each not in approved.filters))
     has_id_list = query.numbers is not None
     if user.has_perm("exports.view_contact") or not (unapproved or has_id_list):
         return ""
@@ -86,15 +86,15 @@ def _is_identifying(condition: Condition, fields: Fields) -> bool:
     return bool(condition.values) and (field.key in _IDENTIFYING_KEYS or field.type in _IDENTIFYING_TYPES)
 
 
-def _fingerprint(query: ContactQuery, conditions: Sequence[Condition]) -> str:
+def _fingerprint(query: ContactQuery, conditions: Sequence[Entry]) -> str:
     """Return a keyed hash that identifies a contact selection without revealing its filter values."""
     selection = json.dumps([str(query.tenant_id), [each.model_dump(mode="json") for each in conditions], query.numbers])
     return make_keyed_hash(__name__, selection).hex()[:12]
 
 
-def _describe(query: ContactQuery, conditions: Sequence[Condition], fingerprint: str) -> str:
+def _describe(query: ContactQuery, conditions: Sequence[Entry], fingerprint: str) -> str:
     """Describe a selection for the audit log, using its fingerprint and the names of the filtered fields."""
-    criteria = [each.field for each in conditions]
+    criteria = [each.field for each in walk(conditions)]
     if query.numbers is not None:
         criteria.append(f"an ID list of length {len(query.numbers)}")
     return f"By {', '.join(criteria)} (selection {fingerprint})."

@@ -157,7 +157,7 @@ class RowFormSet(forms.BaseFormSet):  # type: ignore[type-arg] # generic to the 
         return rows
 
 
-def make_formset(form: type[RowForm], max_rows: int) -> type[RowFormSet]:
+def make_formset(form: type[RowForm], max_rows: int, base: type[RowFormSet] = RowFormSet) -> type[RowFormSet]:
     """Return a formset class for the given `RowForm` subclass."""
-    formset = forms.formset_factory(form, RowFormSet, extra=0, max_num=max_rows, validate_max=True)
+    formset = forms.formset_factory(form, base, extra=0, max_num=max_rows, validate_max=True)
     return cast("type[RowFormSet]", formset)

@@ -14,7 +14,7 @@ from exports.api.errors import RETRY_AFTER_SECONDS, error_response
 from exports.api.strict import StrictSerializer, TenantQuery
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
 from exports.contacts.locks import is_lock_timeout
-from exports.contacts.normalization import DateOrder, ParseOptions, normalize_country, normalize_id
+from exports.contacts.normalization import TAG_SEPARATORS, DateOrder, ParseOptions, normalize_country, normalize_id
 from exports.contacts.store import (
     MAX_ID_LENGTH,
     Outcome,
@@ -30,9 +30,10 @@ logger = logging.getLogger(__name__)
 
 
 class ParseQuery(TenantQuery):
-    """Query parameters that control how dates and phone numbers in the request body are parsed."""
+    """Query parameters that control how dates, tags and phone numbers in the request body are parsed."""
 
     date_order = serializers.ChoiceField([each.value for each in DateOrder], required=False)
+    tag_separator = serializers.ChoiceField(TAG_SEPARATORS, required=False, help_text="By default, each of them.")
     default_country = serializers.CharField(
         required=False, help_text="For phone numbers of contacts without a country."
     )

@@ -3,11 +3,12 @@
 from typing import Any
 
 import pydantic
+from drf_spectacular.utils import PolymorphicProxySerializer, extend_schema_field
 from rest_framework import serializers
 
 from exports.api.strict import StrictSerializer
+from exports.contacts.conditions import MAX_CONDITIONS, Condition, Entry, Group, is_group, walk
 from exports.contracts.contract import list_problems
-from exports.contracts.selection import MAX_CONDITIONS, Condition
 from exports.files.selections import MAX_LISTED_CONTACTS
 from exports.states import Operator
 
@@ -23,7 +24,8 @@ class ConditionSerializer(StrictSerializer):
     values = serializers.ListField(
         child=serializers.CharField(),
         required=False,
-        help_text="None for `empty` and `not_empty`, one or more for `one_of`, otherwise exactly one.",
+        help_text="None for `empty` and `not_empty`, one or more for `one_of`, `none_of` and the `has_` operators, "
+        "otherwise exactly one.",
     )
     include_empty = serializers.BooleanField(required=False, help_text="Also match contacts without a value.")
 
@@ -36,13 +38,29 @@ class ConditionSerializer(StrictSerializer):
             raise serializers.ValidationError(messages) from error
 
 
+class GroupSerializer(StrictSerializer):
+    """Conditions of which a contact must meet at least one. Groups do not nest."""
+
+    any_of = serializers.ListField(child=ConditionSerializer(), min_length=1, max_length=MAX_CONDITIONS)
+
+    def validate(self, attrs: dict[str, Any]) -> Group:
+        return Group(**attrs)
+
+
+@extend_schema_field(PolymorphicProxySerializer("ConditionOrGroup", [ConditionSerializer, GroupSerializer], None))
+class EntryField(serializers.Field[Entry, Any, Any, Any]):
+    def to_internal_value(self, data: Any) -> Entry:
+        entry: Entry = (GroupSerializer() if is_group(data) else ConditionSerializer()).run_validation(data)
+        return entry
+
+
 class SelectionBody(StrictSerializer):
     """The criteria that restrict an export to certain contacts.
 
     A contact is sent only if it matches the contract's filter and all of these criteria.
     """
 
-    conditions = serializers.ListField(child=ConditionSerializer(), required=False, max_length=MAX_CONDITIONS)
+    conditions = serializers.ListField(child=EntryField(), required=False, max_length=MAX_CONDITIONS)
     external_ids = serializers.ListField(
         child=serializers.CharField(),
         required=False,
@@ -50,6 +68,11 @@ class SelectionBody(StrictSerializer):
         max_length=MAX_LISTED_CONTACTS,
         help_text="The CRM's contact IDs. The response lists those that match no contact in `unknown_ids`.",
     )
+
+    def validate_conditions(self, entries: list[Entry]) -> list[Entry]:
+        if len(list(walk(entries))) > MAX_CONDITIONS:
+            raise serializers.ValidationError(f"Give at most {MAX_CONDITIONS} conditions, including those in groups.")
+        return entries
 
     def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
         """Reject a selection that has no conditions and no contact IDs.

@@ -14,11 +14,12 @@ from uuid import UUID
 from django.db import transaction
 from django.db.models import Q
 
+from exports.contacts.conditions import Stored, list_field_keys, read_stored, rewrite_stored
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields, validate_key
 from exports.contacts.import_settings import ImportSettings
 from exports.contacts.lifecycle import finish_imports
 from exports.contacts.locks import lock_fields, lock_store
-from exports.contacts.readers import Row
+from exports.contacts.readers import MAX_SAMPLE_ROWS, Row
 from exports.contacts.store import BATCH_SIZE
 from exports.contacts.tables import Table
 from exports.models import (
@@ -42,11 +43,20 @@ _OUTDATED: Final = "The field has been renamed or deleted since this change was 
 
 def find_partners_using(field: ContactField) -> list[str]:
     """Return the names of the partners that have any contract version that uses `field`."""
-    uses = Q()
-    for part in ("columns", "filters"):
-        uses |= Q(terms__contains={part: [{"field": field.key}]}) | Q(terms__contains={part: [field.key]})
-    versions = DestinationContract.objects.filter(uses, destination__tenant_id=field.tenant_id)
-    return sorted(set(versions.values_list("destination__name", flat=True)))
+    versions = DestinationContract.objects.filter(destination__tenant_id=field.tenant_id)
+    in_columns = Q(terms__columns__contains=[{"field": field.key}]) | Q(terms__columns__contains=[field.key])
+    names = set(versions.filter(in_columns).values_list("destination__name", flat=True))
+    conditions = versions.values_list("destination__name", "terms__filters")
+    return sorted(names | {name for name, stored in conditions if _is_tested(field, stored or [])})
+
+
+def _is_tested(field: ContactField, stored: Stored) -> bool:
+    return field.key in list_field_keys(read_stored(stored))
+
+
+def _find_selections(field: ContactField) -> list[Selection]:
+    selections = Selection.objects.filter(tenant_id=field.tenant_id).defer("numbers")
+    return [selection for selection in selections if _is_tested(field, selection.conditions)]
 
 
 def rename_field(field: ContactField, key: str) -> None:
@@ -112,7 +122,9 @@ def read_field(tenant_id: UUID, settings: ImportSettings) -> Table:
                     yield line, [external_id, "" if settings.deletes_field else value]
             after = page[-1][0]
 
-    return Table([EXTERNAL_ID, field.key], read_rows(), lambda: 100 * line // max(total, line, 1))
+    filled = values.filter(**{f"originals__{field.position - 1}__isnull": False})
+    sample = [list(row) for row in filled[:MAX_SAMPLE_ROWS]]
+    return Table([EXTERNAL_ID, field.key], read_rows(), lambda: 100 * line // max(total, line, 1), sample=sample)
 
 
 @contextmanager
@@ -130,7 +142,8 @@ def changing_field(tenant_id: UUID, settings: ImportSettings) -> Iterator[None]:
     suppressed = _find_suppressed(tenant_id)
     if not settings.deletes_field:
         field.type = settings.field_types[field.key]
-        field.save(update_fields=["type"])
+        field.currency = settings.currency if field.type == FieldType.NUMBER else ""
+        field.save(update_fields=["type", "currency"])
 
     yield
 
@@ -157,14 +170,13 @@ def _update_conditions(field: ContactField, changes: dict[str, Any]) -> None:
     Conditions are updated in both contact selections and draft contracts.
     """
 
-    def update(conditions: list[dict[str, Any]]) -> list[dict[str, Any]]:
-        return [each | changes if each.get("field") == field.key else each for each in conditions]
+    def update(stored: Stored) -> Stored:
+        return rewrite_stored(stored, lambda condition: changes if condition.field == field.key else {})
 
-    on_field = [{"field": field.key}]
-    for selection in Selection.objects.filter(tenant_id=field.tenant_id, conditions__contains=on_field):
+    for selection in _find_selections(field):
         selection.conditions = update(selection.conditions)
         selection.save(update_fields=["conditions"])
-    drafts = ContractDraft.objects.filter(destination__tenant_id=field.tenant_id, changes__filters__contains=on_field)
+    drafts = ContractDraft.objects.filter(destination__tenant_id=field.tenant_id, changes__has_key="filters")
     for draft in drafts.select_for_update(of=["self"]):
         draft.changes["filters"] = update(draft.changes["filters"])
         draft.save(update_fields=["changes"])
@@ -205,7 +217,7 @@ def _get_unused_field(tenant_id: UUID, settings: ImportSettings) -> ContactField
 def _require_unused(field: ContactField) -> None:
     if partners := find_partners_using(field):
         raise ContactDataError(f"The field “{field.key}” is used by contracts with: {', '.join(partners)}.")
-    selections = Selection.objects.filter(tenant_id=field.tenant_id, conditions__contains=[{"field": field.key}])
+    selections = _find_selections(field)
     if Schedule.objects.filter(selection__in=selections).exists():
         raise ContactDataError(f"The field “{field.key}” is used by a schedule. Change its conditions first.")
     unbuilt = ExportJob.objects.filter(tenant_id=field.tenant_id, status__in=(Status.QUEUED, Status.RUNNING))

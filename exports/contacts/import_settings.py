@@ -10,7 +10,7 @@ from exports.states import FieldType
 
 ENCODINGS: Final = ("utf-8", "windows-1252", "iso-8859-1", "iso-8859-15", "utf-16")
 DELIMITERS: Final = (",", ";", "\t", "|")
-PARSE_SETTINGS: Final = ("date_order", "default_country", "decimal_separator")
+PARSE_SETTINGS: Final = ("date_order", "default_country", "decimal_separator", "tag_separator")
 
 
 class UnknownColumns(StrEnum):
@@ -39,6 +39,8 @@ class ImportSettings(BaseModel):
     """Maps each column header to a field key. A column that maps to an empty key is ignored."""
     field_types: dict[str, FieldType] = {}
     """The type of each contact field that the import creates or converts, by field key."""
+    currency: str = ""
+    """The currency of the field that the import converts. If empty, it is detected from the values."""
     deletes_field: bool = False
     """Whether this import exists only to delete a contact field.
 
@@ -49,6 +51,7 @@ class ImportSettings(BaseModel):
     date_order: DateOrder | None = None
     default_country: str | None = None
     decimal_separator: str | None = None
+    tag_separator: str | None = None
 
     @property
     def parse_options(self) -> ParseOptions:

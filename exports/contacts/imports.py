@@ -15,6 +15,7 @@ from uuid import UUID
 
 from django.db import Error, close_old_connections, transaction
 
+from exports.contacts.currencies import suggest_currency
 from exports.contacts.field_changes import changing_field, read_field
 from exports.contacts.fields import ContactDataError, add_field, get_fields
 from exports.contacts.hashing import get_store
@@ -29,9 +30,10 @@ from exports.contacts.sync import download
 from exports.contacts.tables import Table, open_table
 from exports.contacts.uploads import open_upload, store_upload
 from exports.credentials import SecretError
-from exports.models import ContactImport, ContactStore, ImportMode, ImportSource, ImportStatus
+from exports.models import ContactField, ContactImport, ContactStore, ImportMode, ImportSource, ImportStatus
 from exports.models.base import ClockTimestamp
 from exports.sql import execute
+from exports.states import FieldType
 
 MAX_DELETED_PERCENT: Final = 20
 MAX_LOCK_WAIT_SECONDS: Final = 3_600
@@ -222,12 +224,21 @@ def _apply(record: ContactImport, table: Table, settings: ImportSettings, checkp
 
 def _save_rows(record: ContactImport, table: Table, settings: ImportSettings, checkpoint: Progress) -> Report:
     tenant_id = record.tenant_id
+    _detect_currencies(tenant_id, table, settings)
     pipeline = Pipeline(tenant_id, table, settings, is_full=record.mode == ImportMode.FULL, checkpoint=checkpoint)
     with TemporaryFile() as spool:
         pipeline.scan(spool)
         wait_for_lock(lock_store, tenant_id, MAX_LOCK_WAIT_SECONDS, pipeline.report_progress)
         with changing_contacts(tenant_id):
             return pipeline.apply(spool)
+
+
+def _detect_currencies(tenant_id: UUID, table: Table, settings: ImportSettings) -> None:
+    """Give each number field without a currency the one that most of its first values name."""
+    undecided = ContactField.objects.filter(tenant_id=tenant_id, type=FieldType.NUMBER, currency="")
+    for index, name in enumerate(table.header):
+        if (key := settings.columns.get(name)) and (currency := suggest_currency(row[index] for row in table.sample)):
+            undecided.filter(key=key).update(currency=currency)
 
 
 def _add_fields(tenant_id: UUID, table: Table, settings: ImportSettings) -> None:

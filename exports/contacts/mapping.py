@@ -12,9 +12,11 @@ from typing import Final
 from django.db.models import QuerySet
 
 from exports.contacts.aliases import ALIASES, simplify
+from exports.contacts.currencies import suggest_currency
+from exports.contacts.field_types import normalize
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
 from exports.contacts.import_settings import AUTOMATIC, PARSE_SETTINGS, ImportSettings, UnknownColumns
-from exports.contacts.normalization import DateOrder, ParseOptions, fold, normalize, normalize_date
+from exports.contacts.normalization import DateOrder, ParseOptions, fold, normalize_date
 from exports.contacts.tables import Table
 from exports.models import ContactField, ContactImport, ImportMode, ImportSource, ImportStatus
 from exports.states import FieldType
@@ -31,6 +33,7 @@ FALLBACK_TYPES: Final = (FieldType.EMAIL, FieldType.PHONE)
 _HEADER_HINTS: Final = {
     FieldType.PHONE: re.compile(r"phone|mobil|^tel|fax"),
     FieldType.COUNTRY: re.compile(r"country|^land$|nationality"),
+    FieldType.TAGS: re.compile(r"(^|_)(tags?|labels|interests|categories|segments)$"),
     FieldType.TEXT: re.compile(r"(^|_)(zip|code|id|nr|no|number)$"),
 }
 
@@ -150,8 +153,12 @@ def suggest_date_order(sample: Sequence[Sequence[str]]) -> DateOrder:
 
 
 def _suggest_type(name: str, values: Sequence[str]) -> FieldType:
+    currency = suggest_currency(values)
+
     def fits(field_type: FieldType, order: DateOrder = DateOrder.YMD) -> bool:
-        valid = sum(normalize(field_type, value, ParseOptions(order)) is not None for value in values)
+        valid = sum(
+            normalize(field_type, value, ParseOptions(order, currency=currency)) is not None for value in values
+        )
         return bool(values) and valid >= MIN_TYPE_SHARE * len(values)
 
     for field_type in (FieldType.BOOLEAN, FieldType.EMAIL):

@@ -11,7 +11,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
-from functools import cache, partial
+from functools import cache
 from importlib.metadata import version
 from itertools import filterfalse
 from typing import Final, Literal
@@ -19,7 +19,7 @@ from typing import Final, Literal
 import phonenumbers
 import pycountry
 
-from exports.states import FieldType as FieldType  # noqa: PLC0414 - part of this module's interface
+from exports.contacts.currencies import split_currency
 
 PARSER_VERSION: Final = (3, version("phonenumbers"), version("pycountry"))
 """The version of the parsing rules.
@@ -29,6 +29,7 @@ Increase it when a rule changes, so that the next import does not skip unchanged
 
 MAX_EMAIL_LENGTH: Final = 254
 MAX_NUMBER_LENGTH: Final = 50
+TAG_SEPARATORS: Final = (",", ";", "|")
 
 _EMAIL: Final = re.compile(r'[^@\s<>,;:()"]+@[^@\s<>,;:()"/.]+(\.[^@\s<>,;:()"/.]+)+')
 _ADDRESS_SEPARATOR: Final = re.compile(r'[\s<>\[\],;:()"/|]+')
@@ -78,30 +79,15 @@ class ParseOptions:
     date_order: DateOrder = DateOrder.YMD
     default_country: str = ""
     decimal_separator: str = "."
+    tag_separator: str = ""
+    """One of TAG_SEPARATORS. If empty, each of them separates tags."""
+    currency: str = ""
+    """The ISO 4217 code of the field being parsed, if it has one."""
 
 
 DEFAULT_OPTIONS: Final = ParseOptions()
 
 Parser = Callable[[str], str | None]
-
-
-def normalize(field_type: str, text: str, options: ParseOptions = DEFAULT_OPTIONS) -> str | None:
-    """Return the canonical form of `text` for the given field type, or None if `text` is empty or invalid."""
-    return get_parser(field_type, options)(text) or None
-
-
-def get_parser(field_type: str, options: ParseOptions) -> Parser:
-    """Return the function that normalizes non-blank values of a `FieldType`."""
-    parsers: dict[str, Parser] = {
-        FieldType.TEXT: normalize_text,
-        FieldType.EMAIL: normalize_email,
-        FieldType.PHONE: partial(normalize_phone, country=options.default_country),
-        FieldType.COUNTRY: normalize_country,
-        FieldType.DATE: partial(normalize_date, order=options.date_order),
-        FieldType.NUMBER: partial(normalize_number, decimal_separator=options.decimal_separator),
-        FieldType.BOOLEAN: normalize_boolean,
-    }
-    return parsers[field_type]
 
 
 def normalize_text(text: str) -> str:
@@ -172,6 +158,22 @@ def normalize_number(text: str, decimal_separator: str = ".") -> str | None:
     whole = int(re.sub(r"\D", "", grouped) or 0)
     number = f"{whole}.{fraction}".rstrip("0").removesuffix(".")
     return f"-{number}" if sign == "-" and number != "0" else number
+
+
+def normalize_amount(text: str, decimal_separator: str = ".", currency: str = "") -> str | None:
+    """Parse a number that may have the sign or code of `currency`. An amount in any other currency is invalid."""
+    if (number := normalize_number(text, decimal_separator)) is not None or len(text) > MAX_NUMBER_LENGTH:
+        return number
+    amount, currencies = split_currency(text)
+    return normalize_number(amount, decimal_separator) if currency in currencies else None
+
+
+def normalize_tags(text: str, separator: str = "") -> str | None:
+    """Return the distinct tags in a cell, normalized like text, sorted, and one per line."""
+    for each in separator or TAG_SEPARATORS:
+        text = text.replace(each, "\n")
+    tags = {" ".join(line.split()) for line in normalize_text(text).splitlines()}
+    return "\n".join(sorted(tags - {""})) or None
 
 
 def normalize_boolean(text: str) -> str | None:

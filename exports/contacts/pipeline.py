@@ -152,7 +152,7 @@ class Pipeline:
             itemgetter(self._id_index, *keys) if keys else lambda cells: [cells[self._id_index]]
         )
         # Everything that affects parsing is part of each row's hash.
-        targets = [(key, fields[key].position, fields[key].type) for key in keys.values()]
+        targets = [(key, fields[key].position, fields[key].type, fields[key].currency) for key in keys.values()]
         clears_absent = is_full and settings.is_json_lines
         configuration = repr((PARSER_VERSION, self._options, targets, clears_absent))
         self._row_hash = blake2b(salt=blake2b(configuration.encode(), digest_size=16).digest(), digest_size=16)

@@ -5,7 +5,7 @@ Contacts are added and updated through `ContactWriter`, so values from all sourc
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import StrEnum
 from functools import lru_cache
 from typing import Final, NamedTuple, TypedDict
@@ -15,6 +15,7 @@ from django.db import transaction
 from django.db.models import F
 from pydantic_core import to_json
 
+from exports.contacts.field_types import get_parser
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
 from exports.contacts.hashing import get_hasher
 from exports.contacts.locks import lock_store
@@ -23,7 +24,6 @@ from exports.contacts.normalization import (
     ParseOptions,
     Parser,
     find_addresses,
-    get_parser,
     normalize_email,
     normalize_phone,
 )
@@ -41,7 +41,7 @@ Batching saves round trips. A batch of this size still finishes well within the 
 MAX_ID_LENGTH: Final = 255
 MAX_CACHED_VALUES: Final = 1_024
 
-_REPETITIVE_TYPES: Final = (FieldType.BOOLEAN, FieldType.COUNTRY, FieldType.DATE, FieldType.NUMBER)
+_REPETITIVE_TYPES: Final = (FieldType.BOOLEAN, FieldType.COUNTRY, FieldType.DATE, FieldType.NUMBER, FieldType.TAGS)
 
 Values = list[str | None]
 
@@ -141,7 +141,10 @@ class ContactWriter:
         fields = {each.position - 1: each for each in get_fields(tenant_id).values() if each.key != EXTERNAL_ID}
         self._has_erasures = PrivacyRequest.objects.filter(tenant_id=tenant_id, kind=RequestKind.ERASURE).exists()
         self._width = max(fields, default=-1) + 1
-        self._fields = {each.key: (index, _make_parser(each.type, options)) for index, each in fields.items()}
+        self._fields = {
+            each.key: (index, _make_parser(each.type, replace(options, currency=each.currency)))
+            for index, each in fields.items()
+        }
         self._typed = {index: each.key for index, each in fields.items() if each.type != FieldType.TEXT}
         self._emails = [index for index, each in fields.items() if each.type == FieldType.EMAIL]
         self._phones = {index: each.key for index, each in fields.items() if each.type == FieldType.PHONE}

@@ -10,12 +10,12 @@ from functools import cache
 from typing import Final
 
 from exports.contracts import name_patterns
+from exports.printable import CONTROL_CHARACTER
 
 HOST_KEY_TYPES: Final = ("ssh-ed25519", "ecdsa-sha2-nistp256", "ecdsa-sha2-nistp384", "ecdsa-sha2-nistp521", "ssh-rsa")
 """The accepted host key types. RSA keys must use SHA-2 signatures."""
 
 _LABEL: Final = re.compile(r"(?!-)[A-Za-z0-9_-]{1,63}(?<!-)", re.ASCII)
-_CONTROL: Final = re.compile(r"[\x00-\x1f\x7f-\x9f\u2028\u2029]")
 _URL_OR_EMAIL: Final = re.compile(r"https?://\S+|[^@\s:,;<>]+@[^@\s:,;<>]+")
 _URL_WITH_CREDENTIALS: Final = re.compile(r"https?://[^/?#]*@")
 _NAME_CHARACTERS: Final = re.compile(r"[A-Za-z0-9._-]*", re.ASCII)
@@ -23,13 +23,6 @@ _MAX_HOST_LENGTH: Final = 253  # RFC 1035
 _MAX_PATH_BYTES: Final = 1024
 _MAX_PATTERN_LENGTH: Final = 120  # Keeps expanded temporary names below the usual limit of 255 bytes.
 _MAX_KEY_LENGTH: Final = 16_384  # a 16 kbit RSA key has 2.7 KB of base64
-
-
-def check_line(value: str) -> str:
-    """Return `value`, or raise `ValueError` if it contains a line break or another control character."""
-    if _CONTROL.search(value):
-        raise ValueError("Remove line breaks and control characters.")
-    return value
 
 
 def check_host(value: str) -> str:
@@ -52,7 +45,7 @@ def check_folder(value: str) -> str:
     if value != "/":
         value = value.removesuffix("/")
     parts = value.removeprefix("/").split("/")
-    if len(value.encode()) > _MAX_PATH_BYTES or _CONTROL.search(value) or "\\" in value:
+    if len(value.encode()) > _MAX_PATH_BYTES or CONTROL_CHARACTER.search(value) or "\\" in value:
         raise ValueError(f"Enter a path of at most {_MAX_PATH_BYTES} bytes without control characters and backslashes.")
     if value not in ("", "/", ".") and any(part in ("", ".", "..") for part in parts):
         raise ValueError("Enter a path without empty parts, '.' and '..'.")

@@ -5,71 +5,15 @@ tenant's contact fields and field types.
 """
 
 from collections.abc import Iterator
-from enum import StrEnum
 from typing import Final, Self
 
 from pydantic import Field, model_validator
 
+from exports.contacts.conditions import Conditions, list_field_keys
 from exports.contracts.base import ContractPart, Line, Terms
-from exports.states import Operator
+from exports.states import ColumnFormat
 
-MAX_CONDITIONS: Final = 20
 MAX_COLUMNS: Final = 200
-
-
-class Condition(ContractPart):
-    """A filter condition. Only contacts that match the condition are exported.
-
-    A contact never matches if its value for the field is invalid. If the field is empty, the contact
-    matches only if the operator is `empty` or `include_empty` is set.
-    """
-
-    field: Line = Field(min_length=1)
-    """The contact field to compare. This is either a field's key or the string "external_id"."""
-    operator: Operator = Operator.IS
-    """The comparison to apply."""
-    values: tuple[Line, ...] = Field((), max_length=1_000)
-    """The values to compare the field with.
-
-    The operators `empty` and `not_empty` take no values. `one_of` takes one or more. Every other operator takes
-    exactly one.
-    """
-    include_empty: bool = False
-    """Also match contacts that have no value in the field."""
-
-    @model_validator(mode="after")
-    def check_values(self) -> Self:
-        """Validate that the condition has the right number of values for its operator."""
-        if self.operator in (Operator.EMPTY, Operator.NOT_EMPTY):
-            if self.values or self.include_empty:
-                raise ValueError("This comparison takes no value and cannot be combined with “or empty”.")
-        elif not self.values or not all(value.strip() for value in self.values):
-            raise ValueError("Enter a value to compare with.")
-        elif len(self.values) > 1 and self.operator is not Operator.ONE_OF:
-            raise ValueError("Enter one value, or use “is one of”.")
-        return self
-
-
-class ColumnFormat(StrEnum):
-    """The format in which a column's values are written to the export file.
-
-    The formats that end in `_DIGITS` omit the leading plus sign of an E.164 phone number.
-    """
-
-    AS_STORED = "as_stored"
-    NORMALIZED = "normalized"
-    DATE_ISO = "yyyy-mm-dd"
-    DATE_COMPACT = "yyyymmdd"
-    DATE_DOTS = "dd.mm.yyyy"
-    DATE_SLASHES = "dd/mm/yyyy"
-    DATE_US = "mm/dd/yyyy"
-    E164 = "e164"
-    E164_DIGITS = "e164_digits"
-    BOOLEAN = "boolean"
-    SHA256 = "sha256"
-    SHA256_DIGITS = "sha256_digits"
-    CONSTANT = "constant"
-    CHANGE = "change"
 
 
 class Column(ContractPart):
@@ -161,8 +105,8 @@ class Column(ContractPart):
 class SelectionTerms(Terms):
     """The contract terms that select contacts and columns, and that configure the safety checks."""
 
-    filters: tuple[Condition, ...] = Field((), max_length=MAX_CONDITIONS, title="Conditions")
-    """Only contacts that match all conditions are sent."""
+    filters: Conditions = Field((), title="Conditions")
+    """Only contacts that match all conditions are sent. In a group, one matching condition is enough."""
     columns: tuple[Column, ...] = Field(min_length=1, max_length=MAX_COLUMNS)
     """The columns of the file, in order. No other field is ever sent."""
     only_changes: bool = Field(default=False, title="Send deltas")
@@ -189,7 +133,7 @@ class SelectionTerms(Terms):
     def field_keys(self) -> set[str]:
         """The keys of all fields that the columns and conditions use."""
         sent = {column.field for column in self.columns if column.has_contact_data}
-        return sent | {condition.field for condition in self.filters}
+        return sent | list_field_keys(self.filters)
 
     @property
     def key_index(self) -> int:

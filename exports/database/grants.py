@@ -151,7 +151,9 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "schedule_runs": insert("schedule_id due_at outcome job_id recorded_at"),
         # A contact keeps its number, tenant and ID hash permanently (I14): deleting it leaves a tombstone.
         "contacts": insert(f"tenant_id id_hash {CONTACT}") | update(CONTACT),
-        "contact_fields": insert("tenant_id key label type position") | update("key label type") | {"DELETE": ALL},
+        "contact_fields": insert("tenant_id key label type currency position")
+        | update("key label type currency")
+        | {"DELETE": ALL},
         "contact_imports": insert(ALL) | update(IMPORT_STATE),
         "contact_import_chunks": insert(ALL) | {"DELETE": ALL},
         # Imports run under this role, so unlike a partner's credential, it can read a sync's encrypted password.

@@ -26,10 +26,10 @@ from psycopg.pq.abc import PGconn, PGresult
 
 from exports.compat.driver_connection import open_driver_connection
 from exports.conf import get_settings
+from exports.contacts.conditions import Entry
 from exports.contracts.checks import describe_character
 from exports.contracts.contract import Contract
 from exports.contracts.file_format import LineEnd
-from exports.contracts.selection import Condition
 from exports.errors import BuildInterruptedError, BuildStoppedError, ExportBuildError, ExportError
 from exports.files import deltas
 from exports.files.contact_set import ContactSet
@@ -106,7 +106,7 @@ def build(
     contract_id: UUID | None = None,
     name: str = "contacts.csv",
     day: date | None = None,
-    conditions: Sequence[Condition] = (),
+    conditions: Sequence[Entry] = (),
     numbers: Sequence[int] | None = None,
     progress: Callable[[int, int], None] = lambda _rows, _size: None,
 ) -> ExportFile:

@@ -7,14 +7,15 @@ from typing import Final
 
 from psycopg import sql
 
+from exports.contacts.field_types import TYPES
 from exports.contacts.fields import normalized_sql, original_sql
 from exports.contracts.contract import Contract
 from exports.contracts.file_format import LineBreaks
-from exports.contracts.selection import Column, ColumnFormat
+from exports.contracts.selection import Column
 from exports.errors import SelectionError
 from exports.files.conditions import Fields, get_field
 from exports.models import ContactField
-from exports.states import FieldType
+from exports.states import ColumnFormat
 
 FORMULA_STARTS: Final = "=+-@\t\r\n\uff1d\uff0b\uff0d\uff20"
 """The characters that make a spreadsheet treat a cell as a formula if they appear at its start.
@@ -47,18 +48,6 @@ _TEMPLATES: Final = {
 If the value is NULL, every template evaluates to NULL.
 """
 
-_COMMON_FORMATS: Final = (ColumnFormat.AS_STORED, ColumnFormat.NORMALIZED, ColumnFormat.SHA256)
-FORMATS: Final[dict[str, tuple[ColumnFormat, ...]]] = {
-    FieldType.TEXT: _COMMON_FORMATS,
-    FieldType.EMAIL: _COMMON_FORMATS,
-    FieldType.PHONE: (*_COMMON_FORMATS, ColumnFormat.SHA256_DIGITS, ColumnFormat.E164, ColumnFormat.E164_DIGITS),
-    FieldType.COUNTRY: _COMMON_FORMATS,
-    FieldType.DATE: (*_COMMON_FORMATS, *_DATES),
-    FieldType.NUMBER: _COMMON_FORMATS,
-    FieldType.BOOLEAN: (ColumnFormat.AS_STORED, ColumnFormat.NORMALIZED, ColumnFormat.BOOLEAN),
-}
-"""The formats that apply to each field type."""
-
 _LINE_BREAK: Final = r"[\r\n\v\f\u0085\u2028\u2029]+"
 _LINE_BREAK_REPLACEMENTS: Final = {LineBreaks.SPACE: " ", LineBreaks.COMMA: ", "}
 
@@ -69,7 +58,7 @@ def get_column_field(column: Column, fields: Fields) -> ContactField:
     Raise SelectionError if the field is unknown or its type does not support the column's format.
     """
     field = get_field(column.field, fields)
-    if column.format not in FORMATS[field.type]:
+    if column.format not in TYPES[field.type].formats:
         raise SelectionError(f"{field.label} has the type {field.type} and cannot be written as {column.format}.")
     return field
 

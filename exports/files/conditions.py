@@ -11,9 +11,10 @@ from zoneinfo import ZoneInfo
 
 from psycopg import sql
 
-from exports.contacts.fields import EXTERNAL_ID, normalized_sql, original_sql
-from exports.contacts.normalization import normalize, normalize_id
-from exports.contracts.selection import Condition
+from exports.contacts.conditions import WITH_DAYS, Condition, Entry, walk
+from exports.contacts.field_types import TYPES, normalize
+from exports.contacts.fields import EXTERNAL_ID, is_invalid_sql, normalized_sql, original_sql
+from exports.contacts.normalization import ParseOptions, normalize_id
 from exports.errors import SelectionError
 from exports.models import ContactField
 from exports.states import FieldType, Operator
@@ -23,34 +24,11 @@ Fields = Mapping[str, ContactField]
 
 MAX_DAYS: Final = 36_500
 
-_EQUALITY: Final = (Operator.IS, Operator.IS_NOT, Operator.ONE_OF)
-_PRESENCE: Final = (Operator.EMPTY, Operator.NOT_EMPTY)
-OPERATORS: Final[dict[str, tuple[Operator, ...]]] = {
-    FieldType.TEXT: (*_EQUALITY, Operator.CONTAINS, *_PRESENCE),
-    FieldType.EMAIL: (*_EQUALITY, Operator.CONTAINS, *_PRESENCE),
-    FieldType.PHONE: (*_EQUALITY, Operator.CONTAINS, *_PRESENCE),
-    FieldType.COUNTRY: (*_EQUALITY, *_PRESENCE),
-    FieldType.DATE: (*_EQUALITY, Operator.BEFORE, Operator.AFTER, Operator.WITHIN_DAYS, *_PRESENCE),
-    FieldType.NUMBER: (*_EQUALITY, Operator.GREATER, Operator.LESS, *_PRESENCE),
-    FieldType.BOOLEAN: (Operator.IS, Operator.IS_NOT, *_PRESENCE),
-}
-"""The operators that apply to each field type."""
-
-EXAMPLES: Final[dict[str, str]] = {
-    FieldType.TEXT: "text",
-    FieldType.EMAIL: "ann@example.org",
-    FieldType.PHONE: "+49 30 1234567",
-    FieldType.COUNTRY: "DE",
-    FieldType.DATE: "2027-01-31",
-    FieldType.NUMBER: "12.5",
-    FieldType.BOOLEAN: "yes",
-}
-"""A valid value of each field type."""
-
 _TEMPLATES: Final = {
     Operator.IS: "{value} = {operands}",
     Operator.IS_NOT: "{value} <> {operands}",
     Operator.ONE_OF: "{value} IN ({operands})",
+    Operator.NONE_OF: "{value} NOT IN ({operands})",
     Operator.CONTAINS: "strpos({value}, {operands}) > 0",
     Operator.EMPTY: "{original} IS NULL",
     Operator.NOT_EMPTY: "{value} IS NOT NULL",
@@ -58,8 +36,12 @@ _TEMPLATES: Final = {
     Operator.BEFORE: '{value} COLLATE "C" < {operands}',
     Operator.AFTER: '{value} COLLATE "C" > {operands}',
     Operator.WITHIN_DAYS: '{value} COLLATE "C" BETWEEN {operands} AND {today}',
+    Operator.OLDER_THAN_DAYS: '{value} COLLATE "C" < {operands}',
     Operator.GREATER: "{value} > {operands}",
     Operator.LESS: "{value} < {operands}",
+    Operator.HAS_ANY: "string_to_array({value}, chr(10)) && ARRAY[{operands}]",
+    Operator.HAS_ALL: "string_to_array({value}, chr(10)) @> ARRAY[{operands}]",
+    Operator.HAS_NONE: "NOT string_to_array({value}, chr(10)) && ARRAY[{operands}] OR {original} IS NULL",
 }
 
 
@@ -70,6 +52,14 @@ def get_field(key: str, fields: Fields) -> ContactField:
     return fields[key]
 
 
+def compose_entry(entry: Entry, fields: Fields, time_zone: str = "UTC", *, or_invalid: bool = False) -> sql.Composed:
+    """Translate a condition or a group like `compose_condition()`. With `or_invalid`, invalid values match too."""
+    predicates: list[sql.Composable] = [compose_condition(each, fields, time_zone) for each in walk([entry])]
+    if or_invalid:
+        predicates += [is_invalid_sql(fields[each.field]) for each in walk([entry])]
+    return sql.SQL("({})").format(sql.SQL(" OR ").join(predicates))
+
+
 def compose_condition(condition: Condition, fields: Fields, time_zone: str = "UTC") -> sql.Composed:
     """Translate a filter condition to an SQL predicate on the table alias `contact`.
 
@@ -78,14 +68,14 @@ def compose_condition(condition: Condition, fields: Fields, time_zone: str = "UT
     Args:
         condition: The condition to translate. Its values are normalized like imported values.
         fields: The tenant's contact fields.
-        time_zone: Determines the current date for the `within_days` operator.
+        time_zone: Determines the current date for comparisons that count days.
 
     Raises:
         SelectionError: The field is unknown, or the operator or a value is not valid for the field's type.
     """
     field = get_field(condition.field, fields)
-    if condition.operator not in OPERATORS[field.type]:
-        allowed = ", ".join(OPERATORS[field.type]).replace("_", " ")
+    if condition.operator not in TYPES[field.type].operators:
+        allowed = ", ".join(TYPES[field.type].operators).replace("_", " ")
         raise SelectionError(
             f"{field.label} has the type {field.type}.", f"Choose one of these comparisons: {allowed}."
         )
@@ -115,11 +105,13 @@ def _parse_operand(text: str, operator: Operator, field: ContactField, today: da
     text = text.strip()
     if field.key == EXTERNAL_ID:
         return normalize_id(text)
-    if operator is Operator.WITHIN_DAYS:
+    if operator in WITH_DAYS:
         if not text.isdecimal() or int(text) > MAX_DAYS:
             raise SelectionError(f"{field.label}: enter a number of days from 0 to {MAX_DAYS}.")
         return (today - timedelta(days=int(text))).isoformat()
-    operand = normalize(FieldType.TEXT if operator is Operator.CONTAINS else FieldType(field.type), text)
+    # A line break as the separator keeps one tag whole, even if it contains a comma.
+    options = ParseOptions(tag_separator="\n", currency=field.currency)
+    operand = normalize(FieldType.TEXT if operator is Operator.CONTAINS else field.type, text, options)
     if operand is None:
-        raise SelectionError(f"{field.label}: enter a valid {field.type} value, such as {EXAMPLES[field.type]}.")
+        raise SelectionError(f"{field.label}: enter a valid {field.type} value, such as {TYPES[field.type].example}.")
     return operand

@@ -8,9 +8,9 @@ from zoneinfo import ZoneInfo
 from django.db import connection
 from psycopg import sql
 
-from exports.contacts.normalization import normalize
+from exports.contacts.field_types import TYPES, normalize
 from exports.contracts.file_format import Encoding
-from exports.files.conditions import EXAMPLES, Fields
+from exports.files.conditions import Fields
 from exports.files.layout import begin_file, compose_copy, end_file
 from exports.files.source import ContactQuery, ContactReference
 from exports.states import FieldType
@@ -103,7 +103,7 @@ def _compose_sample(fields: Fields) -> sql.Composed:
     originals = {}
     normalized = {}
     for field in fields.values():
-        value = _SAMPLE_VALUES.get(field.key, EXAMPLES[field.type])
+        value = _SAMPLE_VALUES.get(field.key, TYPES[field.type].example)
         originals[field.position] = value
         normalized[field.position] = normalize(FieldType(field.type), value)
     positions = range(1, max(originals) + 1)

@@ -9,15 +9,15 @@ from collections.abc import Collection, Sequence
 from typing import Final, NamedTuple
 from uuid import UUID
 
-from pydantic import ValidationError
+from pydantic import TypeAdapter, ValidationError
 
+from exports.contacts.conditions import Conditions, Entry
 from exports.contacts.fields import get_fields
 from exports.contacts.hashing import get_hasher
 from exports.contacts.normalization import normalize_id
 from exports.contracts.contract import Contract
-from exports.contracts.selection import Condition
 from exports.errors import SelectionError
-from exports.files.conditions import compose_condition
+from exports.files.conditions import compose_entry
 from exports.models import Contact, Selection
 
 MAX_LISTED_CONTACTS: Final = 10_000
@@ -28,6 +28,8 @@ SEQUENTIAL: Final = (
 )
 ERASED: Final = "A condition of the selection named an erased person or a deleted field."
 
+_CONDITIONS: Final = TypeAdapter(Conditions)
+
 
 class BuiltSelection(NamedTuple):
     """An unsaved `Selection`, together with the requested IDs that match no contact."""
@@ -37,7 +39,7 @@ class BuiltSelection(NamedTuple):
 
 
 def build_selection(
-    tenant_id: UUID, request_id: UUID, conditions: Sequence[Condition], external_ids: Collection[str] | None
+    tenant_id: UUID, request_id: UUID, conditions: Sequence[Entry], external_ids: Collection[str] | None
 ) -> BuiltSelection:
     """Build an unsaved `Selection`, resolving any external IDs to the tenant's current contacts.
 
@@ -70,7 +72,7 @@ def save_selection(selection: Selection) -> None:
     Selection.objects.bulk_create([selection], ignore_conflicts=True)
 
 
-def get_conditions(selection: Selection) -> list[Condition]:
+def get_conditions(selection: Selection) -> tuple[Entry, ...]:
     """Return the filter conditions of a one-off contact selection.
 
     Raises:
@@ -78,7 +80,7 @@ def get_conditions(selection: Selection) -> list[Condition]:
             field can cause this.
     """
     try:
-        return [Condition.model_validate(condition) for condition in selection.conditions]
+        return _CONDITIONS.validate_python(selection.conditions)
     except ValidationError:
         # The original error would quote condition values in the logs.
         raise SelectionError(ERASED, "Choose the contacts again.") from None
@@ -94,4 +96,4 @@ def check_selection(selection: Selection, contract: Contract | None) -> None:
         raise SelectionError(SEQUENTIAL)
     fields = get_fields(selection.tenant_id)
     for condition in get_conditions(selection):
-        compose_condition(condition, fields)
+        compose_entry(condition, fields)

@@ -11,14 +11,15 @@ from uuid import UUID
 
 from psycopg import sql
 
+from exports.contacts.conditions import Entry
 from exports.contacts.fields import get_fields, is_invalid_sql
 from exports.contracts.contract import Contract
 from exports.contracts.file_format import Encoding
-from exports.contracts.selection import Column, ColumnFormat, Condition
+from exports.contracts.selection import Column
 from exports.files.columns import compose_cell
-from exports.files.conditions import Fields, compose_condition, get_field
+from exports.files.conditions import Fields, compose_entry, get_field
 from exports.sql import execute
-from exports.states import FieldType
+from exports.states import ColumnFormat, FieldType
 
 SUPPRESSED: Final = sql.SQL("SELECT exports_suppressed_contacts({tenant})")
 """An SQL query that returns the primary keys of a tenant's suppressed contacts."""
@@ -63,7 +64,7 @@ class ContactQuery:
     tenant_id: UUID
     contract: Contract
     fields: Fields
-    conditions: Sequence[Condition] = ()
+    conditions: Sequence[Entry] = ()
     numbers: Sequence[int] | None = None
 
     @classmethod
@@ -71,7 +72,7 @@ class ContactQuery:
         cls,
         tenant_id: UUID,
         contract: Contract,
-        conditions: Sequence[Condition] = (),
+        conditions: Sequence[Entry] = (),
         numbers: Sequence[int] | None = None,
     ) -> Self:
         """Load the tenant's contact field definitions from the database, and return a new `ContactQuery`."""
@@ -163,12 +164,10 @@ class ContactQuery:
         return scope
 
     def _matches(self, *, or_invalid: bool = False) -> sql.Composable:
-        predicates = []
-        for condition in (*self.contract.filters, *self.conditions):
-            predicate = compose_condition(condition, self.fields, self.contract.time_zone)
-            if or_invalid:
-                predicate = sql.SQL("({} OR {})").format(predicate, is_invalid_sql(self.fields[condition.field]))
-            predicates.append(predicate)
+        entries = (*self.contract.filters, *self.conditions)
+        predicates = [
+            compose_entry(each, self.fields, self.contract.time_zone, or_invalid=or_invalid) for each in entries
+        ]
         return sql.SQL(" AND ").join(predicates) if predicates else sql.SQL("true")
 
     def _count_invalid(self, columns: Iterable[Column]) -> sql.Composed:

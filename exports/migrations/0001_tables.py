@@ -34,7 +34,7 @@ EVENT_KINDS = (
     "Corrected",
     "DeliveryEvidence",
 )
-FIELD_TYPES = ("text", "email", "phone", "country", "date", "number", "boolean")
+FIELD_TYPES = ("text", "email", "phone", "country", "date", "number", "boolean", "tags")
 HOLD_CAUSES = ("Paused", "Frozen", "Rewound", "Full", "Unreachable", "Refused", "Guard", "Delayed", "Uncollected")
 STATUSES = (
     "Queued",
@@ -564,6 +564,7 @@ class Migration(migrations.Migration):
                 ("key", models.CharField(max_length=60)),
                 ("label", models.CharField(max_length=100)),
                 ("type", models.CharField(max_length=10, choices=choices_of(FIELD_TYPES))),
+                ("currency", models.CharField(max_length=3, blank=True, default="", db_default="")),
                 ("position", models.SmallIntegerField()),
             ],
             options={

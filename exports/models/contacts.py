@@ -65,6 +65,8 @@ class ContactField(models.Model):
     key = models.CharField(max_length=60)
     label = models.CharField(max_length=100)
     type = models.CharField(max_length=10, choices=[(each.value, each.value) for each in FieldType])
+    currency = models.CharField(max_length=3, blank=True, default="", db_default="")
+    """The ISO 4217 code of a number field's amounts. An amount with another currency's sign or code is invalid."""
     position = models.SmallIntegerField()
     """The one-based index of this field in the arrays `Contact.originals` and `Contact.normalized`.
 

@@ -29,7 +29,7 @@ class Selection(models.Model):
     conditions = models.JSONField()
     """The conditions that a contact must meet to be selected.
 
-    Each one is an `exports.contracts.selection.Condition`, stored as JSON.
+    Read them with the functions of `exports.contacts.conditions`.
     """
     numbers = ArrayField(models.BigIntegerField(), null=True)
     """The internal IDs (`Contact.id`) of the contacts to which this selection is limited.

@@ -2,20 +2,21 @@
 
 from collections.abc import Collection
 from functools import cache
-from typing import Any, Final
+from typing import Final
 from uuid import UUID
 
 from django.db.models import Q
 
+from exports.contacts.conditions import Condition, Stored, read_stored, rewrite_stored, walk
+from exports.contacts.field_types import TYPES, normalize
 from exports.contacts.fields import EXTERNAL_ID, get_fields
 from exports.contacts.hashing import get_hasher
-from exports.contacts.normalization import normalize, normalize_email, normalize_id
+from exports.contacts.normalization import ParseOptions, normalize_email, normalize_id
 from exports.models import Contact, ContractDraft, DestinationContract, FormerIdentifiers, Selection
 from exports.privacy.suppressions import is_placeholder
-from exports.states import FieldType, Operator
+from exports.states import Operator
 
-_IDENTIFYING_OPERATORS: Final = (Operator.IS, Operator.IS_NOT, Operator.ONE_OF, Operator.CONTAINS)
-_CATEGORY_TYPES: Final = (FieldType.BOOLEAN, FieldType.COUNTRY)
+_IDENTIFYING_OPERATORS: Final = (Operator.IS, Operator.IS_NOT, Operator.ONE_OF, Operator.NONE_OF, Operator.CONTAINS)
 
 
 class PersonalValues:
@@ -25,7 +26,7 @@ class PersonalValues:
 
     - Every ID or email address whose hash is in `hashes`.
     - The person's other email addresses, except for placeholder addresses that many contacts share.
-    - The values in the person's other fields (except boolean and country fields), unless someone else has the
+    - The values in the person's other fields (except categories such as countries), unless someone else has the
       same value.
 
     Create the instance while the contact store is locked, and before deleting the person's contacts.
@@ -50,18 +51,29 @@ class PersonalValues:
         self._values = {(position, value) for each in versions for position, value in enumerate(each, start=1) if value}
         self._is_shared = cache(self._query_is_shared)
 
-    def remove_from(self, conditions: list[dict[str, Any]]) -> int:
-        """Remove the erased person's data from filter conditions, and return how many values were removed.
+    def count_in(self, stored: Stored) -> int:
+        """Return how many values in the conditions identify the person."""
+        return sum(len(self._find_values(condition)) for condition in walk(read_stored(stored)))
 
-        The conditions are JSON objects and are modified in place. A condition that loses all its values becomes
-        invalid. That condition is kept anyway, because dropping it would make the filter select more contacts.
+    def remove_from(self, stored: Stored) -> Stored:
+        """Return the conditions without the person's values.
+
+        A condition that loses all its values becomes invalid. It is kept, because dropping it would select more
+        contacts. So would a shorter "is none of", which therefore loses all its values unless they are IDs.
         """
-        removed = 0
-        for condition in conditions:
-            if condition.get("operator") in _IDENTIFYING_OPERATORS and (values := condition.get("values")):
-                condition["values"] = [text for text in values if not self._matches(condition.get("field", ""), text)]
-                removed += len(values) - len(condition["values"])
-        return removed
+
+        def remove(condition: Condition) -> dict[str, list[str]]:
+            if not (found := self._find_values(condition)):
+                return {}
+            would_widen = condition.operator == Operator.NONE_OF and condition.field != EXTERNAL_ID
+            return {"values": [] if would_widen else [text for text in condition.values if text not in found]}
+
+        return rewrite_stored(stored, remove)
+
+    def _find_values(self, condition: Condition) -> list[str]:
+        if condition.operator not in _IDENTIFYING_OPERATORS:
+            return []
+        return [text for text in condition.values if self._matches(condition.field, text)]
 
     def _matches(self, key: str, text: str) -> bool:
         if key == EXTERNAL_ID:
@@ -69,9 +81,9 @@ class PersonalValues:
         if (address := normalize_email(text)) and self._hasher.hash_email(address) in self._hashes:
             return True
         field = self._fields.get(key)
-        if field is None or field.type in _CATEGORY_TYPES:
+        if field is None or TYPES[field.type].is_category:
             return False
-        value = normalize(FieldType(field.type), text)
+        value = normalize(field.type, text, ParseOptions(currency=field.currency))
         return (field.position, value) in self._values and not self._is_shared(field.position, value)
 
     def _query_is_shared(self, position: int, value: str) -> bool:
@@ -86,12 +98,13 @@ def erase_from_selections(person: PersonalValues) -> None:
     """
     candidates = Q(numbers__overlap=list(person.numbers)) | ~Q(conditions=[])
     for selection in Selection.objects.filter(candidates, tenant_id=person.tenant_id):
-        erased = person.remove_from(selection.conditions)
+        erased = person.count_in(selection.conditions)
         if selection.numbers is not None:
             remaining = [number for number in selection.numbers if number not in person.numbers]
             erased += len(selection.numbers) - len(remaining)
             selection.numbers = remaining
         if erased:
+            selection.conditions = person.remove_from(selection.conditions)
             selection.erased_count += erased
             selection.save(update_fields=["conditions", "numbers", "erased_count"])
 
@@ -103,7 +116,8 @@ def erase_from_drafts(person: PersonalValues) -> None:
     """
     drafts = ContractDraft.objects.filter(destination__tenant_id=person.tenant_id, changes__has_key="filters")
     for draft in drafts.select_for_update(of=["self"]):
-        if person.remove_from(draft.changes["filters"]):
+        if person.count_in(draft.changes["filters"]):
+            draft.changes["filters"] = person.remove_from(draft.changes["filters"])
             draft.save(update_fields=["changes"])
 
 
@@ -111,4 +125,4 @@ def find_mentioning_contracts(person: PersonalValues) -> list[UUID]:
     """Return the IDs of the contract versions whose filter conditions contain a person's data."""
     versions = DestinationContract.objects.filter(destination__tenant_id=person.tenant_id, terms__has_key="filters")
     conditions = dict(versions.values_list("id", "terms__filters"))
-    return [version_id for version_id, copy in conditions.items() if person.remove_from(copy)]
+    return [version_id for version_id, stored in conditions.items() if person.count_in(stored)]

@@ -15,6 +15,7 @@ from exports.access import actor_name
 from exports.admin.access import audit, tenant_scope
 from exports.admin.contacts.forms import ParseForm
 from exports.admin.views import Breadcrumbs, ConsoleFormView, ConsoleView
+from exports.contacts.currencies import list_currencies
 from exports.contacts.field_changes import find_partners_using, rename_field, request_conversion, request_deletion
 from exports.contacts.fields import ContactDataError, add_field
 from exports.contacts.import_settings import ImportSettings
@@ -39,6 +40,15 @@ class ConvertibleFieldForm(ParseForm, FieldForm):
     If the user changes the field's type, the existing values must be parsed again. The form therefore includes
     parsing options.
     """
+
+    currency = forms.ChoiceField(
+        choices=lambda: [
+            ("", "Detect automatically"),
+            *((code, f"{code} ({name})") for code, name in list_currencies().items()),
+        ],
+        required=False,
+        help_text="For numbers. An amount with the sign or code of another currency is invalid.",
+    )
 
 
 class FieldListView(ConsoleView):
@@ -122,8 +132,8 @@ class FieldFormView(ConsoleFormView):
                 field,
                 ", ".join(f"{form.initial[name]} → {data[name]}" for name in changed),
             )
-        if isinstance(form, ConvertibleFieldForm) and data["type"] != field.type:
-            settings = ImportSettings(**form.get_parse_settings())
+        if isinstance(form, ConvertibleFieldForm) and {"type", "currency"} & set(form.changed_data):
+            settings = ImportSettings(currency=data["currency"], **form.get_parse_settings())
             record = request_conversion(field, data["type"], settings, actor_name(self.request.user))
             return redirect("admin:import", record.id)
         return redirect("admin:fields")

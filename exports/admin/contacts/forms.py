@@ -15,7 +15,7 @@ from exports.contacts.mapping import (
     validate_columns,
     with_new_fields,
 )
-from exports.contacts.normalization import DateOrder, fold
+from exports.contacts.normalization import TAG_SEPARATORS, DateOrder, fold
 from exports.contacts.tables import open_table
 from exports.models import ContactImport, ImportMode
 from exports.states import FieldType
@@ -84,6 +84,11 @@ class ParseForm(forms.Form):
     )
     decimal_separator = forms.ChoiceField(
         label=_("Number format"), choices=[(".", "1,234.5"), (",", "1.234,5")], initial="."
+    )
+    tag_separator = forms.ChoiceField(
+        label="Tags are separated by",
+        choices=[("", "Any of , ; |"), *((each, f"Only {each}") for each in TAG_SEPARATORS)],
+        required=False,
     )
     default_country = forms.ChoiceField(
         label=_("Default country"),

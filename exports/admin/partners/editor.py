@@ -154,7 +154,9 @@ class StepView(EditorMixin, ConsoleView):
             edited = {name: formset.edit(command) for name, formset in form.formsets.items()}
             terms = form.terms | edited
             # A row that was just added is blank and would fail validation, so the preview leaves it out.
-            return self.render_form(self.get_form(terms), form.terms if command.endswith("-add") else terms)
+            return self.render_form(
+                self.get_form(terms), form.terms if command.endswith(("-add", "-group", "-or")) else terms
+            )
 
         if self.save(form):
             return redirect(request.path)

@@ -7,13 +7,15 @@ from django import forms
 
 from exports.admin.contract_text import FORMAT_LABELS, describe_choice
 from exports.admin.rows import Row, RowForm, TypedSelect, make_formset
+from exports.contacts.field_types import TYPES
 from exports.contacts.fields import EXTERNAL_ID
 from exports.contacts.mapping import find_id_column, match_headers
 from exports.contracts.delivery import MAX_CONTROL_FILES, ControlContent, ControlFile
 from exports.contracts.file_format import Delimiter
-from exports.contracts.selection import MAX_COLUMNS, Column, ColumnFormat
-from exports.files.columns import FORMATS, get_column_field
+from exports.contracts.selection import MAX_COLUMNS, Column
+from exports.files.columns import get_column_field
 from exports.files.conditions import Fields
+from exports.states import ColumnFormat
 
 _WITHOUT_FIELD: Final = {":constant": ColumnFormat.CONSTANT, ":change": ColumnFormat.CHANGE}
 """The field picker's choices for columns that do not contain contact data.
@@ -34,7 +36,7 @@ class ColumnForm(RowForm):
     format = forms.ChoiceField(
         choices=[choice for choice in FORMAT_LABELS.items() if choice[0] not in _WITHOUT_FIELD.values()],
         required=False,
-        widget=TypedSelect.for_options(FORMATS),
+        widget=TypedSelect.for_options({name: each.formats for name, each in TYPES.items()}),
     )
     value = forms.CharField(label="Text or words", required=False)
 

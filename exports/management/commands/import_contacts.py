@@ -10,7 +10,7 @@ from tqdm import tqdm
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError
 from exports.contacts.import_settings import DELIMITERS, ENCODINGS, PARSE_SETTINGS, ImportSettings, UnknownColumns
 from exports.contacts.imports import check_file, import_file
-from exports.contacts.normalization import DateOrder, normalize_country
+from exports.contacts.normalization import TAG_SEPARATORS, DateOrder, normalize_country
 from exports.contacts.pipeline import COUNTS
 from exports.models import ContactImport, ImportMode, ImportStatus, Tenant
 from exports.states import FieldType
@@ -46,6 +46,7 @@ class Command(BaseCommand):
         mapping.add_argument("--date-order", choices=[order.value for order in DateOrder])
         mapping.add_argument("--default-country", type=_parse_country, help="for phone numbers without a country")
         mapping.add_argument("--decimal-separator", choices=[".", ","], metavar="CHARACTER")
+        mapping.add_argument("--tag-separator", choices=TAG_SEPARATORS, metavar="CHARACTER", help="default: any of ,;|")
 
         layout = parser.add_argument_group("file format (detected by default)")
         layout.add_argument("--encoding", choices=ENCODINGS)

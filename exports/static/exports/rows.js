@@ -3,14 +3,13 @@
 "use strict";
 
 (() => {
-    const EXAMPLES = { country: "DE", date: "YYYY-MM-DD", phone: "+49 30 1234567", boolean: "Yes or No" };
     const COLUMN_TEXTS = { ":constant": "Text", ":change": "added/changed/removed", boolean: "Y/N" };
 
     function offerOptions(select, type) {
         for (const option of select.options) {
             option.hidden = option.disabled = type !== "" && !option.dataset.types.split(" ").includes(type);
         }
-        if (select.selectedOptions[0].disabled) select.selectedIndex = 0;
+        if (select.selectedOptions[0].disabled) select.value = [...select.options].find((each) => !each.disabled).value;
     }
 
     /* A disabled input is not submitted, so a leftover value cannot take effect unseen. */
@@ -19,16 +18,30 @@
         input.closest(".field").hidden = !isShown;
     }
 
+    /* Replaces the value's text input with a select of the given choices, or restores it if there are none. */
+    function offerChoices(control, choices) {
+        const text = control.textInput ?? control;
+        if (!choices) {
+            if (text !== control) control.replaceWith(text);
+            return text;
+        }
+        if (text !== control) return control;
+        const select = Object.assign(document.createElement("select"), { id: text.id, name: text.name, textInput: text });
+        const others = choices.filter((choice) => choice.toLowerCase() !== text.value.toLowerCase());
+        select.append(...[text.value, ...others].filter(Boolean).map((choice) => new Option(choice)));
+        text.replaceWith(select);
+        return select;
+    }
+
     function adaptCondition(input, type) {
         offerOptions(input("operator"), type);
         const operator = input("operator").value;
-        const takesValue = !["empty", "not_empty"].includes(operator);
-        show(input("value"), takesValue);
-        show(input("include_empty"), takesValue);
-        const hint = { within_days: "Number of days", one_of: "Separate with commas" }[operator];
-        input("value").placeholder = hint ?? EXAMPLES[type] ?? "";
-        if (type === "boolean") input("value").setAttribute("list", "booleans");
-        else input("value").removeAttribute("list");
+        const text = input("value").textInput ?? input("value");
+        const hints = JSON.parse(text.dataset.hints);
+        const takesValue = hints[operator] !== "";
+        text.placeholder = hints[operator] ?? hints[type] ?? "";
+        show(offerChoices(input("value"), type === "boolean" ? ["Yes", "No"] : null), takesValue);
+        show(input("include_empty"), takesValue && operator !== "has_none");
     }
 
     function adaptColumn(input, type) {

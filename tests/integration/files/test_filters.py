@@ -10,7 +10,7 @@ from uuid import uuid4
 
 import pytest
 
-from exports.contracts.selection import Condition
+from exports.contacts.conditions import Condition
 from exports.errors import SelectionError
 from exports.models import Tenant
 from tests.support.builds import build_file, build_text, read

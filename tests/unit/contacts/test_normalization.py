@@ -4,7 +4,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from exports.contacts.normalization import DateOrder, FieldType, ParseOptions, normalize
+from exports.contacts.field_types import normalize
+from exports.contacts.normalization import DateOrder, ParseOptions
+from exports.states import FieldType
 
 ISO = ParseOptions()
 GERMAN = ParseOptions(DateOrder.DMY, "DE", ",")

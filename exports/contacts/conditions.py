@@ -1,0 +1,114 @@
+"""The conditions that select contacts (invariant I11), and the functions that read and rewrite stored ones.
+
+A selection is a list of entries, all of which must hold. An entry is a condition, or a group of conditions of which
+one must hold. `exports.files.conditions` checks them against a tenant's fields and translates them to SQL.
+"""
+
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from typing import Annotated, Any, Final, Self
+
+from pydantic import AfterValidator, BaseModel, ConfigDict, Discriminator, Field, Tag, model_validator
+
+from exports.printable import check_line
+from exports.states import Operator
+
+MAX_CONDITIONS: Final = 20
+"""The limit for one contract or one export, including the conditions in groups."""
+
+WITHOUT_VALUE: Final = (Operator.EMPTY, Operator.NOT_EMPTY)
+WITH_SEVERAL_VALUES: Final = (Operator.ONE_OF, Operator.NONE_OF, Operator.HAS_ANY, Operator.HAS_ALL, Operator.HAS_NONE)
+WITH_DAYS: Final = (Operator.WITHIN_DAYS, Operator.OLDER_THAN_DAYS)
+
+Stored = list[dict[str, Any]]
+"""Entries as JSON. They may be invalid: drafts are saved unfinished, and an erasure removes values."""
+
+_Text = Annotated[str, Field(max_length=200), AfterValidator(check_line)]
+
+
+class Condition(BaseModel):
+    """A comparison of one contact field.
+
+    An invalid value never matches. An empty field matches only `empty`, `has_none`, and conditions with
+    `include_empty`.
+    """
+
+    model_config = ConfigDict(frozen=True, extra="forbid")
+
+    field: _Text = Field(min_length=1)
+    """A field's key, or `external_id`."""
+    operator: Operator = Operator.IS
+    values: tuple[_Text, ...] = Field((), max_length=1_000)
+    include_empty: bool = False
+
+    @model_validator(mode="after")
+    def check_values(self) -> Self:
+        if self.operator in WITHOUT_VALUE:
+            if self.values or self.include_empty:
+                raise ValueError("This comparison takes no value and cannot be combined with “or empty”.")
+        elif not self.values or not all(value.strip() for value in self.values):
+            raise ValueError("Enter a value to compare with.")
+        elif len(self.values) > 1 and self.operator not in WITH_SEVERAL_VALUES:
+            raise ValueError("Enter one value, or use “is one of”.")
+        return self
+
+
+class Group(BaseModel):
+    """Conditions of which at least one must hold. Groups do not nest."""
+
+    model_config = ConfigDict(frozen=True, extra="forbid")
+
+    any_of: tuple[Condition, ...] = Field(min_length=1)
+
+
+Entry = Condition | Group
+
+
+def walk(entries: Iterable[Entry]) -> Iterator[Condition]:
+    """Yield every condition in order, including those in groups."""
+    for entry in entries:
+        yield from entry.any_of if isinstance(entry, Group) else (entry,)
+
+
+def list_field_keys(entries: Iterable[Entry]) -> set[str]:
+    return {condition.field for condition in walk(entries)}
+
+
+def is_group(entry: object) -> bool:
+    """Return whether an entry, parsed or as JSON, is a group."""
+    return isinstance(entry, Group) or (isinstance(entry, Mapping) and "any_of" in entry)
+
+
+def read_stored(stored: Stored) -> list[Entry]:
+    """Return stored entries without validating them. They are fit for inspection, but not for selecting contacts."""
+
+    def read(condition: dict[str, Any]) -> Condition:
+        return Condition.model_construct(**{"field": ""} | condition)
+
+    return [
+        Group.model_construct(any_of=tuple(map(read, entry["any_of"]))) if is_group(entry) else read(entry)
+        for entry in stored
+    ]
+
+
+def rewrite_stored(stored: Stored, change: Callable[[Condition], Mapping[str, object]]) -> Stored:
+    """Return a copy of stored entries, in which each condition has the attributes that `change` returns for it."""
+    entries = read_stored(stored)
+    changed = iter([each.model_dump(exclude_unset=True, warnings=False) | dict(change(each)) for each in walk(entries)])
+    return [
+        {"any_of": [next(changed) for _ in entry.any_of]} if isinstance(entry, Group) else next(changed)
+        for entry in entries
+    ]
+
+
+def _check_count(entries: tuple[Entry, ...]) -> tuple[Entry, ...]:
+    if len(list(walk(entries))) > MAX_CONDITIONS:
+        raise ValueError(f"Enter at most {MAX_CONDITIONS} conditions.")
+    return entries
+
+
+_TaggedEntry = Annotated[
+    Annotated[Condition, Tag("condition")] | Annotated[Group, Tag("group")],
+    Discriminator(lambda entry: "group" if is_group(entry) else "condition"),
+]
+Conditions = Annotated[tuple[_TaggedEntry, ...], AfterValidator(_check_count)]
+"""The Pydantic type of a valid list of entries."""
