@@ -63,7 +63,7 @@ def test_field_keeps_its_currency_in_later_imports(german_partner: GermanPartner
     import_text(german_partner, tmp_path / "second.csv", "external_id,Total\ncy,USD 7\ndee,USD 8\n")
 
     field = ContactField.objects.get(tenant=german_partner.tenant, key="total")
-    contacts = Contact.objects.filter(tenant=german_partner.tenant).order_by("external_id")
+    contacts = Contact.objects.filter(external_id__in=("ann", "bob", "cy", "dee")).order_by("external_id")
     assert field.currency == "CAD"
     assert [each.get_normalized(field) for each in contacts] == ["5", "6", None, None]
 
