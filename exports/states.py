@@ -248,6 +248,30 @@ class FieldType(StrEnum):
     TAGS = "tags"
 
 
+class FieldRole(StrEnum):
+    """What a contact field means, whatever its key. At most one field of a tenant has each role."""
+
+    GIVEN_NAME = "given_name"
+    FAMILY_NAME = "family_name"
+    STREET = "street"
+    POSTAL_CODE = "postal_code"
+    COMPANY = "company"
+
+    @property
+    def label(self) -> str:
+        return self.replace("_", " ").capitalize()
+
+
+class IdentifierKind(StrEnum):
+    """A kind of value by which a person is recognized. A name only tells people apart, and matches nothing alone."""
+
+    ID = "id"
+    EMAIL = "email"
+    PHONE = "phone"
+    POSTAL = "postal"
+    NAME = "name"
+
+
 class HoldCause(StrEnum):
     """The reason why exports are on hold."""
 

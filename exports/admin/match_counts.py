@@ -32,11 +32,11 @@ from exports.contracts.contract import Contract
 from exports.files.conditions import Fields, get_field
 from exports.files.source import ContactQuery
 from exports.models import AuditEntry
-from exports.states import FieldType
+from exports.states import FieldRole, FieldType
 
 MAX_SELECTIONS_PER_DAY: Final = 100
 
-_IDENTIFYING_KEYS: Final = frozenset({EXTERNAL_ID, "given_name", "family_name", "street"})
+_IDENTIFYING_ROLES: Final = frozenset({FieldRole.GIVEN_NAME, FieldRole.FAMILY_NAME, FieldRole.STREET})
 _IDENTIFYING_TYPES: Final = frozenset({FieldType.EMAIL, FieldType.PHONE})
 
 
@@ -83,7 +83,9 @@ def authorize_count(user: User, query: ContactQuery, approved: Contract | None) 
 
 def _is_identifying(condition: Condition, fields: Fields) -> bool:
     field = get_field(condition.field, fields)
-    return bool(condition.values) and (field.key in _IDENTIFYING_KEYS or field.type in _IDENTIFYING_TYPES)
+    return bool(condition.values) and (
+        field.key == EXTERNAL_ID or field.role in _IDENTIFYING_ROLES or field.type in _IDENTIFYING_TYPES
+    )
 
 
 def _fingerprint(query: ContactQuery, conditions: Sequence[Entry]) -> str:

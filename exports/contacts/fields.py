@@ -1,6 +1,7 @@
 """A tenant's contact fields, and the SQL expressions that read their values."""
 
 import re
+from collections.abc import Mapping
 from typing import Final
 from uuid import UUID
 
@@ -10,7 +11,7 @@ from psycopg import sql
 from exports.contacts.locks import lock_fields
 from exports.errors import ExportError
 from exports.models import ContactField
-from exports.states import FieldType
+from exports.states import FieldRole, FieldType
 
 EXTERNAL_ID: Final = "external_id"
 MAX_FIELDS: Final = 300
@@ -33,6 +34,16 @@ def get_fields(tenant_id: UUID) -> dict[str, ContactField]:
     external_id = ContactField(tenant_id=tenant_id, key=EXTERNAL_ID, label="ID", type=FieldType.TEXT, position=0)
     stored = ContactField.objects.filter(tenant_id=tenant_id)
     return {field.key: field for field in (external_id, *stored)}
+
+
+def get_roles(fields: Mapping[str, ContactField]) -> dict[FieldRole, ContactField]:
+    return {FieldRole(field.role): field for field in fields.values() if field.role}
+
+
+def get_summary_fields(fields: Mapping[str, ContactField], *wanted: FieldRole | FieldType) -> list[ContactField]:
+    """Return the first field with each of the given roles or types, omitting those that the tenant lacks."""
+    found = (next((field for field in fields.values() if each in {field.role, field.type}), None) for each in wanted)
+    return [field for field in found if field]
 
 
 def validate_key(key: str) -> None:

@@ -18,7 +18,7 @@ from django.db import Error, close_old_connections, transaction
 from exports.contacts.currencies import suggest_currency
 from exports.contacts.field_changes import changing_field, read_field
 from exports.contacts.fields import ContactDataError, add_field, get_fields
-from exports.contacts.hashing import get_store
+from exports.contacts.identifiers import get_store
 from exports.contacts.import_settings import AUTOMATIC, ImportSettings
 from exports.contacts.lease import ImportLease, ImportStoppedError, Progress, lease_expiry
 from exports.contacts.lifecycle import finish_imports

@@ -32,7 +32,6 @@ MAX_NUMBER_LENGTH: Final = 50
 TAG_SEPARATORS: Final = (",", ";", "|")
 
 _EMAIL: Final = re.compile(r'[^@\s<>,;:()"]+@[^@\s<>,;:()"/.]+(\.[^@\s<>,;:()"/.]+)+')
-_ADDRESS_SEPARATOR: Final = re.compile(r'[\s<>\[\],;:()"/|]+')
 _TIME: Final = r"(?:(?:T|,? )\d{1,2}:\d\d(?::\d\d(?:\.\d+)?)? ?(?:[AaPp][Mm]|Z|UTC|[+-]\d\d(?::?\d\d)?)?)?"
 _YEAR_FIRST: Final = re.compile(rf"(\d{{4}})[-/.](\d\d?)[-/.](\d\d?){_TIME}")
 _YEAR_LAST: Final = re.compile(rf"(\d\d?)[-/.] ?(\d\d?)[-/.] ?(\d{{4}}){_TIME}")
@@ -100,12 +99,6 @@ def normalize_email(text: str) -> str | None:
     address = normalize_text(text)
     is_valid = len(address) <= MAX_EMAIL_LENGTH and address.isprintable() and _EMAIL.fullmatch(address)
     return address if is_valid else None
-
-
-def find_addresses(text: str) -> list[str]:
-    """Return the normalized email addresses in text such as "Ann <ann@example.org>; ann@work.example"."""
-    words = _ADDRESS_SEPARATOR.split(text)
-    return [address for word in words if (address := normalize_email(word.strip(".'")))]
 
 
 def normalize_id(text: str) -> str:

@@ -145,14 +145,17 @@ class Pipeline:
 
         fields = get_fields(tenant_id)
         keys = {index: key for index, name in enumerate(table.header) if (key := settings.columns.get(name))}
-        self._columns = [(key, fields[key].type in FALLBACK_TYPES) for key in keys.values()]
+        self._columns = [(key, FieldType(fields[key].type)) for key in keys.values()]
         self._id_index = table.header.index(str(settings.id_column))
         self._id_is_email = self._id_index in keys and fields[keys[self._id_index]].type == FieldType.EMAIL
         self._get_cells: Callable[[list[str]], Sequence[str]] = (
             itemgetter(self._id_index, *keys) if keys else lambda cells: [cells[self._id_index]]
         )
         # Everything that affects parsing is part of each row's hash.
-        targets = [(key, fields[key].position, fields[key].type, fields[key].currency) for key in keys.values()]
+        targets = [
+            (each.key, each.position, each.type, each.currency, each.role)
+            for each in map(fields.__getitem__, keys.values())
+        ]
         clears_absent = is_full and settings.is_json_lines
         configuration = repr((PARSER_VERSION, self._options, targets, clears_absent))
         self._row_hash = blake2b(salt=blake2b(configuration.encode(), digest_size=16).digest(), digest_size=16)
@@ -288,7 +291,8 @@ class Pipeline:
         changes = {}
         for external_id, (line, row_hash, data) in batch.items():
             if (cells := self._decode_cells(line, data)) is not None:
-                changes[line] = Change(external_id, self._read_values(line, cells), row_hash)
+                values, unstored = self._read_values(line, cells)
+                changes[line] = Change(external_id, values, row_hash, unstored)
         if not changes:
             return
         for line, saved in zip(changes, writer.save(list(changes.values())), strict=True):
@@ -315,20 +319,23 @@ class Pipeline:
             return None
         return cells
 
-    def _read_values(self, line: int, cells: list[str]) -> dict[str, str]:
+    def _read_values(self, line: int, cells: list[str]) -> tuple[dict[str, str], list[tuple[FieldType, str]]]:
+        """Return a row's value for each field, and the cells that hold further values."""
         values: dict[str, str] = {}
-        for (key, has_fallbacks), text in zip(self._columns, cells, strict=True):
+        unstored: list[tuple[FieldType, str]] = []
+        for (key, field_type), text in zip(self._columns, cells, strict=True):
             if text == ABSENT:
                 if self._is_full:
                     values.setdefault(key, "")
-            elif has_fallbacks:
+            elif field_type in FALLBACK_TYPES:
                 first, _, more = text.strip().partition(_VALUE_SEPARATOR)
                 values[key] = values.get(key) or first
                 if more or first not in {"", values[key]}:
+                    unstored += [(field_type, each) for each in text.split(_VALUE_SEPARATOR)]
                     self._report.add_problem("several", line, f"Several values for {key}. The first was imported.")
             else:
                 values[key] = text
-        return values
+        return values, unstored
 
     def _load_deletable(self) -> None:
         after: str | None = ""

@@ -6,11 +6,12 @@ from uuid import UUID
 
 from django.db.models import Q
 
-from exports.contacts.hashing import get_hasher
-from exports.contacts.normalization import fold, normalize_email
+from exports.contacts.identifiers import get_hasher
+from exports.contacts.normalization import fold
 from exports.models import Contact, ContactField
+from exports.models.contacts import LookupHashes
 from exports.sql import execute
-from exports.states import FieldType
+from exports.states import FieldRole, FieldType
 
 MAX_TERM_LENGTH: Final = 100
 MAX_SEARCH_TERMS: Final = 8
@@ -20,6 +21,7 @@ MIN_PREFIX_LENGTH: Final = 3
 Shorter terms match only whole words, because a short prefix would read much of the index.
 """
 
+_SEARCHABLE_ROLES: Final = frozenset({FieldRole.GIVEN_NAME, FieldRole.FAMILY_NAME, FieldRole.COMPANY})
 # Without the lookbehind, a long run of words and punctuation would take quadratic time.
 _WORD: Final = re.compile(r"(?<!\S)\S+@\S+|\w+")
 _PHONE: Final = re.compile(r"(\+|00)([\d ()/.-]+)")
@@ -36,7 +38,7 @@ def is_searchable(field: ContactField) -> bool:
 
     Indexing every field would make imports several times slower.
     """
-    return field.type in {FieldType.EMAIL, FieldType.PHONE} or field.key.endswith(("name", "company"))
+    return field.type in {FieldType.EMAIL, FieldType.PHONE} or field.role in _SEARCHABLE_ROLES
 
 
 def split_terms(text: str) -> list[str]:
@@ -50,16 +52,17 @@ def split_terms(text: str) -> list[str]:
 def search_contacts(tenant_id: UUID, text: str, limit: int) -> list[Contact]:
     """Search a tenant's contacts, and return up to `limit` of them.
 
-    Exact matches of an ID or email address come first, followed by the contacts that match all words of `text`.
+    Exact matches of an ID, email address or phone number come first, then the contacts with all words of `text`.
 
     Exact matches are found by hash, so the search also finds deleted contacts and former email addresses.
     """
-    contacts = Contact.all_objects.filter(tenant_id=tenant_id)
+    contacts = Contact.all_objects.alias(lookup_hashes=LookupHashes()).filter(tenant_id=tenant_id)
     hasher = get_hasher(tenant_id)
     is_exact = Q(id_hash=hasher.hash_id(text))
-    if address := normalize_email(text):
-        is_exact |= Q(known_email_hashes__contains=[hasher.hash_email(address)])
-    found = list(contacts.filter(is_exact).order_by("updated_at")[:limit])  # ordered, for the same reason as _SEARCH
+    if hashes := hasher.hash_emails(text) + hasher.hash_phones(text):
+        is_exact |= Q(lookup_hashes__overlap=hashes)
+    # Ordered, for the same reason as _SEARCH.
+    found: list[Contact] = list(contacts.filter(is_exact).order_by("updated_at")[:limit])
 
     phone = _PHONE.fullmatch(text)
     if terms := split_terms(re.sub(r"\(0\)|\D", "", phone[2]) if phone else text)[:MAX_SEARCH_TERMS]:

@@ -17,14 +17,12 @@ from pydantic_core import to_json
 
 from exports.contacts.field_types import get_parser
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
-from exports.contacts.hashing import get_hasher
+from exports.contacts.identifiers import IdentifierReader, Identifiers, get_hasher
 from exports.contacts.locks import lock_store
 from exports.contacts.normalization import (
     DEFAULT_OPTIONS,
     ParseOptions,
     Parser,
-    find_addresses,
-    normalize_email,
     normalize_phone,
 )
 from exports.contacts.search import is_searchable, split_terms
@@ -46,23 +44,25 @@ _REPETITIVE_TYPES: Final = (FieldType.BOOLEAN, FieldType.COUNTRY, FieldType.DATE
 Values = list[str | None]
 
 _SELECT: Final = """
-SELECT id_hash, id, external_id IS NOT NULL, originals, normalized FROM contacts WHERE id_hash = ANY (%(hashes)b)
+SELECT id, external_id IS NOT NULL, originals, normalized, id_hash, email_hashes, phone_hashes, postal_hash, name_hash
+FROM contacts WHERE id_hash = ANY (%(hashes)b::bigint[]) AND tenant_id = %(tenant_id)s
 """
 _ERASED: Final = """
 SELECT addition.key FROM json_each(%(additions)s::json) addition, json_array_elements_text(addition.value) given (hash)
-JOIN suppressions s ON s.hash = given.hash::bytea
+JOIN suppressions s ON s.hash = given.hash::bigint
 JOIN privacy_requests r ON r.id = s.request_id AND r.kind = 'Erasure' AND r.lifted_at IS NULL
 """
 _INPUT_ROWS: Final = """
 json_to_recordset(%(rows)s::json) AS given (
-    id bigint, external_id text, id_hash bytea, originals text[], normalized text[], has_invalid boolean,
-    email_hashes bytea[], search_terms text[], row_hash bytea, is_changed boolean)
+    id bigint, external_id text, id_hash bigint, originals text[], normalized text[], has_invalid boolean,
+    email_hashes bigint[], phone_hashes bigint[], postal_hash bigint, name_hash bigint,
+    search_terms text[], row_hash bytea, is_changed boolean)
 """
 _INSERT: Final = f"""
 INSERT INTO contacts (tenant_id, external_id, id_hash, originals, normalized, has_invalid, email_hashes,
-                      known_email_hashes, search_terms, row_hash)
+                      phone_hashes, postal_hash, name_hash, search_terms, row_hash)
 SELECT %(tenant_id)s, external_id, id_hash, originals, normalized, has_invalid, email_hashes,
-       email_hashes, array_to_tsvector(search_terms), row_hash
+       phone_hashes, postal_hash, name_hash, array_to_tsvector(search_terms), row_hash
 FROM {_INPUT_ROWS}
 RETURNING external_id, id
 """
@@ -70,7 +70,7 @@ _UPDATE: Final = f"""
 UPDATE contacts AS contact
 SET external_id = given.external_id, originals = given.originals, normalized = given.normalized,
     has_invalid = given.has_invalid, email_hashes = given.email_hashes,
-    known_email_hashes = ARRAY(SELECT DISTINCT unnest(contact.known_email_hashes || given.email_hashes) ORDER BY 1),
+    phone_hashes = given.phone_hashes, postal_hash = given.postal_hash, name_hash = given.name_hash,
     search_terms = array_to_tsvector(given.search_terms), row_hash = given.row_hash, deleted_at = NULL,
     updated_at = CASE WHEN given.is_changed THEN clock_timestamp() ELSE contact.updated_at END
 FROM {_INPUT_ROWS}
@@ -92,12 +92,14 @@ class Change(NamedTuple):
     """New values for one contact.
 
     `values` maps the key of each contact field to its new value. A field that is not listed keeps its
-    current value. A blank string clears a field.
+    current value. A blank string clears a field. `unstored` holds further values that only identify the person,
+    such as a second email address.
     """
 
     external_id: str
     values: Mapping[str, str]
     row_hash: bytes | None = None
+    unstored: Sequence[tuple[FieldType, str]] = ()
 
 
 @dataclass(slots=True)
@@ -114,18 +116,22 @@ class _Stored(NamedTuple):
     is_live: bool = False
     originals: Sequence[str | None] = ()
     normalized: Sequence[str | None] = ()
+    identifiers: Identifiers | None = None
 
 
 class _ContactRow(TypedDict):
-    """A row of the `contacts` table, sent to PostgreSQL as JSON. Hashes use the `bytea` text format."""
+    """A row of the `contacts` table, sent to PostgreSQL as JSON. `row_hash` uses the `bytea` text format."""
 
     id: int | None
     external_id: str
-    id_hash: str
+    id_hash: int
     originals: Values
     normalized: Values
     has_invalid: bool
-    email_hashes: list[str]
+    email_hashes: list[int]
+    phone_hashes: list[int]
+    postal_hash: int | None
+    name_hash: int | None
     search_terms: list[str]
     row_hash: str | None
     is_changed: bool
@@ -138,7 +144,9 @@ class ContactWriter:
         self._tenant_id = tenant_id
         self._options = options
         self._hasher = get_hasher(tenant_id)
-        fields = {each.position - 1: each for each in get_fields(tenant_id).values() if each.key != EXTERNAL_ID}
+        all_fields = get_fields(tenant_id)
+        self._reader = IdentifierReader(self._hasher, all_fields)
+        fields = {each.position - 1: each for each in all_fields.values() if each.key != EXTERNAL_ID}
         self._has_erasures = PrivacyRequest.objects.filter(tenant_id=tenant_id, kind=RequestKind.ERASURE).exists()
         self._width = max(fields, default=-1) + 1
         self._fields = {
@@ -146,7 +154,7 @@ class ContactWriter:
             for index, each in fields.items()
         }
         self._typed = {index: each.key for index, each in fields.items() if each.type != FieldType.TEXT}
-        self._emails = [index for index, each in fields.items() if each.type == FieldType.EMAIL]
+        self._emails = {index: each.key for index, each in fields.items() if each.type == FieldType.EMAIL}
         self._phones = {index: each.key for index, each in fields.items() if each.type == FieldType.PHONE}
         self._country = next((index for index, each in fields.items() if each.type == FieldType.COUNTRY), None)
         self._searchable = [index for index, each in fields.items() if is_searchable(each)]
@@ -160,11 +168,14 @@ class ContactWriter:
             ContactDataError: A change contains an unknown field.
         """
         hashes = [self._hasher.hash_id(change.external_id) for change in changes]
-        known = {id_hash: _Stored(*rest) for id_hash, *rest in self._execute(_SELECT, hashes=hashes)}
+        known = {
+            row[4]: _Stored(row[0], row[1], row[2], row[3], Identifiers(*row[4:]))
+            for row in self._execute(_SELECT, hashes=hashes)
+        }
         results: dict[str, Saved] = {}
         rows = []
         for change, id_hash in zip(changes, hashes, strict=True):
-            results[change.external_id], row = self._prepare(change, id_hash, known.get(id_hash, _Stored()))
+            results[change.external_id], row = self._prepare(change, known.get(id_hash, _Stored()))
             rows.append(row)
         if self._has_erasures:
             rows = self._skip_erased(rows, results)
@@ -192,7 +203,7 @@ class ContactWriter:
             results[external_id] = Saved(Outcome.ERASED, None, [])
         return [row for row in rows if results[row["external_id"]].outcome is not Outcome.ERASED]
 
-    def _prepare(self, change: Change, id_hash: bytes, stored: _Stored) -> tuple[Saved, _ContactRow]:
+    def _prepare(self, change: Change, stored: _Stored) -> tuple[Saved, _ContactRow]:
         """Compute a contact's new values from `change`, without saving them.
 
         Return the outcome (a `Saved` object) and the database row to write.
@@ -205,31 +216,38 @@ class ContactWriter:
         else:
             outcome = Outcome.CHANGED
         invalid = [key for index, key in self._typed.items() if originals[index] and not normalized[index]]
-        addresses = dict.fromkeys(self._list_addresses(change.external_id, originals, normalized))
+        identifiers = self._identify(change, stored, originals, normalized)
         row: _ContactRow = {
             "id": stored.number,
             "external_id": change.external_id,
-            "id_hash": _bytea(id_hash),
+            "id_hash": identifiers.id_hash,
             "originals": originals,
             "normalized": normalized,
             "has_invalid": bool(invalid),
-            "email_hashes": [_bytea(self._hasher.hash_email(address)) for address in addresses],
+            "email_hashes": identifiers.email_hashes,
+            "phone_hashes": identifiers.phone_hashes,
+            "postal_hash": identifiers.postal_hash,
+            "name_hash": identifiers.name_hash,
             "search_terms": split_terms(" ".join([normalized[index] or "" for index in self._searchable])),
             "row_hash": _bytea(change.row_hash) if change.row_hash else None,
             "is_changed": outcome is not Outcome.UNCHANGED,
         }
         return Saved(outcome, stored.number, invalid), row
 
-    def _list_addresses(self, external_id: str, originals: Values, normalized: Values) -> Iterator[str]:
-        """Yield a contact's email addresses, so that privacy requests can be matched to the contact."""
-        for index in self._emails:
-            if address := normalized[index]:
-                yield address
-            elif text := originals[index]:  # An unformatted column exports an invalid value, too.
-                yield from find_addresses(text)
-        # Some lists use addresses as IDs, without storing them in an email field.
-        if "@" in external_id and (address := normalize_email(external_id)):
-            yield address
+    def _identify(self, change: Change, stored: _Stored, originals: Values, normalized: Values) -> Identifiers:
+        """Return a contact's new identifiers. Those of unstored values stay if `change` omits a field of their type."""
+        country = self._get_own_country(originals, normalized) or self._options.default_country
+        new = self._reader.read(change.external_id, originals, normalized, country, change.unstored)
+        if stored.identifiers is None:
+            return new
+        for name, keys in (("email_hashes", self._emails), ("phone_hashes", self._phones)):
+            if any(originals[index] and key not in change.values for index, key in keys.items()):
+                old = self._reader.read(
+                    change.external_id, self._pad(stored.originals), self._pad(stored.normalized), country
+                )
+                unstored = set(getattr(stored.identifiers, name)) - set(getattr(old, name))
+                getattr(new, name)[:] = sorted({*getattr(new, name), *unstored})
+        return new
 
     def _parse(self, values: Mapping[str, str], stored: _Stored) -> tuple[Values, Values]:
         """Merge `values` into a contact's stored values, and return the original and normalized results."""
@@ -313,7 +331,7 @@ def save_contacts(
 def delete_contacts(tenant_id: UUID, numbers: Collection[int]) -> int:
     """Delete contacts by clearing their data, and return how many were deleted.
 
-    Each contact's row remains as a tombstone.
+    Each contact's row remains as a tombstone, with the hashes of its identifiers.
     """
     with changing_contacts(tenant_id):
         return Contact.objects.filter(tenant_id=tenant_id, id__in=numbers).update(
@@ -321,7 +339,6 @@ def delete_contacts(tenant_id: UUID, numbers: Collection[int]) -> int:
             originals=[],
             normalized=[],
             has_invalid=False,
-            email_hashes=[],
             search_terms=None,
             row_hash=None,
             updated_at=ClockTimestamp(),

@@ -31,8 +31,8 @@ def update(columns: str) -> Privileges:
 EVENT = "job_id attempt_id kind observed_by detail recorded_at outcome explanation"
 WAKE_UP = "message_id kind job_id tenant_id created_at"
 CONTACT = (
-    "external_id originals normalized has_invalid email_hashes known_email_hashes search_terms row_hash"
-    " updated_at deleted_at"
+    "external_id originals normalized has_invalid email_hashes phone_hashes postal_hash name_hash search_terms"
+    " row_hash updated_at deleted_at"
 )
 FILE_NAME = "destination_id job_id location pattern name file_time period number"
 IMPORT_STATE = (
@@ -151,8 +151,8 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "schedule_runs": insert("schedule_id due_at outcome job_id recorded_at"),
         # A contact keeps its number, tenant and ID hash permanently (I14): deleting it leaves a tombstone.
         "contacts": insert(f"tenant_id id_hash {CONTACT}") | update(CONTACT),
-        "contact_fields": insert("tenant_id key label type currency position")
-        | update("key label type currency")
+        "contact_fields": insert("tenant_id key label type currency role position")
+        | update("key label type currency role")
         | {"DELETE": ALL},
         "contact_imports": insert(ALL) | update(IMPORT_STATE),
         "contact_import_chunks": insert(ALL) | {"DELETE": ALL},

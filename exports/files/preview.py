@@ -13,7 +13,7 @@ from exports.contracts.file_format import Encoding
 from exports.files.conditions import Fields
 from exports.files.layout import begin_file, compose_copy, end_file
 from exports.files.source import ContactQuery, ContactReference
-from exports.states import FieldType
+from exports.states import FieldRole, FieldType
 
 MAX_ROWS: Final = 3
 MAX_LISTED_CONTACTS: Final = 10
@@ -21,15 +21,14 @@ MAX_LISTED_CONTACTS: Final = 10
 EXAMPLE_KEY: Final = "…"
 """The placeholder for the delivery key when a file name is previewed."""
 
-_SAMPLE_VALUES: Final = {
-    "email": "zoe@example.org",
-    "given_name": "Zoë",
-    "family_name": "Müller",
-    "company": "Weiß & Söhne",
-    "street": "Lindenweg 4",
-    "postal_code": "01067",
-    "city": "Dresden",
-    "birthday": "1984-02-29",
+_SAMPLE_VALUES: Final[dict[str, str]] = {
+    FieldType.EMAIL: "zoe@example.org",
+    FieldRole.GIVEN_NAME: "Zoë",
+    FieldRole.FAMILY_NAME: "Müller",
+    FieldRole.COMPANY: "Weiß & Söhne",
+    FieldRole.STREET: "Lindenweg 4",
+    FieldRole.POSTAL_CODE: "01067",
+    FieldType.DATE: "1984-02-29",
 }
 
 
@@ -103,7 +102,7 @@ def _compose_sample(fields: Fields) -> sql.Composed:
     originals = {}
     normalized = {}
     for field in fields.values():
-        value = _SAMPLE_VALUES.get(field.key, TYPES[field.type].example)
+        value = _SAMPLE_VALUES.get(field.role or field.type, TYPES[field.type].example)
         originals[field.position] = value
         normalized[field.position] = normalize(FieldType(field.type), value)
     positions = range(1, max(originals) + 1)

@@ -13,7 +13,7 @@ from pydantic import TypeAdapter, ValidationError
 
 from exports.contacts.conditions import Conditions, Entry
 from exports.contacts.fields import get_fields
-from exports.contacts.hashing import get_hasher
+from exports.contacts.identifiers import get_hasher
 from exports.contacts.normalization import normalize_id
 from exports.contracts.contract import Contract
 from exports.errors import SelectionError
@@ -58,7 +58,7 @@ def build_selection(
     numbers = dict(contacts.values_list("external_id", "id"))
     unknown_ids = [external_id for external_id in ids or () if external_id not in numbers]
     selection = Selection(
-        id=uuid.uuid5(request_id, fingerprint.hex()),
+        id=uuid.uuid5(request_id, str(fingerprint)),
         tenant_id=tenant_id,
         conditions=stored_conditions,
         numbers=None if ids is None else sorted(numbers.values()),

@@ -15,6 +15,7 @@ from django.contrib.postgres.search import SearchVectorField
 from django.db import migrations, models
 
 from exports.models.base import ClockTimestamp, unconstrained_foreign_key
+from exports.models.contacts import LookupHashes
 
 NOW = ClockTimestamp()
 
@@ -35,6 +36,13 @@ EVENT_KINDS = (
     "DeliveryEvidence",
 )
 FIELD_TYPES = ("text", "email", "phone", "country", "date", "number", "boolean", "tags")
+FIELD_ROLES = (
+    ("given_name", "Given name"),
+    ("family_name", "Family name"),
+    ("street", "Street"),
+    ("postal_code", "Postal code"),
+    ("company", "Company"),
+)
 HOLD_CAUSES = ("Paused", "Frozen", "Rewound", "Full", "Unreachable", "Refused", "Guard", "Delayed", "Uncollected")
 STATUSES = (
     "Queued",
@@ -565,6 +573,7 @@ class Migration(migrations.Migration):
                 ("label", models.CharField(max_length=100)),
                 ("type", models.CharField(max_length=10, choices=choices_of(FIELD_TYPES))),
                 ("currency", models.CharField(max_length=3, blank=True, default="", db_default="")),
+                ("role", models.CharField(max_length=20, choices=FIELD_ROLES, blank=True)),
                 ("position", models.SmallIntegerField()),
             ],
             options={
@@ -574,6 +583,9 @@ class Migration(migrations.Migration):
                 "constraints": [
                     models.UniqueConstraint(fields=("tenant", "key"), name="uq_contact_fields_key"),
                     models.UniqueConstraint(fields=("tenant", "position"), name="uq_contact_fields_position"),
+                    models.UniqueConstraint(
+                        fields=("tenant", "role"), condition=~models.Q(role=""), name="uq_contact_fields_role"
+                    ),
                 ],
             },
         ),
@@ -586,12 +598,16 @@ class Migration(migrations.Migration):
                     models.ForeignKey("exports.tenant", models.PROTECT, related_name="contacts", db_index=False),
                 ),
                 ("external_id", models.TextField(null=True, db_collation="C")),
-                ("id_hash", models.BinaryField()),
+                ("id_hash", models.BigIntegerField()),
                 ("originals", ArrayField(models.TextField(null=True), db_default=[])),
                 ("normalized", ArrayField(models.TextField(null=True), db_default=[])),
                 ("has_invalid", models.BooleanField(db_default=False)),
-                ("email_hashes", ArrayField(models.BinaryField(), db_default=[])),
-                ("known_email_hashes", ArrayField(models.BinaryField(), db_default=[])),
+                ("email_hashes", ArrayField(models.BigIntegerField(), db_default=[])),
+                ("phone_hashes", ArrayField(models.BigIntegerField(), db_default=[])),
+                ("postal_hash", models.BigIntegerField(null=True)),
+                ("name_hash", models.BigIntegerField(null=True)),
+                ("former_email_hashes", ArrayField(models.BigIntegerField(), db_default=[])),
+                ("first_revision", models.BigIntegerField(db_default=0)),
                 ("search_terms", SearchVectorField(null=True)),
                 ("row_hash", models.BinaryField(null=True)),
                 ("updated_at", models.DateTimeField(db_default=NOW)),
@@ -605,10 +621,10 @@ class Migration(migrations.Migration):
                         include=("id", "row_hash", "has_invalid"),
                         name="uq_contacts_tenant_external",
                     ),
-                    models.UniqueConstraint(fields=("id_hash",), name="uq_contacts_id_hash"),
+                    models.UniqueConstraint(fields=("id_hash", "tenant"), name="uq_contacts_id_hash"),
                 ],
                 "indexes": [
-                    GinIndex(fields=("known_email_hashes",), name="ix_x_contacts_emails", gin_pending_list_limit=64),
+                    GinIndex(LookupHashes(), name="ix_x_contacts_identifiers", gin_pending_list_limit=64),
                     GinIndex(fields=("search_terms",), name="ix_x_contacts_search"),
                     models.Index(
                         fields=("tenant",), condition=models.Q(has_invalid=True), name="ix_x_contacts_invalid"
@@ -763,7 +779,7 @@ class Migration(migrations.Migration):
             name="Suppression",
             fields=[
                 ("pk", models.CompositePrimaryKey("hash", "request_id", serialize=False)),
-                ("hash", models.BinaryField()),
+                ("hash", models.BigIntegerField()),
                 ("request", models.ForeignKey("exports.privacyrequest", models.PROTECT, related_name="suppressions")),
             ],
             options={"db_table": "suppressions", "default_permissions": ()},
@@ -803,7 +819,7 @@ class Migration(migrations.Migration):
                 ("external_id", models.TextField(null=True)),
                 ("originals", ArrayField(models.TextField(null=True))),
                 ("normalized", ArrayField(models.TextField(null=True))),
-                ("email_hashes", ArrayField(models.BinaryField())),
+                ("email_hashes", ArrayField(models.BigIntegerField())),
                 ("recorded_at", models.DateTimeField(db_default=NOW)),
             ],
             options={

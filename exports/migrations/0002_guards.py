@@ -848,12 +848,12 @@ BEGIN
     address AS (
         SELECT hash FROM suppressed
         UNION ALL
-        SELECT hash FROM gained WHERE (SELECT count(*) FROM public.contacts WHERE known_email_hashes @> ARRAY[hash]) <= 100)
+        SELECT hash FROM gained WHERE (SELECT count(*) FROM public.contacts WHERE external_id IS NOT NULL AND (email_hashes || phone_hashes || former_email_hashes || (name_hash # postal_hash)) @> ARRAY[hash]) <= 100)
     SELECT id FROM named
     UNION
     SELECT c.id FROM address a,
     LATERAL (SELECT id FROM public.contacts
-             WHERE known_email_hashes @> ARRAY[a.hash] AND a.hash = ANY (email_hashes) OFFSET 0) c;
+             WHERE (email_hashes || phone_hashes || former_email_hashes || (name_hash # postal_hash)) @> ARRAY[a.hash] AND a.hash = ANY (email_hashes) OFFSET 0) c;
 END $suppressed$;
 
 -- Whether a file contains a contact, or an address, that was suppressed after the build's snapshot. `members` has 65536
@@ -887,7 +887,7 @@ IDENTIFIER_HISTORY = """
 CREATE FUNCTION exports_identifying_fields(contract uuid) RETURNS TABLE (key text, array_index int, is_postal boolean)
 LANGUAGE sql STABLE AS $identifying$
     WITH sent AS (
-        SELECT col.field AS key, f.position,
+        SELECT col.field AS key, f.position, f.role,
                bool_or(col.field = 'external_id' OR f.type IN ('email', 'phone')
                        OR coalesce(nullif(col.header, ''), col.field) = c.terms ->> 'key_column') IS TRUE AS is_direct
         FROM public.destination_contracts c
@@ -895,9 +895,9 @@ LANGUAGE sql STABLE AS $identifying$
         CROSS JOIN jsonb_to_recordset(c.terms -> 'columns') col (field text, header text)
         LEFT JOIN public.contact_fields f ON f.tenant_id = d.tenant_id AND f.key = col.field
         WHERE c.id = contract
-        GROUP BY 1, 2)
+        GROUP BY 1, 2, 3)
     SELECT key, position, NOT is_direct FROM sent
-    WHERE is_direct OR key IN ('given_name', 'family_name', 'street', 'postal_code', 'city')
+    WHERE is_direct OR role IN ('given_name', 'family_name', 'street', 'postal_code')
                        AND NOT EXISTS (SELECT FROM sent WHERE key = 'external_id')
 $identifying$;
 
@@ -934,6 +934,22 @@ END $history$;
 
 CREATE TRIGGER tg_contacts_identifiers AFTER UPDATE ON contacts REFERENCING OLD TABLE AS old_rows NEW TABLE AS new_rows
     FOR EACH STATEMENT EXECUTE FUNCTION contacts_keep_identifiers();
+
+-- Remembers the addresses that a contact drops, and when its ID passes to plainly someone else: a person with another
+-- name and none of the identifiers (I16).
+CREATE FUNCTION contacts_follow_person() RETURNS trigger LANGUAGE plpgsql AS $person$
+BEGIN
+    NEW.former_email_hashes := ARRAY(
+        SELECT unnest(OLD.former_email_hashes || OLD.email_hashes) EXCEPT SELECT unnest(NEW.email_hashes) ORDER BY 1);
+    IF OLD.name_hash <> NEW.name_hash AND NOT (OLD.email_hashes || OLD.phone_hashes || OLD.postal_hash)
+                                           && (NEW.email_hashes || NEW.phone_hashes || NEW.postal_hash) THEN
+        SELECT revision + 1 INTO STRICT NEW.first_revision FROM public.contact_stores WHERE tenant_id = NEW.tenant_id;
+    END IF;
+    RETURN NEW;
+END $person$;
+
+CREATE TRIGGER tg_contacts_person BEFORE UPDATE ON contacts FOR EACH ROW
+    WHEN (OLD.email_hashes <> NEW.email_hashes OR OLD.name_hash <> NEW.name_hash) EXECUTE FUNCTION contacts_follow_person();
 """
 
 PRIVACY_REQUESTS = """

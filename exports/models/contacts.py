@@ -3,6 +3,7 @@
 Always use `exports.contacts.store` to modify contacts.
 """
 
+from collections.abc import Iterable
 from typing import Any, ClassVar, Final
 
 from django.contrib.postgres.fields import ArrayField
@@ -14,21 +15,21 @@ from django.dispatch import receiver
 
 from exports.models.base import ClockTimestamp
 from exports.models.tenants import Tenant
-from exports.states import FieldType
+from exports.states import FieldRole, FieldType
 
 DEFAULT_FIELDS: Final = (
-    ("email", "Email", FieldType.EMAIL),
-    ("given_name", "Given name", FieldType.TEXT),
-    ("family_name", "Family name", FieldType.TEXT),
-    ("phone", "Phone", FieldType.PHONE),
-    ("company", "Company", FieldType.TEXT),
-    ("country", "Country", FieldType.COUNTRY),
-    ("notes", "Notes", FieldType.TEXT),
-    ("street", "Street", FieldType.TEXT),
-    ("postal_code", "Postal code", FieldType.TEXT),
-    ("city", "City", FieldType.TEXT),
-    ("region", "State or region", FieldType.TEXT),
-    ("birthday", "Birthday", FieldType.DATE),
+    ("email", "Email", FieldType.EMAIL, ""),
+    ("given_name", "Given name", FieldType.TEXT, FieldRole.GIVEN_NAME),
+    ("family_name", "Family name", FieldType.TEXT, FieldRole.FAMILY_NAME),
+    ("phone", "Phone", FieldType.PHONE, ""),
+    ("company", "Company", FieldType.TEXT, FieldRole.COMPANY),
+    ("country", "Country", FieldType.COUNTRY, ""),
+    ("notes", "Notes", FieldType.TEXT, ""),
+    ("street", "Street", FieldType.TEXT, FieldRole.STREET),
+    ("postal_code", "Postal code", FieldType.TEXT, FieldRole.POSTAL_CODE),
+    ("city", "City", FieldType.TEXT, ""),
+    ("region", "State or region", FieldType.TEXT, ""),
+    ("birthday", "Birthday", FieldType.DATE, ""),
 )
 
 
@@ -67,6 +68,7 @@ class ContactField(models.Model):
     type = models.CharField(max_length=10, choices=[(each.value, each.value) for each in FieldType])
     currency = models.CharField(max_length=3, blank=True, default="", db_default="")
     """The ISO 4217 code of a number field's amounts. An amount with another currency's sign or code is invalid."""
+    role = models.CharField(max_length=20, choices=[(each.value, each.label) for each in FieldRole], blank=True)
     position = models.SmallIntegerField()
     """The one-based index of this field in the arrays `Contact.originals` and `Contact.normalized`.
 
@@ -80,6 +82,9 @@ class ContactField(models.Model):
         constraints = (
             models.UniqueConstraint(fields=("tenant", "key"), name="uq_contact_fields_key"),
             models.UniqueConstraint(fields=("tenant", "position"), name="uq_contact_fields_position"),
+            models.UniqueConstraint(
+                fields=("tenant", "role"), condition=~models.Q(role=""), name="uq_contact_fields_role"
+            ),
         )
 
     def __str__(self) -> str:
@@ -91,9 +96,24 @@ def create_default_fields(*, instance: Tenant, created: bool, using: str, **_: A
     """Give a new tenant the default fields."""
     if created:
         ContactField.objects.using(using).bulk_create(
-            ContactField(tenant=instance, key=key, label=label, type=field_type, position=position)
-            for position, (key, label, field_type) in enumerate(DEFAULT_FIELDS, start=1)
+            ContactField(tenant=instance, key=key, label=label, type=field_type, role=role, position=position)
+            for position, (key, label, field_type, role) in enumerate(DEFAULT_FIELDS, start=1)
         )
+
+
+class LookupHashes(models.Func):
+    """The hashes by which a contact can be looked up, as one array, so that imports maintain only one index.
+
+    A postal address is combined with the name by XOR, because it identifies no one alone.
+    """
+
+    arg_joiner = " || "
+    template = "(%(expressions)s)"
+    output_field = ArrayField(models.BigIntegerField())
+
+    def __init__(self) -> None:
+        name_and_postal = models.Func("name_hash", "postal_hash", template=self.template, arg_joiner=" # ")
+        super().__init__("email_hashes", "phone_hashes", "former_email_hashes", name_and_postal)
 
 
 class LiveContactManager(models.Manager["Contact"]):
@@ -109,7 +129,7 @@ class Contact(models.Model):
 
     `id` is an internal number that identifies the contact. It is never given to another contact, and stays
     the same if the contact is deleted and imported again (invariant I14). A tombstone has no external ID
-    and no values, only `id_hash` and `known_email_hashes`.
+    and no values, only the hashes of the identifiers that it had last (see `exports.contacts.identifiers`).
 
     The arrays `originals` and `normalized` are indexed by `ContactField.position`, and may be shorter than
     the list of fields. An empty value is NULL in both arrays. An invalid value is NULL only in
@@ -118,17 +138,21 @@ class Contact(models.Model):
 
     tenant = models.ForeignKey(Tenant, on_delete=models.PROTECT, related_name="contacts", db_index=False)
     external_id = models.TextField(null=True, db_collation="C")
-    id_hash = models.BinaryField()
+    id_hash = models.BigIntegerField()
     originals = ArrayField(models.TextField(null=True), db_default=[])
     normalized = ArrayField(models.TextField(null=True), db_default=[])
     has_invalid = models.BooleanField(db_default=False)
-    email_hashes = ArrayField(models.BinaryField(), db_default=[])
-    """The keyed hashes of the addresses in the contact's email fields.
+    email_hashes = ArrayField(models.BigIntegerField(), db_default=[])
+    phone_hashes = ArrayField(models.BigIntegerField(), db_default=[])
+    postal_hash = models.BigIntegerField(null=True)
+    name_hash = models.BigIntegerField(null=True)
+    former_email_hashes = ArrayField(models.BigIntegerField(), db_default=[])
+    """The addresses that the contact once had and has no longer. A trigger maintains this."""
+    first_revision = models.BigIntegerField(db_default=0)
+    """The revision in which the ID passed to plainly someone else, or 0. A trigger maintains this.
 
-    If the contact's external ID is an email address, its hash is included too.
+    Files that were built from an earlier revision contain another person under this contact's number.
     """
-    known_email_hashes = ArrayField(models.BinaryField(), db_default=[])
-    """Keyed hashes of the contact's current and former email addresses. Searches and privacy requests use them."""
     search_terms = SearchVectorField(null=True)
     row_hash = models.BinaryField(null=True)
     """A hash of the imported row and the import settings.
@@ -150,12 +174,11 @@ class Contact(models.Model):
                 include=("id", "row_hash", "has_invalid"),
                 name="uq_contacts_tenant_external",
             ),
-            # Each tenant has its own hash key, so hashes are unique across tenants.
-            models.UniqueConstraint(fields=("id_hash",), name="uq_contacts_id_hash"),
+            models.UniqueConstraint(fields=("id_hash", "tenant"), name="uq_contacts_id_hash"),
         )
         indexes = (
-            # A build probes this once per suppression, and every probe reads the whole pending list (in kB).
-            GinIndex(fields=("known_email_hashes",), name="ix_x_contacts_emails", gin_pending_list_limit=64),
+            # Every lookup reads the whole pending list (in kB).
+            GinIndex(LookupHashes(), name="ix_x_contacts_identifiers", gin_pending_list_limit=64),
             GinIndex(fields=("search_terms",), name="ix_x_contacts_search"),
             models.Index(fields=("tenant",), condition=models.Q(has_invalid=True), name="ix_x_contacts_invalid"),
         )
@@ -171,6 +194,11 @@ class Contact(models.Model):
         """
         fields = ContactField.objects.filter(tenant_id=self.tenant_id)
         return {field.key: self.get_original(field) or "" for field in fields}
+
+    def get_name(self, fields: Iterable[ContactField]) -> str:
+        """Return the given and family name, or an empty string. `fields` are the tenant's fields."""
+        parts = {field.role: self.get_original(field) for field in fields}
+        return " ".join(filter(None, (parts.get(FieldRole.GIVEN_NAME), parts.get(FieldRole.FAMILY_NAME))))
 
     def get_original(self, field: ContactField) -> str | None:
         """Return a field's value as it was imported, or None if it is empty."""

@@ -94,7 +94,7 @@ class Suppression(models.Model):
     """
 
     pk = models.CompositePrimaryKey("hash", "request_id")
-    hash = models.BinaryField()
+    hash = models.BigIntegerField()
     request = models.ForeignKey(PrivacyRequest, on_delete=models.PROTECT, related_name="suppressions")
 
     class Meta:
@@ -161,7 +161,7 @@ class FormerIdentifiers(models.Model):
     external_id = models.TextField(null=True)
     originals = ArrayField(models.TextField(null=True))
     normalized = ArrayField(models.TextField(null=True))
-    email_hashes = ArrayField(models.BinaryField())
+    email_hashes = ArrayField(models.BigIntegerField())
     recorded_at = models.DateTimeField(db_default=ClockTimestamp())
 
     class Meta:

@@ -44,7 +44,7 @@ def start_erasure(request: PrivacyRequest) -> None:
     wait_for_lock(lock_store, request.tenant_id, MAX_LOCK_WAIT_SECONDS)
     # An import that held the lock may have created the contact with the subject's ID.
     request.contact_ids = [each.id for each in find_named_contacts(request)]
-    hashes = [bytes(each.hash) for each in request.suppressions.all()]
+    hashes = [each.hash for each in request.suppressions.all()]
     person = PersonalValues(request.tenant_id, request.contact_ids, hashes)
     request.mentioned_in = find_mentioning_contracts(person)
     request.save(update_fields=["contact_ids", "mentioned_in"])

@@ -8,19 +8,19 @@ from uuid import UUID
 from psycopg import sql
 
 from exports.contacts.fields import get_fields, normalized_sql
-from exports.contacts.hashing import Hasher, get_hasher
+from exports.contacts.identifiers import Hasher, get_hasher
 from exports.contracts.versions import find_contract
 from exports.files.columns import compose_cell
 from exports.models import ContactField
 from exports.privacy.disclosures import Disclosure
 from exports.privacy.suppressions import is_placeholder
 from exports.sql import execute
-from exports.states import FieldType
+from exports.states import FieldRole, FieldType
 
 Identifiers = dict[str, str]
 """The values that identify a person in one exported row, keyed by column header."""
 
-MIN_POSTAL_FIELDS: Final = frozenset({"family_name", "street"})
+MIN_POSTAL_ROLES: Final = frozenset({FieldRole.FAMILY_NAME, FieldRole.STREET})
 """The contact fields that must all be present to identify a person by postal address.
 
 With fewer fields, the address could match a different person.
@@ -86,7 +86,7 @@ def _read_identifiers(tenant_id: UUID, contract_id: UUID, rows: list[tuple[int, 
         }
         if direct := {column.title: cell for column, cell in filled.items() if not is_postal[column.field]}:
             yield direct
-        elif {column.field for column in filled} >= MIN_POSTAL_FIELDS:
+        elif {fields[column.field].role for column in filled} >= MIN_POSTAL_ROLES:
             yield {column.title: cell for column, cell in filled.items()}
 
 
@@ -97,4 +97,4 @@ def _is_personal(field: ContactField, value: str | None, hasher: Hasher) -> bool
     """
     if value is None:
         return False
-    return field.type != FieldType.EMAIL or not is_placeholder(hasher.hash_email(value))
+    return field.type != FieldType.EMAIL or not any(map(is_placeholder, hasher.hash_emails(value)))

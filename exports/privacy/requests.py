@@ -50,7 +50,7 @@ def record_request(request: PrivacyRequest, subject: Subject, confirmed: Collect
         OperationalError: An erasure timed out waiting to lock the contacts. The request was not recorded.
     """
     hashes = subject.hash(request.tenant_id)
-    request.subject_hash = b"".join(hashes)
+    request.subject_hash = repr(hashes).encode()
     request.contact_ids = sorted(confirmed)
     if _is_replay(request):
         return False
@@ -76,7 +76,7 @@ def escalate_to_erasure(objection: PrivacyRequest, actor: str) -> PrivacyRequest
         created_by=actor,
     )
     if not PrivacyRequest.objects.filter(id=erasure.id).exists():
-        _save(erasure, [bytes(each.hash) for each in objection.suppressions.all()])
+        _save(erasure, [each.hash for each in objection.suppressions.all()])
     return erasure
 
 
@@ -99,13 +99,13 @@ def _is_replay(request: PrivacyRequest) -> bool:
     return True
 
 
-def _save(request: PrivacyRequest, subject_hashes: list[bytes]) -> bool:
+def _save(request: PrivacyRequest, subject_hashes: list[int]) -> bool:
     if request.kind == RequestKind.ERASURE:
         # Committed on its own, so that a running import sees it and releases the lock that the erasure needs.
         stop_imports(request.tenant_id)
     hashes = set(subject_hashes)
     for contact in Contact.all_objects.filter(id__in=request.contact_ids):
-        hashes |= {bytes(contact.id_hash), *get_personal_addresses(contact)}
+        hashes |= {contact.id_hash, *get_personal_addresses(contact)}
     try:
         with transaction.atomic():
             request.save(force_insert=True)

@@ -10,8 +10,8 @@ from django.db.models import Q
 from exports.contacts.conditions import Condition, Stored, read_stored, rewrite_stored, walk
 from exports.contacts.field_types import TYPES, normalize
 from exports.contacts.fields import EXTERNAL_ID, get_fields
-from exports.contacts.hashing import get_hasher
-from exports.contacts.normalization import ParseOptions, normalize_email, normalize_id
+from exports.contacts.identifiers import get_hasher
+from exports.contacts.normalization import ParseOptions, normalize_id
 from exports.models import Contact, ContractDraft, DestinationContract, FormerIdentifiers, Selection
 from exports.privacy.suppressions import is_placeholder
 from exports.states import Operator
@@ -38,13 +38,13 @@ class PersonalValues:
             contact.
     """
 
-    def __init__(self, tenant_id: UUID, numbers: Collection[int], hashes: Collection[bytes]) -> None:
+    def __init__(self, tenant_id: UUID, numbers: Collection[int], hashes: Collection[int]) -> None:
         self.tenant_id = tenant_id
         self.numbers = numbers
         self._fields = get_fields(tenant_id)
         self._hasher = get_hasher(tenant_id)
         contacts = list(Contact.all_objects.filter(id__in=numbers))
-        addresses = {bytes(each) for contact in contacts for each in contact.known_email_hashes}
+        addresses = {each for contact in contacts for each in contact.email_hashes + contact.former_email_hashes}
         self._hashes = {*hashes, *(each for each in addresses if not is_placeholder(each))}
         versions = [contact.normalized for contact in contacts]
         versions += FormerIdentifiers.objects.filter(contact_id__in=numbers).values_list("normalized", flat=True)
@@ -78,7 +78,7 @@ class PersonalValues:
     def _matches(self, key: str, text: str) -> bool:
         if key == EXTERNAL_ID:
             return self._hasher.hash_id(normalize_id(text.strip())) in self._hashes
-        if (address := normalize_email(text)) and self._hasher.hash_email(address) in self._hashes:
+        if not self._hashes.isdisjoint(self._hasher.hash_emails(text)):
             return True
         field = self._fields.get(key)
         if field is None or TYPES[field.type].is_category:

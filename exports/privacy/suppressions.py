@@ -13,10 +13,11 @@ from uuid import UUID
 from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
-from exports.contacts.hashing import get_hasher
+from exports.contacts.identifiers import get_hasher
 from exports.contacts.normalization import normalize_email, normalize_id
 from exports.errors import ExportError
 from exports.models import Contact, PrivacyRequest
+from exports.models.contacts import LookupHashes
 
 MAX_MATCHES: Final = 100
 """The maximum number of contacts that can share a personal email address.
@@ -40,7 +41,7 @@ class Subject:
     external_id: str = ""
     email: str = ""
 
-    def hash(self, tenant_id: UUID) -> list[bytes]:
+    def hash(self, tenant_id: UUID) -> list[int]:
         """Return keyed hashes of the person's contact ID and email address.
 
         Raise SubjectError if both are missing or the address is invalid.
@@ -50,7 +51,7 @@ class Subject:
         if self.email:
             if not (address := normalize_email(self.email)):
                 raise SubjectError(_("Enter a valid email address."))
-            hashes.append(hasher.hash_email(address))
+            hashes.append(hasher.hash_emails(address)[0])
         if not hashes:
             raise SubjectError(_("Enter a contact ID or an email address."))
         return hashes
@@ -83,32 +84,36 @@ def find_matches(tenant_id: UUID, subject: Subject) -> list[Match]:
         SubjectError: The subject is invalid, or more than MAX_MATCHES contacts have used the given address.
     """
     hashes = subject.hash(tenant_id)
-    contacts = Contact.all_objects.filter(tenant_id=tenant_id)
+    contacts = Contact.all_objects.alias(known=LookupHashes()).filter(tenant_id=tenant_id)
     named = contacts.filter(id_hash__in=hashes).first()
     addresses = [*hashes, *(get_personal_addresses(named) if named else ())]
     if any(map(is_placeholder, hashes)):
         raise SubjectError(_("More than %d contacts share this address. Use the contact ID instead.") % MAX_MATCHES)
-    found = contacts.filter(Q(id_hash__in=hashes) | Q(known_email_hashes__overlap=addresses))
+    found = contacts.filter(Q(id_hash__in=hashes) | Q(known__overlap=addresses))
     return [
-        Match(each, has_id=each == named, has_address=any(address in hashes for address in each.email_hashes))
+        Match(
+            each,
+            has_id=each == named,
+            has_address=not each.deleted_at and any(address in hashes for address in each.email_hashes),
+        )
         for each in sorted(found, key=lambda contact: contact.id)
     ]
 
 
-def get_personal_addresses(contact: Contact) -> list[bytes]:
+def get_personal_addresses(contact: Contact) -> list[int]:
     """Return the keyed hashes of a contact's current email addresses.
 
     Placeholder addresses that many contacts share, such as noemail@example.com, are left out.
     """
-    return [address for address in map(bytes, contact.email_hashes) if not is_placeholder(address)]
+    return [address for address in contact.email_hashes if not is_placeholder(address)]
 
 
-def is_placeholder(address: bytes) -> bool:
+def is_placeholder(address: int) -> bool:
     """Return whether an email address is shared by so many contacts that it cannot identify one person.
 
     The count includes contacts' former addresses. The `address` argument is a keyed hash.
     """
-    return Contact.all_objects.filter(known_email_hashes__contains=[address]).count() > MAX_MATCHES
+    return Contact.all_objects.alias(known=LookupHashes()).filter(known__overlap=[address]).count() > MAX_MATCHES
 
 
 def find_named_contacts(request: PrivacyRequest) -> list[Contact]:
@@ -121,7 +126,7 @@ def find_named_contacts(request: PrivacyRequest) -> list[Contact]:
     return sorted(named, key=lambda contact: contact.id)
 
 
-def find_requests(tenant_id: UUID, hashes: list[bytes]) -> QuerySet[PrivacyRequest]:
+def find_requests(tenant_id: UUID, hashes: list[int]) -> QuerySet[PrivacyRequest]:
     """Return the privacy requests that match any of `hashes`, newest first.
 
     `hashes` contains keyed hashes of contact IDs and email addresses. The result includes requests that
@@ -134,6 +139,8 @@ def find_requests(tenant_id: UUID, hashes: list[bytes]) -> QuerySet[PrivacyReque
 def find_suppressing_requests(contact: Contact) -> QuerySet[PrivacyRequest]:
     """Return the active privacy requests that exclude a contact from exports."""
     addresses = get_personal_addresses(contact)
-    sharing = Contact.objects.filter(known_email_hashes__overlap=addresses, email_hashes__overlap=addresses)
+    sharing = Contact.objects.alias(known=LookupHashes()).filter(
+        known__overlap=addresses, email_hashes__overlap=addresses
+    )
     hashes = [contact.id_hash, *contact.email_hashes, *sharing.values_list("id_hash", flat=True)]
-    return find_requests(contact.tenant_id, list(map(bytes, hashes))).filter(lifted_at=None)
+    return find_requests(contact.tenant_id, hashes).filter(lifted_at=None)

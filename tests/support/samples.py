@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator, Sequence
 import openpyxl
 from django.db import connection
 
-from exports.contacts.hashing import get_hasher
+from exports.contacts.identifiers import get_hasher
 from exports.models import Tenant
 from tests.support.constants import COLUMNS
 
@@ -49,7 +49,7 @@ def load(tenant: Tenant, rows: Iterable[Row]) -> None:
     statement = "COPY contacts (tenant_id, external_id, id_hash, originals, normalized) FROM STDIN (FORMAT binary)"
     hasher = get_hasher(tenant.id)
     with connection.cursor() as cursor, cursor.copy(statement) as copy:
-        copy.set_types(["uuid", "text", "bytea", "text[]", "text[]"])
+        copy.set_types(["uuid", "text", "bigint", "text[]", "text[]"])
         for external_id, *cells in rows:
             values = [cell or None for cell in cells]
             copy.write_row((tenant.id, external_id, hasher.hash_id(external_id), values, values))

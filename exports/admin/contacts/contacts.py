@@ -18,13 +18,20 @@ from exports.admin.access import tenant_scope
 from exports.admin.lists import PAGE_SIZE, paginate
 from exports.admin.privacy.disclosures import get_disclosure_context
 from exports.admin.views import Breadcrumbs, ConsoleView, reject_null_characters
-from exports.contacts.fields import get_fields
+from exports.contacts.fields import get_fields, get_summary_fields
 from exports.contacts.search import search_contacts
 from exports.models import Contact
 from exports.privacy.suppressions import find_suppressing_requests
 from exports.queries.keyset import Keyset
+from exports.states import FieldRole, FieldType
 
-LISTED_FIELDS: Final = ("given_name", "family_name", "email", "company", "country")
+LISTED_FIELDS: Final = (
+    FieldRole.GIVEN_NAME,
+    FieldRole.FAMILY_NAME,
+    FieldType.EMAIL,
+    FieldRole.COMPANY,
+    FieldType.COUNTRY,
+)
 
 logger = logging.getLogger(__name__)
 
@@ -50,8 +57,7 @@ class ContactListView(ConsoleView):
             order = Keyset(("external_id",), descending=False)
             page = paginate(self.request, Contact.objects.filter(tenant=self.tenant), order)
             contacts = page.rows
-        fields = get_fields(self.tenant.id)
-        columns = [fields[key] for key in LISTED_FIELDS if key in fields]
+        columns = get_summary_fields(get_fields(self.tenant.id), *LISTED_FIELDS)
         rows = [(contact, [contact.get_original(field) for field in columns]) for contact in contacts[:PAGE_SIZE]]
         logger.info("contacts_listed", extra={"actor": actor_name(self.request.user)})
         return super().get_context_data(

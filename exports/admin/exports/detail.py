@@ -31,7 +31,7 @@ from exports.admin.selections import describe_selection
 from exports.admin.status_text import DISPUTED, StatusText, describe_next, describe_page_status, label_outcome
 from exports.admin.system.holds import end_links
 from exports.admin.views import Notice, render_page
-from exports.contacts.fields import get_fields
+from exports.contacts.fields import get_fields, get_summary_fields
 from exports.contracts.versions import find_contract
 from exports.files.counts import BuildCounts
 from exports.models import AuthorizedFile, Contact, ContactField, ExportJob, Hold
@@ -40,7 +40,7 @@ from exports.queries.history import MAX_HISTORY_ROWS, History, load_history
 from exports.queries.holds import ActiveHold, find_hold
 from exports.queries.keyset import Page
 from exports.queries.receipts import NO_RECEIPT, build_receipt
-from exports.states import TERMINAL, HoldCause, Status
+from exports.states import TERMINAL, FieldRole, FieldType, HoldCause, Status
 
 MAX_DUMP_LENGTH = 65_536
 """The maximum number of JSON characters shown per database table in the "Technical details" section."""
@@ -196,8 +196,7 @@ def contacts_view(request: HttpRequest, job_id: str) -> TemplateResponse:
     numbers = list_contact_numbers(job, start=int(cursor), limit=PAGE_SIZE + 1)
     next_cursor = str(numbers.pop()) if len(numbers) > PAGE_SIZE else None
     contacts = Contact.objects.filter(tenant_id=job.tenant_id).in_bulk(numbers)
-    fields = get_fields(job.tenant_id)
-    shown = [fields[key] for key in ("given_name", "family_name", "email") if key in fields]
+    shown = get_summary_fields(get_fields(job.tenant_id), FieldRole.GIVEN_NAME, FieldRole.FAMILY_NAME, FieldType.EMAIL)
     rows = [(contact, _get_values(contact, shown) if contact else []) for contact in map(contacts.get, numbers)]
     audit(request, "Viewed the contacts of an export", job)
     context: dict[str, Any] = {"fields": shown, "page": Page(rows, next_cursor, None)}

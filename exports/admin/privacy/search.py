@@ -112,7 +112,7 @@ class SearchView(ConsoleFormView):
             except OperationalError:
                 confirmation.add_error(None, BUSY)
         self._audit("Viewed disclosure records", contact_ids)
-        hashes = [*subject.hash(self.tenant.id), *(bytes(each.contact.id_hash) for each in matches)]
+        hashes = [*subject.hash(self.tenant.id), *(each.contact.id_hash for each in matches)]
         likely = [
             each.contact.id for each in matches if each.has_address or (len(matches) == 1 and each.contact.deleted_at)
         ]

@@ -80,7 +80,7 @@ def privacy_request(kind: str) -> str:
     return f"""
     WITH contact AS (
         INSERT INTO contacts (id, tenant_id, external_id, id_hash)
-        SELECT 1 << 30, tenant_id, 'planted', 'planted' FROM export_jobs WHERE id = %(job)s RETURNING *),
+        SELECT 1 << 30, tenant_id, 'planted', 1 FROM export_jobs WHERE id = %(job)s RETURNING *),
     file AS (INSERT INTO exported_contacts (part, attempt_id, members) VALUES (1 << 14, %(attempt)s, '\\x01'))
     INSERT INTO privacy_requests (id, tenant_id, kind, contact_ids, created_at, process_at, mentioned_in,
                                   reference, subject_hash, created_by, dismissed_removals, lifted_by, lifted_reason)

@@ -24,7 +24,7 @@ from tqdm import tqdm
 
 from exports.contacts import store
 from exports.contacts.fields import get_fields
-from exports.contacts.hashing import get_hasher
+from exports.contacts.identifiers import get_hasher
 from exports.contacts.imports import import_file
 from exports.contacts.lease import Progress
 from exports.contacts.lifecycle import cancel_import, confirm_import, submit_import
@@ -147,8 +147,8 @@ def test_deleted_contact_keeps_its_internal_id_when_it_is_imported_again(tenant:
     settings.EXPORTS = replace(settings.EXPORTS, credential_keys=keys)
     call_command("reencrypt_credentials", stdout=io.StringIO())
     settings.EXPORTS = replace(settings.EXPORTS, credential_keys=keys[:1])
-    former_address = get_hasher(tenant.id).hash_email("5@example.org")
-    tombstone = Contact.all_objects.values().get(known_email_hashes__contains=[former_address])
+    former_addresses = get_hasher(tenant.id).hash_emails("5@example.org")
+    tombstone = Contact.all_objects.values().get(former_email_hashes=former_addresses)
     assert "example" not in str(tombstone)
     assert "1 added" in import_text(tenant, make_csv("5"))
     assert Contact.objects.get(id=contact.id, external_id="5").values["city"] == ""

@@ -201,7 +201,7 @@ def refill(holder: psycopg.Connection[Any], tenant: Tenant) -> None:
     """Replace all contacts with two new rows, using the connection `holder`. Do not commit."""
     holder.execute("TRUNCATE contacts CASCADE")
     for key in ("new-1", "new-2"):
-        values = [tenant.id, key, key.encode()]
+        values = [tenant.id, key, hash(key)]
         holder.execute("INSERT INTO contacts (tenant_id, external_id, id_hash) VALUES (%s, %s, %s)", values)
 
 
