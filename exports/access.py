@@ -14,7 +14,7 @@ from django.apps import AppConfig
 from django.contrib.auth.models import AnonymousUser, Group, Permission, User
 from django.db.models import QuerySet
 
-from exports.models import ClientScope, Membership
+from exports.models import ClientScope, Membership, UnconfirmedAccount
 
 Rows = TypeVar("Rows", bound=QuerySet[Any])
 
@@ -55,6 +55,30 @@ def actor_name(user: User | AnonymousUser) -> str:
     API clients are recorded as `client:<name>` instead.
     """
     return f"user:{user.get_username()}"
+
+
+UNCONFIRMED_ALIAS = (
+    "An account that was created from a copied invitation link counts as the person who invited it,"
+    " until an owner confirms its email address on the Team page."
+)
+
+
+def find_possible_aliases(actor: str) -> set[str]:
+    """Return `actor` and every other user name that the same person might control, as `actor_name()` spells them.
+
+    An inviter can open a copied invitation link themselves. Until an owner confirms the new account, the two-person
+    rule therefore counts it as its inviter, and so on along a chain of such invitations.
+    """
+    accounts = UnconfirmedAccount.objects.select_related("user", "invited_by")
+    inviters = {actor_name(account.user): actor_name(account.invited_by) for account in accounts}
+
+    def find_controller(name: str) -> str:
+        while name in inviters:
+            name = inviters[name]
+        return name
+
+    controller = find_controller(actor)
+    return {controller, *(name for name in inviters if find_controller(name) == controller)}
 
 
 APPROVERS = "Export replacement approvers"

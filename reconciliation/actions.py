@@ -15,6 +15,7 @@ from django.db import IntegrityError
 from django.db.models import Q
 from psycopg.errors import UniqueViolation
 
+from exports.access import find_possible_aliases
 from exports.actions.create_replacement import ONE_REPLACEMENT_CONSTRAINT
 from exports.database.lost_response import write_or_reread
 from exports.delivery.verdicts.evidence import AccessRevoked, Document, PartnerStatement, encode
@@ -55,7 +56,7 @@ class DecisionResult(Enum):
     NOT_AUTHORIZED = auto()
     """Delivery was never authorized, so there is no outcome to correct."""
     SAME_USER = auto()
-    """A user cannot correct their own reconciliation, unless the tenant allows self-approval."""
+    """The user might be the person who reconciled the export, and the tenant does not allow self-approval."""
     REPLACEMENT_EXISTS = auto()
     """The outcome was not changed, because two replacement exports would conflict.
 
@@ -127,7 +128,7 @@ def correct_outcome(decision: Decision) -> DecisionResult:
             return DecisionResult.NOT_PROVED
     assert decision.failure_reason in list_failure_reasons(job, decision.status)  # noqa: S101 - validated by the form
     reconciled = find_event(job, EventKind.RECONCILED)
-    if reconciled is not None and reconciled.observed_by == decision.decided_by:
+    if reconciled is not None and reconciled.observed_by in find_possible_aliases(decision.decided_by):
         if not job.tenant.allows_self_approval:
             return DecisionResult.SAME_USER
         decision = replace(decision, is_self_approved=True)

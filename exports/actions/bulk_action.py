@@ -15,10 +15,12 @@ from django.contrib.auth.models import User
 from django.db import transaction
 from pydantic import TypeAdapter
 
+from exports.access import TenantScope, find_tenant_scope
 from exports.actions.create_export import Created, Repeated, ResultUnknown
 from exports.actions.create_replacement import Answers, ReplacementExists, ReplacementRequest, create_replacement
 from exports.actions.dismiss_export import dismiss_export
 from exports.actions.request_cancellation import CancellationInput, Recorded, request_cancellation
+from exports.actors import AccessChangedError, Actor, guard_writes
 from exports.failpoints import failpoint
 from exports.ids import derive_id
 from exports.leases import lease_next, run_until_idle
@@ -37,6 +39,8 @@ The item can be retried.
 """
 ERROR = "Error"
 """The outcome recorded when one item of a bulk action raises an exception. The item can be retried."""
+NOT_ALLOWED = "NotAllowed"
+"""The outcome of an item whose user lost access after confirming the bulk action."""
 DISMISSED = "Dismissed"
 NOTHING_TO_DO = "NothingToDo"
 REPLACED = "Replaced"
@@ -178,8 +182,10 @@ def run_batch() -> bool:
         return False
     remaining = action.items.select_related("action", "job").filter(outcome=None)
     deadline = time.monotonic() + MAX_BATCH_SECONDS
+    actor = Actor.of_user(action.user_id)
+    scope = _find_allowed_scope(action)
     for item in remaining.order_by("id")[:BATCH_SIZE]:
-        outcome = _run_item(item)
+        outcome = _run_item(item, actor) if scope.covers(item.job.tenant_id) else NOT_ALLOWED
         failpoint("bulk.item.after")
         BulkActionItem.objects.filter(id=item.id).update(outcome=outcome)
         if time.monotonic() > deadline:
@@ -189,13 +195,22 @@ def run_batch() -> bool:
     return True
 
 
-def _run_item(item: BulkActionItem) -> str:
+def _find_allowed_scope(action: BulkAction) -> TenantScope:
+    """Return the tenants in which the action's user may still perform it."""
+    user = User.objects.get(id=action.user_id)
+    return find_tenant_scope(user) if user.has_perm(f"exports.{action.kind}_exportjob") else TenantScope(frozenset())
+
+
+def _run_item(item: BulkActionItem, actor: Actor) -> str:
     """Process one item of a bulk action and return its outcome.
 
     If processing raises an exception, log it and return `ERROR`, so that later items can still run.
     """
     try:
-        return HANDLERS[item.action.kind](item)
+        with guard_writes(actor):
+            return HANDLERS[item.action.kind](item)
+    except AccessChangedError:
+        return NOT_ALLOWED
     except Exception:
         logger.exception("bulk_item_failed", extra={"action_id": str(item.action_id), "job_id": str(item.job_id)})
         return ERROR

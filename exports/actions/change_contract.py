@@ -10,6 +10,7 @@ from enum import Enum, auto
 
 from django.db import transaction
 
+from exports.access import find_possible_aliases
 from exports.conf import get_settings
 from exports.contracts.contract import Contract
 from exports.contracts.versions import Versions, find_contract, get_decision, load_versions
@@ -99,7 +100,7 @@ class ApprovalResult(Enum):
     """The user is an author of this contract version, and therefore may not approve it.
 
     If this version is based on an earlier version that was neither approved nor declined, the authors
-    of that version also count.
+    of that version also count. So does a user who might be the same person as an author.
     """
     BASELINE_NOT_CHOSEN = auto()
     """The approver did not make a valid choice between keeping and resetting the delta baseline."""
@@ -140,7 +141,7 @@ def decide_contract(
             is_repeated = (earlier.decision, earlier.decided_by) == (decision, decided_by)
             return ApprovalResult.RECORDED if is_repeated else ApprovalResult.ALREADY_DECIDED
         is_approval = decision is Approval.CONFIRMED
-        is_self_approved = decided_by in versions.authors
+        is_self_approved = may_be_author(decided_by, versions)
         if is_approval and is_self_approved and not allow_same_user:
             return ApprovalResult.SAME_USER
         is_test_deferred = versions.redirects_credential(version.terms)
@@ -167,6 +168,11 @@ def decide_contract(
             if is_test_deferred:
                 ConnectionTest.objects.create(contract=version, requested_by=decided_by)
         return ApprovalResult.RECORDED
+
+
+def may_be_author(actor: str, versions: Versions) -> bool:
+    """Return whether `actor` wrote part of the proposed version, or might be the same person as someone who did."""
+    return not find_possible_aliases(actor).isdisjoint(versions.authors)
 
 
 def list_baseline_choices(versions: Versions) -> tuple[BaselineChoice, ...]:

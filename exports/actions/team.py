@@ -3,15 +3,21 @@
 Users can grant only the permissions and tenant access that they have themselves. An owner (a Django
 superuser) has all permissions and can access all tenants.
 
-A lock ensures that changes are made one at a time. Each change is written to the audit log.
+A lock ensures that changes are made one at a time. Each action reads its actor's access while it holds the lock, and
+is written to the audit log.
 """
 
+import secrets
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import timedelta
+from enum import StrEnum
 from typing import Final, Self
 
+from allauth.mfa.models import Authenticator
+from allauth.socialaccount.models import SocialAccount
+from django.contrib.auth.hashers import make_password
 from django.contrib.auth.models import Group, Permission, User
 from django.core import signing
 from django.core.exceptions import PermissionDenied
@@ -20,12 +26,19 @@ from django.db.models import Q, QuerySet
 from django.utils import timezone
 
 from exports.access import actor_name, find_tenant_scope
+from exports.actors import check_actors_finally
+from exports.compat.allauth import end_sessions
 from exports.errors import ExportError
 from exports.models import AuditEntry, Invitation, Membership, Tenant, UnconfirmedAccount
 from exports.sql import execute
 
 SETUP_LINK_LIFETIME: Final = timedelta(days=1)
 INVITATION_LIFETIME: Final = timedelta(days=7)
+RECOVER_ACCOUNTS: Final = "auth.change_user"
+"""The permission to reset other users' credentials.
+
+Anyone with this permission could take over another user's account, so only owners have it.
+"""
 _SETUP_SALT: Final = "exports.setup"
 _INVITATION_SALT: Final = "exports.invitation"
 
@@ -36,6 +49,14 @@ class InvalidLinkError(ExportError):
 
 class UnconfirmedAccountError(ExportError):
     """The inviter might control this account. An owner must confirm its email address before granting more access."""
+
+
+class Credential(StrEnum):
+    """A credential that an owner can reset."""
+
+    PASSWORD = "password"  # noqa: S105 - a name, not a secret
+    TWO_FACTOR = "two-factor"
+    SINGLE_SIGN_ON = "single-sign-on"
 
 
 @dataclass(frozen=True, slots=True)
@@ -165,6 +186,7 @@ def invite(inviter: User, email: str, access: Access) -> Invitation:
         PermissionDenied: `inviter` is not allowed to grant `access`.
     """
     with lock_team():
+        inviter = _authorize(inviter, "exports.add_membership")
         if not may_grant(inviter, access):
             raise PermissionDenied
         Invitation.objects.filter(
@@ -232,27 +254,73 @@ def accept_invitation(token: str, user: User) -> None:
 def set_email(owner: User, member: User, email: str) -> None:
     """Set a team member's email address and mark the member's account as confirmed.
 
-    `owner` is the user who makes the change. The caller must check that user's permissions.
+    Raises:
+        PermissionDenied: `owner`, who makes the change, may not recover accounts.
     """
     with lock_team():
+        _authorize(owner, RECOVER_ACCOUNTS)
         User.objects.filter(id=member.id).update(email=email)
         UnconfirmedAccount.objects.filter(user=member).delete()
         detail = f"{member.email or 'None'} → {email}"
         AuditEntry.objects.record(actor_name(owner), "Changed email address", member, detail)
 
 
+def set_password(user: User, password: str, *, action: str) -> None:
+    """Save a password that a user has chosen, and record `action` in the audit log.
+
+    Raises:
+        PermissionDenied: The password was changed or reset since `user` was loaded. The old password or the reset link
+            that authorized this change is then no longer valid.
+    """
+    hashed = make_password(password)
+    with lock_team():
+        if not User.objects.filter(id=user.id, password=user.password).update(password=hashed):
+            raise PermissionDenied
+        AuditEntry.objects.record(actor_name(user), action, user)
+    user.password = hashed
+
+
+def recover_account(owner: User, member: User, credentials: Collection[Credential], *, session_key: str | None) -> User:
+    """Reset a member's credentials, and end their sessions except the owner's own, `session_key`.
+
+    Returns:
+        The member as now stored, from which a password reset link can be made.
+
+    Raises:
+        PermissionDenied: `owner` may not recover accounts.
+    """
+    # Not Django's unusable password, which would disable "Forgot your password?" if the reset link expires.
+    unknown_password = make_password(secrets.token_urlsafe())
+    with lock_team():
+        _authorize(owner, RECOVER_ACCOUNTS)
+        if Credential.PASSWORD in credentials:
+            User.objects.filter(id=member.id).update(password=unknown_password)
+        if Credential.TWO_FACTOR in credentials:
+            Authenticator.objects.filter(user=member).delete()
+        if Credential.SINGLE_SIGN_ON in credentials:
+            SocialAccount.objects.filter(user=member).delete()
+        end_sessions(member, except_key=session_key)
+        AuditEntry.objects.record(actor_name(owner), "Recovered account", member, f"Reset: {', '.join(credentials)}.")
+        return User.objects.get(id=member.id)
+
+
 def revoke_invitation(user: User, invitation: Invitation) -> None:
     """Delete an invitation so that its links stop working.
 
-    The caller must check that `user` administers at least one of the invitation's tenants.
+    Raises:
+        PermissionDenied: `user` administers none of the invitation's tenants.
     """
     with lock_team():
-        _audit(user, "Revoked invitation", invitation, Access.of_invitation(invitation))
+        user = _authorize(user, "exports.add_membership")
+        access = Access.of_invitation(invitation)
+        if not (user.is_superuser or any(find_tenant_scope(user).covers(tenant.id) for tenant in access.tenants)):
+            raise PermissionDenied
+        _audit(user, "Revoked invitation", invitation, access)
         invitation.delete()
 
 
 def change_access(user: User, member: User, access: Access, *, is_active: bool) -> None:
-    """Replace a member's roles and tenants. The change takes effect on the member's next HTTP request.
+    """Replace a member's roles and tenants. The change also stops the member's running requests.
 
     Users cannot deactivate themselves or remove their own owner role, so an active owner always remains.
 
@@ -262,8 +330,7 @@ def change_access(user: User, member: User, access: Access, *, is_active: bool) 
             member is not allowed to grant the new access.
     """
     with lock_team():
-        # Reload both users: two owners may be demoting each other.
-        user = User.objects.get(id=user.id)
+        user = _authorize(user, "exports.add_membership")
         member = User.objects.select_for_update(no_key=True).get(id=member.id)
         demotes_self = user == member and not (is_active and access.is_owner == user.is_superuser)
         if demotes_self or not (may_manage(user, member) and may_grant(user, access)):
@@ -272,7 +339,7 @@ def change_access(user: User, member: User, access: Access, *, is_active: bool) 
         unconfirmed = UnconfirmedAccount.objects.filter(user=member).first()
         if unconfirmed and not (current.includes(access) or may_grant(unconfirmed.invited_by, access)):
             raise UnconfirmedAccountError
-        remove_from_tenants(user, member, set(current.tenants) - set(access.tenants))
+        _delete_memberships(user, member, set(current.tenants) - set(access.tenants))
         member.is_active = is_active
         _save_user(member, access)
         _audit(user, "Changed access", member, access, note="" if is_active else "Deactivated.")
@@ -281,17 +348,16 @@ def change_access(user: User, member: User, access: Access, *, is_active: bool) 
 def remove_from_tenants(user: User, member: User, tenants: Collection[Tenant]) -> None:
     """Remove `member` from `tenants`, on behalf of `user`.
 
-    The caller must check that `user` administers those tenants.
-
     Raises:
-        PermissionDenied: `member` is an owner, but `user` is not.
+        PermissionDenied: `user` does not administer all of `tenants`, or `member` is an owner but `user` is not.
     """
     with lock_team():
-        if not user.is_superuser and User.objects.filter(id=member.id, is_superuser=True).exists():
+        user = _authorize(user, "exports.delete_membership")
+        scope = find_tenant_scope(user)
+        is_protected = not user.is_superuser and User.objects.filter(id=member.id, is_superuser=True).exists()
+        if is_protected or not all(scope.covers(tenant.id) for tenant in tenants):
             raise PermissionDenied
-        Membership.objects.filter(user=member, tenant__in=tenants).delete()
-        for tenant in tenants:
-            AuditEntry.objects.record(actor_name(user), "Removed user from tenant", member, tenant_id=tenant.id)
+        _delete_memberships(user, member, tenants)
 
 
 @contextmanager
@@ -299,10 +365,28 @@ def lock_team() -> Iterator[None]:
     """Open a transaction and take the lock that serializes user account changes.
 
     The database's lock timeout applies.
+
+    Raises:
+        AccessChangedError: The user of the current request has lost access, for example while waiting for the lock.
     """
     with transaction.atomic():
         execute("SELECT pg_advisory_xact_lock(hashtextextended('exports.team', 0))")
+        check_actors_finally()
         yield
+
+
+def _authorize(user: User, permission: str) -> User:
+    """Return the user as now stored, or raise PermissionDenied. Requires `lock_team()`."""
+    user = User.objects.get(id=user.id)
+    if not user.has_perm(permission):
+        raise PermissionDenied
+    return user
+
+
+def _delete_memberships(user: User, member: User, tenants: Collection[Tenant]) -> None:
+    Membership.objects.filter(user=member, tenant__in=tenants).delete()
+    for tenant in tenants:
+        AuditEntry.objects.record(actor_name(user), "Removed user from tenant", member, tenant_id=tenant.id)
 
 
 def _save_user(user: User, access: Access) -> None:

@@ -1,6 +1,7 @@
 """Tenant selection, permission checks and audit logging for console requests."""
 
 from collections.abc import Callable
+from datetime import timedelta
 from functools import wraps
 from typing import TypeVar
 from uuid import UUID
@@ -9,6 +10,7 @@ from django.contrib.auth.models import User
 from django.core.exceptions import PermissionDenied
 from django.db.models import Model
 from django.http import Http404, HttpRequest
+from django.utils import timezone
 
 from exports.access import TenantScope, actor_name, find_tenant_scope
 from exports.conf import get_settings
@@ -16,6 +18,8 @@ from exports.models import AuditEntry, Tenant
 
 TENANT_FIELD = "_tenant"
 """The name under which the selected tenant's ID is stored in the session and submitted in forms."""
+
+PREVIEW_AUDIT_INTERVAL = timedelta(minutes=10)
 
 Result = TypeVar("Result")
 
@@ -123,3 +127,17 @@ def require_permission(request: HttpRequest, permission: str) -> None:
 def audit(request: HttpRequest, action: str, target: Model, detail: str = "", *, tenant_id: UUID | None = None) -> None:
     """Record the user's action in the audit log; see `AuditEntryManager.record()`."""
     AuditEntry.objects.record(actor_name(request.user), action, target, detail, tenant_id=tenant_id)
+
+
+def authorize_preview(request: HttpRequest, tenant_id: UUID, subject: str) -> bool:
+    """Return whether the user may see contact values in a preview. If so, record the access in the audit log.
+
+    A preview is refreshed with every edit, so each `subject` is recorded at most once per `PREVIEW_AUDIT_INTERVAL`.
+    """
+    if not request.user.has_perm("exports.view_contact"):
+        return False
+    entry = {"actor": actor_name(request.user), "action": "Previewed contacts", "detail": subject}
+    since = timezone.now() - PREVIEW_AUDIT_INTERVAL
+    if not AuditEntry.objects.about_contacts(tenant_id).filter(recorded_at__gt=since, **entry).exists():
+        AuditEntry.objects.record_contact_access(tenant_id=tenant_id, **entry)
+    return True

@@ -2,6 +2,7 @@
 
 import json
 from collections.abc import Mapping
+from contextlib import ExitStack
 from datetime import timedelta
 from functools import cached_property
 from typing import IO, Any, ClassVar, Final, NoReturn, cast
@@ -9,6 +10,7 @@ from typing import IO, Any, ClassVar, Final, NoReturn, cast
 from django.contrib.auth.models import User
 from django.contrib.postgres.aggregates import ArrayAgg
 from django.db.models import QuerySet
+from django.http import HttpRequest, HttpResponseBase
 from django.utils import timezone
 from rest_framework.authentication import TokenAuthentication
 from rest_framework.exceptions import AuthenticationFailed, NotFound, ParseError, ValidationError
@@ -19,6 +21,7 @@ from rest_framework.throttling import ScopedRateThrottle
 from rest_framework.viewsets import GenericViewSet
 
 from exports.access import TenantScope
+from exports.actors import Actor, guard_writes
 from exports.api.errors import TooLargeError
 from exports.api.pagination import ModelT, Pagination
 from exports.api.strict import HeaderNegotiation, StrictSerializer, validate_query
@@ -121,15 +124,23 @@ class ClientViewSet(GenericViewSet[Any]):
     throttle_scopes: ClassVar[dict[str, str]] = {}
     queries: ClassVar[dict[str, type[StrictSerializer]]] = {}
     query: dict[str, Any]
+    _guards: ExitStack
     authentication_classes = (ClientTokenAuthentication,)
     permission_classes = (ScopePermission,)
     parser_classes = (StrictJSONParser,)
     throttle_classes = (ScopedRateThrottle,)
     content_negotiation_class = HeaderNegotiation
 
+    def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
+        """Serve a request. From its authorization on, the client is checked again before each write."""
+        with ExitStack() as self._guards:
+            return super().dispatch(request, *args, **kwargs)
+
     def initial(self, request: Request, *args: Any, **kwargs: Any) -> None:
         """Authenticate and authorize the client, then reject unexpected query parameters or an unexpected body."""
         super().initial(request, *args, **kwargs)
+        if request.method not in SAFE_METHODS:
+            self._guards.enter_context(guard_writes(Actor.of_client(cast("ClientToken", request.auth), self.scope)))
         if not self.action:
             return  # 405 takes precedence
         self.query = validate_query(request, self.queries.get(self.action, StrictSerializer))
@@ -159,13 +170,16 @@ class ClientViewSet(GenericViewSet[Any]):
         """The authenticated API client."""
         return cast("ClientToken", self.request.auth).client
 
-    @property
+    @cached_property
     def approver(self) -> User | None:
         """The user who approves any replacement export that is created with this request's API token.
 
-        The value is None if the token has no approver.
+        The value is None if the token has no approver. From now on, the request's writes also check this user.
         """
-        return cast("ClientToken", self.request.auth).approver
+        token = cast("ClientToken", self.request.auth)
+        if token.approver_id is not None:
+            self._guards.enter_context(guard_writes(Actor.of_user(token.approver_id)))
+        return token.approver
 
     @cached_property
     def scope(self) -> TenantScope:

@@ -1,6 +1,5 @@
 """API endpoints that read, write and delete individual contacts."""
 
-import logging
 from typing import Any, ClassVar, Final
 
 from drf_spectacular.utils import OpenApiParameter, extend_schema_field
@@ -24,9 +23,7 @@ from exports.contacts.store import (
     save_contacts,
 )
 from exports.contacts.values import UNREADABLE, to_text
-from exports.models import ClientScope, Contact
-
-logger = logging.getLogger(__name__)
+from exports.models import AuditEntry, ClientScope, Contact
 
 
 class ParseQuery(TenantQuery):
@@ -101,7 +98,9 @@ class ContactViewSet(ClientViewSet):
     def retrieve(self, _request: Request, external_id: str) -> Response:
         """Read a contact."""
         contact = self._find(external_id)
-        logger.info("contact_viewed", extra={"actor": self.actor, "contact_id": contact.id})
+        AuditEntry.objects.record_contact_access(
+            self.actor, "Viewed contact", self.tenant.id, f"Contact number: {contact.id}"
+        )
         return Response(_represent(contact))
 
     @schema.operation("put_contact", PUT_RESPONSES, PATH_ID, ParseQuery, request=ContactBody)

@@ -46,6 +46,17 @@ class AuditEntryManager(models.Manager["AuditEntry"]):
             counted_selection=counted_selection,
         )
 
+    def record_contact_access(self, actor: str, action: str, tenant_id: UUID, detail: str) -> None:
+        """Record that an actor saw a tenant's contacts. `detail` may contain contact numbers, but no values or IDs."""
+        key = _get_contacts_key(tenant_id)
+        self.create(
+            tenant_id=tenant_id, actor=actor, action=action, target_key=key, target_name="Contacts", detail=detail
+        )
+
+    def about_contacts(self, tenant_id: UUID) -> models.QuerySet["AuditEntry"]:
+        """Return the entries that `record_contact_access()` made for a tenant."""
+        return self.filter(target_key=_get_contacts_key(tenant_id))
+
     def about(self, target: models.Model) -> models.QuerySet["AuditEntry"]:
         """Return the audit log entries about one object, newest first."""
         return self.filter(target_key=_get_key(target)).order_by("-id")
@@ -53,6 +64,10 @@ class AuditEntryManager(models.Manager["AuditEntry"]):
 
 def _get_key(target: models.Model) -> str:
     return f"{target._meta.label_lower}:{target.pk}"  # noqa: SLF001 - documented by Django
+
+
+def _get_contacts_key(tenant_id: UUID) -> str:
+    return f"contacts:{tenant_id}"
 
 
 class AuditEntry(models.Model):

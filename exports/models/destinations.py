@@ -118,7 +118,7 @@ class ContractDecision(models.Model):
     The table is append-only and has at most one row per version.
 
     `is_self_approved` is True if the approver is an author of this version. If this version is based on
-    earlier undecided versions, their authors also count.
+    earlier undecided versions, their authors also count. An unconfirmed account counts as its inviter.
     """
 
     contract = models.OneToOneField(

@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_http_methods
 
-from exports.access import actor_name
+from exports.access import UNCONFIRMED_ALIAS, actor_name, find_possible_aliases
 from exports.admin.exports.action_page import ExportAction, export_url, render_busy, render_export_notice
 from exports.admin.forms import INCOMPLETE_FORM, long_text, posted_data, radio_choice, short_text
 from exports.admin.status_text import BADGES, BUSY_UNKNOWN, NOT_FOUND
@@ -137,8 +137,11 @@ def _find_obstacle(request: HttpRequest, case: AttemptCase) -> Notice | None:
         return Notice("grey", _("Only the record of an export that was delivered or failed can be corrected."))
     if job.delivery_authorized_at is None:
         return Notice("grey", _("It was never sent, so there is nothing to correct."))
-    is_own = case.reconciled is not None and case.reconciled.observed_by == actor_name(request.user)
-    if is_own and not job.tenant.allows_self_approval:
+    actor = actor_name(request.user)
+    reconciled_by = case.reconciled.observed_by if case.reconciled else None
+    if reconciled_by in find_possible_aliases(actor) and not job.tenant.allows_self_approval:
+        if reconciled_by != actor:
+            return Notice("amber", "Another person has to correct this export.", (UNCONFIRMED_ALIAS,))
         advice = _("For a one-person team, an owner can allow self-approval under Tenants.")
         return Notice("amber", _("You reconciled this export, so another user has to correct it."), (advice,))
     if job.status == Status.COMPLETED:

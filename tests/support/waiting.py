@@ -46,6 +46,14 @@ def lock_export_tables() -> Iterator[int]:
 
 
 @contextmanager
+def lock_team() -> Iterator[int]:
+    """Take the lock that serializes changes to user accounts, and yield the locking session's PID."""
+    with closing(psycopg.connect(**connections["default"].get_connection_params())) as connection:
+        connection.execute("SELECT pg_advisory_xact_lock(hashtextextended('exports.team', 0))")
+        yield connection.info.backend_pid
+
+
+@contextmanager
 def lock_contacts() -> Iterator[psycopg.Connection[Any]]:
     """Lock the contacts table, so that no worker can build an export file.
 

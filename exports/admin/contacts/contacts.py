@@ -1,9 +1,8 @@
 """Pages for searching contacts and viewing one contact.
 
-Every access is logged. The log contains no contact values.
+Every access is recorded in the audit log, with contact numbers but without values or search terms.
 """
 
-import logging
 from functools import cached_property
 from typing import Any, Final
 
@@ -20,7 +19,7 @@ from exports.admin.privacy.disclosures import get_disclosure_context
 from exports.admin.views import Breadcrumbs, ConsoleView, reject_null_characters
 from exports.contacts.fields import get_fields, get_summary_fields
 from exports.contacts.search import search_contacts
-from exports.models import Contact
+from exports.models import AuditEntry, Contact
 from exports.privacy.suppressions import find_suppressing_requests
 from exports.queries.keyset import Keyset
 from exports.states import FieldRole, FieldType
@@ -32,8 +31,6 @@ LISTED_FIELDS: Final = (
     FieldRole.COMPANY,
     FieldType.COUNTRY,
 )
-
-logger = logging.getLogger(__name__)
 
 
 class ContactListView(ConsoleView):
@@ -59,7 +56,11 @@ class ContactListView(ConsoleView):
             contacts = page.rows
         columns = get_summary_fields(get_fields(self.tenant.id), *LISTED_FIELDS)
         rows = [(contact, [contact.get_original(field) for field in columns]) for contact in contacts[:PAGE_SIZE]]
-        logger.info("contacts_listed", extra={"actor": actor_name(self.request.user)})
+        numbers = [contact.id for contact, _values in rows]
+        action = "Searched contacts" if search else "Listed contacts"
+        AuditEntry.objects.record_contact_access(
+            actor_name(self.request.user), action, self.tenant.id, f"Contact numbers: {numbers}"
+        )
         return super().get_context_data(
             search=search, columns=columns, rows=rows, page=page, has_more=len(contacts) > PAGE_SIZE, **kwargs
         )
@@ -92,7 +93,9 @@ class ContactView(ConsoleView):
         contact = self.contact
         fields = get_fields(contact.tenant_id).values()
         values = [(field, contact.get_original(field), contact.get_normalized(field)) for field in fields]
-        logger.info("contact_viewed", extra={"actor": actor_name(self.request.user), "contact_id": contact.id})
+        AuditEntry.objects.record_contact_access(
+            actor_name(self.request.user), "Viewed contact", contact.tenant_id, f"Contact number: {contact.id}"
+        )
         return super().get_context_data(
             contact=contact,
             values=values,

@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from exports.access import TenantScope, actor_name
-from exports.admin.access import available_tenants, require_permission, selected_scope, tenant_scope
+from exports.admin.access import authorize_preview, available_tenants, require_permission, selected_scope, tenant_scope
 from exports.admin.contacts.forms import MappingForm, UploadForm
 from exports.admin.lists import paginate
 from exports.admin.views import (
@@ -162,7 +162,8 @@ class MappingView(ImportsMixin, ConsoleFormView):
         return ImportSummary(self.record).url
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Pass the `ContactImport` record to the form."""
+        """Pass the `ContactImport` record to the form, which shows its sample."""
+        authorize_preview(self.request, self.record.tenant_id, str(self.record))
         return {**super().get_form_kwargs(), "record": self.record}
 
     def form_valid(self, form: MappingForm) -> HttpResponse:

@@ -27,6 +27,7 @@ from exports.actions.bulk_action import (
     DISMISSED,
     ERROR,
     MAX_EXPORTS,
+    NOT_ALLOWED,
     NOT_REPLACEABLE,
     NOTHING_TO_DO,
     REPLACED,
@@ -96,10 +97,11 @@ BULK_ACTION_TYPES = {
     ),
 }
 """Maps each value of `BulkAction.kind` to its action type. The reconciliation app adds one more entry."""
-RESULTS: dict[str, Promise] = {
+RESULTS: dict[str, str | Promise] = {
     **OUTCOMES,
     BUSY: gettext_lazy("Busy; nothing was changed. It can be tried again"),
     ERROR: gettext_lazy("Failed with an internal error; see the worker's log. It can be tried again"),
+    NOT_ALLOWED: "Skipped, because the user who confirmed this action has lost access",
     DISMISSED: gettext_lazy("Dismissed"),
     NOTHING_TO_DO: gettext_lazy("Nothing to dismiss"),
     REPLACED: gettext_lazy("Replacement created"),

@@ -21,7 +21,7 @@ from exports.access import actor_name
 from exports.actions import create_export as creation
 from exports.actions.create_replacement import find_original
 from exports.actions.holds import send_now
-from exports.admin.access import current_user, tenant_scope
+from exports.admin.access import authorize_preview, current_user, tenant_scope
 from exports.admin.exports.action_page import ExportAction, export_url, render_busy, render_export_notice, repeat_url
 from exports.admin.exports.replace import REPLACE
 from exports.admin.forms import CONFIRMED, hidden_uuid
@@ -121,7 +121,8 @@ class StartExportView(SelectionFormView):
             query = ContactQuery.load(partner.tenant_id, contract, conditions, numbers)
             user = current_user(self.request)
             withheld = authorize_count(user, query, contract)
-            preview = preview_file(query, show_contacts=user.has_perm("exports.view_contact"), show_count=not withheld)
+            show_contacts = authorize_preview(self.request, partner.tenant_id, f"Export to {partner}")
+            preview = preview_file(query, show_contacts=show_contacts, show_count=not withheld)
         except SelectionError as error:
             return {"preview_error": str(error)}
         except (DatabaseError, psycopg.Error):  # the message may quote a contact

@@ -15,12 +15,13 @@ from django.shortcuts import get_object_or_404, redirect
 from django.utils import timezone
 from pydantic import ValidationError
 
-from exports.access import actor_name
+from exports.access import UNCONFIRMED_ALIAS, actor_name
 from exports.actions.change_contract import (
     ApprovalResult,
     decide_contract,
     is_tested,
     list_baseline_choices,
+    may_be_author,
     propose_contract,
     request_connection_test,
 )
@@ -48,7 +49,7 @@ If the test has not started after this time, the page suggests a cause for the d
 _REFUSALS: Final = {
     ApprovalResult.ALREADY_DECIDED: "Another user has already decided on this version. Nothing was changed.",
     ApprovalResult.SUPERSEDED: "A later version has replaced this one. Nothing was changed.",
-    ApprovalResult.SAME_USER: "You wrote all or part of this version. Another user must approve it.",
+    ApprovalResult.SAME_USER: "You count as an author of this version. Another person must approve it.",
     ApprovalResult.NOT_TESTED: "The connection test has not passed. Nothing was changed.",
     ApprovalResult.BASELINE_NOT_CHOSEN: "Confirm what happens to the partner's list. Nothing was changed.",
 }
@@ -122,13 +123,13 @@ class VersionView(PartnerMixin, ConsoleFormView):
         """Whether a connection test is waiting or running."""
         return self.test is not None and self.test.finished_at is None
 
-    @property
+    @cached_property
     def needs_other_approver(self) -> bool:
         """Whether someone other than the current user must approve this contract version.
 
         This is true if the user is one of the version's authors and the tenant does not allow self-approval.
         """
-        is_author = actor_name(self.request.user) in self.versions.authors
+        is_author = may_be_author(actor_name(self.request.user), self.versions)
         return is_author and not self.destination.tenant.allows_self_approval
 
     @cached_property
@@ -252,7 +253,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
         if decision := get_decision(self.version):
             tone, verb = ("green", "approved") if decision.decision == Approval.CONFIRMED else ("grey", "declined")
             baseline = (_BASELINE_LABELS[BaselineChoice(decision.baseline)],) if decision.baseline else ()
-            self_approval = ("They also wrote it.",) if decision.is_self_approved else ()
+            self_approval = ("They count as one of its authors.",) if decision.is_self_approved else ()
             return Notice(
                 tone,
                 f"{format_actor(decision.decided_by)} {verb} this version.",
@@ -267,5 +268,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
         if not self.is_ready:
             return Notice("amber", "The connection test must pass before this version can be approved.")
         if self.needs_other_approver:
-            return Notice("blue", "Ask a second person to approve this version.", ("It is on their overview.",))
+            is_author = actor_name(self.request.user) in self.versions.authors
+            note = "It is on their overview." if is_author else UNCONFIRMED_ALIAS
+            return Notice("blue", "Ask a second person to approve this version.", (note,))
         return Notice("blue", "This version is waiting for approval.")

@@ -17,7 +17,7 @@ from pydantic import ValidationError
 
 from exports.access import actor_name
 from exports.actions.change_contract import propose_contract, store_credential
-from exports.admin.access import current_user
+from exports.admin.access import authorize_preview, current_user
 from exports.admin.contract_text import get_label, list_changes
 from exports.admin.forms import ActionForm, long_text
 from exports.admin.match_counts import authorize_count
@@ -184,7 +184,7 @@ class StepView(EditorMixin, ConsoleView):
         """
         # `count` is not called here, so that the query runs only if the template shows the total.
         context: dict[str, Any] = {"total": Contact.objects.filter(tenant=self.destination.tenant).count}
-        show_contacts = self.request.user.has_perm("exports.view_contact")
+        show_contacts = authorize_preview(self.request, self.destination.tenant_id, f"Contract of {self.destination}")
         try:
             query = self.get_query(make_preview_contract(terms))
             context["withheld"] = self.authorize_count(query)

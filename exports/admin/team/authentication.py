@@ -3,6 +3,7 @@
 import logging
 import time
 from collections.abc import Callable
+from contextlib import nullcontext
 from ipaddress import IPv6Address, ip_address, ip_network
 from typing import Any, Final
 
@@ -14,6 +15,8 @@ from django.contrib.auth.base_user import AbstractBaseUser
 from django.contrib.auth.models import AnonymousUser
 from django.http import HttpRequest, HttpResponse
 
+from exports.actions import team
+from exports.actors import Actor, guard_writes
 from exports.admin.views import REFRESH_HEADER
 from exports.compat.allauth import LockoutAdapter, is_mfa_enabled
 from exports.conf import get_settings
@@ -79,6 +82,10 @@ class AccountAdapter(LockoutAdapter):
         """Log a failed sign-in. The username is omitted, because it may be a mistyped password."""
         logger.warning("sign_in_failed", extra={"address": self.get_client_ip(request)})
 
+    def set_password(self, user: Any, password: str) -> None:
+        """Save only the password. The library saves the whole user, which would undo a concurrent deactivation."""
+        team.set_password(user, password, action="Changed password")
+
     def is_reauthentication_required(self, *, app: str, **kwargs: Any) -> bool:
         """Return whether the user must authenticate again.
 
@@ -115,6 +122,19 @@ def limit_sessions(get_response: Callable[[HttpRequest], HttpResponse]) -> Calla
             elif REFRESH_HEADER not in request.headers and now - session.get(USED_AT, 0) >= ACTIVITY_INTERVAL_SECONDS:
                 session[USED_AT] = now
         return get_response(request)
+
+    return middleware
+
+
+def guard_user_writes(get_response: Callable[[HttpRequest], HttpResponse]) -> Callable[[HttpRequest], HttpResponse]:
+    """Return middleware that checks the signed-in user again before each write; see `exports.actors`."""
+
+    def middleware(request: HttpRequest) -> HttpResponse:
+        if request.method in {"GET", "HEAD"} or SESSION_KEY not in request.session:
+            return get_response(request)
+        actor = Actor.of_user(int(request.session[SESSION_KEY]), request.session)
+        with guard_writes(actor) if request.user.is_authenticated else nullcontext():
+            return get_response(request)
 
     return middleware
 

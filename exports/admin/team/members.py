@@ -19,21 +19,14 @@ from django.utils.translation import gettext_lazy
 
 from exports.access import TenantScope
 from exports.actions import team
-from exports.admin.access import audit, current_user, selected_scope, tenant_scope
+from exports.admin.access import current_user, selected_scope, tenant_scope
 from exports.admin.lists import paginate
 from exports.admin.team.forms import EmailForm, MemberForm
 from exports.admin.team.invitations import find_invitations
 from exports.admin.team.passwords import make_reset_link
 from exports.admin.views import Breadcrumbs, ConsoleFormView, ConsoleView, render_page
-from exports.compat.allauth import end_sessions
 from exports.models import Membership, UnconfirmedAccount
 from exports.queries.keyset import Keyset
-
-RECOVER_ACCOUNTS = "auth.change_user"
-"""The permission to reset other users' credentials.
-
-Anyone with this permission could take over another user's account, so only owners have it.
-"""
 
 
 def find_members(scope: TenantScope) -> QuerySet[User]:
@@ -153,7 +146,7 @@ class RemoveMemberView(BaseMemberView):
 class ChangeEmailView(BaseMemberView):
     """Changes the address that receives a user's password reset links and notifications."""
 
-    permission_required = RECOVER_ACCOUNTS
+    permission_required = team.RECOVER_ACCOUNTS
     form_class = EmailForm
     title = gettext_lazy("Change email address")
     extra_context = {"effects": [gettext_lazy("First verify that the owner of the address controls this account.")]}
@@ -177,9 +170,12 @@ class RecoveryForm(forms.Form):
         help_text=gettext_lazy("Verify the user's identity first. They are signed out on all devices."),
         widget=forms.CheckboxSelectMultiple,
         choices=[
-            ("password", gettext_lazy("Password: create a reset link")),
-            ("two-factor", gettext_lazy("Two-factor authentication: remove all devices and recovery codes")),
-            ("single-sign-on", gettext_lazy("Single sign-on: unlink the company account")),
+            (team.Credential.PASSWORD, gettext_lazy("Password: disable it and create a reset link")),
+            (
+                team.Credential.TWO_FACTOR,
+                gettext_lazy("Two-factor authentication: remove all devices and recovery codes"),
+            ),
+            (team.Credential.SINGLE_SIGN_ON, gettext_lazy("Single sign-on: unlink the company account")),
         ],
     )
 
@@ -187,7 +183,7 @@ class RecoveryForm(forms.Form):
 class RecoverAccountView(BaseMemberView):
     """The page for resetting a team member's credentials. No mail server is needed."""
 
-    permission_required = RECOVER_ACCOUNTS
+    permission_required = team.RECOVER_ACCOUNTS
     form_class = RecoveryForm
     title = submit_label = gettext_lazy("Recover account")
     is_dangerous = True
@@ -195,17 +191,12 @@ class RecoverAccountView(BaseMemberView):
     def form_valid(self, form: RecoveryForm) -> HttpResponse:
         """Reset the selected credentials and end the member's sessions.
 
-        If the password was selected, show a password reset link. The old password works until the link is used.
+        If the password was selected, show a password reset link.
         """
         credentials = form.cleaned_data["credentials"]
-        with team.lock_team():
-            if "two-factor" in credentials:
-                Authenticator.objects.filter(user=self.member).delete()
-            if "single-sign-on" in credentials:
-                SocialAccount.objects.filter(user=self.member).delete()
-            end_sessions(self.member, except_key=self.request.session.session_key)
-            audit(self.request, "Recovered account", self.member, detail=f"Reset: {', '.join(credentials)}.")
-        if "password" not in credentials:
+        owner = current_user(self.request)
+        member = team.recover_account(owner, self.member, credentials, session_key=self.request.session.session_key)
+        if team.Credential.PASSWORD not in credentials:
             messages.success(self.request, _("Reset the credentials of {}.").format(self.member))
             return redirect(self.get_cancel_url())
         return render_page(
@@ -213,7 +204,7 @@ class RecoverAccountView(BaseMemberView):
             "admin/exports/shown_once.html",
             _("Password reset link"),
             self.get_breadcrumbs(),
-            secret=make_reset_link(self.request, self.member),
+            secret=make_reset_link(self.request, member),
             notes=[_("Send this link to {} privately. It works once, within one hour.").format(self.member)],
             back=self.get_cancel_url(),
         )

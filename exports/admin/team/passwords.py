@@ -3,22 +3,31 @@
 A reset never signs the user in, so it cannot be used to bypass two-factor authentication.
 """
 
+import logging
+from concurrent.futures import ThreadPoolExecutor
+
 from django.contrib import messages
 from django.contrib.auth import views
 from django.contrib.auth.forms import PasswordResetForm, SetPasswordForm
 from django.contrib.auth.models import User
 from django.contrib.auth.tokens import default_token_generator
+from django.db import connection
 from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
 from django.urls import reverse, reverse_lazy
 from django.utils.decorators import method_decorator
 from django.utils.encoding import force_bytes
 from django.utils.http import urlsafe_base64_encode
 from django.utils.translation import gettext as _
 
-from exports.access import actor_name
+from exports.actions import team
 from exports.admin.access import public_url
 from exports.compat.allauth import rate_limit
-from exports.models import AuditEntry
+
+logger = logging.getLogger(__name__)
+
+# Not a Celery task, because only the web process has the key that signs the links.
+_mail_threads = ThreadPoolExecutor(max_workers=2, thread_name_prefix="password-reset")
 
 
 def make_reset_link(request: HttpRequest, user: User) -> str:
@@ -29,28 +38,49 @@ def make_reset_link(request: HttpRequest, user: User) -> str:
 
 @method_decorator(rate_limit(action="request_password_reset"), name="post")  # type: ignore[no-untyped-call]
 class RequestResetView(views.PasswordResetView):
-    """Emails a reset link. The response is the same whether or not the address has an account."""
+    """Emails a reset link. Neither the response nor its timing reveals whether the address has an account."""
 
     template_name = "account/request_reset.html"
-    email_template_name = "account/email/password_reset.txt"
-    success_url = reverse_lazy("account_login")
 
     def form_valid(self, form: PasswordResetForm) -> HttpResponse:
-        """Email the password reset link."""
-        self.extra_email_context = {"base_url": public_url(self.request, ""), "site_name": "Contact exports"}
+        """Look up the address and send the link in the background."""
+        _mail_threads.submit(_send_reset_link, form, public_url(self.request, ""))
         messages.info(self.request, _("If this address has an account, a reset link is on its way."))
-        return super().form_valid(form)
+        return redirect("account_login")
+
+
+def _send_reset_link(form: PasswordResetForm, base_url: str) -> None:
+    try:
+        form.save(
+            domain_override="Contact exports",  # the subject's site name; the link uses `base_url`
+            email_template_name="account/email/password_reset.txt",
+            extra_email_context={"base_url": base_url},
+        )
+    except Exception:
+        logger.exception("password_reset_not_sent")
+    finally:
+        connection.close()
+
+
+class NewPasswordForm(SetPasswordForm):  # type: ignore[type-arg] # generic to the type checker only
+    """The form behind a reset link."""
+
+    def save(self, commit: bool = True) -> User:  # noqa: ARG002, FBT001, FBT002 - the framework's signature
+        """Save only the password. Django saves the whole user, which would undo a concurrent deactivation."""
+        user: User = self.user
+        team.set_password(user, self.cleaned_data["new_password1"], action="Reset password")
+        return user
 
 
 class SetPasswordView(views.PasswordResetConfirmView):
     """Sets a new password. Changing the password ends the user's sessions."""
 
+    form_class = NewPasswordForm
     template_name = "account/set_password.html"
     success_url = reverse_lazy("account_login")
 
     def form_valid(self, form: "SetPasswordForm[User]") -> HttpResponse:
         """Save the password."""
         response = super().form_valid(form)
-        AuditEntry.objects.record(actor_name(form.user), "Reset password", form.user)
         messages.success(self.request, _("Your password has been changed. Sign in as {}.").format(form.user))
         return response

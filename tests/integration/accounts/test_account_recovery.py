@@ -1,19 +1,24 @@
 """Tests for password reset by email, account recovery by an owner, and rate limits."""
 
 import re
+import socket
 from dataclasses import replace
 from typing import Any
 
 import pytest
 from allauth.mfa.models import Authenticator
 from django.contrib.auth.models import User
+from django.core.exceptions import PermissionDenied
 
 from config.dev.demo.receivers import MailServer
+from exports.actions import team
 from exports.models import AuditEntry
 from tests.support.console.pages import signed_in, submit_form, text_of
 from tests.support.constants import PASSWORD
 from tests.support.factories import AuthenticatorFactory
-from tests.support.roles import RoleClient
+from tests.support.roles import RoleClient, run_as
+from tests.support.totp import generate_totp_code
+from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
@@ -37,6 +42,7 @@ def test_password_reset_link_works_only_once(administrator: User, mail_server: M
     old_session = signed_in(administrator)
     assert RESET in RoleClient().get("/admin/account/login/").content.decode()
     submit_form(RoleClient(), RESET, email="ADA@example.com")
+    wait_until(lambda: bool(mail_server.mails))
     (link,) = re.findall(r"https://exports\.example\.org/\S+", mail_server.mails[0].get_content())
 
     assert "Your password has been changed" in set_password(link)
@@ -56,7 +62,22 @@ def test_password_reset_does_not_reveal_whether_an_account_exists(
     pages = {text_of(RoleClient().post(RESET, {"email": address}, follow=True)) for address in addresses}
 
     assert len(pages) == 1
+    wait_until(lambda: bool(mail_server.mails))
     assert [mail["To"] for mail in mail_server.mails] == [administrator.email]
+
+
+@pytest.mark.usefixtures("mail_server")
+def test_password_reset_responds_before_the_mail_server_does(administrator: User, settings: Any) -> None:
+    with socket.create_server(("127.0.0.1", 0)) as silent_server:
+        settings.EMAIL_PORT = silent_server.getsockname()[1]
+        silent_server.settimeout(20)
+
+        assert RoleClient().post(RESET, {"email": administrator.email}).status_code == 302
+
+        connection, _ = silent_server.accept()
+        with connection:
+            connection.sendall(b"220 ready\r\n")
+            assert connection.recv(4).upper() == b"EHLO", "The sender gave up before the response was returned."
 
 
 def test_password_reset_requests_are_throttled(web_client: RoleClient) -> None:
@@ -73,8 +94,44 @@ def test_owner_can_reset_user_credentials_without_sending_email(administrator: U
     assert not Authenticator.objects.exists()
     assert lost_device.get("/admin/team/").status_code == 302
     assert AuditEntry.objects.get(actor="user:owen").detail == "Reset: password, two-factor."
+    assert sign_in(PASSWORD).status_code == 200
     set_password(page.context["secret"])
     assert sign_in(NEW_PASSWORD)["Location"] == "/admin/"
+
+
+def test_recovery_ends_a_sign_in_that_waits_for_its_second_factor(administrator: User, owner: User) -> None:
+    AuthenticatorFactory.create(user=administrator)
+    thief = sign_in(PASSWORD)
+
+    signed_in(owner).post(f"/admin/team/{administrator.id}/recover/", {"credentials": ["password"]})
+
+    thief.client.post(thief["Location"], {"code": generate_totp_code()})
+    assert thief.client.get("/admin/team/").status_code == 302
+
+
+def test_user_can_request_a_new_link_after_a_recovery(
+    administrator: User, owner: User, mail_server: MailServer
+) -> None:
+    signed_in(owner).post(f"/admin/team/{administrator.id}/recover/", {"credentials": ["password"]})
+
+    RoleClient().post(RESET, {"email": administrator.email})
+
+    wait_until(lambda: bool(mail_server.mails))
+
+
+def test_password_that_was_being_saved_cannot_undo_a_recovery(administrator: User, owner: User) -> None:
+    signed_in(owner).post(f"/admin/team/{administrator.id}/recover/", {"credentials": ["password"]})
+
+    with pytest.raises(PermissionDenied):
+        run_as("api", team.set_password, administrator, NEW_PASSWORD, action="Reset password")
+
+
+def test_password_that_was_being_saved_cannot_undo_a_deactivation(administrator: User) -> None:
+    User.objects.filter(id=administrator.id).update(is_active=False)
+
+    run_as("api", team.set_password, administrator, NEW_PASSWORD, action="Reset password")
+
+    assert not User.objects.get(id=administrator.id).is_active
 
 
 def test_owner_can_give_a_user_a_new_email_address(administrator: User, owner: User) -> None:

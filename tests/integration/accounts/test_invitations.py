@@ -11,9 +11,10 @@ from django.contrib.auth.models import Group, User
 from django.utils import timezone
 
 from config.dev.demo.receivers import MailServer
-from exports.models import AuditEntry, Invitation, Tenant
+from exports.models import AuditEntry, ContractDecision, Destination, Invitation, Tenant
 from tests.support.console.pages import sign_in_as, signed_in, submit_form, text_of
 from tests.support.constants import PASSWORD
+from tests.support.contracts import propose
 from tests.support.factories import TenantFactory, UserFactory
 from tests.support.roles import RoleClient
 
@@ -174,3 +175,45 @@ def test_unconfirmed_user_can_be_deactivated_after_the_inviter_loses_access(
 
 def test_cannot_send_invitations_by_email_without_a_mail_server(administrator: User) -> None:
     assert "send_email" not in signed_in(administrator).get("/admin/team/invite/").context["form"].fields
+
+
+def invite_oneself(inviter: str, username: str, tenant: Tenant) -> None:
+    page = invite(User.objects.get(username=inviter), tenant, "Export administrators", email=f"{username}@example.com")
+    accept(page.context["link"], username)
+
+
+def approve_as(username: str, version: Any) -> Any:
+    web_client = signed_in(User.objects.get(username=username))
+    return web_client.post(
+        f"/admin/exports/destinationcontract/{version.id}/change/", {"do": "approve", "reason": "ok"}
+    )
+
+
+@pytest.mark.usefixtures("administrator")
+@pytest.mark.django_db(transaction=True, databases="__all__")
+@pytest.mark.parametrize(("author", "approver"), [("ada", "bea"), ("bea", "ada"), ("bea", "cleo"), ("ada", "dora")])
+def test_accounts_that_one_person_may_control_cannot_approve_for_each_other(
+    tenant: Tenant, destination: Destination, author: str, approver: str
+) -> None:
+    for inviter, username in (("ada", "bea"), ("ada", "cleo"), ("bea", "dora")):
+        invite_oneself(inviter, username, tenant)
+    version = propose(destination, f"user:{author}")
+
+    refused = approve_as(approver, version)
+
+    assert refused.status_code == 409
+    assert "You count as an author" in text_of(refused)
+    Tenant.objects.update(allows_self_approval=True)
+    assert approve_as(approver, version).status_code == 302
+    assert ContractDecision.objects.get().is_self_approved
+
+
+@pytest.mark.usefixtures("administrator")
+@pytest.mark.django_db(transaction=True, databases="__all__")
+def test_confirmed_account_can_approve_for_its_inviter(owner: User, tenant: Tenant, destination: Destination) -> None:
+    invite_oneself("ada", "bea", tenant)
+    signed_in(owner).post(f"/admin/team/{User.objects.get(username='bea').id}/email/", {"email": "bea@example.com"})
+
+    assert approve_as("bea", propose(destination, "user:ada")).status_code == 302
+
+    assert not ContractDecision.objects.get().is_self_approved

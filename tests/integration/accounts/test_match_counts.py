@@ -78,7 +78,7 @@ def test_preview_hides_sensitive_counts_from_unauthorized_users(web_client: Role
     administrator.groups.add(Group.objects.get(name="Contact managers"))
 
     assert [submit_form(web_client, START, **probe).context["preview"].count for probe in probes] == [1, 1]
-    assert not AuditEntry.objects.exists()
+    assert [entry.action for entry in AuditEntry.objects.all()] == ["Previewed contacts"]
 
 
 @pytest.mark.usefixtures("editor_url")

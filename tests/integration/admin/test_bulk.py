@@ -6,10 +6,13 @@ Each export in a bulk action gets its own outcome (invariant I9).
 import csv
 import io
 from collections import Counter
+from functools import partial
 
 import pytest
+from django.contrib.auth.models import User
 from django.db import ProgrammingError
 
+from exports import failpoints
 from exports.actions import bulk_action
 from exports.models import BulkAction, BulkActionItem, CancellationRequest, Destination, Dismissal, ExportJob, Tenant
 from exports.states import Status
@@ -56,6 +59,23 @@ def download_results(web_client: RoleClient, path: str) -> list[dict[str, str]]:
 
 def outcomes() -> Counter[str]:
     return Counter(CancellationRequest.objects.filter(requested_by="user:olga").values_list("outcome", flat=True))
+
+
+@pytest.mark.parametrize("done_before", [0, 1])
+def test_bulk_action_stops_when_its_user_is_deactivated(
+    operator: RoleClient, destination: Destination, done_before: int
+) -> None:
+    operator.post(plan(operator, "cancel", *ExportFactory.create_batch(3, destination=destination)), REASON)
+    deactivate = partial(User.objects.update, is_active=False)
+    if done_before:
+        failpoints.arm("bulk.item.after", deactivate)
+    else:
+        deactivate()
+
+    run_bulk_actions()
+
+    assert ExportJob.objects.filter(status=Status.CANCELED).count() == done_before
+    assert BulkActionItem.objects.filter(outcome=bulk_action.NOT_ALLOWED).count() == 3 - done_before
 
 
 def test_bulk_cancellation_saves_an_outcome_for_each_export(

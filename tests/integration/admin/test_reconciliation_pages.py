@@ -8,6 +8,7 @@ from datetime import timedelta
 from typing import Any
 
 import pytest
+from django.contrib.auth.models import User
 
 from config.dev.processes import PROJECT
 from exports.actions.create_export import Created
@@ -16,10 +17,16 @@ from exports.delivery.verdicts.evidence import Found, LaterCheck, Reply, StatRes
 from exports.models import Destination, ExportAttemptEvent, ExportJob, Tenant
 from exports.states import EventKind, FailureReason, Status
 from tests.support import decisions, transitions
-from tests.support.console.pages import fields_of, signed_in, submit_form, text_of
+from tests.support.console.pages import fields_of, sign_in_as, signed_in, submit_form, text_of
 from tests.support.constants import ALIASES, CONTENT, SHA256
 from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by
-from tests.support.factories import ApiTestClientFactory, DestinationFactory, ExportFactory, UserFactory
+from tests.support.factories import (
+    ApiTestClientFactory,
+    DestinationFactory,
+    ExportFactory,
+    UnconfirmedAccountFactory,
+    UserFactory,
+)
 from tests.support.queries import reload
 from tests.support.recovery import recover
 from tests.support.roles import RoleClient
@@ -181,6 +188,26 @@ def test_pages_show_the_old_and_new_status_of_a_corrected_export(
 
     for path in (get_url(job, "change"), get_url(job, "receipt"), "/admin/audit-log/"):
         assert "Delivered → Failed. ticket 9; the partner never had it" in text_of(owner.get(path)), path
+
+
+@pytest.mark.parametrize(("inviter", "invited"), [("rita", "rosa"), ("rosa", "rita")])
+def test_unconfirmed_account_and_its_inviter_cannot_correct_each_other(
+    staff: RoleClient, approved_destination: Destination, inviter: str, invited: str
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, unknown=True)
+    submit_form(sign_in_as("Reconciliation staff", job.tenant, username="rosa"), get_url(job), **ARRIVED)
+    form = fields_of(staff.get(get_url(job, "correct"))) | NOT_ARRIVED["correct"]
+    UnconfirmedAccountFactory.create(
+        user=User.objects.get(username=invited), invited_by=User.objects.get(username=inviter)
+    )
+
+    refused = staff.post(get_url(job, "correct"), form)
+
+    assert (refused.status_code, status_of(job)) == (409, Status.COMPLETED)
+    assert "counts as the person who invited it" in text_of(refused)
+    Tenant.objects.update(allows_self_approval=True)
+    staff.post(get_url(job, "correct"), form)
+    assert ExportAttemptEvent.objects.get(job_id=job.id, kind=EventKind.CORRECTED).is_self_approved
 
 
 def test_form_rejects_a_second_correction_and_by_default_a_self_correction(

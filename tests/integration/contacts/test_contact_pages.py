@@ -6,12 +6,19 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
 from exports.contacts.fields import get_fields
-from exports.models import Contact, ContactImport, ContactImportChunk, Tenant
+from exports.models import AuditEntry, Contact, ContactImport, ContactImportChunk, Tenant
 from tests.support import samples
 from tests.support.console.pages import fields_of, sign_in_as, submit_form, text_of
 from tests.support.contacts import delete, import_text, preview_and_confirm, read_values, run_imports
 from tests.support.contracts import make_contract
-from tests.support.factories import ContactFactory, ContractFactory, ImportFactory, SyncFactory, TenantFactory
+from tests.support.factories import (
+    ApiTestClientFactory,
+    ContactFactory,
+    ContractFactory,
+    ImportFactory,
+    SyncFactory,
+    TenantFactory,
+)
 from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
@@ -205,19 +212,27 @@ def test_contact_list_is_paginated(manager: RoleClient, tenant: Tenant) -> None:
     assert [str(row[0]) for row in manager.get("/admin/contacts/", {"at": cursor}).context["rows"]] == ["ü_/~ 50"]
 
 
-def test_viewing_contacts_is_logged_with_the_username(
+def test_viewing_contacts_is_audited_without_their_values(
     manager: RoleClient, tenant: Tenant, caplog: pytest.LogCaptureFixture
 ) -> None:
     contact = ContactFactory.create(tenant=tenant, email="zoe@example.org", country="Germany", birthday="soon")
+    crm = ApiTestClientFactory.create(tenants=[tenant], scopes=["read_contacts"])
 
     with caplog.at_level("INFO"):
         assert "zoe@example.org" in text_of(manager.get("/admin/contacts/"))
+        manager.post("/admin/contacts/", {"q": "zoe@example.org"})
         page = text_of(manager.get(f"/admin/contacts/{contact.id}/"))
+        RoleClient().get(f"/api/v1/contacts/{contact.external_id}/", headers=crm.headers)
 
     assert "Germany → DE" in page
     assert "soon Invalid" in page
-    logged = [(each.message, each.actor) for each in caplog.records if hasattr(each, "actor")]
-    assert logged == [("contacts_listed", "user:ann"), ("contact_viewed", "user:ann")]
+    assert list(AuditEntry.objects.filter(tenant=tenant).order_by("id").values_list("actor", "action", "detail")) == [
+        ("user:ann", "Listed contacts", f"Contact numbers: [{contact.id}]"),
+        ("user:ann", "Searched contacts", f"Contact numbers: [{contact.id}]"),
+        ("user:ann", "Viewed contact", f"Contact number: {contact.id}"),
+        (f"client:{crm.name}", "Viewed contact", f"Contact number: {contact.id}"),
+    ]
+    assert "zoe" not in str(list(AuditEntry.objects.values()))
     assert "zoe" not in str([vars(each) for each in caplog.records])
 
 

@@ -18,7 +18,7 @@ from factory.base import Factory
 from factory.django import DjangoModelFactory
 
 from exports.contacts.store import save_contacts
-from exports.models import Client, ClientToken, Membership, Tenant
+from exports.models import Client, ClientToken, Membership, Tenant, UnconfirmedAccount
 from tests.support.constants import EXPORTS_URL, PASSWORD, TOTP_SECRET
 from tests.support.roles import RoleClient
 
@@ -75,6 +75,15 @@ class MembershipFactory(DjangoModelFactory[Membership]):
 
     user = factory.SubFactory(UserFactory)
     tenant = factory.SubFactory(TenantFactory)
+
+
+class UnconfirmedAccountFactory(DjangoModelFactory[UnconfirmedAccount]):
+    """Marks `user` as created from a link that `invited_by` copied."""
+
+    class Meta:
+        model = UnconfirmedAccount
+
+    invited_email = "invited@example.com"
 
 
 class AuthenticatorFactory(DjangoModelFactory[Authenticator]):

@@ -1,0 +1,50 @@
+"""Records sign-ins and changes of second factors in the audit log.
+
+Failed sign-ins are only logged, because anonymous visitors must not be able to fill a permanent table.
+"""
+
+from functools import partial
+from typing import Any, Final
+
+from allauth.account.adapter import get_adapter
+from allauth.account.signals import user_logged_in
+from allauth.mfa.models import Authenticator
+from allauth.mfa.signals import authenticator_added, authenticator_removed, authenticator_reset
+from allauth.socialaccount.models import SocialAccount
+from allauth.socialaccount.signals import social_account_removed
+from django.contrib.auth.models import User
+from django.http import HttpRequest
+
+from exports.access import actor_name
+from exports.models import AuditEntry
+
+
+def _record(action: str, user: User, detail: str = "") -> None:
+    AuditEntry.objects.record(actor_name(user), action, user, detail)
+
+
+def _record_sign_in(request: HttpRequest, user: User, **_: Any) -> None:
+    _record("Signed in", user, f"From {get_adapter().get_client_ip(request)}.")
+
+
+def _record_authenticator(action: str, user: User, authenticator: Authenticator, **_: Any) -> None:
+    _record(action, user, f"{authenticator.get_type_display()}.")
+
+
+def _record_unlinking(socialaccount: SocialAccount, **_: Any) -> None:
+    _record("Unlinked single sign-on", socialaccount.user)
+
+
+_RECEIVERS: Final = (
+    (user_logged_in, _record_sign_in),
+    (authenticator_added, partial(_record_authenticator, "Added second factor")),
+    (authenticator_removed, partial(_record_authenticator, "Removed second factor")),
+    (authenticator_reset, partial(_record_authenticator, "Renewed second factor")),
+    (social_account_removed, _record_unlinking),
+)
+
+
+def audit_account_events() -> None:
+    """Connect the receivers to django-allauth's signals. Idempotent."""
+    for signal, receiver in _RECEIVERS:
+        signal.connect(receiver)

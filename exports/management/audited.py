@@ -1,0 +1,24 @@
+"""Audit logging for Django's own account commands."""
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Any
+
+from django.contrib.auth.models import User
+from django.db.models.signals import post_save
+
+from exports.models import AuditEntry
+
+
+@contextmanager
+def audit_saved_users(command: str, action: str) -> Iterator[None]:
+    """Record `action` in the audit log for each user that the block saves."""
+
+    def record(instance: User, **_: Any) -> None:
+        AuditEntry.objects.record(f"command:{command}", action, instance)
+
+    post_save.connect(record, sender=User)
+    try:
+        yield
+    finally:
+        post_save.disconnect(record, sender=User)
