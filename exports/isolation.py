@@ -1,6 +1,6 @@
 """Parses untrusted input in a child process that has limited memory and CPU time.
 
-Malicious input can make libraries such as openpyxl and the database drivers do unlimited work. A thread
+Malicious input can make libraries such as XML parsers and database drivers do unlimited work. A thread
 would not help, because it cannot be limited or stopped.
 
 The child process inherits no secrets. The parsing function must therefore work without Django's settings.
@@ -15,7 +15,7 @@ import resource
 import selectors
 import signal
 import sys
-from collections.abc import Callable, Generator, Iterator
+from collections.abc import Callable, Generator, Iterator, Sequence
 from pathlib import Path
 from shutil import copyfileobj
 from subprocess import DEVNULL, PIPE, Popen
@@ -42,7 +42,11 @@ class IsolatedError(ExportError):
 
 
 def run_isolated(
-    function: str, source: IO[bytes], failure: str, on_wait: Callable[[], None] = lambda: None
+    function: str,
+    source: IO[bytes],
+    failure: str,
+    on_wait: Callable[[], None] = lambda: None,
+    arguments: Sequence[object] = (),
 ) -> Generator[Any, None, None]:
     """Run a generator function in a child process, and yield its values.
 
@@ -56,11 +60,12 @@ def run_isolated(
             used instead.
         on_wait: A callback that runs every POLL_SECONDS while the child produces no output. It can stop
             the child by raising an exception.
+        arguments: Further JSON arguments for the function. They are visible in the process list.
 
     Raises:
         IsolatedError: The function did not finish.
     """
-    command = [sys.executable, "-m", __name__, function]
+    command = [sys.executable, "-m", __name__, function, json.dumps(arguments)]
     environment = {name: os.environ[name] for name in _INHERITED_VARIABLES if name in os.environ}
     with TemporaryFile() as stdin:
         copyfileobj(source, stdin)
@@ -120,7 +125,7 @@ def _main() -> None:
     if sys.platform == "linux":  # macOS does not support this limit
         resource.setrlimit(resource.RLIMIT_AS, (MAX_MEMORY_BYTES, MAX_MEMORY_BYTES))
     try:
-        for value in pkgutil.resolve_name(sys.argv[1])(sys.stdin.buffer):
+        for value in pkgutil.resolve_name(sys.argv[1])(sys.stdin.buffer, *json.loads(sys.argv[2])):
             _send("value", value)
     except ExportError as error:
         _send("error", str(error))

@@ -8,6 +8,7 @@ from tempfile import TemporaryFile
 from typing import IO, Any, ClassVar, Final
 
 from django.db import IntegrityError
+from django.utils.http import parse_header_parameters
 from drf_spectacular.types import OpenApiTypes
 from drf_spectacular.utils import OpenApiParameter
 from rest_framework import exceptions, serializers
@@ -21,7 +22,8 @@ from exports.api.contacts import ParseQuery
 from exports.api.errors import TooLargeError, error_response
 from exports.api.pagination import Pagination
 from exports.api.strict import PageQuery, StrictSerializer
-from exports.contacts.import_settings import DELIMITERS, ENCODINGS, ImportSettings, UnknownColumns
+from exports.contacts.charsets import ENCODINGS, find_encoding
+from exports.contacts.import_settings import DELIMITERS, ImportSettings, UnknownColumns
 from exports.contacts.lifecycle import cancel_import, confirm_import, submit_import
 from exports.contacts.pipeline import COUNTS
 from exports.contacts.uploads import CHUNK_BYTES
@@ -29,9 +31,23 @@ from exports.contacts.values import MAX_FILE_BYTES, TOO_LARGE
 from exports.models import ClientScope, ContactImport, ImportMode, ImportSource, ImportStatus
 from exports.queries.exports import as_uuid
 
-CSV: Final = "text/csv"
-MEDIA_TYPES: Final = (CSV, "application/x-ndjson", "application/jsonl")
-CSV_OPTIONS: Final = ("encoding", "delimiter", "header_line", "decimal_separator")
+JSON_LINES_TYPES: Final = ("application/x-ndjson", "application/jsonl")
+MEDIA_TYPES: Final = (
+    "text/csv",
+    "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
+    "application/zip",
+    "application/gzip",
+    *JSON_LINES_TYPES,
+)
+CONTENT_CODINGS: Final = ("identity", "gzip", "x-gzip")
+LAYOUT_OPTIONS: Final = ("sheet", "encoding", "delimiter", "header_line", "decimal_separator")
+
+
+def _find_encoding(name: str) -> str:
+    encoding = find_encoding(name)
+    if encoding is None:
+        raise serializers.ValidationError(f"Unknown encoding. Use one of: {', '.join(ENCODINGS)}.")
+    return encoding
 
 
 class ImportQuery(ParseQuery):
@@ -48,9 +64,20 @@ class ImportQuery(ParseQuery):
     )
     unknown_columns = serializers.ChoiceField([each.value for each in UnknownColumns], default="reject")
     decimal_separator = serializers.ChoiceField([".", ","], required=False)
-    encoding = serializers.ChoiceField(ENCODINGS, required=False)
+    null_marker = serializers.CharField(
+        required=False, allow_blank=True, max_length=20, help_text="The text of a cell that is empty, such as `NULL`."
+    )
+    sheet = serializers.CharField(
+        required=False, max_length=100, trim_whitespace=False, help_text="By default, the first visible sheet."
+    )
+    encoding = serializers.CharField(
+        required=False, help_text=f"One of {', '.join(ENCODINGS)}. Overrides the `charset` of the media type."
+    )
     delimiter = serializers.ChoiceField(DELIMITERS, required=False)
     header_line = serializers.IntegerField(min_value=1, max_value=100, required=False)
+
+    def validate_encoding(self, name: str) -> str:
+        return _find_encoding(name)
 
     def validate_columns(self, text: str) -> dict[str, str]:
         """Parse the JSON object that maps column headers to contact fields."""
@@ -85,6 +112,7 @@ class ImportSerializer(serializers.ModelSerializer[ContactImport]):
     tenant = serializers.SlugField(source="tenant.slug")
     status = serializers.CharField(help_text=f"One of {', '.join(ImportStatus.values)}.")
     problems = ImportProblemSerializer(many=True, help_text="The first 100 rows of each kind.")
+    notes = serializers.ListField(child=serializers.CharField(), help_text="How the whole file was read.")
     ignored_columns = serializers.ListField(child=serializers.CharField())
 
     class Meta:
@@ -100,6 +128,7 @@ class ImportSerializer(serializers.ModelSerializer[ContactImport]):
             "percent",
             *COUNTS,
             "problems",
+            "notes",
             "ignored_columns",
             "preview_digest",
             "created_by",
@@ -115,7 +144,7 @@ CREATE_RESPONSES: Final = {
     201: schema.response("Queued. Poll the import for its result.", ImportSerializer),
     200: schema.response("An idempotent replay: the import in its current state.", ImportSerializer),
     409: schema.response("`IdReused`: the ID belongs to a different request."),
-    415: schema.response("`UnsupportedMediaType`: the body must be CSV or JSON Lines."),
+    415: schema.response("`UnsupportedMediaType`: the body must be CSV, XLSX or JSON Lines, or a ZIP or gzip archive."),
 }
 DECISION_RESPONSES: Final = {
     **schema.WRITE_ERRORS,
@@ -152,7 +181,7 @@ class ImportViewSet(ClientViewSet):
         request=dict.fromkeys(MEDIA_TYPES, OpenApiTypes.BINARY),
     )
     def create(self, request: Request) -> Response:
-        """Queue an import of the request body, which is CSV or JSON Lines."""
+        """Queue an import of the request body, which is CSV, XLSX or JSON Lines, and may be compressed."""
         record = ContactImport(
             id=self.query.get("id") or uuid.uuid4(),
             tenant=self.tenant,
@@ -207,13 +236,19 @@ class ImportViewSet(ClientViewSet):
         return record
 
     def _read_settings(self) -> ImportSettings:
-        media_type = self.request.content_type.partition(";")[0].strip().lower()
+        media_type, parameters = parse_header_parameters(self.request.content_type)
         if media_type not in MEDIA_TYPES:
             raise exceptions.UnsupportedMediaType(media_type, f"Send one of: {', '.join(MEDIA_TYPES)}.")
-        if media_type != CSV and (unused := self.query.keys() & CSV_OPTIONS):
-            raise exceptions.ValidationError({name: ["This option applies only to CSV."] for name in unused})
+        # The worker recognizes and unpacks a compressed body.
+        if self.request.headers.get("Content-Encoding", "identity").lower() not in CONTENT_CODINGS:
+            raise exceptions.UnsupportedMediaType(media_type, "The only supported Content-Encoding is gzip.")
+        is_json_lines = media_type in JSON_LINES_TYPES
+        if is_json_lines and (unused := self.query.keys() & LAYOUT_OPTIONS):
+            raise exceptions.ValidationError({name: ["This option does not apply to JSON Lines."] for name in unused})
         options = {name: value for name, value in self.query.items() if name in ImportSettings.model_fields}
-        return ImportSettings(is_json_lines=media_type != CSV, **options)
+        if "charset" in parameters and media_type == "text/csv" and "encoding" not in options:
+            options["encoding"] = _find_encoding(parameters["charset"])
+        return ImportSettings(is_json_lines=is_json_lines, **options)
 
     def _receive(self, file: IO[bytes]) -> str:
         """Copy the request body to `file` and return its SHA-256."""

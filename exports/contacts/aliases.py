@@ -1,9 +1,11 @@
 """Alternative column names for the default contact fields, as used by common CRMs and address books."""
 
 import re
+from collections.abc import Iterable
 from typing import Final
 
 from exports.contacts.normalization import fold
+from exports.contacts.values import MAX_HEADER_LENGTH
 
 _ALIASES: Final[dict[str, str]] = {
     "external_id": "external_id id contact_id customer_id crm_id record_id record_id_contact customer_number euid"
@@ -46,3 +48,12 @@ The headers are normalized with `simplify()`, and the best match comes first. Th
 Pipedrive, Zoho, Mailchimp, Google Contacts, Outlook and Thunderbird.
 """
 KNOWN_HEADERS: Final = frozenset(name for names in ALIASES.values() for name in names)
+PERSONAL_HEADERS: Final = frozenset(
+    ["name", "fullname", *(name for key in ("given_name", "family_name", "email") for name in ALIASES[key])]
+)
+"""The headers of the columns that say who a row is about."""
+
+
+def count_known_headers(cells: Iterable[str], known: frozenset[str] = KNOWN_HEADERS) -> int:
+    """Return the number of different known column names among the cells."""
+    return len(known.intersection(simplify(cell[:MAX_HEADER_LENGTH]) for cell in cells))

@@ -19,7 +19,7 @@ from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields, v
 from exports.contacts.import_settings import ImportSettings
 from exports.contacts.lifecycle import finish_imports
 from exports.contacts.locks import lock_fields, lock_store
-from exports.contacts.readers import MAX_SAMPLE_ROWS, Row
+from exports.contacts.readers import MAX_SAMPLE_ROWS, Row, batched
 from exports.contacts.store import BATCH_SIZE
 from exports.contacts.tables import Table
 from exports.models import (
@@ -124,7 +124,9 @@ def read_field(tenant_id: UUID, settings: ImportSettings) -> Table:
 
     filled = values.filter(**{f"originals__{field.position - 1}__isnull": False})
     sample = [list(row) for row in filled[:MAX_SAMPLE_ROWS]]
-    return Table([EXTERNAL_ID, field.key], read_rows(), lambda: 100 * line // max(total, line, 1), sample=sample)
+    return Table(
+        [EXTERNAL_ID, field.key], batched(read_rows()), lambda: 100 * line // max(total, line, 1), sample=sample
+    )
 
 
 @contextmanager

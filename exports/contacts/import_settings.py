@@ -8,9 +8,11 @@ from pydantic import BaseModel, ConfigDict
 from exports.contacts.normalization import DateOrder, ParseOptions
 from exports.states import FieldType
 
-ENCODINGS: Final = ("utf-8", "windows-1252", "iso-8859-1", "iso-8859-15", "utf-16")
 DELIMITERS: Final = (",", ";", "\t", "|")
 PARSE_SETTINGS: Final = ("date_order", "default_country", "decimal_separator", "tag_separator")
+REMEMBERED_SETTINGS: Final = (*PARSE_SETTINGS, "null_marker")
+NULL_MARKERS: Final = ("\\N", "NULL", "[NULL]", "<null>", "(null)", "null")
+"""What database tools commonly write for an empty value."""
 
 
 class UnknownColumns(StrEnum):
@@ -30,9 +32,15 @@ class ImportSettings(BaseModel):
     model_config = ConfigDict(frozen=True, extra="forbid")
 
     is_json_lines: bool = False
+    is_query_result: bool = False
+    """Whether the file is the result of a sync, so that it has no titles, footers or irregular rows."""
+    sheet: str | None = None
+    """The name of the workbook's sheet to read. By default, that is the first visible one."""
     encoding: str | None = None
     delimiter: str | None = None
     header_line: int | None = None
+    null_marker: str | None = None
+    """The text of a cell that counts as empty, such as `NULL`. An empty string declares that there is none."""
 
     id_column: str | None = None
     columns: dict[str, str] = {}

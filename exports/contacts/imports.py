@@ -58,6 +58,7 @@ class _Result(TypedDict):
     skipped: int
     unreadable: int
     problems: list[dict[str, int | str]]
+    notes: list[str]
     ignored_columns: list[str]
     settings: dict[str, Any]
     preview_digest: str
@@ -116,9 +117,8 @@ def check_file(
     Raise ContactDataError if the import would fail.
     """
     record = ContactImport(tenant_id=tenant_id, mode=mode, settings=settings.as_json())
-    table, settings = _open_mapped(record, file)
-    with _import_transaction(tenant_id, on_progress):
-        result = _apply(record, table, settings, on_progress)
+    with open_table(file, settings) as table, _import_transaction(tenant_id, on_progress):
+        result = _apply(record, table, resolve_settings(record, table), on_progress)
         transaction.set_rollback(True)
     return ContactImport(detail=_describe_risk(result), **result)
 
@@ -152,13 +152,18 @@ def run_import(record: ContactImport, file: IO[bytes] | None = None, on_progress
 def _run(record: ContactImport, file: IO[bytes] | None, lease: ImportLease) -> None:
     settings = ImportSettings.model_validate(record.settings)
     if file is None:
-        table = read_field(record.tenant_id, settings)
-    elif record.needs_review and settings.id_column is None:
-        _pause(record, file, open_table(file, settings), lease, status=ImportStatus.MAPPING)
+        _run_table(record, file, read_field(record.tenant_id, settings), settings, lease)
         return
-    else:
-        table, settings = _open_mapped(record, file)
+    with open_table(file, settings) as table:
+        if record.needs_review and settings.id_column is None:
+            _pause(record, file, table, lease, status=ImportStatus.MAPPING, notes=table.notes)
+        else:
+            _run_table(record, file, table, resolve_settings(record, table), lease)
 
+
+def _run_table(
+    record: ContactImport, file: IO[bytes] | None, table: Table, settings: ImportSettings, lease: ImportLease
+) -> None:
     with _import_transaction(record.tenant_id, lease.checkpoint):
         result = _apply(record, table, settings, lease.checkpoint)
         reason = _find_confirmation_warning(record, result)
@@ -169,17 +174,6 @@ def _run(record: ContactImport, file: IO[bytes] | None, lease: ImportLease) -> N
     if file is not None and (missing := describe_missing_columns(record, settings, table.header)):
         reason = f"{reason} {missing} Their fields will keep their old values.".strip()
     _pause(record, file, table, lease, status=ImportStatus.WAITING, detail=reason, confirmed_by="", **result)
-
-
-def _open_mapped(record: ContactImport, file: IO[bytes]) -> tuple[Table, ImportSettings]:
-    given = ImportSettings.model_validate(record.settings)
-    table = open_table(file, given)
-    settings = resolve_settings(record, table)
-    if settings.parse_options.decimal_separator != given.parse_options.decimal_separator:
-        table = open_table(file, settings)  # a workbook's numbers are formatted with the separator
-    if record.source == ImportSource.SYNC:
-        table.may_have_footer = False
-    return table, settings
 
 
 @contextmanager
@@ -216,6 +210,7 @@ def _apply(record: ContactImport, table: Table, settings: ImportSettings, checkp
         "skipped": report.counts["skipped"],
         "unreadable": report.counts["unreadable"],
         "problems": report.problems,
+        "notes": table.notes,
         "ignored_columns": [name for name in table.header if name not in used],
         "settings": settings.as_json(),
         "preview_digest": report.get_digest(settings),

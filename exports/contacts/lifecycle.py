@@ -54,7 +54,7 @@ def start_sync(sync: DatabaseSync, created_by: str, *, needs_review: bool = Fals
             sync=sync,
             name=sync.name,
             mode=sync.mode,
-            settings=ImportSettings(encoding="utf-8", delimiter=",", header_line=1).as_json(),
+            settings=ImportSettings(is_query_result=True, encoding="utf-8", delimiter=",").as_json(),
             needs_review=needs_review,
             created_by=created_by,
         )

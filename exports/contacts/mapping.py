@@ -15,7 +15,7 @@ from exports.contacts.aliases import ALIASES, simplify
 from exports.contacts.currencies import suggest_currency
 from exports.contacts.field_types import normalize
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
-from exports.contacts.import_settings import AUTOMATIC, PARSE_SETTINGS, ImportSettings, UnknownColumns
+from exports.contacts.import_settings import AUTOMATIC, REMEMBERED_SETTINGS, ImportSettings, UnknownColumns
 from exports.contacts.normalization import DateOrder, ParseOptions, fold, normalize_date
 from exports.contacts.tables import Table
 from exports.models import ContactField, ContactImport, ImportMode, ImportSource, ImportStatus
@@ -60,7 +60,7 @@ def suggest_settings(record: ContactImport, header: Sequence[str]) -> ImportSett
 
     id_column = _find_column(given.id_column, header, columns) if given.id_column else remembered.id_column
     id_column = id_column or find_id_column(header)
-    inherited = {name: getattr(remembered, name) for name in PARSE_SETTINGS if getattr(given, name) is None}
+    inherited = {name: getattr(remembered, name) for name in REMEMBERED_SETTINGS if getattr(given, name) is None}
     if given.is_json_lines:
         inherited["decimal_separator"] = "."
     return given.replace(id_column=id_column, columns=columns, **inherited)

@@ -13,7 +13,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from hashlib import blake2b
-from itertools import islice
+from itertools import chain, islice
 from operator import itemgetter
 from typing import IO, Final
 from uuid import UUID
@@ -27,7 +27,7 @@ from exports.contacts.normalization import PARSER_VERSION, normalize_email, norm
 from exports.contacts.readers import ABSENT
 from exports.contacts.store import BATCH_SIZE, Change, ContactWriter, Outcome, delete_contacts, is_valid_id
 from exports.contacts.tables import Table
-from exports.contacts.values import UNREADABLE
+from exports.contacts.values import UNREADABLE, describe_unreadable
 from exports.sql import Row, execute
 from exports.states import FieldType
 
@@ -131,6 +131,7 @@ class Pipeline:
     ) -> None:
         self._tenant_id = tenant_id
         self._table = table
+        self._settings = settings
         self._options = settings.parse_options
         self._is_full = is_full
         self._checkpoint = checkpoint
@@ -146,6 +147,7 @@ class Pipeline:
         fields = get_fields(tenant_id)
         keys = {index: key for index, name in enumerate(table.header) if (key := settings.columns.get(name))}
         self._columns = [(key, FieldType(fields[key].type)) for key in keys.values()]
+        self._tag_columns = [table.header[index] for index, key in keys.items() if fields[key].type == FieldType.TAGS]
         self._id_index = table.header.index(str(settings.id_column))
         self._id_is_email = self._id_index in keys and fields[keys[self._id_index]].type == FieldType.EMAIL
         self._get_cells: Callable[[list[str]], Sequence[str]] = (
@@ -166,8 +168,6 @@ class Pipeline:
         Raises:
             ContactDataError: The file is malformed, or two different rows have the same ID.
         """
-        for line in self._table.lines_above:
-            self._report.skip(line, "above the header")
         if self._is_full:
             self._load_deletable()
         # Changed rows are collected across batches: each write statement has a fixed cost, and usually few rows change.
@@ -219,7 +219,8 @@ class Pipeline:
     def _read_batches(self) -> Iterator[_Batch]:
         batch: _Batch = {}
         size = 0
-        rows = self._table.read_body(self._id_index, lambda line: self._report.skip(line, "below the last contact"))
+        batches = self._table.read(self._settings, self._report, self._tag_columns)
+        rows = chain.from_iterable(zip(*each, strict=True) for each in batches)
         for count, (line, cells) in enumerate(rows, start=1):
             if external_id := self._read_id(line, cells):
                 data = _CELL_SEPARATOR.join(self._get_cells(cells)).encode("utf-8", "surrogatepass")
@@ -238,18 +239,11 @@ class Pipeline:
 
     def _read_id(self, line: int, cells: list[str]) -> str | None:
         """Return a row's external ID. If the row has no usable ID, record the problem in the import report."""
-        width = len(self._table.header)
-        if len(cells) == width:
-            text = cells[self._id_index]
-            external_id = normalize_email(text.partition(_VALUE_SEPARATOR)[0]) if self._id_is_email else text.strip()
-            if external_id and is_valid_id(external_id):
-                return normalize_id(external_id)
-        if not "".join(cells).strip():
-            self._report.skip(line, "the row is empty")
-        elif len(cells) != width:
-            self._report.reject(line, f"expected {width} cells, found {len(cells)}")
-        else:
-            self._report.reject(line, "the ID is missing or malformed")
+        text = cells[self._id_index]
+        external_id = normalize_email(text.partition(_VALUE_SEPARATOR)[0]) if self._id_is_email else text.strip()
+        if external_id and is_valid_id(external_id):
+            return normalize_id(external_id)
+        self._report.reject(line, "the ID is missing or malformed")
         return None
 
     def _skip_duplicate(self, line: int, *, is_identical: bool) -> None:
@@ -312,7 +306,7 @@ class Pipeline:
         try:
             _, *cells = data.decode().split(_CELL_SEPARATOR)
         except UnicodeDecodeError:
-            self._report.reject(line, "the row is not in the file's encoding")
+            self._report.reject(line, describe_unreadable(data.decode(errors="surrogatepass").split(_CELL_SEPARATOR)))
             return None
         if len(cells) != len(self._columns):
             self._report.reject(line, "a value is not plain text")

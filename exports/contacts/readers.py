@@ -1,20 +1,24 @@
 """Streams the rows of CSV, XLSX and JSON Lines files as text. No error message quotes a value from the file."""
 
-import codecs
+import base64
 import csv
 import io
 import json
 import re
 from collections import Counter
-from collections.abc import Iterator, Sequence
-from contextlib import closing, suppress
+from collections.abc import Generator, Iterable, Iterator, Sequence
+from contextlib import ExitStack, closing, contextmanager, suppress
 from functools import partial
 from itertools import chain, islice
-from typing import IO, Final
+from tempfile import TemporaryFile
+from typing import IO, Any, Final, NamedTuple
 
+from exports.contacts.aliases import count_known_headers
+from exports.contacts.archives import GZIP_SIGNATURE, ZIP_SIGNATURES
+from exports.contacts.charsets import detect_encoding
 from exports.contacts.fields import ContactDataError
 from exports.contacts.import_settings import DELIMITERS, ImportSettings
-from exports.contacts.values import MAX_LINE_LENGTH, UNREADABLE, to_text
+from exports.contacts.values import MAX_COLUMNS, MAX_FILE_BYTES, MAX_LINE_LENGTH, TOO_LARGE, UNREADABLE, to_text
 from exports.isolation import IsolatedError, run_isolated
 
 Row = tuple[int, list[str]]
@@ -23,8 +27,10 @@ Row = tuple[int, list[str]]
 Line numbers start at 1. A row that spans several lines has the number of its first line.
 """
 
-MAX_COLUMNS: Final = 1_000
 MAX_SAMPLE_ROWS: Final = 100
+MAX_BATCH_ROWS: Final = 2_000
+MAX_BATCH_LENGTH: Final = 512 * 1024
+"""The number of characters after which a batch ends."""
 
 ABSENT: Final = "\uffff"
 """The placeholder value for a key that is missing from an imported JSON object.
@@ -32,89 +38,213 @@ ABSENT: Final = "\uffff"
 Unicode reserves U+FFFF for internal use, so it can serve as a sentinel.
 """
 
-_MAX_RATED_LENGTH: Final = 32 * 1024
-"""The maximum number of characters per line that are examined to detect the delimiter."""
-_BYTE_ORDER_MARKS: Final = {codecs.BOM_UTF8: "utf-8-sig", codecs.BOM_UTF16_LE: "utf-16", codecs.BOM_UTF16_BE: "utf-16"}
-_COMMON_UTF_8: Final = re.compile(rb"[\xc2-\xc5\xce-\xd1\xd7-\xd9][\x80-\xbf]|[\xe0-\xf0][\x80-\xbf]{2}")
+_MAX_RATED_LENGTH: Final = 64 * 1024
+"""The number of characters that are examined to detect the delimiter."""
 _DELIMITER_HINT: Final = re.compile(r"sep=([,;\t|])\s*")
+_SIGNATURE_BYTES: Final = 512
+_BINARY_FORMATS: Final = {
+    rb"\xd0\xcf\x11\xe0": "This workbook is in the old XLS format or has a password. Save it as XLSX or CSV.",
+    rb"%PDF-": "This file is a PDF document. Export the data as XLSX or CSV.",
+    rb"PAR1\x15": "This file is in the Parquet format. Export the data as CSV.",
+    rb"SQLite format 3\0": "This file is an SQLite database. Export the data as CSV.",
+    rb"7z\xbc\xaf": "This file is a 7z archive. Unpack it, or use ZIP or gzip.",
+    rb"Rar!\x1a": "This file is a RAR archive. Unpack it, or use ZIP or gzip.",
+    rb"BZh\d1AY": "This file is compressed with bzip2. Unpack it, or use ZIP or gzip.",
+    rb"\xfd7zXZ": "This file is compressed with xz. Unpack it, or use ZIP or gzip.",
+    rb"\x28\xb5\x2f\xfd": "This file is compressed with Zstandard. Unpack it, or use ZIP or gzip.",
+    rb"(?s).{256}\0ustar": "This file is a tar archive. Unpack it, or use ZIP.",
+    rb"\x1f\x8b": "This file is compressed twice. Unpack it first.",
+}
+_TEXT_FORMATS: Final = {
+    r"<(!doctype html|!--|html|head|body|meta|style|table|div)|MIME-Version:": (
+        "This file is a web page (HTML), whatever its name says. Open it in a spreadsheet, and save it as XLSX or CSV."
+    ),
+    r"<\?xml": "This file is XML, whatever its name says. Open it in a spreadsheet, and save it as XLSX or CSV.",
+    r"BEGIN:VCARD": "This file is in the vCard format. Export the contacts as CSV.",
+    r'(\[\s*)?\{\s*"': "This file is JSON. Save it as CSV, or import it as JSON Lines with the API or the command.",
+}
 
 
-def read_csv(file: IO[bytes], settings: ImportSettings) -> Iterator[Row]:
-    """Yield the rows of a CSV file.
+class Batch(NamedTuple):
+    """Consecutive rows, and the line number of each."""
 
-    Bytes that cannot be decoded are replaced with Unicode surrogate characters. A row that contains such a
-    character is treated as unreadable.
+    lines: list[int]
+    rows: list[list[str]]
+
+    def split(self, index: int) -> tuple["Batch", "Batch"]:
+        return Batch(self.lines[:index], self.rows[:index]), Batch(self.lines[index:], self.rows[index:])
+
+    def extend(self, other: "Batch") -> None:
+        self.lines.extend(other.lines)
+        self.rows.extend(other.rows)
+
+    def append(self, line: int, cells: list[str]) -> None:
+        self.lines.append(line)
+        self.rows.append(cells)
+
+
+def batched(rows: Iterable[Row]) -> Generator[Batch, None, None]:
+    """Group rows into non-empty batches of limited size."""
+    batch = Batch([], [])
+    length = 0
+    for line, cells in rows:
+        batch.append(line, cells)
+        length += len(cells) + sum(map(len, cells))
+        if len(batch.rows) == MAX_BATCH_ROWS or length > MAX_BATCH_LENGTH:
+            yield batch
+            batch = Batch([], [])
+            length = 0
+    if batch.rows:
+        yield batch
+
+
+class Reader:
+    """Reads the rows of a file in one format. The attributes grow as the rows are read.
+
+    Attributes:
+        notes: Remarks for the user about the whole file.
+        hidden_lines: The rows that were left out because the file's author cannot see them.
+        ends_mid_line: Whether the file's last line has no line break.
     """
-    csv.field_size_limit(MAX_LINE_LENGTH)
-    lines = _read_lines(file, _detect_encoding(file, settings.encoding))
-    first_lines = list(islice(lines, MAX_SAMPLE_ROWS))
-    delimiter = settings.delimiter
-    if first_lines and (hint := _DELIMITER_HINT.fullmatch(first_lines[0])):  # written by Excel
-        delimiter = delimiter or hint[1]
-        first_lines[0] = "\n"
-    delimiter = delimiter or max(DELIMITERS, key=partial(_rate_delimiter, first_lines))
-    record_length = 0
 
-    def measure(text: str) -> str:
-        nonlocal record_length
-        record_length += len(text)
-        if record_length > MAX_LINE_LENGTH:  # quoted line breaks can extend a record over any number of lines
-            raise csv.Error
-        return text
+    def __init__(self, file: IO[bytes], settings: ImportSettings) -> None:
+        self.notes: list[str] = []
+        self.hidden_lines: list[int] = []
+        self.ends_mid_line = False
+        self._file = file
+        self._settings = settings
+        self._size = file.seek(0, io.SEEK_END)
 
-    reader = csv.reader(map(measure, chain(first_lines, lines)), delimiter=delimiter, strict=True)
-    line = 1
+    def read(self) -> Generator[Batch, None, None]:
+        """Yield all rows that are not blank lines. Their widths can differ."""
+        raise NotImplementedError
+
+    def get_percent(self) -> int:
+        return 100 * self._file.tell() // max(self._size, 1)
+
+
+def is_packed(file: IO[bytes]) -> bool:
+    """Return whether a file is a workbook or an archive. Opening those can take minutes, even if they are small."""
+    return _read_start(file).startswith((*ZIP_SIGNATURES, GZIP_SIGNATURE))
+
+
+@contextmanager
+def open_reader(file: IO[bytes], settings: ImportSettings) -> Iterator[Reader]:
+    """Recognize the format of a seekable file by its content, and unpack the file if it is an archive."""
+    if file.seek(0, io.SEEK_END) > MAX_FILE_BYTES:
+        raise ContactDataError(TOO_LARGE)
+    with ExitStack() as stack:
+        if is_packed(file):
+            content = stack.enter_context(TemporaryFile())
+            failure = "The file is not a readable XLSX workbook, ZIP or gzip archive. It may be damaged or incomplete."
+            for part in _run_parser("exports.contacts.archives.unpack", file, failure):
+                content.write(base64.b64decode(part))
+            if content.tell():
+                file = content
+        start = _read_start(file)
+        for signature, message in _BINARY_FORMATS.items():
+            if re.match(signature, start):
+                raise ContactDataError(message)
+        if start.startswith(ZIP_SIGNATURES) and not settings.is_json_lines:
+            yield WorkbookReader(file, settings)
+        elif settings.sheet:
+            raise ContactDataError("A sheet was chosen, but the file is not an XLSX workbook.")
+        else:
+            yield JsonLinesReader(file, settings) if settings.is_json_lines else CsvReader(file, settings)
+
+
+def _read_start(file: IO[bytes]) -> bytes:
+    file.seek(0)
+    return file.read(_SIGNATURE_BYTES)
+
+
+def _run_parser(function: str, file: IO[bytes], failure: str, *arguments: object) -> Generator[Any, None, None]:
+    file.seek(0)
     try:
-        for cells in reader:
-            if cells:
-                yield line, cells
-            line = reader.line_num + 1
-            record_length = 0
-    except csv.Error:
-        # Fail the import instead of skipping the row, because later records cannot be located reliably.
-        raise ContactDataError(f"The record on line {line} has unbalanced quotation marks.") from None
+        yield from run_isolated(function, file, failure, arguments=arguments)
+    except IsolatedError as error:
+        raise ContactDataError(str(error)) from None
 
 
-def _rate_delimiter(lines: Sequence[str], delimiter: str) -> tuple[int, int]:
-    """Score a candidate delimiter by how consistently it splits the lines.
+class CsvReader(Reader):
+    """Reads delimited text. Bytes that cannot be decoded become surrogates, which make their cell unreadable."""
 
-    Return `(count, width)`, where `width` is the most common number of cells per row and `count` is the
-    number of rows with that width. Rows with fewer than two cells are ignored.
-    """
-    widths: Counter[int] = Counter()
+    def read(self) -> Generator[Batch, None, None]:
+        csv.field_size_limit(MAX_LINE_LENGTH)
+        encoding, doubt = detect_encoding(self._file, self._settings.encoding)
+        if doubt:
+            self.notes.append(doubt)
+        with closing(_read_blocks(self._file, encoding)) as blocks:
+            if first := next(blocks, None):
+                yield from self._parse(chain([first], blocks), self._find_delimiter(first))
+
+    def _find_delimiter(self, lines: list[str]) -> str:
+        """Return the delimiter, and blank out the line in which Excel may have declared it."""
+        text = "".join(lines)[:_MAX_RATED_LENGTH]
+        for pattern, message in _TEXT_FORMATS.items():
+            if re.match(pattern, text.lstrip(), re.IGNORECASE):
+                raise ContactDataError(message)
+        if hint := _DELIMITER_HINT.fullmatch(lines[0]):
+            lines[0] = "\n"
+            return self._settings.delimiter or hint[1]
+        return self._settings.delimiter or max(DELIMITERS, key=partial(_rate_delimiter, text))
+
+    def _parse(self, blocks: Iterable[list[str]], delimiter: str) -> Iterator[Batch]:
+        first_line = 1
+        unparsed: list[str] = []  # a quoted value can continue in the next block
+        for block in blocks:
+            self.ends_mid_line = not block[-1].endswith(("\r", "\n"))
+            lines = unparsed + block
+            reader = csv.reader(lines, delimiter=delimiter, strict=True)
+            numbers, rows = batch = Batch([], [])
+            parsed = 0
+            with suppress(csv.Error):
+                for cells in reader:
+                    if cells:
+                        numbers.append(first_line + parsed)
+                        rows.append(cells)
+                    parsed = reader.line_num
+            if max(map(len, rows), default=0) > MAX_COLUMNS:
+                line = next(line for line, cells in zip(*batch, strict=True) if len(cells) > MAX_COLUMNS)
+                raise ContactDataError(f"Line {line} has more than {MAX_COLUMNS:,} columns.")
+            for start in range(0, len(rows), MAX_BATCH_ROWS):
+                yield Batch(numbers[start : start + MAX_BATCH_ROWS], rows[start : start + MAX_BATCH_ROWS])
+            first_line += parsed
+            unparsed = lines[parsed:]
+            if sum(map(len, unparsed)) > MAX_LINE_LENGTH:
+                break
+        if unparsed:
+            # Fail the import instead of skipping the row, because later records cannot be located reliably.
+            raise ContactDataError(f"The record on line {first_line} has unbalanced quotation marks.")
+
+
+def _rate_delimiter(text: str, delimiter: str) -> tuple[float, ...]:
+    """Score a delimiter: by the column names that it reveals, then by the share of rows that it splits, and evenly."""
+    rows: list[list[str]] = []
     with suppress(csv.Error):
-        records = csv.reader((line[:_MAX_RATED_LENGTH] for line in lines), delimiter=delimiter)
-        widths.update(len(cells) for cells in records if len(cells) > 1)
-    return max(((count, width) for width, count in widths.items()), default=(0, 0))
+        rows.extend(
+            islice(filter(None, csv.reader(io.StringIO(text, newline=""), delimiter=delimiter)), MAX_SAMPLE_ROWS)
+        )
+    names = max(map(count_known_headers, rows), default=0)
+    widths = Counter(len(cells) for cells in rows if len(cells) > 1)
+    if names < 2 and rows and len(rows[0]) == count_known_headers(rows[0]) == 1:  # noqa: PLR2004
+        return 0, 0, -widths.total()  # a single column, whose values should stay whole
+    count, width = max(((count, width) for width, count in widths.items()), default=(0, 0))
+    return names if names > 1 else 0, widths.total() / max(len(rows), 1), count / max(len(rows), 1), width
 
 
-def _detect_encoding(file: IO[bytes], declared: str | None) -> str:
-    """Return a file's character encoding.
-
-    A byte order mark takes precedence over `declared`. If there is neither, the encoding is guessed from the first
-    block that contains non-ASCII bytes.
-    """
-    file.seek(0)
-    start = file.read(3)
-    if known := next((name for mark, name in _BYTE_ORDER_MARKS.items() if start.startswith(mark)), declared):
-        return known
-    file.seek(0)
-    while block := file.read(MAX_LINE_LENGTH) + file.readline(MAX_LINE_LENGTH):
-        if not block.isascii():
-            invalid_bytes = len(block) - len(block.decode(errors="ignore").encode())
-            # Windows-1252 text such as „Gruß“ can contain valid UTF-8 sequences, but they encode only rare scripts.
-            return "utf-8" if invalid_bytes <= 10 * len(_COMMON_UTF_8.findall(block)) else "windows-1252"
-    return "utf-8"
-
-
-def _read_lines(file: IO[bytes], encoding: str) -> Iterator[str]:
+def _read_blocks(file: IO[bytes], encoding: str) -> Generator[list[str], None, None]:
+    """Yield a file's lines, with their line breaks, in lists of about MAX_BATCH_LENGTH characters."""
     file.seek(0)
     text = io.TextIOWrapper(file, encoding=encoding, errors="surrogateescape", newline="")
+    count = 0
     try:
-        for number, line in enumerate(iter(partial(text.readline, MAX_LINE_LENGTH + 1), ""), start=1):
-            if len(line) > MAX_LINE_LENGTH:
-                raise ContactDataError(f"Line {number} is longer than {MAX_LINE_LENGTH:,} characters.")
-            yield line
+        while block := text.read(MAX_BATCH_LENGTH) + text.readline(MAX_LINE_LENGTH + 1):
+            lines = io.StringIO(block, newline="").readlines()
+            count += len(lines)
+            if len(lines[-1]) > MAX_LINE_LENGTH:
+                raise ContactDataError(f"Line {count} is longer than {MAX_LINE_LENGTH:,} characters.")
+            yield lines
     except UnicodeError:
         raise ContactDataError(f"The file is not valid {encoding}. Choose another encoding.") from None
     finally:
@@ -122,58 +252,67 @@ def _read_lines(file: IO[bytes], encoding: str) -> Iterator[str]:
             text.detach()  # the caller owns the file
 
 
-def read_json_lines(file: IO[bytes]) -> Iterator[Row]:
-    """Yield the rows of a JSON Lines file as (line number, cells).
+class JsonLinesReader(Reader):
+    """Reads one JSON object per line. The first row, on line 0, lists every key that occurs in any object."""
 
-    The first row is a generated header with the line number 0. It lists every key that occurs in any object.
-    """
-    keys: dict[str, None] = {}
-    for _, record in _read_objects(file):
-        if record.keys() <= keys.keys():
-            continue
-        keys |= dict.fromkeys(record)
-        if sum(map(len, keys)) > MAX_LINE_LENGTH:
-            raise ContactDataError(f"The keys of the objects are longer than {MAX_LINE_LENGTH:,} characters in total.")
-        if len(keys) > MAX_COLUMNS:
-            raise ContactDataError(f"The objects have more than {MAX_COLUMNS:,} different keys.")
-    if not keys:
-        raise ContactDataError("The file contains no JSON objects. Write one object on each line.")
-    yield 0, list(keys)
-    for line, record in _read_objects(file):
-        yield line, [to_text(record.get(key, ABSENT if record else UNREADABLE)) for key in keys]
+    def read(self) -> Generator[Batch, None, None]:
+        return batched(self._read_rows())
 
+    def _read_rows(self) -> Iterator[Row]:
+        keys: dict[str, None] = {}
+        for _, record in self._read_objects():
+            if record.keys() <= keys.keys():
+                continue
+            keys |= dict.fromkeys(record)
+            if sum(map(len, keys)) > MAX_LINE_LENGTH:
+                raise ContactDataError(f"The objects' keys are longer than {MAX_LINE_LENGTH:,} characters in total.")
+            if len(keys) > MAX_COLUMNS:
+                raise ContactDataError(f"The objects have more than {MAX_COLUMNS:,} different keys.")
+        if not keys:
+            raise ContactDataError("The file contains no JSON objects. Write one object on each line.")
+        yield 0, list(keys)
+        for line, record in self._read_objects():
+            yield line, [to_text(record.get(key, ABSENT if record else UNREADABLE)) for key in keys]
 
-def _read_objects(file: IO[bytes]) -> Iterator[tuple[int, dict[str, object]]]:
-    """Yield a (line number, JSON object) pair for each nonblank line.
-
-    If a line is malformed, the object is empty.
-    """
-    for number, line in enumerate(_read_lines(file, "utf-8-sig"), start=1):
-        if line.isspace():
-            continue
-        try:
-            record = json.loads(line)
-        except (ValueError, RecursionError):
-            record = None
-        yield number, record if isinstance(record, dict) else {}
+    def _read_objects(self) -> Iterator[tuple[int, dict[str, object]]]:
+        """Yield (line number, object) for each nonblank line. If a line is malformed, the object is empty."""
+        for number, line in enumerate(chain.from_iterable(_read_blocks(self._file, "utf-8-sig")), start=1):
+            if line.isspace():
+                continue
+            try:
+                record = json.loads(line)
+            except (ValueError, RecursionError):
+                record = None
+            yield number, record if isinstance(record, dict) else {}
 
 
-def read_xlsx(file: IO[bytes], decimal_separator: str) -> Iterator[Row]:
-    """Yield the rows of the first sheet of an XLSX workbook.
+class DecimalText(str):
+    """The text of a workbook's cell that holds a number with a decimal point."""
 
-    Empty cells at the end of a row are dropped. A formula is read as its last saved result.
-    """
-    failure = "The file is not a readable XLSX workbook, or it is too large. Save it again, or as CSV."
-    file.seek(0)
-    try:
-        with closing(run_isolated("exports.contacts.workbooks.read_rows", file, failure)) as rows:
-            for line, values, position in rows:
-                file.seek(position)  # the import's progress is read from the file
-                yield line, [_format_cell(value, decimal_separator) for value in values]
-    except IsolatedError as error:
-        raise ContactDataError(str(error)) from None
+    __slots__ = ()
 
 
-def _format_cell(value: object, decimal_separator: str) -> str:
-    text = to_text(value)
-    return text.replace(".", decimal_separator) if isinstance(value, float) else text
+class WorkbookReader(Reader):
+    """Reads the visible rows of one sheet of an XLSX workbook. A formula is read as its saved result."""
+
+    _percent = 0
+
+    def read(self) -> Generator[Batch, None, None]:
+        failure = "The file is not a readable XLSX workbook, or it is too large. Save it again, or as CSV."
+        messages = _run_parser("exports.contacts.workbooks.read_sheet", self._file, failure, self._settings.sheet)
+        with closing(messages):
+            yield from batched(self._read_rows(messages))
+
+    def get_percent(self) -> int:
+        return self._percent
+
+    def _read_rows(self, messages: Iterable[Sequence[Any]]) -> Iterator[Row]:
+        for message in messages:
+            match message:
+                case ["row", line, cells, percent]:
+                    self._percent = percent
+                    yield line, [cell if isinstance(cell, str) else DecimalText(to_text(cell)) for cell in cells]
+                case ["hidden", line]:
+                    self.hidden_lines.append(line)
+                case ["note", text]:
+                    self.notes.append(text)

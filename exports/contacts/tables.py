@@ -1,64 +1,112 @@
-"""Splits an imported file into title lines, a header row, data rows and footer lines."""
+"""Finds the table in an imported file: its header and its data rows, without titles and footers.
 
-import io
+A value is read as the file's author sees it, or it is reported. Nothing here depends on what the rows describe.
+"""
+
 import re
-from collections import Counter, deque
-from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass
-from itertools import chain, islice
+from collections import Counter
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from contextlib import closing, contextmanager
+from dataclasses import dataclass, field
+from itertools import chain
 from typing import IO, Final
 
-from exports.contacts import readers
-from exports.contacts.aliases import KNOWN_HEADERS, simplify
+from exports.contacts.aliases import KNOWN_HEADERS, count_known_headers, simplify
 from exports.contacts.fields import ContactDataError
-from exports.contacts.import_settings import ImportSettings
+from exports.contacts.import_settings import NULL_MARKERS, ImportSettings
+from exports.contacts.irregular_rows import RowLog, RowRepair
 from exports.contacts.normalization import normalize_email
-from exports.contacts.readers import Row
-from exports.contacts.values import MAX_FILE_BYTES, TOO_LARGE
+from exports.contacts.readers import MAX_SAMPLE_ROWS, Batch, DecimalText, Reader, Row, WorkbookReader, open_reader
+from exports.contacts.values import MAX_HEADER_LENGTH
 
 MAX_FOOTER_ROWS: Final = 20
 MAX_FOOTER_CELLS: Final = 3
-MAX_HEADER_LENGTH: Final = 200
 
-_XLSX_SIGNATURE: Final = b"PK\x03\x04"
-_XLS_SIGNATURE: Final = b"\xd0\xcf\x11\xe0"
 _FOOTER_START: Final = re.compile(
     r"\W*(\d+ )?((grand )?totals?|sum|count|rows|records|contacts|generated|exported|report|copyright|confidential"
     r"|summe|gesamt|anzahl|erstellt)([ :)]|$)",
     re.IGNORECASE,
 )
 _DIGITS: Final = re.compile(r"\d+")
-_SENTENCE: Final = re.compile(r": |\S \S+ \S|©")
+_PHONE_NUMBER: Final = re.compile(r"\+?[ ()/.-]*(\d[ ()/.-]*){7,}")
+_SENTENCE: Final = re.compile(r": |[^\W\d] \S+ \S|©")
 
 
-@dataclass(slots=True)
+@dataclass
 class Table:
-    """The data to import: unique column headers and rows of text.
+    """Unique column headers, and rows of text that can be read once.
 
-    `rows` is a single-use iterator over all rows, including those in `sample`.
+    Attributes:
+        sample: The first rows, shortened for display.
+        notes: Remarks for the user about the whole table. The list is complete after `read()`.
     """
 
     header: list[str]
-    rows: Iterator[Row]
+    batches: Iterator[Batch]
     get_percent: Callable[[], int]
     sample: Sequence[list[str]] = ()
-    lines_above: Sequence[int] = ()
-    may_have_footer: bool = False
+    notes: list[str] = field(default_factory=list)
 
-    def read_body(self, id_index: int, on_footer: Callable[[int], None]) -> Iterator[Row]:
-        """Yield the table's data rows, without any footer rows.
+    def read(self, settings: ImportSettings, log: RowLog, tag_columns: Collection[str] = ()) -> Iterator[Batch]:
+        """Yield the data rows in non-empty batches. Each row has one cell per column.
 
-        Afterward, call `on_footer` with the line number of each footer row.
+        Args:
+            settings: Gives the ID column if there is one, the marker for empty values, and the decimal separator.
+            log: Is told about each row that is left out.
+            tag_columns: The columns to which continuation rows add their values.
         """
-        last_rows = deque(islice(self.rows, MAX_FOOTER_ROWS))
-        for row in self.rows:
-            last_rows.append(row)
-            yield last_rows.popleft()
-        rows = list(last_rows)
-        start = self._find_footer(rows, id_index) if self.may_have_footer else len(rows)
-        yield from rows[:start]
-        for line, _ in rows[start:]:
-            on_footer(line)
+        marker = settings.null_marker
+        if marker is None and (seen := find_null_marker(self.sample)):
+            self.notes.append(f"Cells that contain {seen} were read as text. If they are empty, set the null marker.")
+        for batch in self._read_data(settings, log, tag_columns):
+            if marker:
+                for cells in batch.rows:
+                    while marker in cells:
+                        cells[cells.index(marker)] = ""
+            if batch.rows:
+                yield batch
+
+    def _read_data(self, settings: ImportSettings, log: RowLog, tag_columns: Collection[str]) -> Iterator[Batch]:  # noqa: ARG002
+        return self.batches
+
+
+@dataclass(kw_only=True)
+class _Sheet(Table):
+    """A table that was laid out for people, so it can have titles, footers and irregular rows."""
+
+    reader: Reader
+    lines_above: Sequence[int]
+    first_rows: Sequence[list[str]]
+
+    def _read_data(self, settings: ImportSettings, log: RowLog, tag_columns: Collection[str]) -> Iterator[Batch]:
+        for line in self.lines_above:
+            log.skip(line, "above the header")
+        id_index = self.header.index(settings.id_column) if settings.id_column else None
+        repair = RowRepair(self.header, self.first_rows, self.reader, log, id_index=id_index, tag_columns=tag_columns)
+        has_commas = isinstance(self.reader, WorkbookReader) and settings.decimal_separator == ","
+        for batch in repair.apply(self._drop_footer(id_index or 0, log)):
+            if has_commas:
+                for cells in batch.rows:
+                    cells[:] = [cell.replace(".", ",") if isinstance(cell, DecimalText) else cell for cell in cells]
+            yield batch
+        self.notes += repair.list_notes()
+        for line in self.reader.hidden_lines:
+            log.skip(line, "the row is hidden")
+        if count := len(self.reader.hidden_lines):
+            self.notes.append(f"Hidden or filtered rows were not imported: {count:,}. To import them, unhide them.")
+
+    def _drop_footer(self, id_index: int, log: RowLog) -> Iterator[Batch]:
+        last = Batch([], [])
+        for batch in self.batches:
+            last.extend(batch)
+            body, last = last.split(-MAX_FOOTER_ROWS)
+            yield body
+        body, footer = last.split(self._find_footer(list(zip(*last, strict=True)), id_index))
+        for line in footer.lines:
+            log.skip(line, "below the last contact")
+        if footer.rows:
+            self.reader.ends_mid_line = False
+        yield body
 
     def _find_footer(self, rows: Sequence[Row], id_index: int) -> int:
         """Return the index in `rows` at which the footer starts, or `len(rows)` if there is no footer.
@@ -79,7 +127,8 @@ class Table:
                 has_keyword |= is_keyword
                 is_included = is_adjacent or is_keyword
             elif len(filled) == 1 and len(self.header) > 1:
-                is_ragged = len(cells) == 1 and is_adjacent and start < len(rows)
+                is_alone = len(cells) == 1 and not isinstance(self.reader, WorkbookReader)
+                is_ragged = is_alone and is_adjacent and start < len(rows)
                 is_included = is_ragged or (has_keyword and index > 0 and _is_separated(rows[index - 1], rows[index]))
             else:
                 break
@@ -98,7 +147,8 @@ class Table:
         has_other_id = id_index < len(cells) and cells[id_index].strip() not in {"", filled[0]}
         if has_other_id or len(filled) > MAX_FOOTER_CELLS:
             return False
-        return bool(_FOOTER_START.match(filled[0]) or (len(filled) == 1 and _SENTENCE.search(filled[0])))
+        is_remark = len(filled) == 1 and len(self.header) > 1 and _SENTENCE.search(filled[0])
+        return bool(is_remark or _FOOTER_START.match(filled[0]))
 
 
 def _is_separated(above: Row, below: Row) -> bool:
@@ -108,119 +158,120 @@ def _is_separated(above: Row, below: Row) -> bool:
     return below[0] > last_line + 1 or not _get_filled(cells)
 
 
-def open_table(file: IO[bytes], settings: ImportSettings) -> Table:
-    """Start reading a seekable CSV, XLSX or JSON Lines file.
+@contextmanager
+def open_table(file: IO[bytes], settings: ImportSettings, *, needs_header: bool = True) -> Iterator[Table]:
+    """Start reading a seekable CSV, XLSX or JSON Lines file, which may be in a ZIP or gzip archive.
+
+    If `needs_header` is false, the file may start with data. Its columns are then named `Column 1` and so on.
 
     Raises:
         ContactDataError: The file is empty, too large or malformed. Reading the rows can raise this too.
     """
-    size = file.seek(0, io.SEEK_END)
-    if size > MAX_FILE_BYTES:
-        raise ContactDataError(TOO_LARGE)
-    file.seek(0)
-    signature = file.read(4)
-    if signature == _XLS_SIGNATURE:
-        raise ContactDataError("This workbook is in the old XLS format or has a password. Save it as XLSX or CSV.")
-    if settings.is_json_lines:
-        rows = readers.read_json_lines(file)
-    elif signature == _XLSX_SIGNATURE:
-        rows = readers.read_xlsx(file, settings.parse_options.decimal_separator)
-    else:
-        rows = readers.read_csv(file, settings)
-
-    rows = _limit_width(rows)
-    first_rows = list(islice(rows, readers.MAX_SAMPLE_ROWS))
-    header_index = 0 if settings.is_json_lines else _find_header(first_rows, settings)
-    header = _name_columns(first_rows[header_index][1])
-    body = first_rows[header_index + 1 :]
-    if signature == _XLSX_SIGNATURE:
-        body = list(_pad(body, len(header)))
-        rows = _pad(rows, len(header))
-    sample = [[_make_printable(cell) for cell in cells] for _, cells in body if len(cells) == len(header)]
-    if not settings.is_json_lines and _is_contact(header, sample, settings):
-        raise ContactDataError(
-            f"Line {first_rows[header_index][0]} looks like a contact, not a header. "
-            "Add a first row with the column names, or specify the line of the header."
+    with open_reader(file, settings) as reader, closing(reader.read()) as batches:
+        first = Batch([], [])
+        while len(first.rows) < MAX_SAMPLE_ROWS and (batch := next(batches, None)):
+            first.extend(batch)
+        if not any(map(_get_filled, first.rows)):
+            raise ContactDataError("All rows are hidden." if reader.hidden_lines else "The file is empty.")
+        if settings.is_json_lines or settings.is_query_result:
+            header = _name_columns(first.rows[0])
+            _, body = first.split(1)
+            yield Table(header, chain([body], batches), reader.get_percent, _make_sample(body.rows, header))
+            return
+        index = _find_header(first.split(MAX_SAMPLE_ROWS)[0], settings)
+        header = _name_columns(first.rows[index])
+        above, body = first.split(index)[0], first.split(index + 1)[1]
+        if _is_data(header, _make_sample(body.rows, header), settings):
+            if needs_header:
+                raise ContactDataError(
+                    f"Line {first.lines[index]} looks like a contact, not a header. "
+                    "Add a first row with the column names, or specify the line of the header."
+                )
+            header = _name_columns([""] * len(header))
+            above, body = first.split(0)
+        yield _Sheet(
+            header,
+            chain([body], batches),
+            reader.get_percent,
+            _make_sample(body.rows, header),
+            reader.notes,
+            reader=reader,
+            lines_above=above.lines,
+            first_rows=body.rows[:MAX_SAMPLE_ROWS],
         )
-    return Table(
-        header=header,
-        rows=chain(body, rows),
-        get_percent=lambda: 100 * file.tell() // size,
-        sample=sample,
-        lines_above=[line for line, _ in first_rows[:header_index]],
-        may_have_footer=not settings.is_json_lines,
-    )
 
 
-def _limit_width(rows: Iterable[Row]) -> Iterator[Row]:
-    for line, cells in rows:
-        if len(cells) > readers.MAX_COLUMNS:
-            raise ContactDataError(f"Line {line} has more than {readers.MAX_COLUMNS:,} columns.")
-        yield line, cells
+def find_null_marker(sample: Iterable[Sequence[str]]) -> str | None:
+    """Return the text that a database export seems to have written for its empty values, if there is one."""
+    cells = set(chain.from_iterable(sample))
+    return next((marker for marker in NULL_MARKERS if marker in cells), None)
 
 
-def _find_header(rows: Sequence[Row], settings: ImportSettings) -> int:
+def _find_header(first: Batch, settings: ImportSettings) -> int:
     """Return the index of the header row.
 
     These candidates are tried in order:
 
     1. The header line that the import settings specify.
-    2. The first row that contains at least two known column names.
+    2. The first row that has at least two known column names and no address, and does not start with a number.
     3. The first row that has at least as many filled cells as a typical row.
     """
-    filled = [_get_filled(cells) for _, cells in rows]
-    if not any(filled):
-        raise ContactDataError("The file is empty.")
     if settings.header_line is not None:
-        lines = [line for line, _ in rows]
-        if settings.header_line not in lines:
+        if settings.header_line not in first.lines:
             raise ContactDataError(f"Line {settings.header_line} is not among the file's first rows.")
-        return lines.index(settings.header_line)
+        return first.lines.index(settings.header_line)
+    filled = list(map(_get_filled, first.rows))
     known = KNOWN_HEADERS | {simplify(header) for header in [*settings.columns, settings.id_column or "id"]}
     widths = Counter(len(cells) for cells in filled if cells)
-    usual_width = max(widths, key=lambda width: width * widths[width])
-    matches = [len(known.intersection(simplify(cell[:MAX_HEADER_LENGTH]) for cell in cells)) for cells in filled]
-    recognized = (index for index, count in enumerate(matches) if count > 1)
+    usual_width = max(widths, key=lambda width: width * widths[width], default=0)
+    recognized = (
+        index
+        for index, cells in enumerate(filled)
+        if count_known_headers(cells, known) > 1 and not cells[0].isdigit() and not _has_address(cells)
+    )
     wide = (index for index, cells in enumerate(filled) if len(cells) >= usual_width)
     return next(chain(recognized, wide))
 
 
-def _is_contact(header: Sequence[str], sample: Sequence[list[str]], settings: ImportSettings) -> bool:
+def _is_data(header: Sequence[str], sample: Sequence[list[str]], settings: ImportSettings) -> bool:
     """Return whether `header` appears to contain personal data rather than column names.
 
     Personal data must not be saved in the import history, which stores each file's header row.
     """
-    known_count = len(KNOWN_HEADERS.intersection(map(simplify, header)))
-    if known_count > 1:
-        return False
-    if any(map(normalize_email, header)):
+    if _has_address(header):
         return True
-    if known_count or settings.header_line is not None:
+    if count_known_headers(header) or settings.header_line is not None:
         return False
     # A cell is data (an ID, date or phone number) if it differs from a value below it only in its digits.
-    return any(
+    return any(map(_PHONE_NUMBER.fullmatch, header)) or any(
         _DIGITS.search(name) and any(_DIGITS.split(row[index]) == _DIGITS.split(name) for row in sample)
         for index, name in enumerate(header)
     )
 
 
+def _has_address(cells: Sequence[str]) -> bool:
+    return any(normalize_email(cell[:MAX_HEADER_LENGTH]) for cell in cells if "@" in cell)
+
+
 def _name_columns(cells: Sequence[str]) -> list[str]:
-    names: list[str] = []
+    names: dict[str, None] = {}
     for number, cell in enumerate(cells, start=1):
         name = _make_printable(cell) or f"Column {number}"
         while name in names:
             name = f"{name} ({number})"
-        names.append(name)
-    return names
+        names[name] = None
+    return list(names)
+
+
+def _make_sample(rows: Sequence[list[str]], header: Sequence[str]) -> list[list[str]]:
+    padding = [""] * len(header)
+    return [list(map(_make_printable, (cells + padding)[: len(header)])) for cells in rows[:MAX_SAMPLE_ROWS]]
 
 
 def _make_printable(cell: str) -> str:
-    return "".join(char if char.isprintable() else " " for char in cell[:MAX_HEADER_LENGTH]).strip()
+    text = cell[:MAX_HEADER_LENGTH]
+    return (text if text.isprintable() else "".join(char if char.isprintable() else " " for char in text)).strip()
 
 
 def _get_filled(cells: Sequence[str]) -> list[str]:
     return [text for cell in cells if (text := cell.strip())]
-
-
-def _pad(rows: Iterable[Row], width: int) -> Iterator[Row]:
-    return ((line, cells + [""] * (width - len(cells))) for line, cells in rows)

@@ -3,15 +3,28 @@
 This module must not import Django, because it is used by the child processes that parse untrusted input.
 """
 
+from collections.abc import Iterable
 from decimal import Decimal
 from typing import Final
 
 MAX_FILE_BYTES: Final = 2 * 1024**3
 TOO_LARGE: Final = "The data is larger than 2 GiB. Import fewer columns, or split it into several merge imports."
 MAX_LINE_LENGTH: Final = 1024 * 1024
+MAX_COLUMNS: Final = 1_000
+MAX_HEADER_LENGTH: Final = 200
 
 UNREADABLE: Final = "\0"
 """A sentinel for a cell whose value cannot be stored as text. A row with such a cell is not imported."""
+NO_RESULT: Final = "\udfff"
+"""A sentinel for a formula without a saved result. Like undecodable bytes, it cannot be encoded as UTF-8."""
+
+
+def describe_unreadable(cells: Iterable[str]) -> str:
+    """Return why a row that contains a null character or a surrogate cannot be imported, as a clause."""
+    text = "".join(cells)
+    if NO_RESULT in text:
+        return "a formula has no saved result; open the workbook in a spreadsheet and save it again"
+    return "a value is not plain text" if UNREADABLE in text else "the row is not in the file's encoding"
 
 
 def to_text(value: object) -> str:

@@ -1,67 +1,205 @@
-"""Reads XLSX workbooks in a child process, because even a small file can take unlimited time and memory to parse."""
+"""Reads XLSX workbooks in a child process, because even a small file can take unlimited time and memory to parse.
 
+The XML is read directly (ECMA-376 Part 1, section 18). The streaming mode of openpyxl cannot tell which rows are
+hidden or which formulas have no result, and it rejects a workbook for faults in its fonts and fills.
+"""
+
+import posixpath
+import re
 import zipfile
 from collections.abc import Iterator
-from datetime import datetime, time
-from typing import IO, Any, Final
+from typing import IO, Final
+from xml.etree.ElementTree import Element, iterparse, parse
 
-import openpyxl
+from openpyxl.styles.numbers import BUILTIN_FORMATS
+from openpyxl.utils import column_index_from_string, get_column_letter
+from openpyxl.utils.datetime import MAC_EPOCH, WINDOWS_EPOCH
 
-from exports.contacts.values import MAX_FILE_BYTES, MAX_LINE_LENGTH
+from exports.contacts.number_formats import display_number
+from exports.contacts.values import MAX_COLUMNS, MAX_FILE_BYTES, MAX_LINE_LENGTH, NO_RESULT
 from exports.errors import ExportError
 from exports.isolation import limit_cpu
 
 MAX_LOADED_BYTES: Final = 50 * 1024 * 1024
-"""The size limit for the parts of an XLSX file that must be loaded into memory, mainly its shared strings."""
+"""The size limit for each part of an XLSX file that must be loaded into memory, such as its shared strings."""
 MAX_ROWS: Final = 1_048_576
 """The maximum number of rows in an imported worksheet. This is the same as Excel's limit."""
 MAX_CPU_SECONDS: Final = 60
-"""The CPU time limit for reading a workbook.
-
-The timer starts when the workbook begins to load, and restarts after every ROWS_PER_CPU_LIMIT
-non-empty rows.
-"""
+"""The CPU time limit for loading a workbook, and then for each ROWS_PER_CPU_LIMIT non-empty rows."""
 ROWS_PER_CPU_LIMIT: Final = 1_000
 
+_MAX_LISTED_NAMES: Final = 10
 _TOO_LARGE: Final = "The workbook is too large. Save it as CSV."
+_TRUE: Final = ("1", "true")
+_ESCAPES: Final = re.compile(r"(?:_x[0-9A-Fa-f]{4}_)+")
+_EAST_ASIAN_DATES: Final = dict.fromkeys([*range(27, 37), *range(50, 59)], "yyyy-mm-dd")
+
+Message = tuple[str, object] | tuple[str, int, list[str | float], int]
+"""One of `("row", row number, cells, percent read)`, `("hidden", row number)` and `("note", text)`."""
 
 
-def read_rows(file: IO[bytes]) -> Iterator[tuple[int, list[object], int]]:
-    """Yield (row number, cell values, file offset) for each non-empty row of a workbook's first sheet."""
+def read_sheet(file: IO[bytes], sheet: str | None) -> Iterator[Message]:
+    """Read the non-empty rows of the named sheet, or of the first visible sheet, without their trailing empty cells."""
     limit_cpu(MAX_CPU_SECONDS)
-    _check_size(file)
-    sheet: Any = openpyxl.load_workbook(file, read_only=True, data_only=True, keep_links=False).worksheets[0]
-    sheet.reset_dimensions()  # some programs declare too few rows, which would truncate the import
-    count = 0
-    for line, row in enumerate(sheet.iter_rows(), start=1):
+    workbook = _Workbook(zipfile.ZipFile(file))
+    name = workbook.choose_sheet(sheet)
+    if others := [each for each in workbook.sheets if each != name]:
+        yield "note", f"The sheet {_quote([name])} was read. Not read: {_quote(others)}."
+    yield from workbook.read_rows(name)
+
+
+class _Workbook:
+    def __init__(self, archive: zipfile.ZipFile) -> None:
+        self._archive = archive
+        self._members = {member.filename.lower(): member for member in archive.infolist()}
+        if sum(member.file_size for member in archive.infolist()) > MAX_FILE_BYTES:
+            raise ExportError(_TOO_LARGE)
+        (path,) = self._find_parts("", "officeDocument").values()
+        root = self._load(path)
+        worksheets = self._find_parts(path, "worksheet")
+        self.sheets: dict[str, str] = {}
+        self._visible: list[str] = []
+        for sheet in root.iterfind("{*}sheets/{*}sheet"):
+            relationship = next(value for key, value in sheet.items() if key.endswith("}id"))
+            if relationship in worksheets:  # otherwise, it is a chart
+                self.sheets[sheet.attrib["name"]] = worksheets[relationship]
+                if sheet.get("state", "visible") == "visible":
+                    self._visible.append(sheet.attrib["name"])
+        self._epoch = MAC_EPOCH if _has_flag(root.find("{*}workbookPr"), "date1904") else WINDOWS_EPOCH
+        self._is_uncalculated = _has_flag(root.find("{*}calcPr"), "fullCalcOnLoad")
+        self._strings = [text for part in self._find_parts(path, "sharedStrings").values() for text in self._list(part)]
+        self._formats: dict[str | None, str] = {}
+        for part in self._find_parts(path, "styles").values():
+            self._formats = _read_formats(self._load(part))
+
+    def choose_sheet(self, wanted: str | None) -> str:
+        names = [name for name in self.sheets if name.casefold() == wanted.casefold()] if wanted else self._visible
+        if not names:
+            missing = f"sheet {_quote([wanted])}" if wanted else "visible sheet"
+            raise ExportError(f"The workbook has no {missing}. Choose one of: {_quote(list(self.sheets))}.")
+        return names[0]
+
+    def read_rows(self, sheet: str) -> Iterator[Message]:
+        member = self._members[self.sheets[sheet]]
+        line = count = 0
+        with self._archive.open(member) as file:
+            for _, element in iterparse(file):  # noqa: S314 - memory and CPU time are limited
+                tag = element.tag.rpartition("}")[2]
+                if tag == "row":
+                    line = int(element.get("r", line + 1))
+                    if cells := self._read_row(element, line):
+                        is_hidden = _has_flag(element, "hidden") or element.get("ht") == "0"
+                        percent = 100 * file.tell() // member.file_size
+                        yield ("hidden", line) if is_hidden else ("row", line, cells, percent)
+                        count += 1
+                        if count % ROWS_PER_CPU_LIMIT == 0:
+                            limit_cpu(MAX_CPU_SECONDS)
+                    element.clear()
+                elif tag == "cols" and (letters := _list_hidden_columns(element)):
+                    yield "note", f"Hidden columns were read like the others: {_quote(letters)}."
+                elif tag == "mergeCells" and len(element):
+                    yield "note", "The sheet has merged cells. Only the first cell of each has the value."
+
+    def _read_row(self, row: Element, line: int) -> list[str | float]:
         if line > MAX_ROWS:
             raise ExportError(_TOO_LARGE)
-        values = [_read_cell(cell) for cell in row]
-        while values and values[-1] in {None, ""}:
-            values.pop()
-        if sum(len(value) for value in values if isinstance(value, str)) > MAX_LINE_LENGTH:
+        cells: list[str | float] = []
+        column = 0
+        for cell in row:
+            letters = cell.get("r", "").rstrip("0123456789")
+            column = column_index_from_string(letters) if letters else column + 1
+            if (value := self._read_cell(cell)) != "":
+                if column > MAX_COLUMNS:
+                    raise ExportError(f"Line {line} has more than {MAX_COLUMNS:,} columns.")
+                cells += [""] * (column - len(cells))
+                cells[column - 1] = value
+        if sum(len(value) for value in cells if isinstance(value, str)) > MAX_LINE_LENGTH:
             raise ExportError(f"Line {line} is longer than {MAX_LINE_LENGTH:,} characters.")
-        if values:
-            yield line, values, file.tell()
-            count += 1
-            if count % ROWS_PER_CPU_LIMIT == 0:
-                limit_cpu(MAX_CPU_SECONDS)
+        return cells
+
+    def _read_cell(self, cell: Element) -> str | float:
+        namespace = cell.tag.removesuffix("c")
+        kind = cell.get("t", "n")
+        if (inline := cell.find(f"{namespace}is")) is not None:
+            return _read_text(inline)
+        stored = cell.findtext(f"{namespace}v")
+        if cell.find(f"{namespace}f") is not None:
+            # Libraries that cannot calculate store nothing or 0, and ask Excel to calculate when it opens the file.
+            is_placeholder = self._is_uncalculated and stored in {"", "0"}
+            if stored is None or is_placeholder or (not stored and kind != "str"):
+                return NO_RESULT
+        if not stored:
+            return ""
+        match kind:
+            case "s":
+                return self._strings[int(stored)]
+            case "b":
+                return "true" if stored in _TRUE else "false"
+            case "n":
+                return display_number(stored, self._formats.get(cell.get("s", "0"), "General"), self._epoch)
+            case "d":
+                return stored.removesuffix("Z").removesuffix("T00:00:00")
+        return _unescape(stored)
+
+    def _find_parts(self, source: str, kind: str) -> dict[str, str]:
+        """Return the paths of the parts of one kind that `source` refers to, by relationship ID."""
+        directory, name = posixpath.split(source)
+        paths = {
+            each.attrib["Id"]: posixpath.normpath(posixpath.join("/", directory, each.attrib["Target"]))[1:].lower()
+            for each in self._load(posixpath.join(directory, "_rels", f"{name}.rels"))
+            if each.attrib["Type"].endswith(f"/{kind}")
+        }
+        # A missing sheet must not make the next one the first. Other parts matter only if a cell needs them.
+        return {key: path for key, path in paths.items() if path in self._members or kind == "worksheet"}
+
+    def _open(self, path: str) -> IO[bytes]:
+        if self._members[path].file_size > MAX_LOADED_BYTES:
+            raise ExportError(_TOO_LARGE)
+        return self._archive.open(self._members[path])
+
+    def _load(self, path: str) -> Element:
+        with self._open(path) as file:
+            return parse(file).getroot()  # noqa: S314 - memory and CPU time are limited
+
+    def _list(self, path: str) -> Iterator[str]:
+        with self._open(path) as file:
+            for _, element in iterparse(file):  # noqa: S314 - memory and CPU time are limited
+                if element.tag.endswith("}si"):
+                    yield _read_text(element)
+                    element.clear()
 
 
-def _check_size(file: IO[bytes]) -> None:
-    with zipfile.ZipFile(file) as archive:
-        sizes = {member.filename: member.file_size for member in archive.infolist()}
-    loaded = sum(size for name, size in sizes.items() if not name.startswith(("xl/worksheets/", "xl/media/")))
-    if loaded > MAX_LOADED_BYTES or sum(sizes.values()) > MAX_FILE_BYTES:
-        raise ExportError(_TOO_LARGE)
+def _read_formats(styles: Element) -> dict[str | None, str]:
+    """Return the number format of each cell style, by the style's index."""
+    codes = {str(number): code for number, code in (BUILTIN_FORMATS | _EAST_ASIAN_DATES).items()}
+    for each in styles.iterfind("{*}numFmts/{*}numFmt"):
+        codes[each.get("numFmtId", "")] = each.get("formatCode", "General")
+    cell_styles = enumerate(styles.iterfind("{*}cellXfs/{*}xf"))
+    return {str(index): codes.get(style.get("numFmtId", "0"), "General") for index, style in cell_styles}
 
 
-def _read_cell(cell: Any) -> object:
-    match value := cell.value:
-        case None | bool() | float():
-            return value
-        case int() if set(cell.number_format) == {"0"}:
-            return str(value).zfill(len(cell.number_format))  # a postal code such as 01067
-        case datetime() if value.time() == time.min:
-            return value.date().isoformat()
-    return str(value)
+def _read_text(item: Element) -> str:
+    """Return a string with all its formatted runs, but without its phonetic hints."""
+    parts = (part for part in item if part.tag.endswith(("}t", "}r")))
+    return _unescape("".join(each.text or "" for part in parts for each in part.iter() if each.tag.endswith("}t")))
+
+
+def _unescape(text: str) -> str:
+    """Decode escapes such as `_x000D_`, each of which is one UTF-16 code unit."""
+    return _ESCAPES.sub(
+        lambda run: bytes.fromhex(re.sub("[_x]", "", run[0])).decode("utf-16-be", "surrogatepass"), text
+    )
+
+
+def _list_hidden_columns(columns: Element) -> list[str]:
+    ranges = [(int(each.attrib["min"]), int(each.attrib["max"])) for each in columns if _has_flag(each, "hidden")]
+    return [":".join(map(get_column_letter, sorted({first, last}))) for first, last in ranges]
+
+
+def _has_flag(element: Element | None, name: str) -> bool:
+    return element is not None and element.get(name) in _TRUE
+
+
+def _quote(names: list[str]) -> str:
+    listed = ", ".join(f"“{name[:50]}”" for name in names[:_MAX_LISTED_NAMES])
+    return f"{listed}, …" if len(names) > _MAX_LISTED_NAMES else listed

@@ -38,7 +38,7 @@ FILE_NAME = "destination_id job_id location pattern name file_time period number
 IMPORT_STATE = (
     "sync_id status settings size sample needs_review added changed unchanged deleted invalid skipped unreadable"
     " problems ignored_columns preview_digest detail attempt_id lease_expires_at interruptions rows_read percent"
-    " confirmed_by finished_at is_dismissed"
+    " confirmed_by finished_at is_dismissed notes"
 )
 HOLD_REASON = "reason has_new_host_key"
 HOLD_END = "until ended_at ended_by ended_reason released_at"

@@ -653,6 +653,7 @@ class Migration(migrations.Migration):
                 ("skipped", models.IntegerField(default=0)),
                 ("unreadable", models.IntegerField(default=0)),
                 ("problems", models.JSONField(default=list)),
+                ("notes", models.JSONField(default=list)),
                 ("ignored_columns", models.JSONField(default=list)),
                 ("preview_digest", models.TextField(default="")),
                 ("detail", models.TextField(default="")),

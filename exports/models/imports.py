@@ -141,6 +141,8 @@ class ContactImport(models.Model):
 
     Each entry has the form `{"line": ..., "message": ...}`.
     """
+    notes = models.JSONField(default=list)
+    """Sentences about how the whole file was read, such as which encoding was guessed."""
     ignored_columns = models.JSONField(default=list)
     preview_digest = models.TextField(default="")
     """A digest of the contact changes shown in the import's preview.

@@ -1,13 +1,21 @@
 """The forms for uploading a file and mapping its columns."""
 
+from operator import itemgetter
 from typing import TYPE_CHECKING, Any, Final
 
 import pycountry
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
+from exports.contacts.charsets import ENCODINGS
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
-from exports.contacts.import_settings import DELIMITERS, ENCODINGS, PARSE_SETTINGS, ImportSettings
+from exports.contacts.import_settings import (
+    DELIMITERS,
+    NULL_MARKERS,
+    PARSE_SETTINGS,
+    REMEMBERED_SETTINGS,
+    ImportSettings,
+)
 from exports.contacts.mapping import (
     suggest_date_order,
     suggest_settings,
@@ -16,7 +24,8 @@ from exports.contacts.mapping import (
     with_new_fields,
 )
 from exports.contacts.normalization import TAG_SEPARATORS, DateOrder, fold
-from exports.contacts.tables import open_table
+from exports.contacts.readers import is_packed
+from exports.contacts.tables import find_null_marker, open_table
 from exports.models import ContactImport, ImportMode
 from exports.states import FieldType
 
@@ -39,14 +48,23 @@ def _list_countries() -> list[tuple[str, "StrOrPromise"]]:
 
 
 class UploadForm(forms.Form):
-    """The form for an uploaded file and its format. Validation sets the `settings` and `sample` attributes."""
+    """The form for an uploaded file and its format.
 
-    file = forms.FileField(label=_("File"), help_text=_("CSV, or the first sheet of an Excel workbook (XLSX)."))
+    Validation sets the attributes `settings`, `sample` and `notes`. A workbook or an archive is left to a worker to
+    read, so its `sample` is empty.
+    """
+
+    file = forms.FileField(label=_("File"), help_text="CSV or an Excel workbook (XLSX), also as ZIP or gzip.")
     mode = forms.ChoiceField(
         label=_("Mode"), choices=ImportMode.choices, initial=ImportMode.MERGE, widget=forms.RadioSelect
     )
+    sheet = forms.CharField(
+        max_length=100, required=False, strip=False, help_text="By default, the first visible sheet of a workbook."
+    )
     encoding = forms.ChoiceField(
-        label=_("Encoding"), choices=[_DETECT, *((each, each) for each in ENCODINGS)], required=False
+        label=_("Encoding"),
+        choices=[_DETECT, *((name, f"{use}: {name}") for name, use in sorted(ENCODINGS.items(), key=itemgetter(1)))],
+        required=False,
     )
     delimiter = forms.ChoiceField(
         label=_("Delimiter"),
@@ -59,15 +77,18 @@ class UploadForm(forms.Form):
         """Validate the uploaded file by reading its header and first rows."""
         if self.errors:
             return
-        layout = {name: self.cleaned_data[name] or None for name in ("encoding", "delimiter", "header_line")}
+        layout = {name: self.cleaned_data[name] or None for name in ("sheet", "encoding", "delimiter", "header_line")}
         self.settings = ImportSettings.model_validate(layout)
+        self.sample: list[list[str]] = []
+        self.notes: list[str] = []
+        file = self.cleaned_data["file"].file
+        if is_packed(file):
+            return
         try:
-            table = open_table(self.cleaned_data["file"].file, self.settings)
+            with open_table(file, self.settings) as table:
+                self.sample, self.notes = [table.header, *table.sample], table.notes
         except ContactDataError as error:
             self.add_error("file", str(error))
-        else:
-            # Copy the sample, because a reference to the table would keep the workbook parser's process running.
-            self.sample = [table.header, *table.sample]
 
 
 class ParseForm(forms.Form):
@@ -113,8 +134,18 @@ class MappingForm(ParseForm):
         self._header, *self._sample = record.sample
         self._contact_fields = get_fields(record.tenant_id)
         self.settings = suggest_settings(record, self._header)
-        self.initial = self.settings.model_dump(include={"id_column", *PARSE_SETTINGS}, exclude_none=True)
+        self.initial = self.settings.model_dump(include={"id_column", *REMEMBERED_SETTINGS}, exclude_none=True)
         self.initial.setdefault("date_order", suggest_date_order(self._sample))
+        marker = self.initial.setdefault("null_marker", find_null_marker(self._sample) or "")
+        self.fields["null_marker"] = forms.ChoiceField(
+            label="Read as empty",
+            choices=[
+                ("", "Only empty cells"),
+                *((each, each) for each in dict.fromkeys([*NULL_MARKERS, marker]) if each),
+            ],
+            required=False,
+            help_text="Database exports often write a marker such as NULL for an empty value.",
+        )
         self.fields["id_column"] = forms.ChoiceField(
             label=_("ID column"),
             choices=[("", _("Choose a column")), *((name, name) for name in self._header)],
@@ -153,7 +184,11 @@ class MappingForm(ParseForm):
             if target.startswith(NEW_FIELD)
         }
         settings = self.settings.replace(
-            id_column=self.cleaned_data["id_column"], columns=targets, field_types={}, **self.get_parse_settings()
+            id_column=self.cleaned_data["id_column"],
+            null_marker=self.cleaned_data["null_marker"],
+            columns=targets,
+            field_types={},
+            **self.get_parse_settings(),
         )
         self.settings = with_new_fields(settings, new_types, self._contact_fields)
         try:

@@ -119,21 +119,22 @@ class UploadView(ImportsMixin, ConsoleFormView):
         return _("Import contacts into {}").format(self.tenant)
 
     def form_valid(self, form: UploadForm) -> HttpResponse:
-        """Store the uploaded file and redirect to the page that maps its columns."""
+        """Store the uploaded file and redirect to its mapping, or to its progress if a worker must read it first."""
         file = form.cleaned_data["file"]
         record = ContactImport(
             tenant=self.tenant,
             source=ImportSource.CONSOLE,
             name=file.name,
             mode=form.cleaned_data["mode"],
-            status=ImportStatus.MAPPING,
+            status=ImportStatus.MAPPING if form.sample else ImportStatus.QUEUED,
             settings=form.settings.as_json(),
             sample=form.sample,
+            notes=form.notes,
             needs_review=True,
             created_by=actor_name(self.request.user),
         )
         submit_import(record, file)
-        return redirect("admin:import_mapping", record.id)
+        return redirect("admin:import_mapping" if form.sample else "admin:import", record.id)
 
 
 class MappingView(ImportsMixin, ConsoleFormView):

@@ -1,4 +1,4 @@
-"""Import a CSV, XLSX or JSON Lines file of contacts. An import that fails or is interrupted changes nothing."""
+"""Import contacts from CSV, XLSX or JSON Lines. An import that fails or is interrupted changes nothing."""
 
 from argparse import ArgumentParser, ArgumentTypeError
 from pathlib import Path
@@ -7,8 +7,9 @@ from typing import Any
 from django.core.management.base import BaseCommand, CommandError
 from tqdm import tqdm
 
+from exports.contacts.charsets import ENCODINGS, find_encoding
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError
-from exports.contacts.import_settings import DELIMITERS, ENCODINGS, PARSE_SETTINGS, ImportSettings, UnknownColumns
+from exports.contacts.import_settings import DELIMITERS, REMEMBERED_SETTINGS, ImportSettings, UnknownColumns
 from exports.contacts.imports import check_file, import_file
 from exports.contacts.normalization import TAG_SEPARATORS, DateOrder, normalize_country
 from exports.contacts.pipeline import COUNTS
@@ -47,9 +48,11 @@ class Command(BaseCommand):
         mapping.add_argument("--default-country", type=_parse_country, help="for phone numbers without a country")
         mapping.add_argument("--decimal-separator", choices=[".", ","], metavar="CHARACTER")
         mapping.add_argument("--tag-separator", choices=TAG_SEPARATORS, metavar="CHARACTER", help="default: any of ,;|")
+        mapping.add_argument("--null-marker", metavar="TEXT", help="the text of a cell that is empty, such as NULL")
 
         layout = parser.add_argument_group("file format (detected by default)")
-        layout.add_argument("--encoding", choices=ENCODINGS)
+        layout.add_argument("--sheet", metavar="NAME", help="default: the workbook's first visible sheet")
+        layout.add_argument("--encoding", type=_parse_encoding, help="for example, windows-1250")
         layout.add_argument("--delimiter", choices=[each.replace("\t", "tab") for each in DELIMITERS])
         layout.add_argument("--header-line", type=int, metavar="NUMBER")
 
@@ -106,6 +109,8 @@ class Command(BaseCommand):
                 self.stdout.write(f"{name} -> {key} ({new_type})" if new_type else f"{name} -> {key}")
         if record.ignored_columns:
             self.stdout.write(f"Ignored columns: {', '.join(record.ignored_columns)}. See --map and --add-fields.")
+        for note in record.notes:
+            self.stdout.write(note)
         for problem in record.problems:
             self.stdout.write(f"Line {problem['line']}: {problem['message']}")
         counts = ", ".join(f"{getattr(record, name):,} {name}" for name in COUNTS)
@@ -116,13 +121,13 @@ class Command(BaseCommand):
 def _read_settings(path: Path, options: dict[str, Any]) -> ImportSettings:
     mappings = options["map"]
     return ImportSettings(
-        is_json_lines=path.suffix.lower() in {".jsonl", ".ndjson"},
+        is_json_lines=path.name.lower().removesuffix(".gz").removesuffix(".zip").endswith((".jsonl", ".ndjson")),
         delimiter="\t" if options["delimiter"] == "tab" else options["delimiter"],
         id_column=next((name for name, key, _ in mappings if key == EXTERNAL_ID), options["id_column"]),
         columns={name: key for name, key, _ in mappings if key != EXTERNAL_ID},
         field_types={key: field_type for _, key, field_type in mappings if field_type},
         unknown_columns=UnknownColumns.ADD if options["add_fields"] else UnknownColumns.IGNORE,
-        **{name: options[name] for name in ("encoding", "header_line", *PARSE_SETTINGS)},
+        **{name: options[name] for name in ("sheet", "encoding", "header_line", *REMEMBERED_SETTINGS)},
     )
 
 
@@ -132,6 +137,13 @@ def _parse_mapping(text: str) -> tuple[str, str, str]:
     if not name or (field_type and (not key or field_type not in list(FieldType))):
         raise ArgumentTypeError(f"expected HEADER=FIELD or HEADER=FIELD:TYPE, with a type of {', '.join(FieldType)}")
     return name.strip(), key, field_type
+
+
+def _parse_encoding(text: str) -> str:
+    encoding = find_encoding(text)
+    if encoding is None:
+        raise ArgumentTypeError(f"expected one of {', '.join(ENCODINGS)}")
+    return encoding
 
 
 def _parse_country(text: str) -> str:

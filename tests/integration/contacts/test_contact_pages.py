@@ -293,7 +293,8 @@ def test_preview_warns_if_a_previously_imported_column_is_missing(
 def test_uploaded_workbook_is_mapped_previewed_and_imported(manager: RoleClient, tenant: Tenant) -> None:
     content = samples.xlsx_file([["ID", "Birthday", "Score"], [1, date(2007, 6, 5), 1.5]])
     response = manager.post("/admin/imports/new/", {"file": SimpleUploadedFile("crm.xlsx", content), "mode": "merge"})
+    run_imports()
 
-    preview_and_confirm(manager, response["Location"].removesuffix("mapping/"), decimal_separator=",")
+    preview_and_confirm(manager, response["Location"], decimal_separator=",")
 
     assert [read_values(tenant, key, normalized=True)["1"] for key in ("birthday", "score")] == ["2007-06-05", "1.5"]

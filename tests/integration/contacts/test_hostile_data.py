@@ -3,29 +3,28 @@
 Such data must not overload the processes that all tenants share.
 """
 
-import io
+import gzip
 import json
 import tracemalloc
-import zipfile
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any
 
-import openpyxl
 import psutil
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
+from exports.contacts import readers
 from exports.models import ClientScope, ContactImport, Tenant
 from tests.support.console.pages import sign_in_as, text_of
-from tests.support.contacts import run_imports
+from tests.support.contacts import preview_and_confirm, run_imports
 from tests.support.factories import ApiTestClientFactory
 from tests.support.roles import RoleClient
+from tests.support.workbooks import make_workbook
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
 MIB = 1024 * 1024
-SHEET = "xl/worksheets/sheet1.xml"
 HEADER = '<row r="1"><c t="inlineStr"><is><t>id</t></is></c></row>'
 
 
@@ -44,41 +43,48 @@ def memory_below(limit: int) -> Iterator[None]:
     assert peak < limit
 
 
-def make_workbook(rows: str) -> bytes:
-    openpyxl.Workbook().save(empty := io.BytesIO())
-    namespace = "http://schemas.openxmlformats.org/spreadsheetml/2006/main"
-    sheet = f'<worksheet xmlns="{namespace}"><dimension ref="A1"/><sheetData>{HEADER}{rows}</sheetData></worksheet>'
-    content = io.BytesIO()
-    with zipfile.ZipFile(empty) as source, zipfile.ZipFile(content, "w", zipfile.ZIP_DEFLATED) as archive:
-        for name in source.namelist():
-            archive.writestr(name, sheet if name == SHEET else source.read(name))
-    return content.getvalue()
-
-
-def test_workbook_is_rejected_if_a_row_number_is_huge(manager: RoleClient) -> None:
-    response = upload(manager, make_workbook('<row r="999999999999"><c><v>1</v></c></row>'))
-
-    assert "The workbook is too large" in text_of(response)
-
-
-def test_web_process_survives_a_workbook_that_exhausts_memory(manager: RoleClient) -> None:
-    content = make_workbook('<row r="2">' + '<c a=""/>' * 4_000_000 + "</row>")
+@pytest.mark.parametrize(
+    ("rows", "message"),
+    [
+        ('<row r="999999999999"><c><v>1</v></c></row>', "The workbook is too large"),
+        ('<row><c r="XFD2"><v>1</v></c></row>', "Line 2 has more than 1,000 columns"),
+        ('<row r="2">' + '<c a=""/>' * 4_000_000 + "</row>", "or it is too large"),
+    ],
+    ids=["row number", "column number", "memory"],
+)
+def test_crafted_workbook_fails_in_a_child_of_the_worker(manager: RoleClient, rows: str, message: str) -> None:
+    url = upload(manager, make_workbook(HEADER + rows))["Location"]
 
     with memory_below(50 * MIB):
-        response = upload(manager, content)
+        run_imports()
 
-    assert "or it is too large" in text_of(response)
-    assert not ContactImport.objects.exists()
+    assert message in text_of(manager.get(url))
 
 
-def test_no_parser_subprocess_remains_after_a_workbook_upload(manager: RoleClient) -> None:
-    assert upload(manager, make_workbook("<row><c><v>1</v></c></row>" * 20_000)).status_code == 302
+@pytest.mark.parametrize("content", [make_workbook(HEADER), gzip.compress(b"id\n1\n")], ids=["workbook", "archive"])
+def test_upload_request_does_not_open_a_workbook_or_an_archive(
+    manager: RoleClient, content: bytes, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    with monkeypatch.context() as patch:
+        patch.delattr(readers, "run_isolated")
+        url = upload(manager, content)["Location"]
+
+    assert ContactImport.objects.get().status == "Queued"
+    run_imports()
+    preview_and_confirm(manager, url)
+    assert ContactImport.objects.get().status == "Completed"
+
+
+def test_no_parser_subprocess_remains_while_a_workbook_waits_for_its_mapping(manager: RoleClient) -> None:
+    upload(manager, make_workbook(HEADER + "<row><c><v>1</v></c></row>" * 20_000))
+    run_imports()
 
     children = [
         child.info["cmdline"] or []
         for child in psutil.process_iter(["ppid", "cmdline"])
         if child.info["ppid"] == psutil.Process().pid
     ]
+    assert ContactImport.objects.get().status == "Mapping"
     assert not any("exports.isolation" in arguments for arguments in children)
 
 

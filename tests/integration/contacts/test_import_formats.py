@@ -6,7 +6,6 @@ Errors must be reported with their line numbers.
 import csv
 import io
 import os
-import zipfile
 from datetime import date
 from pathlib import Path
 
@@ -19,6 +18,7 @@ from exports.models import Contact, ContactImport, Tenant
 from tests.support import samples
 from tests.support.constants import COLUMNS
 from tests.support.contacts import import_text, read_values
+from tests.support.workbooks import make_workbook
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
@@ -153,11 +153,10 @@ def test_xlsx_dates_booleans_and_numbers_are_parsed(tenant: Tenant) -> None:
 
 
 def test_zip_bomb_is_rejected_before_extraction(tenant: Tenant) -> None:
-    with zipfile.ZipFile(content := io.BytesIO(), "w", zipfile.ZIP_DEFLATED, compresslevel=1) as archive:
-        archive.writestr("xl/sharedStrings.xml", bytes(51 * 1024 * 1024))
+    content = make_workbook("", strings=" " * 51 * 1024 * 1024)
 
     with pytest.raises(CommandError, match="The workbook is too large"):
-        import_text(tenant, content.getvalue())
+        import_text(tenant, content)
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,62 @@
+"""Unpacks ZIP and gzip files in a child process, because a crafted archive can take unlimited time and memory."""
+
+import base64
+import gzip
+import zipfile
+from collections.abc import Iterator
+from pathlib import PurePosixPath
+from typing import IO, Final, cast
+
+from exports.contacts.values import MAX_FILE_BYTES, TOO_LARGE
+from exports.errors import ExportError
+from exports.isolation import limit_cpu
+
+ZIP_SIGNATURES: Final = (b"PK\x03\x04", b"PK\x05\x06")
+GZIP_SIGNATURE: Final = b"\x1f\x8b"
+MAX_CPU_SECONDS: Final = 120
+
+_PART_BYTES: Final = 48 * 1024
+_ENCRYPTED_FLAG: Final = 1
+_OTHER_DOCUMENTS: Final = {
+    "xl/workbook.bin": "a binary Excel workbook (XLSB)",
+    "META-INF/manifest.xml": "an OpenDocument file (ODS)",
+    "Index/Document.iwa": "an Apple Numbers document",
+    "word/document.xml": "a Word document",
+}
+"""Formats that are ZIP archives, by a member that identifies them."""
+
+
+def unpack(file: IO[bytes]) -> Iterator[str]:
+    """Yield the only file in an archive, in Base64-encoded parts. Yield nothing if the archive is a workbook."""
+    limit_cpu(MAX_CPU_SECONDS)
+    is_gzip = file.read(len(GZIP_SIGNATURE)) == GZIP_SIGNATURE
+    file.seek(0)
+    member = cast("IO[bytes]", gzip.open(file)) if is_gzip else _open_member(zipfile.ZipFile(file))  # noqa: SIM115
+    if member is None:
+        return
+    size = 0
+    while part := member.read(_PART_BYTES):
+        size += len(part)
+        if size > MAX_FILE_BYTES:
+            raise ExportError(TOO_LARGE)
+        yield base64.b64encode(part).decode()
+    if not size:
+        raise ExportError("The file in the archive is empty.")
+
+
+def _open_member(archive: zipfile.ZipFile) -> IO[bytes] | None:
+    names = set(archive.namelist())
+    for name, description in _OTHER_DOCUMENTS.items():
+        if name in names:
+            raise ExportError(f"This file is {description}. Save it as XLSX or CSV.")
+    if "[Content_Types].xml" in names or any(name.startswith("xl/") for name in names):
+        return None
+    # macOS adds hidden files such as __MACOSX/._contacts.csv.
+    members = [each for each in archive.infolist() if not each.is_dir() and PurePosixPath(each.filename).name[0] != "."]
+    if len(members) != 1:
+        raise ExportError(f"The ZIP archive contains {len(members):,} files. It must contain exactly one.")
+    if members[0].flag_bits & _ENCRYPTED_FLAG:
+        raise ExportError("The ZIP archive has a password. Unpack it, and import the file itself.")
+    if members[0].file_size > MAX_FILE_BYTES:
+        raise ExportError(TOO_LARGE)
+    return archive.open(members[0])

@@ -1,0 +1,157 @@
+"""Fits the rows of a file to its header, where that needs no guess about the column that a value belongs to."""
+
+from collections import Counter
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from operator import itemgetter
+from typing import Final, Protocol
+
+from exports.contacts.aliases import PERSONAL_HEADERS, simplify
+from exports.contacts.readers import Batch, Reader, WorkbookReader
+from exports.contacts.values import MAX_LINE_LENGTH
+
+_SHORT: Final = "Rows with fewer cells than the header, whose missing cells were read as empty"
+_TRAILING: Final = "Rows that end with a surplus delimiter, which was ignored"
+_OUTSIDE: Final = "Rows with values to the right of the last header, which were ignored"
+
+
+class RowLog(Protocol):
+    """Receives the line number of each row that is left out, and the reason as a clause."""
+
+    def skip(self, line: int, reason: str) -> None:
+        """Record a row that holds no record, such as a title."""
+
+    def reject(self, line: int, reason: str) -> None:
+        """Record a row that may hold a record, but cannot be read."""
+
+
+class RowRepair:
+    """Pads, trims or leaves out the rows that do not have one cell per column and an ID.
+
+    Args:
+        first_rows: The first data rows, which show what is usual in this file.
+        id_index: The index of the column that identifies a row, if there is one.
+        tag_columns: The columns to which continuation rows add their values.
+    """
+
+    def __init__(
+        self,
+        header: Sequence[str],
+        first_rows: Sequence[list[str]],
+        reader: Reader,
+        log: RowLog,
+        *,
+        id_index: int | None,
+        tag_columns: Collection[str],
+    ) -> None:
+        self._width = width = len(header)
+        self._reader = reader
+        self._log = log
+        self._id_index = id_index
+        self._tag_indexes = {index for index, name in enumerate(header) if name in tag_columns}
+        self._personal_indexes = {index for index, name in enumerate(header) if simplify(name) in PERSONAL_HEADERS}
+        complete = [cells for cells in first_rows if len(cells) >= width]
+        self._id_shapes = set(map(self._get_id_shape, complete or first_rows[:1]))
+        # An unquoted delimiter shifts the cells after it. If the last column is empty, that looks like a surplus one.
+        exact = [cells for cells in complete if len(cells) == width]
+        self._has_surplus_delimiters = 2 * len(exact) < len(complete) or all(cells[-1] for cells in exact)
+        self._previous_width = width
+        self._counts: Counter[str] = Counter()
+        self._first_lines: dict[str, int] = {}
+
+    def apply(self, batches: Iterable[Batch]) -> Iterator[Batch]:
+        """Yield the usable rows. A batch can be empty."""
+        get_key = itemgetter(self._id_index or 0)
+        result = Batch([], [])
+        last_line, last_widths = 0, [self._width]
+        for batch in filter(itemgetter(0), batches):
+            if set(map(len, batch.rows)) == {self._width} and all(map(str.strip, map(get_key, batch.rows))):
+                result.extend(batch)
+                self._previous_width = self._width
+            else:
+                for line, cells in zip(*batch, strict=True):
+                    self._add(result, line, cells)
+                    self._previous_width = len(cells)
+            last_line, last_widths = batch.lines[-1], [last_widths[-1], *map(len, batch.rows[-2:])][-2:]
+            ready, result = result.split(-1)  # the next row can still change the last one
+            yield ready
+        is_cut_off = self._reader.ends_mid_line and last_widths[0] != last_widths[-1] < self._width
+        if is_cut_off and result.lines == [last_line]:
+            self._withdraw(result, last_widths[-1])
+        yield result
+
+    def list_notes(self) -> list[str]:
+        """Describe the repairs that were made."""
+        return [
+            f"{text}: {count:,}, first on line {self._first_lines[text]}."
+            for text, count in self._counts.items()
+            if count
+        ]
+
+    def _add(self, result: Batch, line: int, cells: list[str]) -> None:
+        fitted = (cells + [""] * (self._width - len(cells)))[: self._width]
+        has_surplus = any(map(str.strip, cells[self._width :]))
+        if not any(map(str.strip, cells)):
+            self._log.skip(line, "the row is empty")
+        elif result.rows and not has_surplus and self._is_continuation(fitted, result.rows[-1]):
+            self._continue(result.rows[-1], line, fitted)
+        elif len(cells) == self._width or isinstance(self._reader, WorkbookReader):  # a workbook's cells cannot shift
+            result.append(line, fitted)
+            if has_surplus:
+                self._count(_OUTSIDE, line)
+        elif len(cells) > self._width and not has_surplus and self._has_surplus_delimiters:
+            result.append(line, fitted)
+            self._count(_TRAILING, line)
+        elif len(cells) < self._width and self._get_id_shape(cells) in self._id_shapes:
+            result.append(line, fitted)
+            self._count(_SHORT, line)
+        else:
+            # An unquoted line break splits a row into two short ones, of which the second has no real ID.
+            is_second_half = len(cells) > 1 and self._previous_width + len(cells) == self._width + 1
+            if is_second_half and result.lines[-1:] == [line - 1]:
+                self._withdraw(result, self._previous_width)
+            self._reject(line, len(cells))
+
+    def _is_continuation(self, cells: list[str], above: list[str]) -> bool:
+        """Return whether a row only lists more values for the row above, as Odoo and Shopify write them."""
+        if self._id_index is None or cells[self._id_index].strip() or cells[0].strip():
+            return False
+        filled = {index for index, cell in enumerate(cells) if cell.strip()}
+        is_sparse = 2 * len(filled) < self._width and filled.isdisjoint(self._personal_indexes)
+        return filled <= self._tag_indexes or (
+            is_sparse and all(above[index] and "@" not in cells[index] for index in filled)
+        )
+
+    def _continue(self, above: list[str], line: int, cells: list[str]) -> None:
+        indexes = [index for index in self._tag_indexes if cells[index].strip()]
+        if any(len(above[index]) > MAX_LINE_LENGTH for index in indexes):
+            self._log.reject(line, "the row above has too many tags")
+            return
+        for index in indexes:
+            above[index] = ";".join(filter(None, (above[index], cells[index])))
+        effect = "only its tags were added to that row" if indexes else "its values were not imported"
+        self._log.skip(line, f"the row continues the one above, and {effect}")
+
+    def _get_id_shape(self, cells: list[str]) -> str:
+        """Classify a row's ID coarsely, to tell it from a piece of text that only happens to be in that column."""
+        if self._id_index is None:
+            return ""
+        text = cells[self._id_index].strip() if self._id_index < len(cells) else ""
+        if "@" in text:
+            return "address"
+        if " " in text:
+            return "words"
+        return "code" if any(map(str.isdigit, text)) else "word" if text else ""
+
+    def _withdraw(self, result: Batch, width: int) -> None:
+        """Reject the last row of `result`, which was accepted as a short row."""
+        result.rows.pop()
+        self._counts[_SHORT] -= 1
+        self._reject(result.lines.pop(), width)
+
+    def _reject(self, line: int, width: int) -> None:
+        self._log.reject(line, f"expected {self._width} cells, found {width}")
+
+    def _count(self, text: str, line: int) -> None:
+        if not self._counts[text]:
+            self._first_lines[text] = line
+        self._counts[text] += 1
