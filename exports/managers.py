@@ -47,7 +47,7 @@ _POLICY_ANNOTATIONS = {
     "web_request_id": "(SELECT c.web_request_id FROM creation_requests c WHERE c.job_id = export_jobs.id)",
     "selection_id": "(SELECT c.selection_id FROM creation_requests c WHERE c.job_id = export_jobs.id)",
     "is_delayed": f"EXISTS (SELECT {_DELAY} AND h.ended_at IS NULL AND h.until > clock_timestamp())",
-    "delayed_until": f"(SELECT least(h.until, h.ended_at) {_DELAY})",
+    "delayed_until": f"(SELECT max(least(h.until, h.ended_at)) {_DELAY})",
     "tenant_is_active": "(SELECT t.is_active FROM tenants t WHERE t.id = tenant_id)",
     "destination_is_enabled": f"(SELECT d.is_enabled {_DESTINATION})",
     "contract_id": f"(SELECT d.active_contract_id {_DESTINATION})",
@@ -135,8 +135,9 @@ class ExportJobManager(StatementManager[Model]):
         expected_version: int,
         changed_by: str,
         reason: str | None,
+        window_seconds: int = 0,
     ) -> int | None:
-        """Move a queued export to another destination.
+        """Move a queued export to another destination, where it waits for at least `window_seconds`.
 
         Return the export's new version number, or None if the export was not moved.
         """
@@ -148,6 +149,7 @@ class ExportJobManager(StatementManager[Model]):
             expected_version=expected_version,
             changed_by=changed_by,
             reason=reason,
+            window_seconds=window_seconds,
         )
         return int(rows[0][0]) if rows else None
 

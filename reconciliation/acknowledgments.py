@@ -169,6 +169,8 @@ def _append(session: SftpSession, awaited: AwaitedResponse, stat: StatResult) ->
     if is_name_reused and binding is Binding.KEY and _is_for_other_export(awaited, hashes):
         return
     failpoint("acknowledgment.append.before")
+    if binding is Binding.ORIGINAL:
+        _append_to_failed_original(job, file)
     ExportAttemptEvent.objects.append_evidence(
         job_id=job.id,
         attempt_id=job.get_attempt_id(),
@@ -176,6 +178,17 @@ def _append(session: SftpSession, awaited: AwaitedResponse, stat: StatResult) ->
         detail=encode(Acknowledged(binding=binding, accepted=file.accepted, name=file.name)),
     )
     failpoint("acknowledgment.append.after")
+
+
+def _append_to_failed_original(replacement: ExportJob, file: ResponseFile) -> None:
+    """Store a response as the original's evidence too. Nothing else looks for responses to a failed export."""
+    if original := ExportJob.objects.filter(id=replacement.original_id, status=Status.FAILED).first():
+        ExportAttemptEvent.objects.append_evidence(
+            job_id=original.id,
+            attempt_id=original.get_attempt_id(),
+            observed_by=COLLECTOR,
+            detail=encode(Acknowledged(binding=Binding.ATTEMPT, accepted=file.accepted, name=file.name)),
+        )
 
 
 def _read_hashes(session: SftpSession, awaited: AwaitedResponse, stat: StatResult) -> set[str]:

@@ -82,4 +82,4 @@ def _publish(session: SftpSession, contract: Contract, file: File, record_intent
         response = session.put(file.temporary, contract.temporary_folder, source, size)
     if response.reply is not Reply.ACCEPTED:
         return response
-    return session.rename(file.temporary, final, replace=contract.immediate_pickup) if record_intent() else not_sent
+    return session.rename(file.temporary, final) if record_intent() else not_sent

@@ -6,21 +6,30 @@ Every version is kept permanently (invariant I7). The database ensures that only
 can be active.
 """
 
+import logging
 from enum import Enum, auto
+from typing import Final
 
 from django.db import transaction
 
 from exports.access import find_possible_aliases
 from exports.conf import get_settings
+from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.contract import Contract
 from exports.contracts.versions import Versions, find_contract, get_decision, load_versions
 from exports.credentials import Secret, encrypt
 from exports.files.baseline import apply_contract_change, list_choices
 from exports.models import ConnectionTest, ContractDecision, Destination, DestinationContract, DestinationSecret, Hold
 from exports.models.base import ClockTimestamp
+from exports.queries.contract_overlaps import find_overlap
 from exports.queue.holds import request_wake_ups
 from exports.sftp.keys import get_public_key
+from exports.sql import execute
 from exports.states import Approval, BaselineChoice, HoldCause
+
+logger = logging.getLogger(__name__)
+
+OVERWRITE_RISK_ACCEPTED: Final = "Accepted that the server overwrites a file that appears just before publishing."
 
 
 def store_credential(destination: Destination, secret: Secret, created_by: str) -> DestinationSecret:
@@ -106,6 +115,10 @@ class ApprovalResult(Enum):
     """The approver did not make a valid choice between keeping and resetting the delta baseline."""
     NOT_TESTED = auto()
     """The contract version has not passed a connection test."""
+    OVERWRITE_RISK_NOT_ACCEPTED = auto()
+    """The server cannot refuse a name that is taken, and the approver has not accepted that."""
+    OVERLAPS = auto()
+    """Another destination's contract uses the same files on the same account."""
 
 
 def decide_contract(
@@ -117,6 +130,7 @@ def decide_contract(
     allow_same_user: bool = False,
     baseline: BaselineChoice | None = None,
     allow_untested: bool = False,
+    accepts_overwrite_risk: bool = False,
 ) -> ApprovalResult:
     """Approve or decline a contract version.
 
@@ -132,6 +146,7 @@ def decide_contract(
         baseline: What to do with the delta baseline. If `list_baseline_choices()` returns any choices,
             approval requires one of them.
         allow_untested: Whether approval is possible without a successful connection test.
+        accepts_overwrite_risk: Required for approval if `has_overwrite_risk()`. It is saved with the reason.
     """
     with transaction.atomic(durable=True):
         versions = _lock_versions(version.destination)
@@ -150,6 +165,11 @@ def decide_contract(
         choices = list_baseline_choices(versions) if is_approval else ()
         if choices and baseline not in choices:
             return ApprovalResult.BASELINE_NOT_CHOSEN
+        if is_approval and _overlaps(version):
+            return ApprovalResult.OVERLAPS
+        is_risky = is_approval and has_overwrite_risk(version)
+        if is_risky and not accepts_overwrite_risk:
+            return ApprovalResult.OVERWRITE_RISK_NOT_ACCEPTED
         baseline = baseline if choices else None
         recorded = ContractDecision.objects.create(
             contract=version,
@@ -158,12 +178,10 @@ def decide_contract(
             decided_by=decided_by,
             is_self_approved=is_self_approved,
             baseline=baseline,
-            reason=reason,
+            reason=f"{reason}\n{OVERWRITE_RISK_ACCEPTED}" if is_risky else reason,
         )
         if is_approval:
-            old, new = _load_change(versions)
-            if new is not None:
-                apply_contract_change(version.destination_id, old, new, baseline)
+            _carry_over_baseline(versions, baseline)
             _activate(recorded, is_first=versions.active is None)
             if is_test_deferred:
                 ConnectionTest.objects.create(contract=version, requested_by=decided_by)
@@ -188,6 +206,12 @@ def list_baseline_choices(versions: Versions) -> tuple[BaselineChoice, ...]:
     return list_choices(old or new.model_copy(update={"only_changes": False}), new)
 
 
+def _carry_over_baseline(versions: Versions, choice: BaselineChoice | None) -> None:
+    old, new = _load_change(versions)
+    if new is not None:
+        apply_contract_change(versions.all[0].destination_id, old, new, choice)
+
+
 def _load_change(versions: Versions) -> tuple[Contract | None, Contract | None]:
     """Return the terms of the active contract version and the terms of the latest version."""
     old = find_contract(versions.active.id) if versions.active else None
@@ -198,6 +222,37 @@ def is_tested(version: DestinationContract) -> bool:
     """Return whether a contract version has passed a connection test."""
     tests = ConnectionTest.objects.filter(contract=version, finished_at__isnull=False)
     return tests.filter(report__problem="").exists()
+
+
+def has_overwrite_risk(version: DestinationContract) -> bool:
+    """Return whether a connection test saw the server replace a file that it should have refused to (invariant I8).
+
+    This is no risk under a contract that overwrites files by agreement.
+    """
+    contract = find_contract(version.id)
+    if contract is not None and contract.overwrites:
+        return False
+    reports = ConnectionTest.objects.filter(contract=version, finished_at__isnull=False).values_list(
+        "report", flat=True
+    )
+    return any(ConnectionReport.model_validate(report).refuses_taken_names is False for report in reports)
+
+
+def _overlaps(version: DestinationContract) -> bool:
+    """Return whether a version overlaps another destination's contract.
+
+    Approvals for the same account wait until this transaction ends, so that they cannot overlook each other.
+    """
+    contract = find_contract(version.id)
+    if contract is None:
+        return False
+    lock = {"account": f"approval {contract.account}"}
+    execute("SELECT pg_advisory_xact_lock(hashtextextended(%(account)s, 0))", lock, prepare=False)
+    if found := find_overlap(version.destination_id, contract):
+        # The approver is not told about another tenant's partner, so the log is the only way to find it.
+        ids = {"destination_id": str(version.destination_id), "other_destination_id": str(found.destination.id)}
+        logger.warning("contract_overlaps", extra=ids)
+    return found is not None
 
 
 def _lock_versions(destination: Destination) -> Versions:

@@ -15,9 +15,10 @@ from typing import TYPE_CHECKING, assert_never
 
 from django.db import DatabaseError, InterfaceError
 
+from exports.actions.create_export import get_cancellation_window
 from exports.database.lost_response import Failure, classify_failure, reread_after_loss
 from exports.failpoints import failpoint
-from exports.models import ExportJob, TermsChange
+from exports.models import Destination, ExportJob, TermsChange
 
 if TYPE_CHECKING:
     from uuid import UUID
@@ -41,6 +42,8 @@ class TermsEdit:
     expected_version: int
     changed_by: str
     reason: str | None = None
+    from_console: bool = False
+    """Selects which of the new destination's cancellation windows applies. It starts with the edit."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,6 +102,7 @@ def change_terms(edit: TermsEdit) -> TermsResult:
 
 
 def _change(edit: TermsEdit) -> TermsResult:
+    destination = Destination.objects.filter(id=edit.destination_id, tenant_id=edit.tenant_id).first()
     version = ExportJob.objects.change_terms(
         tenant_id=edit.tenant_id,
         job_id=edit.job_id,
@@ -106,6 +110,7 @@ def _change(edit: TermsEdit) -> TermsResult:
         expected_version=edit.expected_version,
         changed_by=edit.changed_by,
         reason=edit.reason,
+        window_seconds=get_cancellation_window(destination, from_console=edit.from_console) if destination else 0,
     )
     if version is None:  # rejected, or a replay of an edit that was already applied
         return _find_recorded(edit) or _get_current_state(edit)

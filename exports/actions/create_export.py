@@ -144,10 +144,11 @@ def create_export(
 def get_cancellation_window(destination: Destination, *, from_console: bool = False) -> int:
     """Return how many seconds a new export waits before it starts, so that users have time to cancel it.
 
-    If the destination has no active contract, return the default.
+    Until the destination has an active contract, its latest proposal applies, or else the default.
     """
     name = "console_cancellation_seconds" if from_console else "cancellation_seconds"
-    terms = destination.active_contract.terms if destination.active_contract else {}
+    version = destination.active_contract or destination.contracts.order_by("version").last()
+    terms = version.terms if version else {}
     return int(terms.get(name, Contract.model_fields[name].default))
 
 

@@ -27,7 +27,7 @@ from exports.failpoints import failpoint
 from exports.models import CreationRequest, ExportJob, OverwriteAgreement
 from exports.queries.replacements import is_proven_unsent
 from exports.queue.replacements import find_replacement_conflict
-from exports.states import UNDELIVERED, FailureReason, Status, WriteResult
+from exports.states import FailureReason, Status, WriteResult
 
 if TYPE_CHECKING:
     from uuid import UUID
@@ -186,13 +186,10 @@ def find_original(tenant_id: UUID, job_id: UUID) -> ExportJob | None:
     return original
 
 
-def find_refusal(job: ExportJob) -> str:
-    """Check whether the partner's active contract allows this export to be replaced.
-
-    Return the reason if it does not. Otherwise, return an empty string.
-    """
+def find_refusal(job: ExportJob, *, overwrites: bool = False) -> str:
+    """Return why the partner's active contract does not allow this export to be replaced, or an empty string."""
     contract = find_contract(job.destination.active_contract_id)
-    return find_replacement_conflict(job, contract) if contract else ""
+    return find_replacement_conflict(job, contract, overwrites=overwrites) if contract else ""
 
 
 def list_objections(original: ExportJob, answers: Answers) -> tuple[str, ...]:
@@ -231,7 +228,7 @@ class _PlannedReplacement:
 
     def validate(self) -> ReplacementResult | None:
         """Return the reason for rejecting the replacement request, or None if the request is valid."""
-        if reason := find_refusal(self.original):
+        if reason := find_refusal(self.original, overwrites=self.request.overwrite_agreement_ref is not None):
             return ReplacementRefused(reason)
         answers = self.request.answers
         if answers is None:
@@ -282,16 +279,8 @@ class _PlannedReplacement:
         return ReplacementExists(self._find_existing_replacement())
 
     def _find_existing_replacement(self) -> UUID | None:
-        """Return the ID of an existing replacement that prevents a new one, or None.
-
-        Replacements that ended without a delivery are ignored, unless their failure reason is
-        `ORIGINAL_DELIVERED`.
-        """
         others = ExportJob.objects.filter(tenant_id=self.original.tenant_id, replaces_job_id=self.original.id)
-        found_original = others.filter(failure_reason=FailureReason.ORIGINAL_DELIVERED)
-        blocking = others.exclude(status__in=UNDELIVERED) | found_original
-        replacement_id: UUID | None = blocking.values_list("id", flat=True).first()
-        return replacement_id
+        return next((job.id for job in others if job.prevents_replacement), None)
 
     def _not_replaceable(self) -> ReplacementResult:
         current = ExportJob.objects.get(id=self.original.id)

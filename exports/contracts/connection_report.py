@@ -72,6 +72,11 @@ class ConnectionReport(_FrozenModel):
         """The steps of the connection test, excluding any failed step that is already described in `problem`."""
         return [step for step in self.steps if step.passed or step.name is not self.problem_step]
 
+    @property
+    def refuses_taken_names(self) -> bool | None:
+        """Whether the server refuses to publish a file under a name that is taken. None if that was not tested."""
+        return next((step.passed for step in self.steps if step.name is StepName.REPLACE), None)
+
     def suggest_changes(self, contract: Contract) -> dict[str, Any]:
         """Return the contract fields that should change, mapped to their suggested values.
 

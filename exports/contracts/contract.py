@@ -125,7 +125,7 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
 
         The same path may refer to a different file in another account.
         """
-        return self.host.lower(), self.port, self.user
+        return self.host.lower().removesuffix("."), self.port, self.user
 
     @property
     def location(self) -> str:

@@ -202,7 +202,8 @@ class DeliveryTerms(Terms):
             yield "overwrite_agreement", "Record the partner's agreement that files may be overwritten."
         if not (self.may_read or self.acknowledgment_name):
             yield "if_name_taken", "Size cannot prove an overwrite. Read files back, or name an acknowledgment file."
-        if self.control_files and not self.may_remove:
-            yield "may_remove", "Old control files must be removed before an overwrite. Allow removal, or wait instead."
-        if self.control_files and self.publishing is Publishing.DIRECT:
-            yield "if_name_taken", "Overwriting control files requires renaming. Publish by renaming, or wait instead."
+        if self.control_files:
+            yield (
+                "if_name_taken",
+                "An old control file would vouch for the new file. Choose to wait, or remove the control files.",
+            )

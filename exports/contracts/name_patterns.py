@@ -6,8 +6,10 @@ Any other pattern is *reusable*.
 """
 
 import re
+import string
 from dataclasses import dataclass
 from datetime import date, datetime
+from itertools import product
 from typing import Final
 
 PLACEHOLDER: Final = re.compile(r"\{(key|yyyy|yy|mm|dd|hh|mi|ss|unix|n{1,9})\}")
@@ -51,6 +53,32 @@ def depends_only_on_key(pattern: str) -> bool:
 def has_full_date(pattern: str) -> bool:
     """Return whether the pattern contains the year, month and day."""
     return {"year", "mm", "dd"} <= set(list_parts(pattern))
+
+
+def may_coincide(pattern: str, other: str) -> bool:
+    """Return whether two patterns can give the same name to exports with different delivery keys."""
+    if "{key}" in pattern or "{key}" in other:
+        return False
+    return any(
+        len(shape) == len(other_shape) and all(map(_may_be_same_character, shape, other_shape))
+        for shape, other_shape in product(_list_shapes(pattern), _list_shapes(other))
+    )
+
+
+def _list_shapes(pattern: str) -> set[str]:
+    """Return the pattern with "#" for each digit of its placeholders, once for each length of the sequence number."""
+
+    def get_width(placeholder: str, digits: int) -> int:
+        return {"number": max(len(placeholder), digits), "unix": 10}.get(_get_part(placeholder), len(placeholder))
+
+    def make_shape(digits: int) -> str:
+        return PLACEHOLDER.sub(lambda match: "#" * get_width(match[1], digits), pattern)
+
+    return {make_shape(digits) for digits in range(1, 10)}
+
+
+def _may_be_same_character(first: str, second: str) -> bool:
+    return first == second or (first + second).replace("#", "", 1) in set(string.digits)
 
 
 def format_name(pattern: str, key: str, local_time: datetime, number: int) -> str:

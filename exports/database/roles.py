@@ -11,6 +11,9 @@ from psycopg import Connection, sql
 
 from exports.states import Role
 
+ISOLATION_LEVEL = "read committed"
+"""The isolation level of every role. Guards read what others committed while the statement waited for a lock."""
+
 _INTERACTIVE_DEFAULTS = {
     # A user is waiting, so report "busy" quickly.
     "lock_timeout": "2s",
@@ -35,7 +38,7 @@ _WORKER_DEFAULTS = {
     "jit": "off",
 }
 
-DEFAULTS: dict[Role, dict[str, str]] = {
+_ROLE_DEFAULTS: dict[Role, dict[str, str]] = {
     Role.OWNER: {
         # All queries queue behind a migration that waits for a lock, so it must fail before leases expire.
         "lock_timeout": "5s",
@@ -79,9 +82,10 @@ DEFAULTS: dict[Role, dict[str, str]] = {
         "client_connection_check_interval": "1s",
     },
 }
+DEFAULTS = {role: own | {"default_transaction_isolation": ISOLATION_LEVEL} for role, own in _ROLE_DEFAULTS.items()}
 """The default PostgreSQL session settings of each database role.
 
-Operators can override them with `ALTER ROLE … IN DATABASE`.
+Operators can override all but the isolation level with `ALTER ROLE … IN DATABASE`.
 """
 
 # Returns each problem with the statement that repairs it. Only wrong attributes are altered, because a non-superuser

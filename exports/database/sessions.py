@@ -12,11 +12,12 @@ from typing import Any
 from weakref import WeakKeyDictionary
 
 import psycopg
-from django.db import connections
+from django.db import OperationalError, connections
 from django.db.backends.base.base import BaseDatabaseWrapper
 
 from exports.compat.driver_connection import open_driver_connection
 from exports.compat.psycopg_timeout import set_response_timeout
+from exports.database.roles import ISOLATION_LEVEL
 from exports.sql import execute
 
 RESPONSE_MARGIN_SECONDS = 5.0
@@ -41,7 +42,8 @@ UNSUPPORTED_POOLER = (
 
 _IDENTITY = """
 SELECT host(inet_server_addr()), inet_server_port(), pg_postmaster_start_time(), pid, backend_start,
-       extract(epoch FROM current_setting('statement_timeout')::interval)::float8
+       extract(epoch FROM current_setting('statement_timeout')::interval)::float8,
+       current_setting('transaction_isolation'), set_config('default_transaction_isolation', %s, false)
 FROM pg_stat_activity WHERE pid = pg_backend_pid()
 """
 _TERMINATE = """
@@ -68,19 +70,28 @@ def prepare_session(connection: BaseDatabaseWrapper, **_: object) -> None:
     """Set up a new database connection when the `connection_created` signal is sent.
 
     Store the identity of the PostgreSQL session, so that the session can be terminated later. Also set the
-    response timeout. If either step fails, close the connection.
+    response timeout, and the isolation level, which a URL or an administrator may have overridden. If any step
+    fails, close the connection.
     """
     raw = open_driver_connection(connection)
     try:
         apply_response_timeout(raw, FIRST_QUERY_TIMEOUT_SECONDS)
         with connection.cursor() as cursor:  # not execute(): Django also opens connections that have no alias
-            cursor.execute(_IDENTITY)
-            *identity, statement_seconds = cursor.fetchone()
+            cursor.execute(_IDENTITY, [ISOLATION_LEVEL])
+            *identity, statement_seconds, initial_level, _new_default = cursor.fetchone()
+        if initial_level != ISOLATION_LEVEL:
+            _check_isolation_level(raw)
         apply_response_timeout(raw, statement_seconds)
         _sessions[connection] = DatabaseSession(*identity)
     except BaseException:
         connection.close()
         raise
+
+
+def _check_isolation_level(connection: psycopg.Connection) -> None:
+    ((level,),) = connection.execute("SHOW transaction_isolation").fetchall()
+    if level != ISOLATION_LEVEL:
+        raise OperationalError(f"The session uses {level} and cannot be set to {ISOLATION_LEVEL}. Connect directly.")
 
 
 def apply_response_timeout(connection: psycopg.Connection, statement_seconds: float) -> None:

@@ -124,8 +124,11 @@ class _TestRun:
             self.add_step(StepName.WRITE, f"A file was written in {self._temporary_folder}.")
             if self._check_visibility(session):
                 self._read(session, content)
-                if self._rename(session):
-                    self._replace(session)
+                is_direct = self._contract.publishing is Publishing.DIRECT
+                if is_direct:
+                    self._create_again(session)
+                if self._rename(session) and not is_direct:
+                    self._rename_again(session)
         finally:
             self._remove(session)
 
@@ -205,7 +208,7 @@ class _TestRun:
 
         Return False if renaming fails, or if the partner immediately downloads and removes the renamed file.
         """
-        response = session.rename(self._first, self._renamed, replace=False)
+        response = session.rename(self._first, self._renamed)
         _check_connection(session)
         self._written.append((self._renamed, ""))
         if response.reply is not Reply.ACCEPTED:
@@ -228,15 +231,24 @@ class _TestRun:
         self.add_step(StepName.RENAME, f"{message} Write files directly.", passed=False)
         return False
 
-    def _replace(self, session: SftpSession) -> None:
-        """Find out whether a rename overwrites an existing file on the server. Both behaviors are acceptable."""
-        self._write(session, self._second, b"2")
-        response = session.rename(self._second, self._renamed, replace=False)
+    def _create_again(self, session: SftpSession) -> None:
+        """Find out whether the server refuses to create a file under a name that is taken."""
+        file = session.create_unused(self._first, self._temporary_folder)
+        if isinstance(file, OpenFile):
+            session.close_file(file)
         _check_connection(session)
-        text = "Renaming never replaces another file."
-        if response.reply is Reply.ACCEPTED:  # SFTPGo, rclone and others written in Go
-            text = "Renaming replaces a file of the same name. Each delivery checks the name first."
-        self.add_step(StepName.REPLACE, text)
+        self._add_replace_step("Writing", overwrites=isinstance(file, OpenFile))
+
+    def _rename_again(self, session: SftpSession) -> None:
+        """Find out whether the server refuses to rename a file to a name that is taken. SFTPGo and rclone do not."""
+        self._write(session, self._second, b"2")
+        response = session.rename(self._second, self._renamed)
+        _check_connection(session)
+        self._add_replace_step("Renaming", overwrites=response.reply is Reply.ACCEPTED)
+
+    def _add_replace_step(self, operation: str, *, overwrites: bool) -> None:
+        effect = "replaces a file of the same name" if overwrites else "never replaces another file"
+        self.add_step(StepName.REPLACE, f"{operation} {effect}.", passed=not overwrites)
 
     def _remove(self, session: SftpSession) -> None:
         """Remove the files that the connection test created on the partner's server."""

@@ -69,8 +69,8 @@ class DeliveryRecorder(Protocol):
     def record_intent(self, record: AboutToPublish) -> bool:
         """Record that the worker is about to publish files. Return whether it may proceed."""
 
-    def confirm_ownership(self) -> bool:
-        """Return whether the current export attempt still owns its export."""
+    def append_to_original(self, record: Evidence) -> None:
+        """Store an evidence record about the delivery of the export that this one replaces."""
 
     def hold(self, cause: HoldCause, message: str) -> None:
         """Put the partner on hold, so that its other exports wait."""

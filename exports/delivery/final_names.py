@@ -67,11 +67,6 @@ class FinalNames:
         self._is_posix_rename_refused = False
         self._pending_stat: tuple[SftpSession, Callable[[], StatResults]] | None = None
 
-    @property
-    def has_posix_rename(self) -> bool:
-        """Whether the server advertises atomic renames (`posix-rename`) and has not yet refused one."""
-        return self._connection.session.has_posix_rename and not self._is_posix_rename_refused
-
     def publish(self, files: Sequence[File], progress: Progress) -> dict[str, ServerResponse]:
         """Publish files in order, and return a mapping from each final file name to the server's response.
 
@@ -117,11 +112,13 @@ class FinalNames:
     def _rename(self, file: File, all_files: Sequence[File]) -> ServerResponse:
         """Rename a temporary file to its final name.
 
-        If the final name is already taken, or if the partner collects files as soon as they appear, prefer
-        the atomic `posix-rename` extension.
+        The plain rename refuses a name that was taken since it was checked (invariant I8). Only an agreed overwrite
+        uses the `posix-rename` extension, which replaces the existing file.
         """
         session = self._connection.session
-        is_posix = (self._was_taken(file.expected.name) or self._contract.immediate_pickup) and self.has_posix_rename
+        is_posix = (
+            self._was_taken(file.expected.name) and session.has_posix_rename and not self._is_posix_rename_refused
+        )
         wait = session.begin_rename(file.temporary, file.expected.name, replace=is_posix)
         if file is all_files[-1]:  # Pipelining the stat with the last rename saves a round trip.
             self._pending_stat = (session, session.begin_stat_many([each.expected.name for each in all_files]))

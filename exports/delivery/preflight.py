@@ -21,27 +21,20 @@ class PartnerRefusedError(ExportError):
 
 @dataclass(frozen=True)
 class EarlierFile:
-    """A temporary file (or a trash folder) left on the partner's server by an earlier export attempt.
-
-    The earlier attempt may still be running. If so, it could still publish the temporary file or move a
-    file into the trash folder.
+    """A temporary file left on the partner's server by an earlier attempt, which may still try to publish it.
 
     Attributes:
-        folder: The parent folder on the server, or None if the current attempt cannot remove anything
-            from that folder.
-        harmless_at: The monotonic time after which the earlier attempt can no longer publish or move a
-            file.
+        folder: The file's folder, or None if the current attempt cannot remove anything from that folder.
+        harmless_at: The monotonic time after which the earlier attempt can no longer publish.
     """
 
     name: str
     folder: str | None
     harmless_at: float
-    is_trash: bool = False
 
     def remove(self, session: SftpSession) -> bool:
-        """Try to remove the file or folder, and return whether it is gone."""
-        remove = session.remove_trash if self.is_trash else session.remove
-        return self.folder is not None and remove(self.name, self.folder).reply is Reply.ACCEPTED
+        """Try to remove the file, and return whether it is gone."""
+        return self.folder is not None and session.remove(self.name, self.folder).reply is Reply.ACCEPTED
 
 
 def remove_earlier_files(

@@ -27,7 +27,7 @@ from exports.delivery.delivery_connection import (
 )
 from exports.delivery.final_names import NOT_OBSERVED, FinalNames
 from exports.delivery.preflight import EarlierFile, PartnerRefusedError, remove_earlier_files, require_visibility
-from exports.delivery.reused_names import find_existing_responses, remove_control_file
+from exports.delivery.reused_names import find_existing_responses
 from exports.delivery.session import SftpSession
 from exports.delivery.temporary_files import (
     CollectedOnCloseError,
@@ -40,6 +40,7 @@ from exports.delivery.verdicts.evidence import (
     Evidence,
     FileToPublish,
     Found,
+    FoundByReplacement,
     Interrupted,
     NotPublished,
     NotPublishedReason,
@@ -92,7 +93,6 @@ class PartnerDelivery:
         progress: Progress,
     ) -> None:
         self._case = case
-        self._attempt_id: Final = attempt_id
         self._contract: Final = case.contract
         self._directly: Final = case.contract.publishing is Publishing.DIRECT
         self._recorder: Final = recorder
@@ -216,11 +216,18 @@ class PartnerDelivery:
             raise PartnerRefusedError(message)
         self._hash_existing_file(session, observed)
         require_visibility(self._contract, observed.values())
-        reason = find_obstacle(self._case, observed)
+        reason = self._find_obstacle(observed)
         if reason is None:
             return None
         self._record(NotPublished(reason=reason))
         return evaluate(self._case, Evaluator.ATTEMPT)
+
+    def _find_obstacle(self, observed: dict[str, StatResult]) -> NotPublishedReason | None:
+        """Return the reason not to publish, if any. If it is the original's delivery, tell the original's history."""
+        reason = find_obstacle(self._case, observed)
+        if reason is NotPublishedReason.ORIGINAL_DELIVERED:
+            self._recorder.append_to_original(FoundByReplacement(files=observed))
+        return reason
 
     def _hash_existing_file(self, session: SftpSession, observed: dict[str, StatResult]) -> None:
         """Hash any file on the server that has the same name as the data file.
@@ -242,13 +249,16 @@ class PartnerDelivery:
         files = self._unpublished
         before = self._complete(self._connection.connect())
         if not self._finals.before:
-            if (reason := find_obstacle(self._case, before)) is not None:
+            if (reason := self._find_obstacle(before)) is not None:
                 raise DeliveryAbortedError(reason)
             self._finals.before = before
         with self._connection.publishing():
             renamed = [name for name, observed in before.items() if observed.found != self._finals.before[name].found]
-            if renamed:  # An earlier rename without a response has taken effect.
-                responses = dict.fromkeys(renamed, ServerResponse(reply=Reply.NO_RESPONSE))
+            if renamed:
+                # Either a rename without a response has taken effect, or someone else has taken the name.
+                was_refused = read_facts(self._case, files[0].expected).reply is Reply.REFUSED
+                reply = Reply.NOT_SENT if was_refused else Reply.NO_RESPONSE
+                responses = dict.fromkeys(renamed, ServerResponse(reply=reply))
             else:
                 self._record_intent(files, before)
                 responses = self._finals.publish(files, self._progress)
@@ -279,21 +289,8 @@ class PartnerDelivery:
         if failures := [each.text for each in observed.values() if each.found is Found.NO_RESPONSE]:
             raise RetryableError("stat", failures[0], is_refusal=not session.is_broken)
         if not self._finals.before:
-            if self._contract.overwrites:
-                observed |= self._remove_old_control_files(session, observed)
             self._existing_responses = find_existing_responses(session, self._contract, self._case.files[0].name)
         return observed
-
-    def _remove_old_control_files(self, session: SftpSession, observed: dict[str, StatResult]) -> dict[str, StatResult]:
-        """Remove the control files that an earlier delivery left on the server.
-
-        The files are removed in reverse order of publication. Return a dict that maps the name of each
-        removed file to `StatResult(found=Found.ABSENT)`.
-        """
-        names = [file.name for file in reversed(self._case.files[1:]) if observed[file.name].found is Found.PRESENT]
-        for name in names:
-            remove_control_file(session, self._contract, name, self._attempt_id, self._recorder)
-        return dict.fromkeys(names, StatResult(found=Found.ABSENT))
 
     def _record_intent(self, files: Sequence[File], before: dict[str, StatResult]) -> None:
         """Store an `AboutToPublish` evidence record. Raise DeliveryAbortedError if publishing is no longer allowed.
@@ -337,7 +334,7 @@ class PartnerDelivery:
         response = next(each.response for each in results if each.response.reply is not Reply.ACCEPTED)
         if response.reply is Reply.NO_RESPONSE:
             # A plain rename may link and then unlink, and the partner may have collected the file in between.
-            return not self._contract.immediate_pickup or self._finals.has_posix_rename
+            return not self._contract.immediate_pickup
         if response.code == UNSUPPORTED:
             self._recorder.hold(
                 HoldCause.PAUSED,

@@ -261,41 +261,24 @@ class SftpSession:
         file = self.create(name, folder, replace=replace)
         return file if isinstance(file, ServerResponse) else self.write(file, source, size)()
 
-    def rename(self, temporary: str, final: str, *, replace: bool) -> ServerResponse:
-        """Rename a temporary file to its final file name.
-
-        If `replace` is true, use the `posix-rename` extension when the server supports it.
-        """
-        return self.begin_rename(temporary, final, replace=replace)()
+    def rename(self, temporary: str, final: str) -> ServerResponse:
+        """Rename a temporary file. Most servers refuse if `final` exists (draft-ietf-secsh-filexfer-02, 6.5)."""
+        return self.begin_rename(temporary, final, replace=False)()
 
     def begin_rename(self, temporary: str, final: str, *, replace: bool) -> Callable[[], ServerResponse]:
-        """Send a rename request, and return a function that waits for the response."""
+        """Send a rename request, and return a function that waits for the response.
+
+        `replace` selects the `posix-rename` extension, which the server must support.
+        """
         old = self._path(temporary, self._contract.temporary_folder)
         new = self._path(final, "")
-        rename = self._requests.begin_posix_rename if replace and self.has_posix_rename else self._requests.begin_rename
+        rename = self._requests.begin_posix_rename if replace else self._requests.begin_rename
         wait = rename(old, new)
         return lambda: _to_response(wait)
 
     def remove(self, name: str, folder: str = "") -> ServerResponse:
         """Remove a file. A file that is already missing counts as removed."""
         response = _to_response(lambda: self._requests.remove(self._path(name, folder)))
-        return _ACCEPTED if response.code == NO_SUCH_FILE else response
-
-    def create_trash(self, trash: str, folder: str) -> ServerResponse:
-        """Create a trash folder on the partner's server, so that an unwanted file can be moved into it."""
-        return _to_response(lambda: self._requests.mkdir(self._path(trash, folder)))
-
-    def move_to_trash(self, name: str, trash: str, folder: str) -> ServerResponse:
-        """Move the remote file `name` from the delivery folder into the temporary folder `trash`.
-
-        The move fails if `trash` has been removed.
-        """
-        return _to_response(self._requests.begin_rename(self._path(name, ""), self._path(f"{trash}/{trash}", folder)))
-
-    def remove_trash(self, trash: str, folder: str) -> ServerResponse:
-        """Remove a remote trash folder and the file in it, if any. A missing folder counts as removed."""
-        self.remove(f"{trash}/{trash}", folder)
-        response = _to_response(lambda: self._requests.rmdir(self._path(trash, folder)))
         return _ACCEPTED if response.code == NO_SUCH_FILE else response
 
     def set_deadline(self, seconds: float) -> None:

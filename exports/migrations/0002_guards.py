@@ -51,6 +51,10 @@ BEGIN
     IF current_user = 'exports_owner' THEN
         RETURN NEW;
     END IF;
+    -- With an older snapshot, a guard would miss claims and evidence that were committed during its wait for a lock.
+    IF current_setting('transaction_isolation') <> 'read committed' THEN
+        RAISE EXCEPTION USING ERRCODE = '25000', MESSAGE = 'an export can be changed only under READ COMMITTED';
+    END IF;
     allowed.status := NEW.status;
     CASE current_user || ': ' || OLD.status || ' to ' || NEW.status
 

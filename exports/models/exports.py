@@ -13,7 +13,7 @@ from django.db import models
 from exports.managers import AttemptEventManager, CancellationRequestManager, ExportJobManager, OutboxManager
 from exports.models.base import ClockTimestamp, StatementOwned, unconstrained_foreign_key
 from exports.models.selections import Selection
-from exports.states import EventKind, Status
+from exports.states import UNDELIVERED, EventKind, FailureReason, Status
 
 
 class ExportJob(StatementOwned):
@@ -85,6 +85,15 @@ class ExportJob(StatementOwned):
 
     def __str__(self) -> str:
         return str(self.id)
+
+    @property
+    def prevents_replacement(self) -> bool:
+        """Whether this is a replacement that is in progress, may have arrived, or found the original's delivery.
+
+        The index `uq_export_jobs_one_replacement` allows one such export for each original.
+        """
+        found_original = self.failure_reason == FailureReason.ORIGINAL_DELIVERED
+        return self.replaces_job_id is not None and (self.status not in UNDELIVERED or found_original)
 
     def get_attempt_id(self) -> UUID:
         """Return the ID of the current attempt. Raise ValueError if the export is not claimed."""

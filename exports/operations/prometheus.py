@@ -45,9 +45,10 @@ GAUGES: dict[str, tuple[str, str, str]] = {
         "Age of the oldest export in this status, counted from its start time, or 0 if there is none.",
         "status",
         f"""
-        SELECT 'Queued', greatest({_AGE.format("min(coalesce(h.ended_at, h.until, queued.created_at))")}, 0)
+        SELECT 'Queued', greatest({_AGE.format("min(coalesce(delay.ends_at, queued.created_at))")}, 0)
         FROM (SELECT id, created_at FROM export_jobs WHERE status = 'Queued' ORDER BY woken_at LIMIT 10000) AS queued
-        LEFT JOIN holds h ON h.job_id = queued.id AND h.cause = 'Delayed'
+        CROSS JOIN LATERAL (SELECT max(coalesce(h.ended_at, h.until)) AS ends_at FROM holds h
+                            WHERE h.job_id = queued.id AND h.cause = 'Delayed') AS delay
         UNION ALL
         SELECT 'OutcomeUnknown', {_AGE.format("min(delivery_authorized_at)")}
         FROM (SELECT delivery_authorized_at FROM export_jobs WHERE status = 'OutcomeUnknown'

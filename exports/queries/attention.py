@@ -140,7 +140,7 @@ def find_waiting(scope: TenantScope) -> list[Waiting]:
     """
     own_hold = Hold.objects.filter(job_id=OuterRef("id"), version=OuterRef("version"), ended_at=None)
     delay = Hold.objects.filter(job_id=OuterRef("id"), cause=HoldCause.DELAYED)
-    start = Coalesce(delay.values(end=Coalesce("ended_at", "until")), "created_at")
+    start = Coalesce(delay.values(end=Coalesce("ended_at", "until")).order_by("-end")[:1], "created_at")
     queued = ExportJob.objects.annotate(start=start).filter(
         ~Exists(own_hold), destination_id=OuterRef("id"), status=Status.QUEUED, start__lt=Now() - MIN_WAIT
     )

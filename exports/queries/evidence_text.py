@@ -50,6 +50,8 @@ def describe_evidence(record: evidence.Evidence) -> str:  # noqa: C901, PLR0912 
         case evidence.LaterCheck(files=stats):
             found = ", ".join(f"{name}: {_describe_stat(stat)}" for name, stat in stats.items())
             return _("Checked the server. {}.").format(found)
+        case evidence.FoundByReplacement():
+            return "A replacement found that this file had arrived, and sent nothing."
         case evidence.Fenced():
             return _("A later export started. It prevents this attempt from publishing out of order.")
         case evidence.Acknowledged(accepted=accepted, text=text):
@@ -290,6 +292,8 @@ def classify_evidence(record: evidence.Evidence, expected: ExpectedFile | None) 
             | evidence.PartnerStatement(received=arrived)
         ):
             return EvidenceSide.FOR if arrived else EvidenceSide.AGAINST
+        case evidence.FoundByReplacement():
+            return EvidenceSide.FOR
         case evidence.NotPublished():
             return EvidenceSide.AGAINST
         case _:

@@ -27,7 +27,7 @@ from exports.models import (
     TermsChange,
 )
 from exports.queries.exports import as_uuid
-from exports.states import UNDELIVERED, EventKind, Status
+from exports.states import EventKind, Status
 
 _JobRecord = TypeVar("_JobRecord", ExportAttemptEvent, CancellationRequest, ExportRejection)
 
@@ -136,11 +136,8 @@ class History:
 
     @property
     def replacement(self) -> ExportJob | None:
-        """The first export in `related` that is a replacement, or None.
-
-        Replacements that ended without delivering a file are ignored.
-        """
-        return next((job for job in self.related if job.replaces_job_id and job.status not in UNDELIVERED), None)
+        """The replacement in `related` that prevents another one, or None."""
+        return next((job for job in self.related if job.prevents_replacement), None)
 
     @cached_property
     def outbox_messages(self) -> list[OutboxMessage]:

@@ -94,8 +94,10 @@ def find_holds(jobs: Iterable[ExportJob]) -> dict[UUID, ActiveHold]:
     )
 
 
-def _narrowest(hold: Hold) -> tuple[int, datetime]:
-    return list(Scope).index(scope_of(hold)), hold.created_at
+def _narrowest(hold: Hold) -> tuple[int, float, datetime]:
+    # A terms edit can add a second delay. The one that ends last decides when the export starts.
+    ends_at = hold.until.timestamp() if hold.cause == HoldCause.DELAYED and hold.until else 0
+    return list(Scope).index(scope_of(hold)), -ends_at, hold.created_at
 
 
 def _to_active_hold(hold: Hold) -> ActiveHold:

@@ -9,7 +9,6 @@ from uuid import UUID
 
 from django.db.models import Max, Q
 
-from exports.delivery.verdicts.evidence import Unreadable
 from exports.delivery.verdicts.facts import Case
 from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, evaluate
 from exports.models import DatabaseRewind, ExportJob
@@ -40,7 +39,4 @@ def is_proven_unsent(original_ids: Collection[UUID]) -> bool:
 
 
 def _proves_unsent(case: Case | None) -> bool:
-    # Evidence that retention has blanked would otherwise look like an attempt that never published.
-    if case is None or any(isinstance(record, Unreadable) for record in case.evidence):
-        return False
-    return evaluate(case, Evaluator.ATTEMPT).conclusion in _UNSENT
+    return case is not None and evaluate(case, Evaluator.ATTEMPT).conclusion in _UNSENT

@@ -160,7 +160,7 @@ def _find_conflict(job: ExportJob, selection: Selection | None, contract: Contra
         except SelectionError as error:
             return str(error)
     if job.replaces_job_id is not None:
-        return find_replacement_conflict(job, contract)
+        return find_replacement_conflict(job, contract, overwrites=job.overwrite_agreement_ref is not None)
     return ""
 
 

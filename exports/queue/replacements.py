@@ -12,17 +12,23 @@ SEQUENTIAL: Final = (
 )
 MOVED: Final = "The partner's server or folder has changed since this file was first sent. Start a new export."
 REPACKAGED: Final = "The compression or encryption has changed since this file was first sent. Start a new export."
+OVERWRITES_CONTROL_FILES: Final = (
+    "A file that has control files cannot be overwritten. Ask the partner to remove the files, "
+    "and replace the export without an overwrite agreement."
+)
 UNREADABLE: Final = "The contract under which this file was first sent is no longer valid. Start a new export."
 
 
-def find_replacement_conflict(job: ExportJob, contract: Contract) -> str:
+def find_replacement_conflict(job: ExportJob, contract: Contract, *, overwrites: bool) -> str:
     """Return the reason why the export cannot be replaced under `contract`, or "" if it can be replaced.
 
     Partners recognize a duplicate by its file name. A replacement must therefore deliver the same kind of
-    file as the original, to the same folder.
+    file as the original, to the same folder. `overwrites` is whether the replacement has an overwrite agreement.
     """
     if contract.is_sequential:
         return SEQUENTIAL
+    if overwrites and contract.control_files:
+        return OVERWRITES_CONTROL_FILES
     authorized = ExportJob.objects.authorized_for_key(job.original_id)
     claims = ExportAttemptEvent.objects.filter(
         kind=EventKind.CLAIMED, job_id__in=authorized.values("id"), attempt_id__in=authorized.values("attempt_id")

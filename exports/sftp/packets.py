@@ -20,8 +20,6 @@ class PacketType(IntEnum):
     OPENDIR = 11
     READDIR = 12
     REMOVE = 13
-    MKDIR = 14
-    RMDIR = 15
     RENAME = 18
     STATUS = 101
     HANDLE = 102

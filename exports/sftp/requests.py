@@ -123,14 +123,6 @@ class Requests:
         """Remove a file."""
         self._begin_ordered(PacketType.REMOVE, string(path))()
 
-    def mkdir(self, path: str) -> None:
-        """Create a folder."""
-        self._begin_ordered(PacketType.MKDIR, string(path), NO_ATTRIBUTES)()
-
-    def rmdir(self, path: str) -> None:
-        """Remove an empty folder."""
-        self._begin_ordered(PacketType.RMDIR, string(path))()
-
     def sha256(self, path: str) -> str | None:
         """Return a file's hexadecimal SHA-256 as computed by the server.
 

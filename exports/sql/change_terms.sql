@@ -1,4 +1,5 @@
 -- Transition: none; changes a queued export's destination, increments its version, and writes a record and a wake-up.
+-- The new destination's cancellation window adds a hold, whose end wakes the export again.
 -- Guard: the tenant's job is Queued at the expected version and is not a replacement; the new destination is enabled
 -- and belongs to the tenant.
 -- Locks: the job's row.
@@ -19,6 +20,12 @@ changed AS (
     WHERE j.id = before.id AND before.status = 'Queued' AND before.version = %(expected_version)s::int
       AND before.replaces_job_id IS NULL
     RETURNING j.id, j.tenant_id, j.version, j.destination_id, before.destination_id AS from_destination_id),
+delay AS (
+    INSERT INTO holds (id, tenant_id, job_id, cause, reason, created_by, until)
+    SELECT gen_random_uuid(), tenant_id, id, 'Delayed', 'Waiting for its start time.', %(changed_by)s::text,
+           clock_timestamp() + make_interval(secs => %(window_seconds)s::int)
+    FROM changed
+    WHERE %(window_seconds)s::int > 0),
 woken AS (
     INSERT INTO outbox (message_id, kind, job_id, tenant_id, created_at)
     SELECT gen_random_uuid(), 'ExportReady', id, tenant_id, clock_timestamp() FROM changed)

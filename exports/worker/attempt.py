@@ -15,7 +15,7 @@ from exports.contracts.contract import Contract
 from exports.database.lost_response import retry_idempotent
 from exports.delivery.verdicts.evidence import AboutToPublish, Evidence, Interrupted, encode
 from exports.files.names import find_file_time, reserve_name
-from exports.models import ExportJob, Selection
+from exports.models import ExportAttemptEvent, ExportJob, Selection
 from exports.queue.holds import end_refused_hold, hold_destination, wake_next
 from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.states import HoldCause
@@ -127,9 +127,17 @@ class Attempt:
         """Record that the attempt is about to publish its files, and return whether publishing is allowed."""
         return self.writes.record_intent(encode(record), self.contract.deadline_seconds)
 
-    def confirm_ownership(self) -> bool:
-        """Renew the lease now, and return whether this attempt still owns the export."""
-        return self.lease.renew_now()
+    def append_to_original(self, record: Evidence) -> None:
+        """Store an evidence record about the delivery of the export that this one replaces."""
+        original = self.read(lambda: ExportJob.objects.get(id=self.job.original_id))
+        self.write_idempotent(
+            lambda: ExportAttemptEvent.objects.append_evidence(
+                job_id=original.id,
+                attempt_id=original.get_attempt_id(),
+                observed_by=self.worker.worker_id,
+                detail=encode(record),
+            )
+        )
 
     def hold(self, cause: HoldCause, message: str, *, has_new_host_key: bool = False) -> None:
         """Put the partner's exports on hold, with `message` as the reason.

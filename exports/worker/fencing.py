@@ -20,7 +20,6 @@ from uuid import UUID
 from exports.contracts.contract import Contract
 from exports.delivery.connections import open_session
 from exports.delivery.preflight import EarlierFile
-from exports.delivery.reused_names import make_trash_name
 from exports.delivery.verdicts.evidence import AboutToPublish, Fenced, encode
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import load_contract, load_evidence
@@ -46,7 +45,7 @@ WHERE j.destination_id = %(destination_id)s AND j.status <> 'Delivering'
       ORDER BY delivery_authorized_at DESC LIMIT 1), '-infinity')
   AND (%(is_sequential)s OR exports_is_sequential(contract.terms))
   AND NOT (j.status = 'Completed' AND history.has_ended_itself AND NOT history.is_reconciled)
-  AND (exports_about_to_publish(j.id, j.attempt_id) OR contract.terms ->> 'if_name_taken' = 'overwrite')
+  AND exports_about_to_publish(j.id, j.attempt_id)
 """
 
 _WAS_SEQUENTIAL: Final = """
@@ -151,8 +150,6 @@ def _load_attempt(attempt: Attempt, job: ExportJob, *, must_wait: bool) -> _Earl
         elif attempt.contract.is_sequential or contract.is_sequential:
             # A direct write leaves nothing to remove. Exclusive creation protects a replacement, but not a sequence.
             files.append(EarlierFile(name, None, harmless_at))
-    if contract.overwrites and contract.control_files and job.attempt_id:
-        files.append(EarlierFile(make_trash_name(contract, job.attempt_id), folder, harmless_at, is_trash=True))
     return _EarlierAttempt(contract, files)
 
 

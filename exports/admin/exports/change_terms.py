@@ -88,6 +88,7 @@ def terms_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
         case FormStep.REVIEW:
             effects = [
                 _("It goes to {} instead of {}.").format(form.cleaned_data["destination"].name, job.destination.name),
+                "The new partner's cancellation window starts when you confirm.",
                 _("If the export starts before you confirm, nothing is changed."),
             ]
             return render_confirmation(request, job, str(TITLE), form, effects=effects, button=_("Change partner"))
@@ -119,6 +120,7 @@ def _change(request: HttpRequest, job: ExportJob, form: TermsForm) -> HttpRespon
         expected_version=form.cleaned_data["expected_version"],
         changed_by=actor_name(request.user),
         reason=form.cleaned_data["reason"],
+        from_console=True,
     )
     match change_terms(edit):
         case Changed():

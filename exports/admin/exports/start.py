@@ -36,6 +36,7 @@ from exports.files.selections import get_conditions
 from exports.files.source import ContactQuery
 from exports.models import Destination, ExportJob, Selection
 from exports.queries.exports import as_uuid
+from exports.queries.history import load_history
 from exports.queries.holds import find_hold
 from exports.states import TERMINAL, Status
 
@@ -167,7 +168,9 @@ def run_again_view(request: HttpRequest, job: ExportJob) -> HttpResponse:
         return redirect(repeat_url(job))
     notes = [_("A new export is a separate delivery. If the original file arrived, the partner has both.")]
     links = [(_("New export"), repeat_url(job))]
-    if REPLACE.is_allowed(request):
+    if (replacement := load_history(original).replacement) is not None:
+        links.insert(0, ("Open its replacement", export_url(replacement.id)))
+    elif REPLACE.is_allowed(request):
         links.insert(0, (str(REPLACE.label), export_url(original.id, REPLACE.name)))
     else:
         notes.append(_("Replacing requires the role Export replacement approvers."))

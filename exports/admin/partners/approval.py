@@ -8,6 +8,7 @@ from datetime import timedelta
 from functools import cached_property
 from typing import Any, Final
 
+from django import forms
 from django.contrib import messages
 from django.core.exceptions import BadRequest
 from django.http import HttpRequest, HttpResponse
@@ -19,6 +20,7 @@ from exports.access import UNCONFIRMED_ALIAS, actor_name
 from exports.actions.change_contract import (
     ApprovalResult,
     decide_contract,
+    has_overwrite_risk,
     is_tested,
     list_baseline_choices,
     may_be_author,
@@ -35,6 +37,7 @@ from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.contract import Contract, list_problems
 from exports.contracts.versions import find_contract, get_decision, load_versions
 from exports.models import ConnectionTest, Destination, DestinationContract
+from exports.queries.contract_overlaps import find_overlap
 from exports.queries.evidence_text import format_actor
 from exports.states import Approval, BaselineChoice
 
@@ -51,6 +54,8 @@ _REFUSALS: Final = {
     ApprovalResult.SUPERSEDED: "A later version has replaced this one. Nothing was changed.",
     ApprovalResult.SAME_USER: "You count as an author of this version. Another person must approve it.",
     ApprovalResult.NOT_TESTED: "The connection test has not passed. Nothing was changed.",
+    ApprovalResult.OVERWRITE_RISK_NOT_ACCEPTED: "The server can overwrite files. Accept that risk to approve.",
+    ApprovalResult.OVERLAPS: "This version conflicts with another contract. Nothing was changed.",
     ApprovalResult.BASELINE_NOT_CHOSEN: "Confirm what happens to the partner's list. Nothing was changed.",
 }
 _BASELINE_LABELS: Final = {
@@ -68,8 +73,17 @@ class DecisionForm(ActionForm):
 
     reason = long_text("Reason", help_text="Saved permanently in the audit log.", rows=2)
 
-    def __init__(self, *args: Any, choices: Sequence[BaselineChoice] = (), **kwargs: Any) -> None:
+    def __init__(
+        self, *args: Any, choices: Sequence[BaselineChoice] = (), has_risk: bool = False, **kwargs: Any
+    ) -> None:
         super().__init__(*args, **kwargs)
+        if has_risk:
+            self.fields["accepts_overwrite_risk"] = forms.BooleanField(
+                label="I accept that the server can overwrite a file",
+                required=self.data.get("do") != "decline",
+                error_messages={"required": "Accept the risk, or decline this version."},
+            )
+            self.order_fields(["accepts_overwrite_risk"])
         if choices:
             self.fields["baseline"] = radio_choice(
                 "The partner's list",
@@ -150,8 +164,20 @@ class VersionView(PartnerMixin, ConsoleFormView):
         return list_baseline_choices(self.versions) if self.is_proposed and not self.needs_other_approver else ()
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Pass `baseline_choices` to the form."""
-        return super().get_form_kwargs() | {"choices": self.baseline_choices}
+        return super().get_form_kwargs() | self._get_questions()
+
+    def _get_questions(self) -> dict[str, Any]:
+        may_approve = self.is_proposed and not self.needs_other_approver
+        return {"choices": self.baseline_choices, "has_risk": may_approve and has_overwrite_risk(self.version)}
+
+    @cached_property
+    def overlap(self) -> str:
+        """Why this version cannot be in force together with another destination's contract, or an empty string."""
+        contract = find_contract(self.version.id)
+        if contract is None or not (self.is_proposed and self.is_ready):
+            return ""
+        found = find_overlap(self.destination.id, contract)
+        return found.describe(self.destination.tenant_id) if found else ""
 
     def get_title(self) -> str:
         """Return a title that includes the partner's name and the contract's version number."""
@@ -177,6 +203,9 @@ class VersionView(PartnerMixin, ConsoleFormView):
         context["may_arrive_out_of_order"] = contract.is_sequential and not contract.can_fence
         context["changes"] = list_changes(before, dict(contract), fields)
         if self.is_proposed and not self.is_testing:
+            context["has_overwrite_risk"] = has_overwrite_risk(version)
+            is_unverified = self.report.refuses_taken_names is None and not contract.overwrites
+            context["may_have_overwrite_risk"] = self.is_ready and is_unverified
             context["effect"] = describe_effect(self.destination.tenant_id, before, contract, fields)
             context["suggestions"] = list_changes(contract, self.report.suggest_changes(contract), fields)
             if before is None or before.credential_id != contract.credential_id:
@@ -217,6 +246,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
             decided_by=actor_name(self.request.user),
             reason=form.cleaned_data["reason"],
             baseline=BaselineChoice(baseline) if baseline else None,
+            accepts_overwrite_risk=form.cleaned_data.get("accepts_overwrite_risk", False),
             allow_same_user=self.destination.tenant.allows_self_approval,
         )
         if result is not ApprovalResult.RECORDED:
@@ -226,7 +256,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
         return redirect(destination_url(self.destination))
 
     def _refuse(self, notice: Notice) -> HttpResponse:
-        form = DecisionForm(initial=self.request.POST.dict(), choices=self.baseline_choices)
+        form = DecisionForm(initial=self.request.POST.dict(), **self._get_questions())
         return self.render_to_response(self.get_context_data(form=form, notice=notice), status=409)
 
     def _adapt_to_server(self) -> HttpResponse:
@@ -267,6 +297,8 @@ class VersionView(PartnerMixin, ConsoleFormView):
             return Notice("blue", "The connection is being tested.", notes)
         if not self.is_ready:
             return Notice("amber", "The connection test must pass before this version can be approved.")
+        if self.overlap:
+            return Notice("amber", "This version cannot be approved.", (self.overlap,))
         if self.needs_other_approver:
             is_author = actor_name(self.request.user) in self.versions.authors
             note = "It is on their overview." if is_author else UNCONFIRMED_ALIAS

@@ -188,6 +188,16 @@ class LaterCheck(EvidenceRecord):
     observed_by: Text = ""
 
 
+class FoundByReplacement(EvidenceRecord):
+    """Evidence that a replacement identified this attempt's delivery, by its file or its acknowledgment.
+
+    `files` is what the replacement found under the final names.
+    """
+
+    kind: Literal["found_by_replacement"] = "found_by_replacement"
+    files: dict[str, StatResult]
+
+
 class Fenced(EvidenceRecord):
     """Evidence that a later export has started fencing this export's attempt.
 
@@ -270,6 +280,7 @@ Evidence = (
     | Interrupted
     | HistoryLost
     | LaterCheck
+    | FoundByReplacement
     | Fenced
     | Acknowledged
     | PartnerStatement

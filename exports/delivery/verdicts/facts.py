@@ -17,12 +17,14 @@ from exports.delivery.verdicts.evidence import (
     Fenced,
     FileToPublish,
     Found,
+    FoundByReplacement,
     HistoryLost,
     LaterCheck,
     Published,
     PublishedFile,
     Reply,
     StatResult,
+    Unreadable,
 )
 
 MAX_CHECK_DELAY_SECONDS: Final = 3_600.0
@@ -77,6 +79,11 @@ class Case:
         """Whether a later export has started fencing, which stops this attempt from publishing files."""
         return any(isinstance(record, Fenced) for record in self.evidence)
 
+    @property
+    def is_incomplete(self) -> bool:
+        """Whether an evidence record cannot be read, for example because retention has blanked it."""
+        return any(isinstance(record, Unreadable) for record in self.evidence)
+
     def with_evidence(self, record: Evidence) -> Self:
         """Return a copy of this `Case` with one more delivery evidence record."""
         return replace(self, evidence=(*self.evidence, record))
@@ -129,6 +136,7 @@ class Facts:
     checked_in_time: bool
     accepted_is_delivered: bool
     immediate_pickup: bool
+    found_by_replacement: bool
 
 
 def is_same_file(observed: StatResult, expected: ExpectedFile, *, size_identifies: bool) -> bool:
@@ -167,6 +175,11 @@ def read_facts(case: Case, expected: ExpectedFile) -> Facts:
     is_read_back = any(is_same_file(each, expected, size_identifies=False) for each in observed)
     if case.contract.overwrites and reply is Reply.ACCEPTED and is_read_back:
         after = After.OURS_BY_CONTENT
+    findings = [
+        each.files[expected.name]
+        for each in evidence
+        if isinstance(each, FoundByReplacement) and expected.name in each.files
+    ]
     return Facts(
         announced=requests > 0,
         directly=directly,
@@ -177,6 +190,8 @@ def read_facts(case: Case, expected: ExpectedFile) -> Facts:
         checked_in_time=bool(published) and published[-1].seconds <= MAX_CHECK_DELAY_SECONDS,
         accepted_is_delivered=case.contract.accepted_is_delivered,
         immediate_pickup=case.contract.immediate_pickup,
+        # The record exists only if the delivery was identified, so a file without a hash needs no more than its size.
+        found_by_replacement=any(is_same_file(each, expected, size_identifies=True) for each in findings),
     )
 
 

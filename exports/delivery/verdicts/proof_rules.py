@@ -13,6 +13,7 @@ from exports.delivery.verdicts.evidence import (
     AccessRevoked,
     Binding,
     Found,
+    FoundByReplacement,
     Interrupted,
     NotPublished,
     NotPublishedReason,
@@ -50,6 +51,7 @@ class Proof(StrEnum):
     SIZE = "size"
     RESPONSE = "response"
     TAKEN = "taken"
+    REPLACEMENT = "replacement"
     NOT_PUBLISHED = "not_published"
     REFUSED = "refused"
     ACKNOWLEDGMENT = "acknowledgment"
@@ -132,7 +134,21 @@ def _is_final_name_unchanged(facts: Facts) -> bool:
     return free or facts.after is After.AS_BEFORE
 
 
+def _is_refused(facts: Facts) -> bool:
+    """Return whether the server refused every rename and still has the temporary file.
+
+    A file under the final name then came from someone else.
+    """
+    return facts.reply is Reply.REFUSED and facts.temporary is Temporary.PRESENT
+
+
 RULES: Final = (
+    _completed(
+        "found by a replacement",
+        Proof.REPLACEMENT,
+        "A replacement found this file in the partner's folder.",
+        lambda facts: facts.found_by_replacement,
+    ),
     _not_delivered(
         "never published",
         Proof.NOT_PUBLISHED,
@@ -155,7 +171,7 @@ RULES: Final = (
         "same size",
         Proof.SIZE,
         gettext_noop("The file is in the partner's folder with the right size, and the name was free before."),
-        lambda facts: facts.after is After.OURS_BY_SIZE and facts.before is Before.FREE,
+        lambda facts: facts.after is After.OURS_BY_SIZE and facts.before is Before.FREE and not _is_refused(facts),
     ),
     _completed(
         "accepted and collected",
@@ -206,6 +222,7 @@ UNPROVEN: Final = Verdict(
     Proof.NONE,
     gettext_noop("Nothing shows whether the file arrived. Only the partner can tell."),
 )
+_INCOMPLETE: Final = replace(UNPROVEN, reason="Some evidence was deleted after the retention period, or is unreadable.")
 
 
 def apply_rules(facts: Facts) -> Verdict:
@@ -229,7 +246,8 @@ def evaluate_files(case: Case) -> Verdict:
     """Apply the proof rules to each file of a delivery. The verdict is `Completed` only if every file arrived."""
     verdict = apply_rules(read_facts(case, case.files[0]))
     if verdict.conclusion is Conclusion.NOT_DELIVERED:
-        return _explain_not_delivered(case, verdict)
+        # These rules rely on what the attempt did not record.
+        return _INCOMPLETE if case.is_incomplete else _explain_not_delivered(case, verdict)
     if not (missing := find_missing_files(case)):
         return verdict
     return replace(
@@ -289,7 +307,7 @@ def _apply_partner_responses(case: Case, observed: Verdict) -> Verdict:
     """
     acknowledged = find_acknowledgments(case, Binding.ATTEMPT)
     statements = [each for each in case.evidence if isinstance(each, PartnerStatement)]
-    denied = any(not each.received for each in statements)
+    denied = _is_denied(case)
     received = any(each.accepted for each in acknowledged)
     complete = [each for each in statements if each.received and not each.lacks_control_files]
     identified = any(_identifies(case, each) for each in complete)
@@ -311,17 +329,30 @@ def _apply_partner_responses(case: Case, observed: Verdict) -> Verdict:
     return unclear if claimed and observed.conclusion is Conclusion.NOT_DELIVERED else observed
 
 
+def _is_denied(case: Case) -> bool:
+    """Return whether the partner says that it has no file.
+
+    A statement is outdated once a replacement has found the delivery.
+    """
+    for record in reversed(case.evidence):
+        if isinstance(record, FoundByReplacement):
+            break
+        if isinstance(record, PartnerStatement) and not record.received:
+            return True
+    return False
+
+
 def _evaluate_denial(case: Case, observed: Verdict) -> Verdict:
     """Return the verdict on a delivery after the partner has reported that no file arrived.
 
     The partner's report is accepted only if both of these conditions are met:
 
-    - No other evidence contradicts the report.
+    - All other evidence is readable, and none of it contradicts the report.
     - The SFTP credential that was used for the delivery has been revoked.
     """
     if observed.conclusion is Conclusion.COMPLETED:
         return replace(UNPROVEN, reason=f"The partner says that it has no file, but: {observed.reason}")
-    if any(isinstance(each, AccessRevoked) for each in case.evidence):
+    if not case.is_incomplete and any(isinstance(each, AccessRevoked) for each in case.evidence):
         return Verdict(
             Conclusion.NOT_DELIVERED,
             Proof.STATEMENT,

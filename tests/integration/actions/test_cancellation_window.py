@@ -1,4 +1,4 @@
-"""Tests for the delay that gives users time to cancel a replacement export (invariant I5).
+"""Tests for the delay that gives users time to cancel a replacement or a moved export (invariant I5).
 
 The tests also cover the API's "Send now" action, which ends the delay.
 """
@@ -10,10 +10,18 @@ from django.utils import timezone
 
 from exports.access import APPROVERS
 from exports.models import Destination, ExportJob, Hold
+from exports.queries.holds import find_holds
 from exports.queue import holds
-from tests.support.console.pages import EXPORTS, run_bulk_actions, sign_in_as, submit_form
-from tests.support.factories import ApiTestClientFactory, DestinationFactory, ExportFactory, UserFactory
-from tests.support.queries import find_hold, get_export
+from exports.queue.policy import Allow
+from tests.support.console.pages import EXPORTS, run_bulk_actions, sign_in_as, submit_and_confirm, submit_form
+from tests.support.factories import (
+    ApiTestClientFactory,
+    ContractFactory,
+    DestinationFactory,
+    ExportFactory,
+    UserFactory,
+)
+from tests.support.queries import evaluate_policy, find_hold, get_export
 from tests.support.roles import run_as
 from tests.support.transitions import cancel
 
@@ -76,3 +84,49 @@ def test_cannot_send_a_canceled_export_early(approved_destination: Destination) 
     response = api_client.post({}, f"{job.id}/send-now/")
 
     assert (response.status_code, response.json()["code"]) == (409, "NotDelayed")
+
+
+def assert_waits(job: ExportJob, seconds: int) -> None:
+    held = find_holds([job])[job.id]
+    assert held.until is not None
+    assert timedelta(seconds=seconds - 30) < held.until - timezone.now() <= timedelta(seconds=seconds)
+
+
+@pytest.mark.parametrize(("earlier_delay", "wait"), [(0, 3_600), (600, 3_600), (7_200, 7_200)])
+def test_export_moved_by_the_api_waits_for_the_new_partners_window(
+    approved_destination: Destination, earlier_delay: int, wait: int
+) -> None:
+    tenant = approved_destination.tenant
+    careful = DestinationFactory.create(tenant=tenant, approved=True, terms={"cancellation_seconds": 3_600})
+    job = ExportFactory.create(destination=approved_destination, window_seconds=earlier_delay)
+    api_client = ApiTestClientFactory.create(tenants=[tenant], scopes=["create", "terms"])
+
+    for _ in range(2):
+        response = api_client.post({"destination_id": careful.id, "expected_version": 1}, f"{job.id}/terms/")
+        assert response.status_code == 200
+
+    assert_waits(get_export(job.id), wait)
+    assert not isinstance(evaluate_policy(job), Allow)
+    assert sign_in_as("Export viewers", tenant).get("/admin/").status_code == 200
+    assert api_client.post({}, f"{job.id}/send-now/").json()["held"] is None
+    assert run_as("worker", holds.run_once).woken == 1
+    assert isinstance(evaluate_policy(job), Allow)
+
+
+def test_export_moved_in_the_console_waits_for_the_console_window(approved_destination: Destination) -> None:
+    tenant = approved_destination.tenant
+    careful = DestinationFactory.create(tenant=tenant, approved=True, terms={"console_cancellation_seconds": 900})
+    job = ExportFactory.create(destination=approved_destination)
+    operator = sign_in_as("Export operators", tenant)
+
+    submit_and_confirm(operator, f"{EXPORTS}{job.id}/terms/", destination=careful.id, reason="Wrong partner.")
+
+    assert_waits(get_export(job.id), 900)
+    assert cancel(job).outcome == "CanceledWhileQueued"
+
+
+def test_export_created_before_the_first_approval_waits_for_the_proposed_window(destination: Destination) -> None:
+    ContractFactory.create(destination=destination, terms={"cancellation_seconds": 3_600})
+    api_client = ApiTestClientFactory.create(tenants=[destination.tenant])
+
+    assert_waits(get_export(api_client.post({"destination_id": destination.id}).json()["id"]), 3_600)

@@ -220,7 +220,7 @@ def test_worker_cannot_claim_a_concurrently_edited_export(
 def _edit_in(api: psycopg.Connection[Any], job: ExportJob, to: Destination) -> None:
     edit = build_edit(job, to)
     names = ("tenant_id", "job_id", "destination_id", "expected_version", "changed_by", "reason")
-    run_statement(api, "change_terms", **{name: getattr(edit, name) for name in names})
+    run_statement(api, "change_terms", window_seconds=0, **{name: getattr(edit, name) for name in names})
 
 
 def end_session(admin_url: str) -> None:
@@ -281,7 +281,7 @@ def test_editing_an_export_uses_the_database_clock(destination: Destination, oth
     with capture_statements("api") as captured:
         submit_edit(build_edit(job, other_destination))
 
-    statement = captured[0]
+    (statement,) = (each for each in captured if "UPDATE export_jobs" in each)
     assert "woken_at = clock_timestamp()" in statement
     assert not re.search(r"\d{4}-\d{2}-\d{2}[ T]\d{2}:\d{2}", statement)
     assert "%(woken_at)s" not in STATEMENTS["change_terms"].text

@@ -14,6 +14,7 @@ from config.dev.directory import find_free_port
 from config.dev.stack import Stack
 from config.processes import EXIT_MISCONFIGURED, PROCESSES
 from tests.support.database.scratch import manage, scratch_database
+from tests.support.database.sessions import repeatable_read_by_default
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.installation import run_python
 from tests.support.processes import running_dispatcher, running_worker, worker_environment
@@ -113,10 +114,11 @@ def test_provisioning_and_migration_work_with_session_pooling(
             manage(scratch, command, **pooled)
 
 
-def test_export_is_delivered_with_session_pooling(
-    stack: Stack, spool: Path, recipient: Recipient, pooler_directory: Path
+def test_export_is_delivered_with_session_pooling_and_another_default_isolation_level(
+    stack: Stack, spool: Path, recipient: Recipient, pooler_directory: Path, admin_url: str
 ) -> None:
     with (
+        repeatable_read_by_default(admin_url, "exports_worker"),
         pgbouncer(pooler_directory, stack.postgres.port, get_role_urls(), "session") as port,
         running_worker(behind_pooler(stack, spool, "worker", port), spool.parent / "worker.log", slots=1),
         running_dispatcher(behind_pooler(stack, spool, "dispatcher", port), spool.parent / "dispatcher.log"),

@@ -62,16 +62,24 @@ def test_status_change_cannot_use_an_event_from_a_concurrent_transaction(connect
     assert get_status(connect_as, row) == Status.DELIVERING
 
 
-@pytest.mark.parametrize("isolation", ["READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"])
+@pytest.mark.parametrize("isolation", ["REPEATABLE READ", "SERIALIZABLE"])
+def test_status_cannot_be_changed_with_an_older_snapshot(connect_as: Connect, isolation: str) -> None:
+    row = commit_job(connect_as, job(Status.DELIVERING))
+    worker = connect_as(Role.WORKER)
+    worker.execute(f"BEGIN ISOLATION LEVEL {isolation}")
+    with pytest.raises(psycopg.errors.InvalidTransactionState, match="only under READ COMMITTED"):
+        mark_completed(worker, row)
+    worker.execute("ROLLBACK")
+
+
 @pytest.mark.parametrize("savepoint", [False, True])
-def test_status_can_be_changed_at_every_isolation_level(
+def test_event_may_be_written_in_a_subtransaction(
     connect_as: Connect,
-    isolation: str,
     savepoint: bool,  # noqa: FBT001 - passed by pytest
 ) -> None:
     row = commit_job(connect_as, job(Status.DELIVERING))
     worker = connect_as(Role.WORKER)
-    worker.execute(f"BEGIN ISOLATION LEVEL {isolation}")
+    worker.execute("BEGIN")
     mark_completed(worker, row)
     if savepoint:
         worker.execute("SAVEPOINT inner_one")

@@ -140,3 +140,12 @@ def test_connection_test_fails_and_reports_an_unknown_host_key(openssh: TestPart
 def test_refused_connection_is_reported(openssh: TestPartner) -> None:
     report, _ = run_test(openssh, port=find_free_port())
     assert "Connection refused" in report.problem
+
+
+@pytest.mark.parametrize("publishing", list(Publishing))
+def test_connection_test_reports_whether_the_server_protects_existing_files(
+    partner: TestPartner, publishing: Publishing
+) -> None:
+    report, _ = run_test(partner, publishing=publishing)
+
+    assert report.refuses_taken_names is (partner.name != "rclone")

@@ -41,16 +41,16 @@ def deliver_many(partner: TestPartner, count: int) -> dict[str, Conclusion]:
         return dict(pool.map(deliver, range(count)))
 
 
-def assert_outcomes_match_server(outcomes: dict[str, Conclusion], arrived: Counter[str]) -> None:
+def assert_outcomes_match_server(outcomes: dict[str, Conclusion], arrived: Counter[str], unanswered: int = 0) -> None:
     """Assert that the delivery outcomes match the files on the SFTP server.
 
     No file may arrive twice, every outcome must be either correct or reported as unknown, and at least 99% of the
-    deliveries must complete.
+    deliveries must complete, apart from those with an `unanswered` rename that is unsafe to repeat.
     """
     certain = {name: each for name, each in outcomes.items() if each is not Conclusion.OUTCOME_UNKNOWN}
     assert certain == {name: Conclusion.COMPLETED if arrived[name] else Conclusion.NOT_DELIVERED for name in certain}
     assert set(arrived.values()) == {1}
-    assert list(outcomes.values()).count(Conclusion.COMPLETED) >= 0.99 * len(outcomes)
+    assert list(outcomes.values()).count(Conclusion.COMPLETED) >= 0.99 * (len(outcomes) - unanswered)
 
 
 failure_rates = pytest.mark.parametrize(
@@ -75,4 +75,4 @@ def test_dropped_connections_cause_no_duplicates_if_the_partner_collects_files_i
     behaviour = Behaviour(chance=chance)
     with run_flaky_server(tmp_path, behaviour) as partner, collect_files_immediately(tmp_path) as taken:
         outcomes = deliver_many(partner.with_terms(immediate_pickup=True), count)
-    assert_outcomes_match_server(outcomes, taken)
+    assert_outcomes_match_server(outcomes, taken, unanswered=behaviour.requests.count("rename") - taken.total())

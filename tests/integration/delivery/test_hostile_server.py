@@ -60,7 +60,7 @@ def refuse(partner: TestPartner) -> ServerResponse:
     for name in ("t", NAME):
         (partner.root / name).write_bytes(b"1")
     with partner.session() as session:
-        response = session.rename("t", NAME, replace=False)
+        response = session.rename("t", NAME)
         assert not session.is_broken
     return response
 

@@ -248,12 +248,9 @@ def test_rename_is_not_repeated_even_if_the_server_keeps_the_temporary_file(
     assert behaviour.requests.count("rename") == 1
 
 
-@pytest.mark.parametrize("offered", [True, False])
-def test_non_atomic_rename_is_not_retried_if_partner_collects_files_immediately(
-    partner: TestPartner, behaviour: Behaviour, monkeypatch: pytest.MonkeyPatch, *, offered: bool
+def test_unanswered_rename_is_not_retried_if_partner_collects_files_immediately(
+    partner: TestPartner, behaviour: Behaviour
 ) -> None:
-    if not offered:
-        monkeypatch.setattr("exports.delivery.session.POSIX_RENAME", "not offered")
     renames = itertools.count()
 
     async def drop_first(request: str, files: FlakyFiles) -> None:
@@ -264,9 +261,22 @@ def test_non_atomic_rename_is_not_retried_if_partner_collects_files_immediately(
     export = DeliveryAttempt(partner.with_terms(immediate_pickup=True))
     with collect_files_immediately(partner.root) as taken:
         verdict = export.deliver()
-    assert verdict.conclusion is (Conclusion.COMPLETED if offered else Conclusion.OUTCOME_UNKNOWN)
-    assert taken.total() == offered
-    assert ("rename" in behaviour.requests) is not offered
+    assert (verdict.conclusion, taken.total()) == (Conclusion.OUTCOME_UNKNOWN, 0)
+    assert [request for request in behaviour.requests if "rename" in request] == ["rename"]
+
+
+def test_file_that_appears_after_a_refused_rename_is_not_taken_for_ours(
+    partner: TestPartner, behaviour: Behaviour
+) -> None:
+    async def refuse(request: str, _files: FlakyFiles) -> None:
+        if request == "rename":
+            raise asyncssh.SFTPFailure("Try later")
+
+    behaviour.before = refuse
+    export = DeliveryAttempt(partner)
+    export.recorder.on_hold = lambda: partner.put(export.file.name, b"x" * len(export.content))
+
+    assert export.deliver().conclusion is Conclusion.OUTCOME_UNKNOWN
 
 
 def test_full_remote_disk_causes_a_temporary_hold(partner: TestPartner, behaviour: Behaviour) -> None:

@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
+from exports import failpoints
 from exports.contracts.delivery import ControlContent
 from exports.delivery import temporary_files
-from exports.delivery.verdicts.evidence import Reply
 from exports.delivery.verdicts.proof_rules import Conclusion
 from tests.support.dependencies import require_program
 from tests.support.sftp.partner import DeliveryAttempt, TestPartner
@@ -16,13 +16,6 @@ from tests.support.sftp.servers import run_openssh, run_proftpd
 
 MAX_REQUESTS = 10
 """The maximum number of SFTP requests for a delivery that does not download the file to verify it."""
-OVERWRITE_WITH_MARKER = {
-    "file_name": "people.csv",
-    "if_name_taken": "overwrite",
-    "overwrite_agreement": "Ticket 7",
-    "may_read": True,
-    "control_files": [{"suffix": ".ready"}],
-}
 
 
 def test_delivery_leaves_no_temporary_files(partner: TestPartner) -> None:
@@ -120,29 +113,15 @@ def test_file_is_not_delivered_if_it_exceeds_the_proftpd_quota(
         assert export.file.name not in partner.names()
 
 
-def test_marker_file_is_overwritten_cleanly(partner: TestPartner) -> None:
-    partner.put("people.csv.ready", b"old")
+@pytest.mark.parametrize("immediate_pickup", [False, True])
+def test_file_that_appears_just_before_the_rename_is_not_overwritten(tmp_path: Path, *, immediate_pickup: bool) -> None:
+    with run_openssh(tmp_path) as partner:
+        export = DeliveryAttempt(partner.with_terms(immediate_pickup=immediate_pickup))
+        same_size = b"x" * len(export.content)
+        failpoints.arm("delivery.before_publish", lambda: partner.put(export.file.name, same_size))
+        try:
+            verdict = export.deliver()
+        finally:
+            failpoints.disarm("delivery.before_publish")
 
-    DeliveryAttempt(partner.with_terms(**OVERWRITE_WITH_MARKER), may_overwrite=True).deliver_completely()
-
-    assert partner.read("people.csv.ready") == b""
-    assert list(partner.root.glob(".trash.*")) == []
-
-
-def test_file_cannot_be_moved_to_a_deleted_trash_folder(partner: TestPartner) -> None:
-    partner.put("later.ready", b"later")
-    with partner.session() as frozen, partner.session() as later:
-        assert later.remove_trash("missing", "").reply is Reply.ACCEPTED
-        assert frozen.create_trash("trash", "").reply is Reply.ACCEPTED
-        assert later.remove_trash("trash", "").reply is Reply.ACCEPTED
-        assert frozen.move_to_trash("later.ready", "trash", "").reply is Reply.REFUSED
-    assert partner.read("later.ready") == b"later"
-
-
-def test_overwriting_a_marker_file_requires_permission_to_create_folders(tmp_path: Path) -> None:
-    with run_openssh(tmp_path, "ForceCommand internal-sftp -P mkdir") as partner:
-        partner.put("people.csv.ready", b"old")
-        export = DeliveryAttempt(partner.with_terms(**OVERWRITE_WITH_MARKER), may_overwrite=True)
-        assert export.deliver_until_held().conclusion is Conclusion.NOT_DELIVERED
-        assert partner.names() == ["people.csv.ready"]
-    assert "allow creating folders" in export.recorder.holds[0][1]
+        assert (verdict.conclusion, export.delivered) == (Conclusion.OUTCOME_UNKNOWN, same_size)

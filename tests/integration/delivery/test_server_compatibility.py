@@ -83,20 +83,20 @@ def test_file_is_not_sent_if_the_server_hides_files_and_the_contract_forbids_dow
 
 
 @pytest.mark.parametrize("error", [asyncssh.SFTPOpUnsupported, asyncssh.SFTPPermissionDenied])
-@pytest.mark.parametrize("loses_response", [False, True])
-def test_worker_falls_back_from_posix_rename_to_standard_rename(
-    tmp_path: Path, error: type[Exception], *, loses_response: bool
+def test_agreed_overwrite_falls_back_from_posix_rename_to_standard_rename(
+    tmp_path: Path, error: type[Exception]
 ) -> None:
-    async def refuse(request: str, files: FlakyFiles) -> None:
+    async def refuse(request: str, _files: FlakyFiles) -> None:
         if request == "posix_rename":
             raise error("Not here")
-        if request == "rename" and loses_response:
-            await files.drop()
+        if request == "rename":  # as on servers whose plain rename overwrites
+            (partner.root / export.file.name).unlink()
 
     behaviour = Behaviour(before=refuse)
     with run_flaky_server(tmp_path, behaviour) as partner:
-        verdict = DeliveryAttempt(partner.with_terms(immediate_pickup=True)).deliver()
-    assert verdict.conclusion is (Conclusion.OUTCOME_UNKNOWN if loses_response else Conclusion.COMPLETED)
+        export = DeliveryAttempt(partner.with_terms(may_read=True), may_overwrite=True)
+        partner.put(export.file.name, b"damaged")
+        export.deliver_completely()
     assert behaviour.requests.count("rename") == 1
 
 

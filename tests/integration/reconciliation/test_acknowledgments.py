@@ -21,6 +21,7 @@ from exports.models import Destination, ExportAttemptEvent, ExportJob, Hold
 from exports.queries.delivery_case import load_evidence
 from exports.states import EventKind, Status
 from reconciliation.polling import poll_destination
+from tests.support import decisions
 from tests.support.constants import ALIASES, CONTENT
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory
 from tests.support.queries import get_file_hash, reload
@@ -259,6 +260,17 @@ def test_acknowledgment_is_matched_to_its_export_by_hash(
     ]
     assert get_responses(completed) == [(Binding.ATTEMPT, True)]
     assert get_responses(other) == [(Binding.ORIGINAL if matches_original else Binding.KEY, True)]
+
+
+def test_acknowledgment_of_a_failed_original_becomes_its_evidence(server: AcknowledgingServer) -> None:
+    original = ExportFactory.create(destination=server.create_destination(), publish_timed_out=True)
+    decisions.reconcile(original, Status.FAILED)
+    replacement = ExportFactory.create(original=original, publish_timed_out=True, sha256=REBUILT.digest(), size=99)
+    server.write(f"{original.expected_file_name}.ack", get_file_hash(original).encode())
+
+    assert poll(original, replacement) == [Status.FAILED, Status.OUTCOME_UNKNOWN]
+    decisions.correct(reload(original), Status.COMPLETED)
+    assert reload(original).status == Status.COMPLETED
 
 
 def test_export_is_not_completed_if_the_acknowledgment_hash_is_wrong(server: AcknowledgingServer) -> None:

@@ -291,36 +291,25 @@ def test_recovery_skips_exports_while_they_are_locked(destination: Destination) 
     assert recover().requeued == len(held)
 
 
-@pytest.mark.parametrize("error", ["statement cancelled", "serialization failure"])
 def test_recovery_continues_with_the_next_export_after_a_transient_error(
-    destination: Destination, error: str, admin_url: str, monkeypatch: pytest.MonkeyPatch
+    destination: Destination, admin_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     stuck = ExportFactory.create(destination=destination, running=True)
     free = ExportFactory.create(destination=destination, running=True)
     expire_lease(stuck, seconds=60)
     expire_lease(free)
     monkeypatch.setattr(recovery, "LOCK_TIMEOUT_MS", 60_000)
-    if error == "serialization failure":
-        failpoints.arm("recover.requeued.before", _use_repeatable_read)
     with session("worker") as worker:
         worker.autocommit = False
         run_statement(worker, "renew_lease", job_id=stuck.id, attempt_id=stuck.attempt_id, lease_seconds=60.0)
         recovering = BackgroundCall(recover)
         waiting = wait_until_blocked_by(worker)
-        if error == "statement cancelled":
-            with psycopg.connect(admin_url, autocommit=True) as admin:
-                admin.execute("SELECT pg_cancel_backend(%s)", [waiting])
-        else:
-            worker.commit()
+        with psycopg.connect(admin_url, autocommit=True) as admin:
+            admin.execute("SELECT pg_cancel_backend(%s)", [waiting])
         recovered = recovering.result()
         worker.rollback()
 
     assert (recovered.skipped, recovered.requeued, recovered.failed) == (1, 1, 0)
-
-
-def _use_repeatable_read() -> None:
-    with connections["worker"].cursor() as cursor:
-        cursor.execute("SET default_transaction_isolation = 'repeatable read'")
 
 
 def test_recovery_continues_with_other_exports_after_a_permanent_error(

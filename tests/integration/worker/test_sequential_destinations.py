@@ -12,8 +12,6 @@ from django.db.models import F
 from config.dev.partner import PartnerAccount
 from exports import failpoints
 from exports.actions.create_replacement import ReplacementRefused
-from exports.delivery.session import SftpSession
-from exports.delivery.verdicts.evidence import ServerResponse
 from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, evaluate
 from exports.models import ExportJob, FeedEvent, Hold
 from exports.queries.delivery_case import load_case
@@ -103,53 +101,14 @@ def test_file_name_conflict_does_not_block_exports_with_other_names(series: Expo
     assert (list_waiting(), len(series.recipient.list_files())) == ([second.id], 2)
 
 
-def test_overwriting_removes_the_old_marker_file_first(series: ExportSeries) -> None:
-    series.change_contract(**OVERWRITE, **MARKER)
-    marker = series.path(series.deliver(), ".ready")
-    had_marker = []
-    failpoints.arm("delivery.before_publish", lambda: had_marker.append(marker.exists()))
-    try:
-        identical = series.deliver()
-    finally:
-        failpoints.disarm("delivery.before_publish")
+def test_agreed_overwrite_replaces_the_previous_file(series: ExportSeries) -> None:
+    series.change_contract(**OVERWRITE)
+    series.deliver()
+    identical = series.deliver()
     ContactFactory.create(tenant=series.recipient.tenant, email="late@example.org")
 
     assert "late@example.org" in series.path(series.deliver()).read_text()
-    assert (had_marker, identical.overwrite_agreement_ref) == ([False, False], None)
-    assert series.recipient.list_files() == ["people.csv", "people.csv.ready"]
-
-
-def test_worker_that_stalls_before_uploading_does_not_remove_a_newer_marker_file(
-    series: ExportSeries,
-) -> None:
-    series.change_contract(**OVERWRITE, **MARKER)
-    with series.freeze("delivery.before_write"):
-        series.deliver()
-
-    assert series.recipient.list_files() == ["people.csv", "people.csv.ready"]
-
-
-@pytest.mark.parametrize("is_fenced", [True, False], ids=["fenced", "negative control"])
-def test_fenced_worker_cannot_remove_a_newer_marker_file(
-    series: ExportSeries, monkeypatch: pytest.MonkeyPatch, *, is_fenced: bool
-) -> None:
-    move_to_trash = SftpSession.move_to_trash
-
-    def pause_and_move(session: SftpSession, *arguments: str) -> ServerResponse:
-        failpoints.failpoint("test.before_move")
-        return move_to_trash(session, *arguments)
-
-    monkeypatch.setattr(SftpSession, "move_to_trash", pause_and_move)
-    if not is_fenced:
-        monkeypatch.setattr("exports.worker.preparing.begin_fencing", lambda _: [])
-    series.change_contract(**OVERWRITE, **MARKER)
-    series.deliver()
-
-    with series.freeze("test.before_move"):
-        series.deliver()
-
-    names = sorted(path.name for path in series.account.directory.iterdir())
-    assert names == (["people.csv", "people.csv.ready"] if is_fenced else ["people.csv"])
+    assert (identical.overwrite_agreement_ref, series.recipient.list_files()) == (None, ["people.csv"])
 
 
 def test_stalled_worker_cannot_publish_after_a_contract_change(series: ExportSeries) -> None:

@@ -39,6 +39,18 @@ def session(alias: str) -> Iterator[psycopg.Connection[Any]]:
         yield connection
 
 
+@contextmanager
+def repeatable_read_by_default(admin_url: str, target: str) -> Iterator[None]:
+    """Make new sessions of the test database start under REPEATABLE READ. `target` is a role's name, or ALL."""
+    alter = f'ALTER ROLE {target} IN DATABASE "{connections["default"].settings_dict["NAME"]}"'
+    with psycopg.connect(admin_url, autocommit=True) as admin:
+        admin.execute(f"{alter} SET default_transaction_isolation = 'repeatable read'")
+        try:
+            yield
+        finally:
+            admin.execute(f"{alter} RESET default_transaction_isolation")
+
+
 def run_statement(connection: psycopg.Connection[Any], name: str, **params: Any) -> list[tuple[Any, ...]]:
     """Run a registered statement on the given connection and return its rows."""
     return connection.execute(STATEMENTS[name].text.encode(), params).fetchall()

@@ -9,6 +9,7 @@ from collections.abc import Callable
 from datetime import timedelta
 from typing import Any
 
+from django.db import InternalError, connections, transaction
 from django.utils import timezone
 
 from exports.files.names import reserve_name
@@ -120,6 +121,36 @@ def replacement_is_delayed_only_by_window() -> bool:
     return is_created_with_delay(replacement=True, window_seconds=60) and not is_created_with_delay(replacement=True)
 
 
+def is_moved_with_delay(window_seconds: int) -> bool:
+    job = ExportFactory.create()
+    ExportJob.objects.db_manager("api").change_terms(
+        tenant_id=job.tenant_id,
+        job_id=job.id,
+        destination_id=DestinationFactory.create(tenant=job.tenant).id,
+        expected_version=job.version,
+        changed_by="user:ann",
+        reason=None,
+        window_seconds=window_seconds,
+    )
+    return Hold.objects.filter(job_id=job.id, cause=HoldCause.DELAYED).exists()
+
+
+def moved_export_is_delayed_only_by_window() -> bool:
+    return is_moved_with_delay(60) and not is_moved_with_delay(0)
+
+
+def claim_is_refused_under_repeatable_read() -> bool:
+    destination = DestinationFactory.create(approved=True)
+    arguments = transitions.claim_arguments(ExportFactory.create(destination=destination), destination)
+    try:
+        with transaction.atomic(using="worker"), connections["worker"].cursor() as cursor:
+            cursor.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ")
+            ExportJob.objects.db_manager("worker").claim(**arguments)
+    except InternalError:
+        return True
+    return False
+
+
 STATEMENT_GUARDS: dict[str, Callable[[], bool]] = {
     "create_export without %(window_seconds)s::int > 0": export_is_delayed_only_by_window_or_future_start,
     "create_export without %(not_before)s::timestamptz > clock_timestamp()": (
@@ -128,6 +159,8 @@ STATEMENT_GUARDS: dict[str, Callable[[], bool]] = {
     "create_export without its row in holds": export_is_delayed_only_by_window_or_future_start,
     "create_replacement without %(window_seconds)s::int > 0": replacement_is_delayed_only_by_window,
     "create_replacement without its row in holds": replacement_is_delayed_only_by_window,
+    "change_terms without %(window_seconds)s::int > 0": moved_export_is_delayed_only_by_window,
+    "change_terms without its row in holds": moved_export_is_delayed_only_by_window,
     "claim without NOT exports_running_in_sequence(%(destination_id)s::uuid)": sequential_attempt_runs_alone,
     "authorize_delivery without exports_contract_changed(id, attempt_id, replaces_job_id)": (
         contract_change_restarts_only_sequential_attempts
@@ -141,6 +174,7 @@ STATEMENT_GUARDS: dict[str, Callable[[], bool]] = {
 """Maps each deliberately broken SQL statement to the check that must detect the defect."""
 
 FUNCTION_GUARDS: list[tuple[str, str, str, Callable[[], bool]]] = [
+    ("export_jobs_transition", "<> 'read committed'", "IS NULL", claim_is_refused_under_repeatable_read),
     ("exports_running_in_sequence", "'Delivering'", "'Running'", sequential_attempt_runs_alone),
     ("exports_contract_changed", "original IS NOT NULL", "false", contract_change_restarts_replacement),
     ("exports_contract_changed", "claimed.terms", "NULL", contract_change_restarts_only_sequential_attempts),

@@ -106,9 +106,8 @@ class MemoryRecorder:
             self.evidence.append(record)
         return allowed
 
-    def confirm_ownership(self) -> bool:
-        """Return True, because in these tests an attempt always keeps ownership of its export."""
-        return True
+    def append_to_original(self, record: Evidence) -> None:
+        """Discard the record: these tests have no history for the original."""
 
     def hold(self, cause: HoldCause, message: str) -> None:
         self.holds.append((cause, message))

@@ -23,6 +23,7 @@ from exports.delivery.verdicts.evidence import (
     Fenced,
     FileToPublish,
     Found,
+    FoundByReplacement,
     Interrupted,
     LaterCheck,
     NotPublished,
@@ -33,6 +34,7 @@ from exports.delivery.verdicts.evidence import (
     Reply,
     ServerResponse,
     StatResult,
+    Unreadable,
 )
 from exports.delivery.verdicts.facts import After, Before, Case, ExpectedFile, Facts, Temporary, read_facts
 from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, apply_rules, evaluate, find_obstacle
@@ -50,7 +52,7 @@ OTHER_FILE = StatResult(found=Found.PRESENT, size=99, sha256="cc" * 32)
 
 BOOLS = (False, True)
 EVERY_COMBINATION = [
-    Facts(*each) for each in product(BOOLS, BOOLS, Reply, Before, After, Temporary, BOOLS, BOOLS, BOOLS)
+    Facts(*each) for each in product(BOOLS, BOOLS, Reply, Before, After, Temporary, BOOLS, BOOLS, BOOLS, BOOLS)
 ]
 
 
@@ -59,6 +61,8 @@ def expect(facts: Facts) -> Conclusion:
 
     This reimplements the proof rules independently. Unlike the real rules, it does not rely on their order.
     """
+    if facts.found_by_replacement:
+        return Conclusion.COMPLETED
     accepted = facts.reply is Reply.ACCEPTED
     free = facts.before is Before.FREE
     gone = facts.after is After.GONE
@@ -66,7 +70,9 @@ def expect(facts: Facts) -> Conclusion:
     proofs = (
         accepted and facts.accepted_is_delivered and (facts.after is After.HIDDEN or (facts.directly and gone)),
         facts.after is After.OURS_BY_CONTENT and facts.before is not Before.UNKNOWN,
-        facts.after is After.OURS_BY_SIZE and free,
+        facts.after is After.OURS_BY_SIZE
+        and free
+        and (facts.reply, facts.temporary) != (Reply.REFUSED, Temporary.PRESENT),
         taken and accepted,
         taken and facts.reply is Reply.NO_RESPONSE and facts.immediate_pickup and facts.checked_in_time,
     )
@@ -306,7 +312,7 @@ def test_verdict_has_a_generic_reason_if_the_evidence_has_no_details() -> None:
     interrupted = Case(CONTRACT, (FILE,), [Interrupted(step="writing")])
 
     assert evaluate(both, Evaluator.ATTEMPT).reason == proof_rules.UNPROVEN.reason
-    assert evaluate(interrupted, Evaluator.ATTEMPT).reason == proof_rules.RULES[0].verdict.reason
+    assert evaluate(interrupted, Evaluator.ATTEMPT).reason == "The attempt ended before it published the file."
 
 
 def test_direct_upload_has_an_unknown_outcome_if_the_file_is_missing() -> None:
@@ -315,3 +321,43 @@ def test_direct_upload_has_an_unknown_outcome_if_the_file_is_missing() -> None:
 
     assert read_facts(case, FILE).directly
     assert evaluate(case, Evaluator.ATTEMPT).conclusion is UNKNOWN
+
+
+_MANUAL = {"reference": "ticket 7", "observed_by": "user:ann", "observed_at": NOW}
+_DENIAL = PartnerStatement.model_validate(_MANUAL | {"received": False})
+_CONFIRMATION = PartnerStatement.model_validate(_MANUAL | {"received": True, "sha256": FILE.sha256})
+_REVOCATION = AccessRevoked.model_validate(_MANUAL)
+_FINDING = FoundByReplacement(files={FILE.name: OURS_BY_CONTENT})
+
+
+@pytest.mark.parametrize("evaluator", Evaluator)
+@pytest.mark.parametrize(
+    "readable",
+    [
+        [],
+        [NotPublished(reason=NotPublishedReason.NAME_TAKEN)],
+        [plan(), result(Reply.REFUSED, ABSENT, PRESENT)],
+        [plan(), _DENIAL, _REVOCATION],
+    ],
+)
+def test_incomplete_evidence_never_proves_that_nothing_arrived(readable: list[Evidence], evaluator: Evaluator) -> None:
+    assert conclude(*readable) is not UNKNOWN
+    assert conclude(Unreadable(), *readable, evaluator=evaluator) is UNKNOWN
+
+
+def test_partner_can_still_confirm_a_file_after_its_evidence_has_expired() -> None:
+    assert conclude(Unreadable(), _CONFIRMATION, evaluator=Evaluator.USER) is COMPLETED
+
+
+def test_finding_of_a_replacement_outweighs_only_earlier_denials() -> None:
+    assert conclude(plan(), _DENIAL, _REVOCATION, _FINDING, evaluator=Evaluator.USER) is COMPLETED
+    assert conclude(plan(), _FINDING, _DENIAL, _REVOCATION, evaluator=Evaluator.USER) is UNKNOWN
+
+
+@pytest.mark.parametrize(
+    ("marker", "outcome"), [(ABSENT, UNKNOWN), (StatResult(found=Found.PRESENT, size=0), COMPLETED)]
+)
+def test_finding_of_a_replacement_must_include_the_control_files(marker: StatResult, outcome: Conclusion) -> None:
+    finding = FoundByReplacement(files={FILE.name: OURS_BY_CONTENT, MARKER.name: marker})
+
+    assert evaluate(Case(CONTRACT, (FILE, MARKER), [plan(), finding]), Evaluator.USER).conclusion is outcome

@@ -1,0 +1,76 @@
+"""Mutation tests for the guards that are written in Python: without any one of them, a test must fail."""
+
+import ast
+import importlib
+import inspect
+import os
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from tests.support.mutants.python_mutants import assert_detected
+
+pytestmark = pytest.mark.mutants
+
+RULES = {
+    "exports.delivery.verdicts.proof_rules": "tests/unit/delivery/test_proof_rules.py",
+    "exports.contracts.overlaps": "tests/unit/contracts/test_overlaps.py",
+}
+"""Modules in which every condition is mutated, each with the unit tests that must notice."""
+
+_CORRECTIONS = "reconciliation/test_corrections.py"
+_APPROVAL = "contracts/test_approval_risks.py"
+_ISOLATION = "database/test_isolation_level.py"
+GUARDS = [
+    ("delivery.publishing", "reason is NotPublishedReason.ORIGINAL_DELIVERED", "False", _CORRECTIONS),
+    ("delivery.verdicts.proof_rules", "_INCOMPLETE if case.is_incomplete", "_INCOMPLETE if False", _CORRECTIONS),
+    ("queue.replacements", "overwrites and contract.control_files", "False", _CORRECTIONS),
+    (
+        "delivery.final_names",
+        "self._was_taken(file.expected.name) and",
+        "",
+        "delivery/test_real_deliveries.py::test_file_that_appears_just_before_the_rename_is_not_overwritten",
+    ),
+    ("actions.change_contract", "pg_advisory_xact_lock", "", _APPROVAL),
+    ("actions.change_contract", "is_approval and _overlaps(version)", "False", _APPROVAL),
+    ("actions.change_contract", "is_risky and not accepts_overwrite_risk", "False", _APPROVAL),
+    ("queries.contract_overlaps", "self.destination.tenant_id == tenant_id", "True", _APPROVAL),
+    ("database.sessions", "%s, false)", "%s, true)", _ISOLATION),
+    ("database.sessions", "initial_level != ISOLATION_LEVEL", "False", _ISOLATION),
+]
+"""Single guards: the module in `exports`, the guard, its faulty replacement, and the integration tests that notice."""
+
+
+def read_source(module: str) -> str:
+    return inspect.getsource(importlib.import_module(module))
+
+
+def make_mutants(module: str) -> Iterator[Any]:
+    """Yield a parameter set for each operand of `and` and `or`, which it disables: `a and b` becomes `a and True`."""
+    source = read_source(module)
+    count = sum(len(node.values) for node in ast.walk(ast.parse(source)) if isinstance(node, ast.BoolOp))
+    for number in range(count):
+        tree = ast.parse(source)
+        parts = [(node, part) for node in ast.walk(tree) if isinstance(node, ast.BoolOp) for part in node.values]
+        node, part = parts[number]
+        node.values[node.values.index(part)] = ast.Constant(isinstance(node.op, ast.And))
+        name = f"{module.rpartition('.')[2]}:{part.lineno}: {ast.unparse(part)}"
+        yield pytest.param(module, ast.unparse(ast.fix_missing_locations(tree)), id=name)
+
+
+@pytest.mark.parametrize(("module", "source"), [mutant for module in RULES for mutant in make_mutants(module)])
+def test_removing_any_condition_fails_the_unit_tests(module: str, source: str, tmp_path: Path) -> None:
+    without_django = ("-c", os.devnull, "--noconftest", "--disable-plugin-autoload")
+    assert_detected(module, source, tmp_path, *without_django, RULES[module])
+
+
+@pytest.mark.parametrize(("module", "guard", "mutation", "tests"), GUARDS, ids=[guard for _, guard, *_ in GUARDS])
+def test_removing_a_guard_fails_the_integration_tests(
+    module: str, guard: str, mutation: str, tests: str, tmp_path: Path
+) -> None:
+    source = read_source(f"exports.{module}")
+    assert guard in source
+
+    assert_detected(f"exports.{module}", source.replace(guard, mutation), tmp_path, f"tests/integration/{tests}")

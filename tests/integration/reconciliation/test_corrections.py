@@ -1,0 +1,98 @@
+"""Tests for the evidence that a correction can rest on (invariants I6 and I8)."""
+
+from datetime import timedelta
+
+import pytest
+from django.db.models import F
+from django.utils import timezone
+
+from config.dev.partner import PartnerAccount
+from exports.access import APPROVERS
+from exports.actions.create_export import Created
+from exports.actions.create_replacement import ReplacementRefused
+from exports.delivery.verdicts.evidence import PartnerStatement
+from exports.models import ExportAttemptEvent, ExportJob
+from exports.operations.pruning import remove_expired
+from exports.queue.replacements import OVERWRITES_CONTROL_FILES
+from exports.states import EventKind, FailureReason, Status
+from reconciliation.actions import DecisionResult
+from tests.support import decisions, transitions
+from tests.support.console.pages import EXPORTS, sign_in_as, submit_form, text_of
+from tests.support.constants import ALIASES
+from tests.support.export_series import ExportSeries
+from tests.support.factories import ExportFactory, OverwriteAgreementFactory
+from tests.support.queries import reload
+from tests.support.roles import run_as
+from tests.support.worker import LocalWorker, paused_at
+
+pytestmark = [
+    pytest.mark.django_db(transaction=True, databases=[*ALIASES, "retention"]),
+    pytest.mark.usefixtures("check_invariants"),
+]
+
+STAFF = "Reconciliation staff"
+
+
+@pytest.fixture
+def series(partner: PartnerAccount, local_worker: LocalWorker) -> ExportSeries:
+    return ExportSeries(partner, local_worker)
+
+
+def replace(original: ExportJob, **changes: str) -> ExportJob:
+    created = decisions.request_replacement(reload(original), **changes)
+    assert isinstance(created, Created)
+    return created.job
+
+
+@pytest.mark.parametrize("point", ["build.before", "authorize.after"])
+def test_file_that_a_replacement_finds_proves_the_correction_of_the_original(series: ExportSeries, point: str) -> None:
+    with series.freeze() as original:
+        (upload,) = series.account.directory.iterdir()
+        content = upload.read_bytes()
+        upload.unlink()
+    denial = PartnerStatement(received=False, reference="ticket 7", observed_by="user:rosa", observed_at=timezone.now())
+    transitions.append_evidence(original, denial)
+    assert decisions.reconcile(original, Status.FAILED) is DecisionResult.RECORDED
+    replacement = replace(original)
+
+    with paused_at(point) as pause:
+        running = series.local_worker.start(replacement)
+        pause.wait()
+        series.path(original).write_bytes(content)
+    assert running.result(60)
+
+    assert reload(replacement).failure_reason == FailureReason.ORIGINAL_DELIVERED
+    url = f"{EXPORTS}{original.id}/"
+    approver = sign_in_as(APPROVERS, original.tenant)
+    page = approver.get(f"{url}change/")
+    assert "Disputed" in text_of(page)
+    assert f"{url}replace/" not in page.content.decode()
+    assert "already has a replacement" in text_of(approver.get(f"{url}replace/"))
+    staff = sign_in_as(STAFF, original.tenant)
+    assert "The records prove that it arrived." in text_of(staff.get(f"{url}correct/"))
+    assert submit_form(staff, f"{url}correct/", evidence_ref="ticket 8", reason="It was there.").status_code == 302
+    assert reload(original).status == Status.COMPLETED
+
+
+def test_evidence_that_retention_has_deleted_proves_nothing(series: ExportSeries) -> None:
+    job = series.deliver()
+    ExportAttemptEvent.objects.filter(kind=EventKind.CLAIMED).update(
+        recorded_at=F("recorded_at") - timedelta(days=1_100)
+    )
+    assert run_as("retention", remove_expired)["evidence"] > 0
+
+    text = text_of(sign_in_as(STAFF, job.tenant).get(f"{EXPORTS}{job.id}/correct/"))
+
+    assert "The records prove neither outcome. Some evidence was deleted" in text
+
+
+def test_replacement_cannot_overwrite_a_file_that_has_control_files(series: ExportSeries) -> None:
+    original = ExportFactory.create(destination=series.recipient.destination, unknown=True)
+    ref = OverwriteAgreementFactory.create(destination=series.recipient.destination).ref
+    queued = replace(original, overwrite_agreement_ref=ref)
+
+    series.change_contract(control_files=[{"suffix": ".ready"}])
+
+    assert series.run(queued).status == Status.REJECTED
+    refused = decisions.request_replacement(reload(original), overwrite_agreement_ref=ref)
+    assert refused == ReplacementRefused(OVERWRITES_CONTROL_FILES)
