@@ -101,8 +101,7 @@ PROCESSES = {
     ),
     "web": ProcessType(
         "Serves the console and the API.",
-        "gunicorn config.wsgi --bind {bind} --worker-class gthread --threads 8 --graceful-timeout 10"
-        " --no-control-socket --config python:config.gunicorn_settings",
+        "gunicorn config.asgi --bind {bind} --config python:config.gunicorn_settings",
         roles=("api", "reconciler"),
         secrets=(*_PARTNER_SECRETS, "SECRET_KEY", "MAIL_URL", "OIDC_CLIENT_SECRET", "EXPORT_METRICS_TOKEN"),
     ),

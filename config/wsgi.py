@@ -1,4 +1,4 @@
-"""The web process: serves the console and the REST API under the `api` database role."""
+"""The Django application of the web process: serves the console and the REST API under the `api` database role."""
 
 import os
 

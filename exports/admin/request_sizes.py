@@ -18,6 +18,8 @@ MAX_ACCOUNT_BYTES: Final = 16 * 1024
 These pages use libraries that parse submitted URLs, such as `next` and a passkey's origin. The parser takes
 quadratic time on a host name made of Unicode combining marks, and holds the GIL throughout.
 """
+MAX_ANONYMOUS_BYTES: Final = 64 * 1024
+"""The maximum size of a body that is received from a sender who has not been authenticated."""
 MAX_FORM_BYTES: Final = 32 * 1024 * 1024
 """The maximum request size for a form with file uploads.
 
@@ -44,6 +46,10 @@ def _is_too_large(request: HttpRequest) -> bool:
         return False  # Django treats the body as empty.
     if request.path_info.startswith("/admin/account/"):
         return size > MAX_ACCOUNT_BYTES
+    if size <= MAX_ANONYMOUS_BYTES or request.path_info.startswith("/api/"):
+        return False  # The API authenticates its clients before it reads a body.
+    if not request.user.is_authenticated:
+        return True
     if request.content_type != "multipart/form-data" or size <= MAX_FORM_BYTES:
         return False
     return size > MAX_FORM_BYTES + MAX_FILE_BYTES or not request.user.has_perm("exports.add_contactimport")

@@ -67,12 +67,13 @@ class StrictJSONParser(BaseParser):
         self,
         stream: IO[bytes],
         media_type: str | None = None,  # noqa: ARG002 - required by BaseParser
-        parser_context: Mapping[str, Any] | None = None,  # noqa: ARG002 - required by BaseParser
+        parser_context: Mapping[str, Any] | None = None,
     ) -> Any:
         """Return the decoded body, or raise ParseError or TooLargeError."""
-        raw = stream.read(MAX_BODY_BYTES + 1)
-        if len(raw) > MAX_BODY_BYTES:
+        # Checked before reading, because the first read makes the server receive the whole body.
+        if parser_context and int(parser_context["request"].headers["Content-Length"]) > MAX_BODY_BYTES:
             raise TooLargeError
+        raw = stream.read(MAX_BODY_BYTES)
         try:
             body = json.loads(raw.decode("utf-8"), parse_constant=_reject_constant, object_pairs_hook=_unique_keys)
             json.dumps(body, ensure_ascii=False).encode("utf-8")  # Raises ValueError for a lone surrogate.

@@ -12,12 +12,14 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.utils.html import escape, format_html, format_html_join
 from django.utils.safestring import SafeString, mark_safe
+from django.views.decorators.csrf import csrf_exempt
 from django.views.decorators.http import require_safe
 from drf_spectacular.generators import SchemaGenerator
 
 Json = dict[str, Any]
 
 
+@csrf_exempt  # The CSRF check would read the body of an anonymous POST request.
 @require_safe
 def docs_view(request: HttpRequest) -> HttpResponse:
     """Render the API reference. Like the OpenAPI document, the page is public."""

@@ -190,7 +190,6 @@ class ImportViewSet(ClientViewSet):
             settings=self._read_settings().as_json(),
             created_by=self.actor,
         )
-        # Received in full first, so that a slow client does not keep a transaction open.
         with TemporaryFile() as file:
             terms = [str(record.tenant_id), record.created_by, record.mode, record.settings, self._receive(file)]
             record.request_digest = hashlib.sha256(json.dumps(terms, sort_keys=True).encode()).hexdigest()

@@ -12,11 +12,11 @@ from config.dev.processes import DevstackError, Process, wait_until
 from exports.models import Tenant
 from tests.bench.bench import Bench
 from tests.support.factories import ApiTestClientFactory
+from tests.support.processes import WEB_COMMAND
 
 START_SECONDS = 90
 SLOTS = 4
 """The number of exports that each worker process can run at once, as in the documented deployment."""
-WEB_THREADS = 8
 UNTHROTTLED = {f"EXPORT_API_{kind}S_PER_MINUTE": "1000000" for kind in ("READ", "WRITE", "CANCEL")}
 """Settings that lift the API's per-client rate limits, because one client generates the whole benchmark load."""
 
@@ -55,8 +55,7 @@ def run_web(bench: Bench, tenant: Tenant) -> Iterator["Api"]:
     """Run the web process, and yield an API client with permission to cancel the tenant's exports."""
     token = ApiTestClientFactory.create(tenants=[tenant], scopes=["cancel"]).token
     with listen_on_free_port([find_free_port()]) as listener:
-        command = ["-m", "gunicorn", "config.wsgi", "--bind", f"fd://{listener.fileno()}", "--worker-class", "gthread"]
-        command += ["--threads", str(WEB_THREADS), "--no-control-socket"]
+        command = [*WEB_COMMAND, "--bind", f"fd://{listener.fileno()}"]
         with bench.process("web", command, "api", descriptor=listener.fileno(), **UNTHROTTLED):
             yield Api(token, listener.getsockname()[1])  # the first request waits for the server to start
 

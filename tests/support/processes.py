@@ -25,6 +25,9 @@ START_SECONDS = 60.0
 """The startup timeout. A process normally starts in two seconds, but takes much longer on a busy machine."""
 END_SECONDS = 30.0
 
+WEB_COMMAND = ("-m", "gunicorn", "config.asgi", "--config", "python:config.gunicorn_settings")
+"""The arguments that start the web process as in production, except for `--bind`."""
+
 TIMINGS = {
     "EXPORT_LEASE_SECONDS": "1.5",
     "EXPORT_RENEW_SECONDS": "0.5",

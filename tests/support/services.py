@@ -8,12 +8,12 @@ import signal
 import sys
 from pathlib import Path
 
-from tests.support.processes import TIMINGS, Process, worker_environment
+from tests.support.processes import TIMINGS, WEB_COMMAND, Process, worker_environment
 
 _CELERY = ("-m", "celery", "-A", "config", "--quiet")
 _WORKER = (*_CELERY, "worker", "-c", "4", "--without-gossip", "--without-mingle")
 _SERVICES = {
-    "web": ("api", ("-m", "gunicorn", "config.wsgi", "--no-control-socket"), "Booting worker"),
+    "web": ("api", WEB_COMMAND, "Booting worker"),
     "worker": ("worker", _WORKER, "ready."),
     "partners": ("acknowledger", _WORKER, "ready."),
     "bulk": ("api", _WORKER, "ready."),

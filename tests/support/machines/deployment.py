@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from urllib.parse import urlsplit, urlunsplit
 
 from config.dev.directory import find_free_port
-from tests.support.processes import Process, worker_environment
+from tests.support.processes import WEB_COMMAND, Process, worker_environment
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -95,8 +95,7 @@ class Launcher:
     def web(self, machine: Machine) -> Process:
         port = find_free_port()
         self.addresses.append(f"http://{machine.address}:{port}")
-        options = ("--bind", f"{machine.address}:{port}", "--worker-class", "gthread", "--threads", "4")
-        command = ("-m", "gunicorn", "config.wsgi", *options, "--no-control-socket", "--graceful-timeout", "5")
+        command = (*WEB_COMMAND, "--bind", f"{machine.address}:{port}", "--graceful-timeout", "5")
         hosts = {"ALLOWED_HOSTS": machine.address, "EXPORT_SECOND_FACTOR": "true"}
         return self._start(machine, "web", "api", command, "Booting worker", **hosts)
 

@@ -1,0 +1,140 @@
+"""Tests that slow clients of the real web process, directly or behind the documented Caddy rule, delay nobody."""
+
+import hashlib
+import os
+import re
+import secrets
+import socket
+import uuid
+from collections.abc import Iterator
+from contextlib import ExitStack
+from pathlib import Path
+from typing import Any
+
+import pytest
+import urllib3
+
+from config.dev.directory import LOOPBACK, find_free_port, is_listening
+from config.dev.processes import PROJECT
+from config.dev.stack import Stack
+from exports.contacts.uploads import open_upload
+from exports.models import ContactImport, Tenant
+from exports.states import Status
+from tests.support.console.pages import sign_in_as
+from tests.support.constants import ALIASES, EXPORTS_URL
+from tests.support.dependencies import require_program
+from tests.support.factories import ApiTestClientFactory, ExportFactory
+from tests.support.processes import Process
+from tests.support.queries import reload
+from tests.support.services import Services
+
+pytestmark = [pytest.mark.processes, pytest.mark.django_db(transaction=True, databases=ALIASES)]
+
+CLIENTS = 200
+TIMEOUT_SECONDS = 10
+"""Far below the 30 seconds after which the server drops a slow client, so a request that waits for one fails."""
+CSRF_TOKEN = "a" * 32
+CONTACTS = b"id,note\n" + b"".join(b"%d,%s\n" % (number, b"x" * 200) for number in range(200_000))
+
+
+def format_head(path: str, size: int, content_type: str, *headers: str) -> bytes:
+    lines = [f"POST {path} HTTP/1.1", f"Host: {LOOPBACK}", f"Content-Type: {content_type}", f"Content-Length: {size}"]
+    return "\r\n".join([*lines, f"Cookie: csrftoken={CSRF_TOKEN}", *headers, "", ""]).encode()
+
+
+@pytest.fixture
+def web_port(stack: Stack, spool: Path, settings: Any) -> Iterator[int]:
+    port = find_free_port()
+    settings.SECRET_KEY = secrets.token_hex(32)  # shared, so that the process accepts the test's sessions
+    services = Services(stack.broker.url(), spool)
+    try:
+        services.start("web", GUNICORN_CMD_ARGS=f"--bind {LOOPBACK}:{port}", SECRET_KEY=settings.SECRET_KEY)
+        assert urllib3.request("GET", f"http://{LOOPBACK}:{port}/healthz/live", timeout=60).status == 200
+        yield port
+    finally:
+        services.stop()
+
+
+@pytest.fixture
+def caddy_port(web_port: int, tmp_path: Path) -> Iterator[int]:
+    port = find_free_port()
+    (rule,) = re.findall(r"```text\n([^`]*reverse_proxy[^`]*)```", (PROJECT / "docs/running.md").read_text())
+    rule = rule.replace("exports.example.org", f"http://{LOOPBACK}:{port}").replace(":8000\n", f":{web_port}\n")
+    (tmp_path / "Caddyfile").write_text(rule.replace("{\n", f"{{\nadmin off\ndefault_bind {LOOPBACK}\n", 1))
+    command = [require_program("caddy"), "run", "--config", str(tmp_path / "Caddyfile")]
+    caddy = Process(command, {"PATH": os.environ["PATH"], "HOME": str(tmp_path)}, tmp_path / "caddy.log")
+    try:
+        caddy.until(lambda: is_listening(port))
+        yield port
+    finally:
+        caddy.end()
+
+
+def connect(port: int, data: bytes) -> socket.socket:
+    client = socket.create_connection((LOOPBACK, port), timeout=TIMEOUT_SECONDS)
+    client.sendall(data)
+    return client
+
+
+def hash_stored_file(record: ContactImport) -> str:
+    return hashlib.sha256(open_upload(record.id, record.size or 0).read()).hexdigest()
+
+
+@pytest.mark.parametrize("entrance", ["web_port", "caddy_port"])
+def test_unfinished_requests_delay_neither_cancellations_nor_uploads(
+    request: pytest.FixtureRequest, entrance: str, tenant: Tenant
+) -> None:
+    port = request.getfixturevalue(entrance)
+    job = ExportFactory.create(destination__tenant=tenant)
+    crm = ApiTestClientFactory.create(tenants=[tenant], scopes=["cancel", "import"])
+    session = sign_in_as("Contact managers", tenant).session.session_key
+    multipart = "multipart/form-data; boundary=x"
+    unfinished = [
+        b"",
+        b"POST /admin/account/login/ HTTP/1.1\r\nHost: ",
+        format_head("/admin/account/login/", 1_000, "application/x-www-form-urlencoded") + b"login=",
+        format_head("/admin/", 1_000, multipart) + b"--x",
+        format_head("/api/v1/imports/", 10**9, "text/csv", f"Authorization: Token {crm.token}") + b"id\n",
+    ]
+    http = urllib3.HTTPConnectionPool(LOOPBACK, port, timeout=TIMEOUT_SECONDS, retries=False)
+
+    with ExitStack() as clients:
+        for data in unfinished * CLIENTS:
+            clients.enter_context(connect(port, data))
+        path = f"{EXPORTS_URL}{job.id}/cancellation-requests/"
+
+        cancellation = http.request("POST", path, json={"request_id": str(uuid.uuid4())}, headers=crm.headers)
+        by_api = http.request(
+            "POST", "/api/v1/imports/", body=CONTACTS, headers=crm.headers | {"Content-Type": "text/csv"}
+        )
+        in_console = http.request(
+            "POST",
+            "/admin/imports/new/",
+            fields={"csrfmiddlewaretoken": CSRF_TOKEN, "mode": "merge", "file": ("contacts.csv", CONTACTS)},
+            headers={"Cookie": f"csrftoken={CSRF_TOKEN}; sessionid={session}"},
+        )
+
+    assert (cancellation.status, reload(job).status) == (201, Status.CANCELED)
+    assert (by_api.status, in_console.status) == (201, 302)
+    assert list(map(hash_stored_file, ContactImport.objects.all())) == [hashlib.sha256(CONTACTS).hexdigest()] * 2
+
+
+def test_large_body_is_rejected_before_it_is_received_unless_the_sender_may_upload(
+    web_port: int, tenant: Tenant
+) -> None:
+    crm = ApiTestClientFactory.create(tenants=[tenant], scopes=["create"])
+    token = f"Authorization: Token {crm.token}"
+    multipart = "multipart/form-data; boundary=x"
+    expected = {
+        format_head("/admin/", 10**6, multipart): b"413",
+        format_head("/api/v1/docs/", 10**6, multipart): b"405",
+        format_head("/api/v1/schema/", 10**6, multipart): b"405",
+        format_head("/api/v1/imports/", 10**9, "text/csv"): b"401",
+        format_head("/api/v1/imports/", 10**9, "text/csv", token): b"403",
+        format_head(EXPORTS_URL, 10**9, "application/json", token): b"413",
+    }
+
+    with ExitStack() as clients:
+        statuses = {head: clients.enter_context(connect(web_port, head)).recv(12)[-3:] for head in expected}
+
+    assert statuses == expected

@@ -1,0 +1,101 @@
+"""Tests for the adapter's time limits and long responses. `tests/e2e/test_slow_clients.py` tests the real process."""
+
+import asyncio
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+
+from config import buffering
+from config.buffering import BLOCK_BYTES, BufferingAdapter, Message
+from tests.support.waiting import wait_until
+
+SCOPE = {
+    "type": "http",
+    "method": "POST",
+    "raw_path": b"/",
+    "query_string": b"",
+    "http_version": "1.1",
+    "scheme": "http",
+}
+
+
+class Application:
+    """A WSGI application that reads its request, and responds with three blocks."""
+
+    def __init__(self) -> None:
+        self.requests: list[dict[str, Any]] = []
+        self.is_closed = False
+
+    def __call__(self, environ: dict[str, Any], start_response: Any) -> "Application":
+        self.requests.append(environ | {"body": environ["wsgi.input"].read()})
+        start_response("200 OK", [])
+        return self
+
+    def __iter__(self) -> Iterator[bytes]:
+        return (letter * BLOCK_BYTES for letter in (b"a", b"b", b"c"))
+
+    def close(self) -> None:
+        self.is_closed = True
+
+
+def serve(application: Application, headers: dict[bytes, bytes], body: bytes, *, reads: bool = True) -> list[Message]:
+    """Serve a request whose client stalls after sending `body`, and return the messages of the response."""
+    sent: list[Message] = []
+
+    async def send(message: Message) -> None:
+        sent.append(message)
+        if message.get("body") and not reads:
+            await asyncio.Event().wait()
+
+    async def run() -> None:
+        messages: asyncio.Queue[Message] = asyncio.Queue()
+        more_body = len(body) < int(headers.get(b"content-length", 0))
+        messages.put_nowait({"type": "http.request", "body": body, "more_body": more_body})
+        adapter = BufferingAdapter(application, small_body_bytes=10)
+        await adapter(SCOPE | {"headers": list(headers.items())}, messages.get, send)
+
+    asyncio.run(run())
+    return sent
+
+
+@pytest.fixture(autouse=True)
+def _short_limits(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(buffering, "GRACE_SECONDS", 0.05)
+    monkeypatch.setattr(buffering, "MIN_BYTES_PER_SECOND", 10**9)
+
+
+@pytest.mark.parametrize("size", [10, 11])
+def test_application_receives_the_whole_body_and_the_client_the_whole_response(size: int) -> None:
+    application = Application()
+
+    sent = serve(application, {b"content-length": b"%d" % size}, b"x" * size)
+
+    assert [request["body"] for request in application.requests] == [b"x" * size]
+    assert b"".join(message.get("body", b"") for message in sent) == b"".join(application)
+    assert application.is_closed
+
+
+@pytest.mark.parametrize("size", [b"10", b"11"])
+def test_stalled_body_never_reaches_the_application(size: bytes) -> None:
+    application = Application()
+
+    assert serve(application, {b"content-length": size}, b"x")[0]["status"] == 408
+
+    assert application.requests == []
+
+
+def test_response_is_closed_if_the_client_stops_reading() -> None:
+    application = Application()
+
+    serve(application, {}, b"", reads=False)
+
+    wait_until(lambda: application.is_closed)
+
+
+def test_header_with_underscores_cannot_pose_as_one_of_the_proxy() -> None:
+    application = Application()
+
+    serve(application, {b"x-forwarded-for": b"192.0.2.1", b"x_forwarded_for": b"10.0.0.1"}, b"")
+
+    assert application.requests[0]["HTTP_X_FORWARDED_FOR"] == "192.0.2.1"
