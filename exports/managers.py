@@ -400,14 +400,22 @@ class AttemptEventManager(StatementManager[Model]):
         )
 
     def record_publishing(
-        self, *, job_id: UUID, attempt_id: UUID, observed_by: str, detail: str, deadline_seconds: float
+        self,
+        *,
+        job_id: UUID,
+        attempt_id: UUID,
+        observed_by: str,
+        detail: str,
+        deadline_seconds: float,
+        sends_contacts: bool,
     ) -> PublishingResult:
         """Record that an export attempt is about to publish its files.
 
         If an interrupted attempt has no such record, the recovery job concludes that no files reached the
         partner.
 
-        Nothing is recorded if the delivery was authorized more than `deadline_seconds` ago. `detail` is an
+        Nothing is recorded if the delivery was authorized more than `deadline_seconds` ago, or if
+        `sends_contacts` is true and a privacy request now excludes one of the file's contacts. `detail` is an
         encoded `AboutToPublish` object.
         """
         [(result,)] = self._execute(
@@ -417,6 +425,7 @@ class AttemptEventManager(StatementManager[Model]):
             observed_by=observed_by,
             detail=detail,
             deadline_seconds=deadline_seconds,
+            sends_contacts=sends_contacts,
         )
         return PublishingResult(result)
 

@@ -208,6 +208,12 @@ class Authorization(StrEnum):
     FROZEN = "Frozen"
     CONTACT_SUPPRESSED = "ContactSuppressed"
     """The file must be rebuilt, because it includes a contact that was suppressed after the build started."""
+    CONTACT_DELETED = "ContactDeleted"
+    CONTACT_CHANGED = "ContactChanged"
+    """The file must be rebuilt, because values of one of its contacts changed after the build started.
+
+    After three such rebuilds in a row, the next file is authorized despite changed values.
+    """
     STOP_RECORDED = "StopRecorded"
     ORIGINAL_COMPLETED = "OriginalCompleted"
     LEASE_LAPSED = "LeaseLapsed"
@@ -226,6 +232,7 @@ class PublishingResult(StrEnum):
     """
 
     RECORDED = "Recorded"
+    CONTACT_SUPPRESSED = "ContactSuppressed"
     DEADLINE_OVER = "DeadlineOver"
     NOT_OWNER = "NotOwner"
     UNKNOWN = "Unknown"

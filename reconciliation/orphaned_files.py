@@ -4,6 +4,7 @@ Such files are left behind when a worker is killed or a connection breaks.
 """
 
 import logging
+from collections import defaultdict
 from datetime import timedelta
 from typing import Final
 from uuid import UUID
@@ -15,8 +16,8 @@ from exports.contracts.contract import Contract
 from exports.delivery.delivery_connection import GRACE_SECONDS
 from exports.delivery.session import SftpSession
 from exports.delivery.temporary_files import parse_temporary_name
-from exports.delivery.verdicts.evidence import Reply
-from exports.models import Destination, ExportAttemptEvent
+from exports.delivery.verdicts.evidence import CleanedUp, Reply, encode
+from exports.models import Destination, ExportAttemptEvent, ExportJob
 from exports.models.base import ClockTimestamp
 from exports.states import EventKind, Status
 
@@ -31,18 +32,36 @@ def remove_orphaned_files(session: SftpSession, contract: Contract, destination:
 
     A file is removed only if its export attempt has ended. Other tenants' files are never removed.
     """
-    removed = 0
+    names_by_attempt: dict[UUID, list[str]] = defaultdict(list)
     for name in session.list_names(contract.temporary_folder) or {}:
-        attempt_id = parse_temporary_name(contract, name)
-        if attempt_id is None or not _has_ended(attempt_id, contract, destination):
-            continue
-        response = session.remove(name, contract.temporary_folder)
-        context = {"destination_id": str(destination.id), "attempt_id": str(attempt_id), "result": response.reply}
-        logger.warning("orphaned_file_found", extra=context)
-        metrics.removed_partner_files.inc(response.reply is Reply.ACCEPTED)
-        removed += 1
-        if removed == MAX_REMOVALS_PER_POLL:
+        if attempt_id := parse_temporary_name(contract, name):
+            names_by_attempt[attempt_id].append(name)
+    removed = 0
+    for attempt_id, names in names_by_attempt.items():
+        if removed >= MAX_REMOVALS_PER_POLL:
             return
+        if _has_ended(attempt_id, contract, destination):
+            results = [_remove(session, contract, destination, attempt_id, name) for name in names]
+            removed += len(names)
+            if all(results):
+                _record_clean_up(attempt_id)
+
+
+def _remove(session: SftpSession, contract: Contract, destination: Destination, attempt_id: UUID, name: str) -> bool:
+    response = session.remove(name, contract.temporary_folder)
+    context = {"destination_id": str(destination.id), "attempt_id": str(attempt_id), "result": response.reply}
+    logger.warning("orphaned_file_found", extra=context)
+    metrics.removed_partner_files.inc(response.reply is Reply.ACCEPTED)
+    return response.reply is Reply.ACCEPTED
+
+
+def _record_clean_up(attempt_id: UUID) -> None:
+    """Record the removal, so that the contacts of a failed delivery no longer count as received (invariant I14)."""
+    failed = ExportJob.objects.filter(attempt_id=attempt_id, status=Status.FAILED, delivery_authorized_at__isnull=False)
+    if job := failed.first():
+        ExportAttemptEvent.objects.append_evidence(
+            job_id=job.id, attempt_id=attempt_id, observed_by="rule:clean-up", detail=encode(CleanedUp())
+        )
 
 
 def _has_ended(attempt_id: UUID, contract: Contract, destination: Destination) -> bool:

@@ -59,7 +59,7 @@ class DisclosureSerializer(serializers.Serializer[Any]):
     file_name = serializers.CharField(source="export.expected_file_name")
     authorized_at = serializers.DateTimeField(source="export.delivery_authorized_at")
     status = serializers.CharField(source="export.status")
-    may_have_arrived = serializers.BooleanField(help_text="False only if the export failed.")
+    may_have_arrived = serializers.BooleanField(help_text="False only if the export failed and left no temporary file.")
     contacts = serializers.ListField(source="contact_ids", child=serializers.IntegerField())
     columns = DisclosedColumnSerializer(many=True)
 

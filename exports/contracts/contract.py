@@ -128,6 +128,12 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
         return self.host.lower().removesuffix("."), self.port, self.user
 
     @property
+    def account_name(self) -> str:
+        """The account as `user@host:port`."""
+        host, port, user = self.account
+        return f"{user}@{host}:{port}"
+
+    @property
     def location(self) -> str:
         """The remote location as `user@host:folder`. File names must be unique within a location."""
         return f"{self.user}@{self.host.lower()}:{self.folder}"

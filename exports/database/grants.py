@@ -46,7 +46,8 @@ HOLD = f"id tenant_id destination_id job_id version cause findings created_by cr
 SCHEDULE = "selection_id cron_line time_zone window_hours waits next_run_at"
 PRIVACY_PROGRESS = "contact_ids mentioned_in process_at dismissed_removals lifted_by lifted_reason lifted_at"
 NOTICE = (
-    "id request_id destination_id export_ids created_at due_at problem sent_to dismissed_by dismissed_reason closed_at"
+    "id request_id destination_id export_ids account created_at due_at problem sent_to dismissed_by dismissed_reason"
+    " closed_at"
 )
 TEST_RESULT = "started_at finished_at report"
 USER = "password last_login is_superuser username first_name last_name email is_staff is_active date_joined"
@@ -194,11 +195,13 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "export_rejections": insert("job_id version reasons"),
         "authorized_files": insert("attempt_id job_id rows counts revision"),
         "exported_contacts": insert("part attempt_id members"),
+        "contact_changes": READ,
         "delta_files": insert("attempt_id job_id destination_id") | {"UPDATE": "is_compacted", "DELETE": ALL},
         "delta_rows": insert(ALL) | {"UPDATE": "row_hash", "DELETE": ALL},
         "tenants": READ,
         "destinations": update("wake_requested_at"),
         "destination_contracts": READ,
+        "contract_decisions": READ,
         "destination_secrets": READ,
         "overwrite_agreements": READ,
         "holds": insert(HOLD) | update(f"{HOLD_END} {HOLD_REASON}"),

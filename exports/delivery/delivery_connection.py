@@ -13,7 +13,7 @@ from exports.delivery.verdicts.evidence import AboutToPublish, Evidence, Interru
 from exports.errors import BuildStoppedError
 from exports.failpoints import failpoint
 from exports.sftp.connection import ConnectError
-from exports.states import HoldCause
+from exports.states import HoldCause, PublishingResult
 from exports.stop_signal import StopSignal
 
 BACKOFF_SECONDS: Final = (0.0, 1.0, 2.0, 5.0, 10.0, 20.0, 30.0)
@@ -66,8 +66,11 @@ class DeliveryRecorder(Protocol):
     def append(self, record: Evidence) -> None:
         """Store an evidence record about this attempt's delivery."""
 
-    def record_intent(self, record: AboutToPublish) -> bool:
-        """Record that the worker is about to publish files. Return whether it may proceed."""
+    def record_intent(self, record: AboutToPublish, *, sends_contacts: bool) -> PublishingResult:
+        """Record that the worker is about to publish files. Only `RECORDED` allows it to proceed.
+
+        `sends_contacts` is false if the partner already has the data file, so that privacy requests cannot stop it.
+        """
 
     def append_to_original(self, record: Evidence) -> None:
         """Store an evidence record about the delivery of the export that this one replaces."""

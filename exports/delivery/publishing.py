@@ -37,6 +37,7 @@ from exports.delivery.temporary_files import (
 )
 from exports.delivery.verdicts.evidence import (
     AboutToPublish,
+    CleanedUp,
     Evidence,
     FileToPublish,
     Found,
@@ -65,7 +66,7 @@ from exports.failpoints import failpoint
 from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.sftp.packets import UNSUPPORTED
 from exports.sftp.upload import Progress
-from exports.states import HoldCause
+from exports.states import HoldCause, PublishingResult
 from exports.stop_signal import StopSignal
 
 MAX_PREPARE_TRIES: Final = 5
@@ -102,6 +103,7 @@ class PartnerDelivery:
         self._unpublished = list_local_files(case.contract, case.files, open_data)
         self._finals: Final = FinalNames(case.contract, self._connection, self._temporaries, recorder)
         self._existing_responses: dict[str, StatResult] = {}
+        self._has_started = False
         self._published_at = 0.0
         self._last_error: RetryableError | None = None
         self.last_evidence: Published | None = None
@@ -158,6 +160,7 @@ class PartnerDelivery:
 
             None if a retryable error occurred. The caller must then call this method again, from any thread.
         """
+        self._has_started = True
         try:
             if self._last_error is None:
                 self._connection.start()
@@ -199,6 +202,8 @@ class PartnerDelivery:
         if self.last_evidence is not None:
             self._connection.end_hold()
         self._connection.close(self._temporaries.remove, reconnect=self._temporaries.has_leftovers)
+        if self._has_started and not (self._directly or self.last_evidence or self._temporaries.may_hold_contacts):
+            self._recorder.append(CleanedUp())
 
     # Before authorization
 
@@ -260,7 +265,7 @@ class PartnerDelivery:
                 reply = Reply.NOT_SENT if was_refused else Reply.NO_RESPONSE
                 responses = dict.fromkeys(renamed, ServerResponse(reply=reply))
             else:
-                self._record_intent(files, before)
+                self._record_intent(files, before, sends_contacts=files[0].expected == self._case.files[0])
                 responses = self._finals.publish(files, self._progress)
             results = self._finals.observe(files, responses)
         for file, result in zip(files, results, strict=True):
@@ -292,7 +297,7 @@ class PartnerDelivery:
             self._existing_responses = find_existing_responses(session, self._contract, self._case.files[0].name)
         return observed
 
-    def _record_intent(self, files: Sequence[File], before: dict[str, StatResult]) -> None:
+    def _record_intent(self, files: Sequence[File], before: dict[str, StatResult], *, sends_contacts: bool) -> None:
         """Store an `AboutToPublish` evidence record. Raise DeliveryAbortedError if publishing is no longer allowed.
 
         The record must be stored before any file is published.
@@ -307,7 +312,11 @@ class PartnerDelivery:
             host_key=self._connection.session.host_key,
             existing_responses=self._existing_responses,
         )
-        if not self._recorder.record_intent(record):
+        result = self._recorder.record_intent(record, sends_contacts=sends_contacts)
+        if result is PublishingResult.CONTACT_SUPPRESSED:
+            text = "A privacy request now excludes someone in the file."
+            raise DeliveryAbortedError(NotPublishedReason.CONTACT_SUPPRESSED, text)
+        if result is not PublishingResult.RECORDED:
             raise DeliveryAbortedError(NotPublishedReason.NOT_OWNER, "The deadline passed, or recovery took over.")
         self._add_to_case(record)
         self._published_at = self._published_at or time.monotonic()
@@ -374,7 +383,7 @@ class PartnerDelivery:
         )
         before = {file.expected.name: NOT_OBSERVED for file in self._unpublished}
         try:
-            self._record_intent(self._unpublished, before)
+            self._record_intent(self._unpublished, before, sends_contacts=False)
         except DeliveryAbortedError as error:
             self._record_end(error.reason, error.text)
             return

@@ -78,12 +78,19 @@ class TemporaryFiles:
         self._folder: Final = contract.temporary_folder
         self._numbers: Final = itertools.count(1)
         self._leftovers: Final[set[str]] = set()
+        self._uploaded: Final[set[str]] = set()
+        self._was_collected = False
         self._empty: tuple[SftpSession, OpenFile] | None = None
 
     @property
     def has_leftovers(self) -> bool:
         """Whether temporary files may remain on the server and the contract allows removing them."""
         return bool(self._leftovers) and self._contract.may_remove
+
+    @property
+    def may_hold_contacts(self) -> bool:
+        """Whether the partner may have uploaded data under a temporary name, because it was not removed in time."""
+        return self._was_collected or bool(self._leftovers & self._uploaded)
 
     def create_first(
         self, session: SftpSession, files: Sequence[File]
@@ -201,6 +208,7 @@ class TemporaryFiles:
         try:
             with file.open() as source:
                 failpoint("delivery.before_write")
+                self._uploaded.add(file.temporary)
                 wait = session.write(opened, source, file.expected.size, progress)
         except OSError:
             session.close_file(opened)
@@ -265,6 +273,7 @@ class TemporaryFiles:
         probe = self._allocate_name(file)
         _require_written(session.write(self._create(session, probe), io.BytesIO(b"1"), 1)())
         if self._poll_until_found(session, probe).found is Found.ABSENT:
+            self._was_collected = True
             raise CollectedOnCloseError
         text = "The server accepted the file and then deleted it. Our quota may be exceeded."
         raise RetryableError("check", text, is_refusal=True)

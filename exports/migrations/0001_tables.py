@@ -792,6 +792,7 @@ class Migration(migrations.Migration):
                 ("request", models.ForeignKey("exports.privacyrequest", models.PROTECT, related_name="notices")),
                 ("destination", models.ForeignKey("exports.destination", models.PROTECT, related_name="+")),
                 ("export_ids", ArrayField(models.UUIDField())),
+                ("account", models.TextField(default="")),
                 ("created_at", models.DateTimeField(db_default=NOW)),
                 ("due_at", models.DateTimeField(db_default=NOW)),
                 ("problem", models.TextField(default="")),
@@ -1117,6 +1118,23 @@ class Migration(migrations.Migration):
             options={
                 "db_table": "exported_contacts",
                 "default_permissions": (),
+                "indexes": [models.Index(fields=["attempt_id"], name="ix_x_exported_contacts_attempt")],
+            },
+        ),
+        migrations.CreateModel(
+            name="ContactChange",
+            fields=[
+                ("id", models.BigAutoField(primary_key=True, serialize=False)),
+                ("tenant", unconstrained_foreign_key("exports.tenant")),
+                ("last_revision", models.BigIntegerField()),
+                ("is_deletion", models.BooleanField()),
+                ("contact_ids", ArrayField(models.BigIntegerField())),
+                ("recorded_at", models.DateTimeField(db_default=NOW)),
+            ],
+            options={
+                "db_table": "contact_changes",
+                "default_permissions": (),
+                "indexes": [models.Index(fields=["tenant", "last_revision"], name="ix_x_contact_changes")],
             },
         ),
         migrations.CreateModel(

@@ -725,6 +725,10 @@ BEGIN
         RETURNING 1)
     SELECT 'feed_events', count(*) FROM pruned;
 
+    -- No attempt runs this long.
+    RETURN QUERY WITH pruned AS (DELETE FROM contact_changes WHERE recorded_at < now() - interval '2 days' RETURNING 1)
+    SELECT 'contact_changes', count(*) FROM pruned;
+
     RETURN QUERY WITH pruned AS (DELETE FROM django_session WHERE expire_date < now() RETURNING 1)
     SELECT 'django_session', count(*) FROM pruned;
 
@@ -885,6 +889,64 @@ BEGIN
 END $contains$;
 """
 
+# Whether a built file is still current (I11). A file's contacts are `members`, with 65536 bits for each of `parts`.
+CURRENT_FILES = """
+-- Writers hold the store's lock and raise its revision afterwards, so the current revision is the last one with the old
+-- values. One row per statement keeps this cheap for large imports.
+CREATE FUNCTION contacts_log_changes() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog SET jit = off SET enable_nestloop = off AS $log$
+BEGIN
+    INSERT INTO public.contact_changes (tenant_id, last_revision, is_deletion, contact_ids)
+    SELECT n.tenant_id, (SELECT s.revision FROM public.contact_stores s WHERE s.tenant_id = n.tenant_id),
+           n.external_id IS NULL, array_agg(n.id)
+    FROM old_rows o JOIN new_rows n USING (id)
+    WHERE o.external_id IS NOT NULL AND (o.updated_at <> n.updated_at OR n.external_id IS NULL)
+    GROUP BY n.tenant_id, n.external_id IS NULL;
+    RETURN NULL;
+END $log$;
+
+CREATE TRIGGER tg_contacts_changes AFTER UPDATE ON contacts REFERENCING OLD TABLE AS old_rows NEW TABLE AS new_rows
+    FOR EACH STATEMENT EXECUTE FUNCTION contacts_log_changes();
+
+-- The parts of a file's bitmap that are already stored, followed by the given ones.
+CREATE FUNCTION exports_file_contacts(attempt uuid, last_parts int[], last_members bytea, OUT parts int[], OUT members bytea)
+LANGUAGE plpgsql STABLE SET enable_seqscan = off AS $contacts$
+BEGIN
+    SELECT array_agg(c.part ORDER BY c.part) || last_parts, coalesce(string_agg(c.members, '' ORDER BY c.part), '') || last_members
+    INTO parts, members FROM public.exported_contacts c WHERE c.attempt_id = attempt;
+END $contacts$;
+
+-- Whether a file contains a contact that was deleted or, if not `deleted`, changed after the build's snapshot.
+-- VOLATILE, so that it sees what was committed while authorization waited for its lock.
+CREATE FUNCTION exports_contains_changed(tenant uuid, built_revision bigint, parts int[], members bytea, deleted boolean)
+RETURNS boolean LANGUAGE plpgsql VOLATILE AS $changed$
+BEGIN
+    RETURN EXISTS (
+        SELECT FROM public.contact_changes c, unnest(c.contact_ids) contact (id)
+        WHERE c.tenant_id = tenant AND c.last_revision >= built_revision AND c.is_deletion = deleted
+          AND get_bit(members, (array_position(parts, (contact.id >> 16)::int) - 1) * 65536 + (contact.id & 65535)) = 1);
+END $changed$;
+
+-- Whether each of the three attempts before this one was refused only because values had changed.
+CREATE FUNCTION exports_is_starving(job uuid, attempt uuid) RETURNS boolean LANGUAGE plpgsql VOLATILE AS $starving$
+BEGIN
+    RETURN (
+        SELECT count(*) = 3
+        FROM (SELECT e.attempt_id FROM public.export_attempt_events e
+              WHERE e.job_id = job AND e.kind = 'Claimed' AND e.attempt_id <> attempt ORDER BY e.id DESC LIMIT 3) earlier
+        WHERE EXISTS (SELECT FROM public.exports_history(job, earlier.attempt_id)
+                      WHERE kind = 'DeliveryEvidence' AND public.exports_evidence(detail) ->> 'reason' = 'contact_changed'));
+END $starving$;
+
+-- Whether a privacy request now excludes a contact of an authorized file.
+CREATE FUNCTION exports_is_objected_to(tenant uuid, attempt uuid) RETURNS boolean LANGUAGE plpgsql VOLATILE AS $objected$
+BEGIN
+    RETURN EXISTS (
+        SELECT FROM public.authorized_files f, public.exports_file_contacts(attempt, '{}', '') c
+        WHERE f.attempt_id = attempt AND public.exports_contains_suppressed(tenant, f.revision, c.parts, c.members));
+END $objected$;
+"""
+
 IDENTIFIER_HISTORY = """
 -- The fields by which a partner can find a person in the files of one contract version: the contact ID, the delta key,
 -- email addresses and phone numbers, and, in files without the ID, the name and postal address.
@@ -1004,6 +1066,56 @@ CREATE FUNCTION exports_is_rejection(evidence text) RETURNS boolean LANGUAGE sql
     SELECT public.exports_evidence(evidence) @> '{"kind": "acknowledged", "accepted": false}'
 $rejection$;
 
+CREATE FUNCTION exports_clear_bits(members bytea, numbers bigint[]) RETURNS bytea LANGUAGE plpgsql IMMUTABLE AS $clear$
+DECLARE
+    number bigint;
+BEGIN
+    FOREACH number IN ARRAY numbers LOOP
+        members := set_bit(members, number & 65535, 0);
+    END LOOP;
+    RETURN members;
+END $clear$;
+
+-- Forgets the keys that a delta partner no longer holds, once the file that says so has expired: the removals of a
+-- delivered file, and all rows of a failed one. No later delta replaces the earlier files, so a removed contact also
+-- leaves their disclosure records. That releases its former identifiers. Call this after compaction.
+CREATE FUNCTION exports_forget_removed_keys(destination uuid) RETURNS void LANGUAGE sql AS $forget$
+    WITH sent AS MATERIALIZED (
+        SELECT j.attempt_id, j.delivery_authorized_at, f.id AS file_id,
+               ARRAY[c.terms ->> 'host', c.terms ->> 'port', c.terms ->> 'user', c.terms ->> 'folder'] AS location,
+               j.status IN ('Completed', 'Failed')
+               AND e.recorded_at < clock_timestamp() - make_interval(days => (c.terms ->> 'keep_days')::int)
+               AND j.id NOT IN (SELECT unnest(export_ids) FROM public.privacy_notices WHERE closed_at IS NULL) AS is_expired
+        FROM public.export_jobs j
+        JOIN public.export_attempt_events e ON (e.job_id, e.attempt_id, e.kind) = (j.id, j.attempt_id, 'Claimed')
+        JOIN public.destination_contracts c ON c.id::text = e.detail AND c.terms -> 'only_changes' = 'true'
+        LEFT JOIN public.delta_files f ON f.attempt_id = j.attempt_id
+        WHERE j.destination_id = destination AND j.delivery_authorized_at IS NOT NULL),
+    forgotten AS (
+        DELETE FROM public.delta_rows r USING sent, public.exports_delta_files(destination) f
+        WHERE r.file_id = f.id AND sent.file_id = f.id AND sent.is_expired
+          AND (f.state = 'Failed' OR f.state = 'Applied' AND r.row_hash IS NULL)
+        RETURNING r.contact_id, f.state, sent.location, sent.delivery_authorized_at),
+    removed AS (
+        SELECT (contact_id >> 16)::int AS part, location, delivery_authorized_at, array_agg(contact_id) AS numbers
+        FROM forgotten WHERE state = 'Applied' GROUP BY 1, 2, 3),
+    cleared AS (
+        SELECT l.part, l.attempt_id, array_agg(number) AS numbers
+        FROM removed
+        JOIN sent ON sent.is_expired AND sent.location = removed.location
+                 AND sent.delivery_authorized_at < removed.delivery_authorized_at,
+        LATERAL (SELECT part, attempt_id, members || ''::bytea AS decompressed FROM public.exported_contacts
+                 WHERE (part, attempt_id) = (removed.part, sent.attempt_id) OFFSET 0) l,
+        unnest(removed.numbers) number
+        WHERE get_bit(l.decompressed, number & 65535) = 1
+          -- The partner may still hold this file's row of the contact, under another key.
+          AND NOT EXISTS (SELECT FROM public.delta_rows r
+                          WHERE r.contact_id = number AND r.file_id = sent.file_id AND r.row_hash IS NOT NULL)
+        GROUP BY 1, 2)
+    UPDATE public.exported_contacts l SET members = public.exports_clear_bits(l.members, cleared.numbers)
+    FROM cleared WHERE (l.part, l.attempt_id) = (cleared.part, cleared.attempt_id)
+$forget$;
+
 CREATE FUNCTION exports_remove_expired() RETURNS TABLE (lists bigint, evidence bigint)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $retention$
 BEGIN
@@ -1011,9 +1123,14 @@ BEGIN
         RAISE EXCEPTION USING ERRCODE = '42501', MESSAGE = format('%s may not remove expired records', session_user);
     END IF;
     PERFORM public.exports_compact_baseline(id) FROM public.destinations;
+    PERFORM public.exports_forget_removed_keys(destination_id) FROM public.delta_files GROUP BY destination_id;
     RETURN QUERY
     WITH expired AS MATERIALIZED (
-        SELECT e.job_id, e.attempt_id, j.delivery_authorized_at, f.attempt_id IS NOT NULL AS was_sent,
+        SELECT e.job_id, e.attempt_id, j.delivery_authorized_at,
+               f.attempt_id IS NOT NULL AND NOT (j.status = 'Failed' AND EXISTS (
+                   SELECT FROM public.export_attempt_events r
+                   WHERE r.job_id = e.job_id AND r.attempt_id = e.attempt_id AND r.kind = 'DeliveryEvidence'
+                     AND public.exports_evidence(r.detail) ->> 'kind' = 'cleaned_up')) AS was_sent,
                ARRAY[j.destination_id::text, c.terms ->> 'host', c.terms ->> 'port', c.terms ->> 'user',
                      c.terms ->> 'folder'] AS location,
                -- Concurrent deliveries can arrive in any order.
@@ -1039,10 +1156,10 @@ BEGIN
         WHERE l.attempt_id = x.attempt_id AND (NOT x.was_sent OR x.ended_at < replaced.at)
           AND x.job_id NOT IN (SELECT unnest(export_ids) FROM public.privacy_notices WHERE closed_at IS NULL)
         RETURNING 1),
-    text AS (  -- a rejection stays, because it determines what the partner holds
+    text AS (  -- rejections and clean-ups stay, because they determine what the partner holds
         UPDATE public.export_attempt_events e SET detail = NULL FROM expired x
         WHERE e.job_id = x.job_id AND e.attempt_id = x.attempt_id AND e.kind = 'DeliveryEvidence'
-          AND NOT public.exports_is_rejection(e.detail)
+          AND NOT public.exports_is_rejection(e.detail) AND NOT public.exports_evidence(e.detail) @> '{"kind": "cleaned_up"}'
         RETURNING 1)
     SELECT (SELECT count(*) FROM list), (SELECT count(*) FROM text);
 
@@ -1082,6 +1199,7 @@ class Migration(migrations.Migration):
         migrations.RunSQL(HEARTBEATS),
         migrations.RunSQL(FEED),
         migrations.RunSQL(SUPPRESSIONS),
+        migrations.RunSQL(CURRENT_FILES),
         migrations.RunSQL(IDENTIFIER_HISTORY),
         migrations.RunSQL(PRIVACY_REQUESTS),
         migrations.RunSQL(RETENTION),

@@ -18,6 +18,7 @@ from exports.models.destinations import (
 from exports.models.exports import (
     AuthorizedFile,
     CancellationRequest,
+    ContactChange,
     CreationRequest,
     Delivery,
     ExportAttemptEvent,
@@ -59,6 +60,7 @@ __all__ = [
     "ClientToken",
     "ConnectionTest",
     "Contact",
+    "ContactChange",
     "ContactField",
     "ContactImport",
     "ContactImportChunk",

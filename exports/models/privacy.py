@@ -117,6 +117,8 @@ class PrivacyNotice(models.Model):
     request = models.ForeignKey(PrivacyRequest, on_delete=models.PROTECT, related_name="notices")
     destination = models.ForeignKey("exports.Destination", on_delete=models.PROTECT, related_name="+")
     export_ids = ArrayField(models.UUIDField())
+    account = models.TextField(default="")
+    """The partner's account that received those exports, as in `Contract.account_name`."""
     created_at = models.DateTimeField(db_default=ClockTimestamp())
     due_at = models.DateTimeField(db_default=ClockTimestamp())
     problem = models.TextField(default="")

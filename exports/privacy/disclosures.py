@@ -8,13 +8,19 @@ from dataclasses import dataclass
 from typing import Final
 from uuid import UUID
 
+from exports.contracts.delivery import Publishing
 from exports.contracts.selection import Column
+from exports.contracts.versions import find_contract
 from exports.models import DestinationContract, ExportJob
 from exports.sql import execute
 from exports.states import Status
 
 _FILES: Final = """
-SELECT f.job_id, claim.detail::uuid, f.revision, array_agg(contact.id)
+SELECT f.job_id, claim.detail::uuid, f.revision, array_agg(contact.id),
+       bool_or(j.status = 'Failed') AND NOT EXISTS (
+           SELECT FROM exports_history(f.job_id, f.attempt_id)
+           WHERE kind IN ('Finished', 'ResolvedByRecovery') AND outcome = 'Completed'
+              OR kind = 'DeliveryEvidence' AND exports_evidence(detail) ->> 'kind' = 'cleaned_up')
 FROM unnest(%(contact_ids)s::bigint[]) contact (id)
 JOIN exported_contacts c ON c.part = (contact.id >> 16)::int AND get_bit(c.members, contact.id & 65535) = 1
 JOIN authorized_files f ON f.attempt_id = c.attempt_id
@@ -38,11 +44,19 @@ class Disclosure:
     revision: int
     """The revision number of the tenant's contact data at the time the export file was built."""
     contact_ids: list[int]
+    is_left_behind: bool
+    """Whether the export failed, and its temporary file is not known to have been removed from the partner's server."""
 
     @property
     def may_have_arrived(self) -> bool:
-        """Whether the partner may have received the file. False only if the export failed."""
-        return self.export.status != Status.FAILED
+        """Whether the partner may have the data. False only if the export failed and left nothing behind."""
+        return self.export.status != Status.FAILED or self.is_left_behind
+
+    @property
+    def account(self) -> str:
+        """The account to which the file was sent, or an empty string if the contract can no longer be read."""
+        contract = find_contract(self.contract.id)
+        return contract.account_name if contract else ""
 
     @property
     def columns(self) -> list[Column]:
@@ -60,6 +74,12 @@ def find_disclosures(tenant_id: UUID, contact_ids: Sequence[int]) -> list[Disclo
     exports = ExportJob.objects.select_related("destination").in_bulk([job_id for job_id, *_ in files])
     contracts = DestinationContract.objects.in_bulk({contract_id for _, contract_id, *_ in files})
     return [
-        Disclosure(exports[job_id], contracts[contract_id], revision, contacts)
-        for job_id, contract_id, revision, contacts in files
+        Disclosure(
+            exports[job_id],
+            contracts[contract_id],
+            revision,
+            contacts,
+            is_left_behind=lacks_clean_up and contracts[contract_id].terms["publishing"] == Publishing.RENAME,
+        )
+        for job_id, contract_id, revision, contacts, lacks_clean_up in files
     ]

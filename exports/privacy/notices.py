@@ -12,16 +12,19 @@ import logging
 from dataclasses import dataclass
 from datetime import timedelta
 from typing import Any, Final
-from uuid import UUID
+from uuid import UUID, uuid4
 
 from django.core.mail import EmailMessage
 from django.utils.translation import gettext as _
 
 from exports.contracts.contract import Contract
+from exports.contracts.delivery import Publishing
 from exports.contracts.file_format import Compression
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import find_contract, load_versions
 from exports.delivery.connections import open_session
-from exports.delivery.verdicts.evidence import Reply
+from exports.delivery.session import SftpSession
+from exports.delivery.temporary_files import make_temporary_name
+from exports.delivery.verdicts.evidence import Reply, ServerResponse
 from exports.errors import ExportError
 from exports.files.baseline import resend_keys
 from exports.files.packing import pack
@@ -115,9 +118,9 @@ def send_next_notice() -> bool:
     except (ExportError, OSError) as error:  # smtplib's errors are OSErrors
         failure = {"problem": _redact(str(error), content), "due_at": ClockTimestamp() + RETRY_AFTER}
         if content.identifiers:
-            # Postpone the partner's other notices too, or its timeouts would delay every other partner. They are due
+            # Postpone the account's other notices too, or its timeouts would delay every other partner. They are due
             # first next time, in case the fault is in this notice.
-            due.filter(destination=notice.destination_id).update(**failure)
+            due.filter(destination=notice.destination_id, account=notice.account).update(**failure)
         unsent.filter(id=notice.id).update(**failure)
         logger.warning("privacy_notice_failed", extra={"notice_id": str(notice.id)})
     else:
@@ -146,9 +149,7 @@ def _send(notice: PrivacyNotice, content: Content) -> str:
         raise NoticeError(_("No export with this person counts as received any more. You can dismiss the notice."))
     if not content.identifiers:
         raise NoticeError(_("No stored value identifies the person to this partner. Contact the partner."))
-    contract = find_contract(notice.destination.active_contract_id)
-    if contract is None or not contract.notices_to:
-        raise NoticeError(_("The contract has no address for notices. Add one, or contact the partner."))
+    contract = _find_contract(notice)
     name = f"person-{notice.id}.json"
     body = _serialize(notice, {"identifiers": content.identifiers, "files": content.files})
     if contract.pgp_keys:
@@ -170,21 +171,52 @@ def _send(notice: PrivacyNotice, content: Content) -> str:
     return contract.notices_to
 
 
+def _find_contract(notice: PrivacyNotice) -> Contract:
+    """Return the latest approved contract with the account that received the files.
+
+    A later account may belong to someone who never had the person, so its terms are not used (invariant I11).
+    """
+    approved = [find_contract(each.id) for each in load_versions(notice.destination).approved]
+    contract = next((each for each in approved if each and each.account_name == notice.account), None)
+    if contract is not None and contract.notices_to:
+        return contract
+    if contract is not None and contract is approved[0]:
+        raise NoticeError(_("The contract has no address for notices. Add one, or contact the partner."))
+    raise NoticeError(f"The former account {notice.account} had no address for notices. Contact the partner.")
+
+
 def _serialize(notice: PrivacyNotice, data: dict[str, Any]) -> bytes:
     event = {"type": f"person.{notice.request.kind}", "timestamp": notice.created_at.isoformat(), "data": data}
     return json.dumps(event).encode()
 
 
 def _upload(contract: Contract, name: str, body: bytes) -> None:
-    """Upload a privacy notice to the partner's folder, overwriting any file from an earlier attempt."""
-    session = open_session(contract)
+    """Publish a notice in the partner's folder for notices, by the same method as the contract's files."""
+    session = open_session(contract.model_copy(update={"folder": contract.notices_to}))
     try:
         session.set_deadline(SFTP_DEADLINE_SECONDS)
-        response = session.put(name, contract.notices_to, io.BytesIO(body), len(body), replace=True)
+        if contract.publishing is Publishing.DIRECT:
+            response = session.put(name, "", io.BytesIO(body), len(body), replace=True)
+        else:
+            response = _upload_and_rename(session, contract, name, body)
         if response.reply is not Reply.ACCEPTED:
             raise NoticeError(_("The partner's server did not accept the file: %s") % response.text)
     finally:
         session.close()
+
+
+def _upload_and_rename(session: SftpSession, contract: Contract, name: str, body: bytes) -> ServerResponse:
+    temporary = make_temporary_name(contract, name, uuid4(), 1)
+    response = session.put(temporary, contract.temporary_folder, io.BytesIO(body), len(body), replace=True)
+    if response.reply is Reply.ACCEPTED:
+        response = session.rename(temporary, name)
+    if response.reply is Reply.ACCEPTED:
+        return response
+    if contract.may_remove:
+        session.remove(temporary, contract.temporary_folder)
+    # An earlier try may have published the notice. Most servers refuse to rename over it.
+    found = session.stat_many([name])[name]
+    return ServerResponse(reply=Reply.ACCEPTED) if found.size == len(body) else response
 
 
 def _post(notice: PrivacyNotice, contract: Contract, body: bytes) -> None:

@@ -11,7 +11,7 @@ from django.db.models import F
 from django.utils import timezone
 
 from exports.leases import get_retry_delay, lock_next
-from exports.models import ExportAttemptEvent, PrivacyNotice, PrivacyRequest, RequestKind
+from exports.models import ExportAttemptEvent, ExportJob, PrivacyNotice, PrivacyRequest, RequestKind
 from exports.models.base import ClockTimestamp
 from exports.privacy.disclosures import find_disclosures
 from exports.privacy.erasure import continue_erasure
@@ -77,29 +77,33 @@ def _process(request: PrivacyRequest) -> bool:
         kind=EventKind.CLAIMED,
         recorded_at__lt=request.created_at + COMMIT_MARGIN,
     ).exists()
-    _plan_notices(request)
-    if may_be_in_flight:
+    if not _plan_notices(request) or may_be_in_flight:
         return False
     PrivacyRequest.objects.filter(id=request.id, planned_at=None).update(planned_at=ClockTimestamp())
     return request.kind != RequestKind.ERASURE or continue_erasure(request)
 
 
-def _plan_notices(request: PrivacyRequest) -> None:
-    """Create a privacy notice for each partner that may have received the person's data.
+def _plan_notices(request: PrivacyRequest) -> bool:
+    """Create a notice for each account that may have received the person's data, in exports that no notice covers yet.
 
-    Skip exports that are already listed in a notice for this privacy request.
+    An account's notice is postponed while a file with the person is on its way there. Otherwise the partner could
+    delete the person, and then load them again. Return False if a notice was postponed.
     """
     covered = {export_id for notice in request.notices.all() for export_id in notice.export_ids}
-    uncovered: dict[UUID, list[UUID]] = defaultdict(list)
+    uncovered: dict[tuple[UUID, str], list[ExportJob]] = defaultdict(list)
     for each in find_disclosures(request.tenant_id, request.contact_ids):
         if each.may_have_arrived and each.export.id not in covered:
-            uncovered[each.export.destination_id].append(each.export.id)
-    for destination_id in _find_possible_recipients(request):
-        uncovered.setdefault(destination_id, [])
+            uncovered[each.export.destination_id, each.account].append(each.export)
+    for destination_id in _find_possible_recipients(request) - {destination_id for destination_id, _ in uncovered}:
+        uncovered[destination_id, ""] = []
+    ended = {key: jobs for key, jobs in uncovered.items() if all(job.status != Status.DELIVERING for job in jobs)}
     PrivacyNotice.objects.bulk_create(
-        PrivacyNotice(request=request, destination_id=destination_id, export_ids=export_ids)
-        for destination_id, export_ids in uncovered.items()
+        PrivacyNotice(
+            request=request, destination_id=destination_id, account=account, export_ids=[job.id for job in jobs]
+        )
+        for (destination_id, account), jobs in ended.items()
     )
+    return len(ended) == len(uncovered)
 
 
 def _find_possible_recipients(request: PrivacyRequest) -> set[UUID]:

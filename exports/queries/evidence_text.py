@@ -43,6 +43,8 @@ def describe_evidence(record: evidence.Evidence) -> str:  # noqa: C901, PLR0912 
             return " ".join(map(_describe_published, files))
         case evidence.NotPublished(text=text):
             return _("The file was not published{}.").format(_quote(text))
+        case evidence.CleanedUp():
+            return "No temporary file with contact data remains on the partner's server."
         case evidence.HistoryLost():
             return _("The database was rewound during this delivery. Later records may have been lost.")
         case evidence.Interrupted(text=text):

@@ -1,11 +1,12 @@
 -- Transition: Running → Delivering; records the expected file, its contacts and a DeliveryAuthorized event (I2, I4).
 -- Guard: the attempt owns the job; no stop request; the original is not Completed; no freeze; the contract is still
 -- active (replacements and sequential destinations only); the name belongs to this delivery key; no contact was
--- suppressed since the build; the lease is current, by a clock read after the job and its original are locked.
+-- suppressed, deleted or changed since the build (changes are tolerated after three rebuilds in a row for changes alone);
+-- the lease is current, by a clock read after the job and its original are locked.
 -- Locks: the job's row FOR NO KEY UPDATE, then its original's FOR SHARE, then its reserved name; each CTE depends on the last.
 -- Role: exports_worker
 -- Returns: one result code: Authorized, StopRecorded, OriginalCompleted, Frozen, ContractChanged, NameNotReserved,
--- ContactSuppressed, LeaseLapsed or NotOwner.
+-- ContactSuppressed, ContactDeleted, ContactChanged, LeaseLapsed or NotOwner.
 WITH locked AS MATERIALIZED (
     SELECT id, tenant_id, status, attempt_id, stop_request_id, lease_expires_at, replaces_job_id
     FROM export_jobs
@@ -28,11 +29,14 @@ evaluated AS MATERIALIZED (
                WHEN exports_frozen() THEN 'Frozen'
                WHEN exports_contract_changed(id, attempt_id, replaces_job_id) THEN 'ContractChanged'
                WHEN NOT exports_may_use_name(id, attempt_id, replaces_job_id, %(final_name)s::text) THEN 'NameNotReserved'
-               WHEN exports_contains_suppressed(tenant_id, %(revision)s::bigint, %(parts)s::int[], %(members)s::bytea) THEN 'ContactSuppressed'
+               WHEN exports_contains_suppressed(tenant_id, %(revision)s::bigint, parts, members) THEN 'ContactSuppressed'
+               WHEN exports_contains_changed(tenant_id, %(revision)s::bigint, parts, members, deleted => true) THEN 'ContactDeleted'
+               WHEN exports_contains_changed(tenant_id, %(revision)s::bigint, parts, members, deleted => false)
+                    AND NOT exports_is_starving(id, attempt_id) THEN 'ContactChanged'
                WHEN lease_expires_at > evaluated_at THEN 'Authorized'
                ELSE 'LeaseLapsed'
            END AS result
-    FROM held),
+    FROM held, exports_file_contacts(%(attempt_id)s::uuid, %(parts)s::int[], %(members)s::bytea)),
 authorized AS (
     UPDATE export_jobs j
     SET status = 'Delivering',

@@ -18,7 +18,7 @@ from exports.files.names import find_file_time, reserve_name
 from exports.models import ExportAttemptEvent, ExportJob, Selection
 from exports.queue.holds import end_refused_hold, hold_destination, wake_next
 from exports.sftp.connection import ConnectError, ConnectFailure
-from exports.states import HoldCause
+from exports.states import HoldCause, PublishingResult
 from exports.stop_signal import StopReason, StopSignal
 from exports.worker.lease_renewer import HeldLease
 from exports.worker.process import WorkerProcess
@@ -123,9 +123,8 @@ class Attempt:
             metrics.sftp_errors.labels(record.step, "interrupted").inc()
         self.writes.append(encode(record))
 
-    def record_intent(self, record: AboutToPublish) -> bool:
-        """Record that the attempt is about to publish its files, and return whether publishing is allowed."""
-        return self.writes.record_intent(encode(record), self.contract.deadline_seconds)
+    def record_intent(self, record: AboutToPublish, *, sends_contacts: bool) -> PublishingResult:
+        return self.writes.record_intent(encode(record), self.contract.deadline_seconds, sends_contacts=sends_contacts)
 
     def append_to_original(self, record: Evidence) -> None:
         """Store an evidence record about the delivery of the export that this one replaces."""

@@ -18,8 +18,7 @@ WITH stored AS (
     SELECT %(attempt_id)s::uuid, part, substring(%(members)s::bytea FROM 8192 * (ordinal - 1)::int + 1 FOR 8192)
     FROM unnest(%(parts)s::int[]) WITH ORDINALITY AS piece (part, ordinal)
     ON CONFLICT DO NOTHING)
-SELECT exports_contains_suppressed(%(tenant_id)s::uuid, %(revision)s::bigint, %(parts)s::int[], %(members)s::bytea),
-       set_config('synchronous_commit', 'off', true)
+SELECT set_config('synchronous_commit', 'off', true)
 """
 
 
@@ -47,11 +46,6 @@ def split_bitmap(contacts: ContactSet) -> Iterator[BitmapPiece]:
         yield BitmapPiece([part for part, _ in piece], b"".join(members for _, members in piece))
 
 
-def record_piece(tenant_id: UUID, attempt_id: UUID, revision: int, piece: BitmapPiece) -> bool:
-    """Store one piece of a file's contact bitmap. Idempotent.
-
-    Return True if a privacy request suppressed any contact in this piece after `revision`, the contact
-    store revision that the file was built from.
-    """
-    values = {"tenant_id": tenant_id, "attempt_id": attempt_id, "parts": piece.parts, "members": piece.members}
-    return bool(execute(_RECORD, values | {"revision": revision})[0][0])
+def record_piece(attempt_id: UUID, piece: BitmapPiece) -> None:
+    """Store one piece of a file's contact bitmap. Idempotent."""
+    execute(_RECORD, {"attempt_id": attempt_id, "parts": piece.parts, "members": piece.members})

@@ -9,14 +9,14 @@ the export's row.
 import logging
 from dataclasses import dataclass
 from functools import partial
-from typing import assert_never
+from typing import Final, assert_never
 
 from exports import metrics
 from exports.delivery.connections import SessionPool
 from exports.delivery.preflight import PartnerRefusedError
 from exports.delivery.publishing import PartnerDelivery
 from exports.delivery.reused_names import stat_final_names
-from exports.delivery.verdicts.evidence import Found
+from exports.delivery.verdicts.evidence import Found, NotPublished, NotPublishedReason
 from exports.delivery.verdicts.facts import ExpectedFile
 from exports.errors import BuildInterruptedError, BuildStoppedError, ExportBuildError
 from exports.failpoints import failpoint
@@ -36,6 +36,12 @@ from exports.worker.progress import Phase
 from exports.worker.writes import FinalWriteResult
 
 logger = logging.getLogger(__name__)
+
+_REBUILD_CAUSES: Final = {
+    Authorization.CONTACT_SUPPRESSED: (NotPublishedReason.CONTACT_SUPPRESSED, "A privacy request excluded a contact"),
+    Authorization.CONTACT_DELETED: (NotPublishedReason.CONTACT_DELETED, "A contact was deleted"),
+    Authorization.CONTACT_CHANGED: (NotPublishedReason.CONTACT_CHANGED, "A contact was changed"),
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -198,8 +204,10 @@ def _authorize(attempt: Attempt, file: ExportFile) -> bool:
             attempt.writes.finish_failed(FailureReason.ORIGINAL_DELIVERED, None)
         case Authorization.FROZEN | Authorization.CONTRACT_CHANGED | Authorization.NAME_NOT_RESERVED:
             _release(attempt)
-        case Authorization.CONTACT_SUPPRESSED:
-            logger.info("contact_suppressed_during_build")  # The next build omits the contact.
+        case Authorization.CONTACT_SUPPRESSED | Authorization.CONTACT_DELETED | Authorization.CONTACT_CHANGED:
+            logger.info("file_outdated", extra={"result": result})
+            reason, cause = _REBUILD_CAUSES[result]
+            attempt.append(NotPublished(reason=reason, text=f"{cause} after the file was built."))
             _release(attempt)
         case Authorization.LEASE_LAPSED | Authorization.NOT_OWNER | Authorization.UNKNOWN:
             # Recovery reads from the row whether the attempt was authorized.
@@ -213,14 +221,11 @@ def _authorize_once(attempt: Attempt, file: ExportFile) -> Authorization:
     """Record which contacts are in `file`, and try once to authorize the delivery.
 
     The contacts are stored as a bitmap, which may be split into pieces. All pieces except the last are
-    written first. A single SQL statement then writes the last piece and authorizes the delivery.
+    written first. A single SQL statement then checks all pieces, writes the last one and authorizes the delivery.
     """
     *earlier, last = split_bitmap(file.contacts)
     for piece in earlier:
-        if attempt.write_idempotent(
-            partial(record_piece, attempt.job.tenant_id, attempt.writes.attempt_id, file.revision, piece)
-        ):
-            return Authorization.CONTACT_SUPPRESSED
+        attempt.write_idempotent(partial(record_piece, attempt.writes.attempt_id, piece))
     return attempt.writes.authorize(file, attempt.final_name, last, lease_until=attempt.lease.current_until)
 
 

@@ -240,21 +240,25 @@ class AttemptWrites:
             may_exist=may_exist,
         )
 
-    def record_intent(self, detail: str, deadline_seconds: int) -> bool:
-        """Record that the attempt is about to publish its files, and return whether publishing is allowed."""
-        return self._append(
-            detail,
-            lambda: (
-                ExportAttemptEvent.objects.record_publishing(
-                    job_id=self.job_id,
-                    attempt_id=self.attempt_id,
-                    observed_by=self.worker_id,
-                    detail=detail,
-                    deadline_seconds=deadline_seconds,
-                )
-                is PublishingResult.RECORDED
-            ),
-        )
+    def record_intent(self, detail: str, deadline_seconds: int, *, sends_contacts: bool) -> PublishingResult:
+        """Record that the attempt is about to publish its files. Only `RECORDED` allows publishing."""
+        refusal = PublishingResult.UNKNOWN
+
+        def record() -> bool:
+            nonlocal refusal
+            result = ExportAttemptEvent.objects.record_publishing(
+                job_id=self.job_id,
+                attempt_id=self.attempt_id,
+                observed_by=self.worker_id,
+                detail=detail,
+                deadline_seconds=deadline_seconds,
+                sends_contacts=sends_contacts,
+            )
+            if result is not PublishingResult.RECORDED:
+                refusal = result
+            return result is PublishingResult.RECORDED
+
+        return PublishingResult.RECORDED if self._append(detail, record) else refusal
 
     def _append(self, detail: str, statement: Callable[[], bool], *, may_exist: bool = False) -> bool:
         """Call `statement` to store delivery evidence, and return whether the evidence was stored.

@@ -26,6 +26,7 @@ from exports.delivery.verdicts.evidence import (
 )
 from exports.models import CancellationRequest, Destination, ExportAttemptEvent, ExportJob
 from exports.states import Authorization, Claim, FailureReason, Status, WriteResult
+from exports.worker.contact_bitmap import BitmapPiece
 from tests.support.cancellation import assert_recorded, build_cancellation, submit
 from tests.support.constants import CONTENT, LEASE_SECONDS, SHA256, WORKER_ID
 from tests.support.queries import get_attempt_id, get_contract_version, get_file_hash, get_terms, reload
@@ -68,8 +69,10 @@ def authorize(
     attempt_id: UUID | None = None,
     size: int = len(CONTENT),
     sha256: bytes = SHA256,
+    piece: BitmapPiece | None = None,
+    revision: int = 0,
 ) -> Authorization:
-    """Request delivery authorization, by default for the export's current attempt."""
+    """Request delivery authorization, by default for the export's current attempt and a file without contacts."""
     return ExportJob.objects.db_manager("worker").authorize_delivery(
         job_id=job.id,
         attempt_id=attempt_id or get_attempt_id(job),
@@ -77,8 +80,9 @@ def authorize(
         file_rows=1,
         file_bytes=size,
         file_sha256=sha256,
-        parts=[],
-        members=b"",
+        parts=piece.parts if piece else [],
+        members=piece.members if piece else b"",
+        revision=revision,
     )
 
 

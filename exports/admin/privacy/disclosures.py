@@ -15,7 +15,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from exports.admin.formats import escape_formula
-from exports.privacy.disclosures import find_disclosures
+from exports.privacy.disclosures import Disclosure, find_disclosures
 from exports.queries.rewinds import find_disclosure_gaps
 from exports.states import Status
 
@@ -29,6 +29,10 @@ BADGES: Final[dict[str, tuple[Promise, str]]] = {
 }
 
 
+def _get_badge(disclosure: Disclosure) -> tuple[Promise | str, str]:
+    return ("Temporary file left behind", "amber") if disclosure.is_left_behind else BADGES[disclosure.export.status]
+
+
 def get_disclosure_context(tenant_id: UUID, contact_ids: Sequence[int]) -> dict[str, Any]:
     """Return the context of the template admin/exports/privacy/disclosures.html."""
     disclosures = find_disclosures(tenant_id, contact_ids)
@@ -37,7 +41,7 @@ def get_disclosure_context(tenant_id: UUID, contact_ids: Sequence[int]) -> dict[
     for each in disclosures:
         counts[each.export.destination_id] += 1
         if counts[each.export.destination_id] <= MAX_SHOWN:
-            rows.append((each, *BADGES[each.export.status]))
+            rows.append((each, *_get_badge(each)))
     return {
         "disclosures": rows,
         "older_disclosures": len(disclosures) - len(rows),
@@ -54,7 +58,7 @@ def download_disclosures(tenant_id: UUID, contact_ids: Sequence[int]) -> HttpRes
         export = each.export
         columns = ", ".join(column.title for column in each.columns)
         sent_at = f"{export.delivery_authorized_at:%Y-%m-%d %H:%M}"
-        rows.append((sent_at, export.destination.name, str(BADGES[export.status][0]), columns))
+        rows.append((sent_at, export.destination.name, str(_get_badge(each)[0]), columns))
     for gap in find_disclosure_gaps(tenant_id):
         period = f"{gap.start:%Y-%m-%d %H:%M} - {gap.end:%Y-%m-%d %H:%M}"
         rows.append((period, _("Unknown"), _("Records of this period may be incomplete"), _("Unknown")))

@@ -55,6 +55,10 @@ class NotPublishedReason(StrEnum):
     SHUTDOWN = "shutdown"
     NOT_OWNER = "not_owner"
     FILE_LOST = "file_lost"
+    CONTACT_SUPPRESSED = "contact_suppressed"
+    CONTACT_DELETED = "contact_deleted"
+    CONTACT_CHANGED = "contact_changed"
+    """The database function `exports_is_starving` counts the attempts that ended for this reason."""
 
 
 class Binding(StrEnum):
@@ -171,6 +175,15 @@ class Interrupted(EvidenceRecord):
     text: Text = ""
 
 
+class CleanedUp(EvidenceRecord):
+    """Evidence that no temporary file with the attempt's data remains on the partner's server.
+
+    Without this record, a failed upload counts as received (invariant I14). It says nothing about the outcome.
+    """
+
+    kind: Literal["cleaned_up"] = "cleaned_up"
+
+
 class HistoryLost(EvidenceRecord):
     """Evidence that the database may have lost committed transactions during this delivery.
 
@@ -278,6 +291,7 @@ Evidence = (
     | Published
     | NotPublished
     | Interrupted
+    | CleanedUp
     | HistoryLost
     | LaterCheck
     | FoundByReplacement

@@ -120,6 +120,32 @@ def test_control_file_is_retried_without_uploading_the_data_file_again(
     assert seen.count("write") == 1
 
 
+@pytest.mark.parametrize(
+    ("refused", "nth", "conclusion"),
+    [
+        ("write", 1, Conclusion.NOT_DELIVERED),
+        ("rename", 1, Conclusion.NOT_DELIVERED),
+        ("rename", 2, Conclusion.COMPLETED),
+    ],
+    ids=["upload", "data file", "control file"],
+)
+def test_privacy_request_during_a_retry_stops_only_an_unpublished_data_file(
+    partner: TestPartner, behaviour: Behaviour, refused: str, nth: int, conclusion: Conclusion
+) -> None:
+    export = DeliveryAttempt(partner.with_terms(control_files=[{"suffix": ".ready"}]))
+    requests = itertools.count(1)
+
+    async def refuse_once(request: str, _files: FlakyFiles) -> None:
+        if request == refused and next(requests) == nth:
+            export.recorder.has_objection = lambda: True
+            raise asyncssh.SFTPFailure("No space left on device")
+
+    behaviour.before = refuse_once
+
+    assert export.deliver().conclusion is conclusion
+    assert len(partner.names()) == (2 if conclusion is Conclusion.COMPLETED else 0)
+
+
 def test_worker_must_record_its_intent_before_publishing(partner: TestPartner, behaviour: Behaviour) -> None:
     export = DeliveryAttempt(partner, recorder=MemoryRecorder(may_publish=lambda _: False))
     assert export.deliver().conclusion is Conclusion.NOT_DELIVERED

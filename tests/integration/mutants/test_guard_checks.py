@@ -1,4 +1,4 @@
-"""Mutation tests for the SQL conditions on file names, delivery order and start times."""
+"""Mutation tests for the SQL conditions on file names, delivery order, start times and outdated files."""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -36,6 +36,7 @@ def test_each_mutation_of_an_sql_function_guard_is_detected(
     with connection.cursor() as cursor:
         cursor.execute("SELECT pg_get_functiondef(%s::regproc)", [function])
         (definition,) = cursor.fetchone()
+        assert guard in definition
         cursor.execute(definition.replace(guard, mutation))
         try:
             assert not check()

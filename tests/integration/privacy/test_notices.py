@@ -27,7 +27,7 @@ from exports.privacy.requests import dismiss_notices, lift_request
 from exports.privacy.suppressions import MAX_MATCHES
 from exports.states import Status
 from tests.support import decisions
-from tests.support.factories import ContractFactory, ExportFactory, RecipientFactory, SubscriptionFactory
+from tests.support.factories import ContractFactory, RecipientFactory, SubscriptionFactory
 from tests.support.installation import run_service, wait_for
 from tests.support.privacy import (
     ALIASES,
@@ -42,7 +42,7 @@ from tests.support.privacy import (
 from tests.support.processes import worker_environment
 from tests.support.queries import reload
 from tests.support.roles import run_as
-from tests.support.worker import LocalWorker, paused_at
+from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -88,17 +88,6 @@ def test_postal_privacy_notice_requires_a_name_and_street(partner: PartnerAccoun
     erase(recipient.tenant, external_id=ID)
     assert [each["identifiers"] for each in collect_notices(recipient)] == [[postal]]
     assert "Contact the partner" in vague.notices.get().problem
-
-
-def test_privacy_notice_is_sent_during_an_unfinished_delivery(
-    partner: PartnerAccount, local_worker: LocalWorker
-) -> None:
-    recipient = RecipientFactory.create(account=partner, terms={"notices_to": "/privacy"})
-    with paused_at("delivery.before_write") as stand:
-        local_worker.start(ExportFactory.create(destination=recipient.destination))
-        stand.wait()
-        suppress(recipient.tenant, external_id=ID)
-        assert len(collect_notices(recipient)) == 1
 
 
 def test_privacy_notice_is_sent_after_an_export_is_corrected_to_delivered(

@@ -203,6 +203,7 @@ def test_recovery_skips_an_export_that_starts_publishing_concurrently(
             "observed_by": "worker:test",
             "detail": encode(about_to_publish(job)),
             "deadline_seconds": 3_600,
+            "sends_contacts": True,
         }
         assert run_statement(worker, "record_publishing", **announced)
         recovering = BackgroundCall(lambda: without_lock_timeout(recover))

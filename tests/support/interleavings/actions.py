@@ -96,6 +96,7 @@ def _values(call: Call) -> dict[str, Any]:
         "members": b"",
         "counts": "{}",
         "revision": 0,
+        "sends_contacts": True,
     }
 
 

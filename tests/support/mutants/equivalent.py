@@ -7,7 +7,6 @@ check is either redundant or covered by another test.
 _ONE_ATTEMPT = "attempt IDs are unique, so the condition on the attempt already identifies the export"
 _LOCKED = "the condition was already checked under the row lock"
 _FAIRNESS = "affects only fairness between tenants, which queue/test_fair_dispatch.py covers"
-_PRIVACY = "concerns the contacts in a file; the tests in tests/integration/privacy fail without it"
 _EVALUATED = "only the evaluated row is updated, and the statement returns a single result code"
 
 _REASONS: dict[str, dict[str, str]] = {
@@ -15,8 +14,6 @@ _REASONS: dict[str, dict[str, str]] = {
         "id = %(job_id)s::uuid": _EVALUATED,
         "o.tenant_id = locked.tenant_id": "a foreign key lets a replacement name only an original of its own tenant",
         "o.id = locked.replaces_job_id": _EVALUATED,
-        "exports_contains_suppressed(tenant_id, %(revision)s::bigint, %(parts)s::int[], %(members)s::bytea)": _PRIVACY,
-        "its row in exported_contacts": _PRIVACY,
     },
     "cancel_queued": {
         "tenant_id = %(tenant_id)s::uuid": "the locking read has already checked the tenant",

@@ -1,4 +1,4 @@
-"""Functions that test the SQL conditions for contracts, file name reservations and start times.
+"""Functions that test the SQL conditions for contracts, file name reservations, start times and outdated files.
 
 The interleaving tests do not cover these conditions. Each function returns whether the database behaved
 correctly.
@@ -17,6 +17,7 @@ from exports.models import Destination, ExportJob, FileName, Hold
 from exports.states import Authorization, Claim, HoldCause
 from tests.support import transitions
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory
+from tests.support.mutants import outdated_files
 from tests.support.queries import get_attempt_id, get_terms
 from tests.support.recovery import requeue
 from tests.support.roles import run_as
@@ -170,6 +171,7 @@ STATEMENT_GUARDS: dict[str, Callable[[], bool]] = {
     ),
     "authorize_delivery without n.job_id = authorized.id": authorization_consumes_only_its_name,
     "authorize_delivery without n.name = %(final_name)s::text": authorization_consumes_only_its_name,
+    **outdated_files.STATEMENT_GUARDS,
 }
 """Maps each deliberately broken SQL statement to the check that must detect the defect."""
 
@@ -182,6 +184,7 @@ FUNCTION_GUARDS: list[tuple[str, str, str, Callable[[], bool]]] = [
     ("exports_may_use_name", "final_name = first_name", "true", replacement_cannot_change_name),
     ("exports_may_use_name", "n.job_id = job", "true", name_of_another_export_is_refused),
     ("exports_may_use_name", "n.name = final_name", "true", name_of_another_export_is_refused),
+    *outdated_files.FUNCTION_GUARDS,
 ]
 """Deliberate defects to insert into database functions.
 

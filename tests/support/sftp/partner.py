@@ -21,7 +21,7 @@ from exports.delivery.verdicts.control_files import list_files
 from exports.delivery.verdicts.evidence import AboutToPublish, Evidence, Reply
 from exports.delivery.verdicts.facts import Case, ExpectedFile
 from exports.delivery.verdicts.proof_rules import Conclusion, Verdict
-from exports.states import HoldCause
+from exports.states import HoldCause, PublishingResult
 from exports.stop_signal import StopSignal
 
 
@@ -95,16 +95,19 @@ class MemoryRecorder:
     holds: list[tuple[HoldCause, str]] = field(default_factory=list)
     ended_holds: int = 0
     may_publish: Callable[[AboutToPublish], bool] = lambda _: True
+    has_objection: Callable[[], bool] = lambda: False
     on_hold: Callable[[], None] = lambda: None
 
     def append(self, record: Evidence) -> None:
         self.evidence.append(record)
 
-    def record_intent(self, record: AboutToPublish) -> bool:
-        allowed = self.may_publish(record)
-        if allowed:
-            self.evidence.append(record)
-        return allowed
+    def record_intent(self, record: AboutToPublish, *, sends_contacts: bool) -> PublishingResult:
+        if not self.may_publish(record):
+            return PublishingResult.NOT_OWNER
+        if sends_contacts and self.has_objection():
+            return PublishingResult.CONTACT_SUPPRESSED
+        self.evidence.append(record)
+        return PublishingResult.RECORDED
 
     def append_to_original(self, record: Evidence) -> None:
         """Discard the record: these tests have no history for the original."""
