@@ -24,7 +24,7 @@ from config import startup
 from exports.compat.celery_connections import PERSISTENT_CONNECTION_SETTINGS
 from exports.compat.kombu_redis import get_redis_client
 from exports.conf import get_settings
-from exports.periodic import PeriodicJob, start_periodic_threads
+from exports.periodic import Job
 
 MAX_QUEUE_LENGTH = 100
 """The queue length at which Celery beat stops sending periodic tasks.
@@ -34,8 +34,9 @@ More tasks would only duplicate those already in the queue.
 
 QUEUES = {"worker": ("exports", "maintenance"), "acknowledger": ("acknowledgments",), "api": ("bulk", "imports")}
 """Maps each database role to the default queues for Celery workers that use that role."""
+ALL_QUEUES = sum(QUEUES.values(), ())
 TASK_MODULES = {"worker": "exports.tasks", "acknowledger": "reconciliation.tasks"}
-"""Maps each database role to the module that defines its non-periodic Celery tasks.
+"""Maps each database role to the module that defines its Celery tasks other than background jobs.
 
 Celery's autodiscovery is not used, because it would import every module in every process.
 """
@@ -45,6 +46,9 @@ MAX_CLOCK_SKEW_SECONDS = 900.0
 
 This margin is added to the expiry time of each periodic task.
 """
+
+PING = "exports.ping"
+HEARTBEATS_PER_PING = 3
 
 logger = logging.getLogger(__name__)
 app = Celery("contact-exports")
@@ -80,7 +84,7 @@ def configure() -> dict[str, Any]:
             "unacked_restore_interval": 5,
             "unacked_restore_throttle": 1,
         },
-        "task_queues": [Queue(name) for name in QUEUES.get(settings.EXPORT_ROLE, sum(QUEUES.values(), ()))],
+        "task_queues": [Queue(name) for name in QUEUES.get(settings.EXPORT_ROLE, ALL_QUEUES)],
         "task_default_queue": "maintenance",
         "task_routes": {"exports.run_export": {"queue": "exports"}},
         "task_ignore_result": True,
@@ -94,20 +98,30 @@ def configure() -> dict[str, Any]:
         # close_stale_connections() closes only expired or broken connections, as Django does for requests.
         **PERSISTENT_CONNECTION_SETTINGS,
         "beat_scheduler": "config.celery:BoundedScheduler",
-        "beat_schedule": {job.name: _make_beat_entry(job) for job in settings.PERIODIC_JOBS if job.queue},
+        "beat_schedule": _make_beat_schedule(),
         "timezone": "UTC",
     }
 
 
-def _make_beat_entry(job: PeriodicJob) -> dict[str, Any]:
-    options = {"queue": job.queue, "expires": job.seconds + MAX_CLOCK_SKEW_SECONDS}
-    return {"task": job.name, "schedule": job.seconds, "options": options}
+def _make_beat_schedule() -> dict[str, dict[str, Any]]:
+    ping_seconds = HEARTBEATS_PER_PING * get_settings().heartbeat_seconds
+    jobs = {
+        job.name: _make_beat_entry(job.name, job.queue, job.seconds) for job in settings.BACKGROUND_JOBS if job.queue
+    }
+    return jobs | {f"{PING}_{queue}": _make_beat_entry(PING, queue, ping_seconds) for queue in ALL_QUEUES}
 
 
-def _register_task(job: PeriodicJob) -> None:
+def _make_beat_entry(task: str, queue: str, seconds: float) -> dict[str, Any]:
+    return {"task": task, "schedule": seconds, "options": {"queue": queue, "expires": seconds + MAX_CLOCK_SKEW_SECONDS}}
+
+
+def _register_task(job: Job) -> None:
+    from exports.queue import jobs  # noqa: PLC0415 - requires loaded apps
+
     @app.task(name=job.name)
     def run() -> None:
-        job.load()()
+        if (seconds := jobs.run(job)) is not None:
+            jobs.waker.wake(job, seconds)
 
 
 class BoundedScheduler(Scheduler):
@@ -180,20 +194,26 @@ def prepare_worker(sender: Any, **_: object) -> None:
 
 
 def _load_tasks(queues: Collection[str]) -> None:
+    from exports.queue.heartbeats import receive_ping  # noqa: PLC0415 - requires loaded apps
+
     if module := TASK_MODULES.get(settings.EXPORT_ROLE):
         import_module(module)
-    for job in settings.PERIODIC_JOBS:
+    app.task(name=PING)(receive_ping)
+    for job in settings.BACKGROUND_JOBS:
         if job.queue:
             _register_task(job)
-        if job.queue in queues or settings.EXPORT_ROLE in job.threads_in:
+        if job.queue in queues:
             job.load()
 
 
 @signals.worker_ready.connect
-def start_background_threads(**_: object) -> None:
-    """Start this worker's periodic threads and metrics server."""
+def start_background_threads(sender: Any, **_: object) -> None:
+    """Start this worker's heartbeat and metrics server, and the threads that wake its jobs."""
     from exports.operations.prometheus import serve_counters  # noqa: PLC0415 - requires loaded apps
+    from exports.queue import heartbeats, jobs  # noqa: PLC0415 - requires loaded apps
 
-    start_periodic_threads(settings.EXPORT_ROLE)
+    queues = sender.app.amqp.queues.consume_from
+    heartbeats.start_worker_heartbeat()
+    jobs.waker.start([job for job in settings.BACKGROUND_JOBS if job.queue in queues])
     serve_counters()
     startup.freeze_gc()

@@ -73,11 +73,13 @@ def run_processes(environments: Mapping[str, dict[str, str]], bind: str, drain_s
     multiprocessing.set_forkserver_preload(["config.preload"])
     stopped = stop_on_signal()
     children: dict[str, BaseProcess] = {}
+    started_at: dict[str, float] = {}
 
     def start(name: str) -> None:
         child = multiprocessing.Process(target=_run_child, args=(name, environments[name], bind), name=name)
         child.start()
         children[name] = child
+        started_at[name] = time.monotonic()
 
     try:
         for name in environments:
@@ -87,10 +89,15 @@ def run_processes(environments: Mapping[str, dict[str, str]], bind: str, drain_s
                 status = child.exitcode
                 if status == EXIT_MISCONFIGURED:
                     raise ImproperlyConfigured(f"The {name} process failed its startup checks.")
-                if status is not None:
+                if status is None:
+                    continue
+                interval = PROCESSES[name].every_seconds
+                if status != 0 or interval is None:
                     logger.error("process_restarted", extra={"process_type": name, "exit_status": status})
-                    start(name)
-                    child.close()
+                elif time.monotonic() < started_at[name] + interval:
+                    continue
+                start(name)
+                child.close()
     finally:
         _stop(list(children.values()), drain_seconds + EXIT_TIMEOUT_SECONDS)
 
@@ -113,7 +120,7 @@ def _run_child(name: str, environment: dict[str, str], bind: str) -> None:
     _replace_environment(environment)
     _prctl(PR_SET_NAME, name.encode())  # The name that ps and top show.
     threading.Thread(target=_terminate_when_orphaned, daemon=True).start()
-    sys.argv = PROCESSES[name].get_arguments(bind)
+    sys.argv = PROCESSES[name].get_arguments(bind) + (["--once"] if PROCESSES[name].every_seconds else [])
     runpy.run_module(sys.argv[0], run_name="__main__", alter_sys=True)
 
 

@@ -32,6 +32,8 @@ class ProcessType:
     """The database roles whose credentials the process receives. EXPORT_ROLE is set to the first role."""
     secrets: tuple[str, ...]
     """The secret environment variables that the process receives in addition to its database credentials."""
+    every_seconds: float | None = None
+    """If set, a process group starts the command with `--once` at this interval, which saves memory."""
 
     def get_arguments(self, bind: str) -> list[str]:
         """Return the name of the Python module to run, followed by its command-line arguments."""
@@ -43,25 +45,25 @@ class ProcessType:
 
 
 def _celery_worker(queue: str, threads: int) -> str:
-    return f"celery -A config --quiet worker -Q {queue} -c {threads} -n {queue}@%h --without-gossip --without-mingle"
+    unused = "--without-gossip --without-mingle --without-heartbeat"
+    return f"celery -A config --quiet worker -Q {queue} -c {threads} -n {queue}@%h {unused}"
 
 
 _PARTNER_SECRETS = ("BROKER_URL", "CREDENTIAL_KEYS", "EXPORT_OUTBOUND_PROXY")
-# Every process with the worker role sends notifications and privacy notices, which may have to be signed.
-_WORKER_SECRETS = (*_PARTNER_SECRETS, "MAIL_URL", "PGP_SIGNING_KEY")
 
+# A worker has more threads than its queue has jobs, so that no job waits for another.
 PROCESSES = {
     "worker": ProcessType(
         "Builds and delivers files.",
         _celery_worker("exports", threads=4),
         roles=("worker",),
-        secrets=_WORKER_SECRETS,
+        secrets=(*_PARTNER_SECRETS, "PGP_SIGNING_KEY"),
     ),
     "maintenance": ProcessType(
-        "Recovers exports. Separate from the worker, so that long exports never delay recovery.",
-        _celery_worker("maintenance", threads=4),
+        "Recovers exports, ends holds, and sends notifications and privacy notices.",
+        _celery_worker("maintenance", threads=8),
         roles=("worker",),
-        secrets=_WORKER_SECRETS,
+        secrets=(*_PARTNER_SECRETS, "MAIL_URL", "PGP_SIGNING_KEY"),
     ),
     "dispatcher": ProcessType(
         "Publishes the outbox to the broker.",
@@ -71,13 +73,13 @@ PROCESSES = {
     ),
     "partners": ProcessType(
         "Tests connections and polls partners for acknowledgments.",
-        _celery_worker("acknowledgments", threads=4),
+        _celery_worker("acknowledgments", threads=32),
         roles=("acknowledger",),
         secrets=_PARTNER_SECRETS,
     ),
     "bulk": ProcessType(
         "Starts scheduled exports and runs bulk actions.",
-        _celery_worker("bulk", threads=1),
+        _celery_worker("bulk", threads=4),
         roles=("api", "reconciler"),
         secrets=("BROKER_URL", "CREDENTIAL_KEYS"),
     ),
@@ -88,13 +90,14 @@ PROCESSES = {
         secrets=("BROKER_URL", "CREDENTIAL_KEYS"),
     ),
     "retention": ProcessType(
-        "Deletes expired data.",
+        "Deletes expired data once a day.",
         "manage remove_expired",
         roles=("retention",),
         secrets=(),
+        every_seconds=86_400,
     ),
     "beat": ProcessType(
-        "Queues periodic tasks.",
+        "Queues recovery, the sweeper and the other background jobs at regular intervals.",
         "celery -A config --quiet beat",
         roles=(),
         secrets=("BROKER_URL",),

@@ -49,7 +49,7 @@ def database_options(url: str) -> dict[str, Any]:
         "PASSWORD": parameters.pop("password", ""),
         "HOST": parameters.pop("host", ""),
         "PORT": parameters.pop("port", ""),
-        "CONN_MAX_AGE": 60,
+        "CONN_MAX_AGE": 600,
         "CONN_HEALTH_CHECKS": True,
         # Django disables prepared statements; exports.sql chooses which ones to prepare.
         "OPTIONS": {"prepare_threshold": 5, **LIBPQ_DEFAULTS, **parameters},

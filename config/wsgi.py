@@ -10,8 +10,8 @@ from django.core.wsgi import get_wsgi_application
 application = get_wsgi_application()
 
 from config import startup, urls  # noqa: E402, F401 - requires loaded apps; urls preloads every view
-from exports.periodic import start_periodic_threads  # noqa: E402 - requires loaded apps
+from exports.queue.heartbeats import start_web_heartbeat  # noqa: E402 - requires loaded apps
 
 startup.check("web")
-start_periodic_threads("web")
+start_web_heartbeat()
 startup.freeze_gc()

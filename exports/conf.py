@@ -76,7 +76,7 @@ class ExportSettings:
     cancel_lock_timeout_ms: PositiveInt = 2000
     """How long a cancellation waits for a lock before it returns `Busy`."""
     dispatch_poll_ms: PositiveInt = 20
-    """Interval at which the dispatcher polls the outbox."""
+    """Longest interval at which the dispatcher checks whether a full queue has room again."""
     dispatch_batch: PositiveInt = 500
     """Maximum number of messages published per transaction."""
     dispatch_depth: PositiveInt = 500

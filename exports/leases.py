@@ -12,7 +12,8 @@ from datetime import timedelta
 from typing import Final, TypeVar
 
 from django.db import transaction
-from django.db.models import Model, Q, QuerySet
+from django.db.models import Min, Model, Q, QuerySet
+from django.db.models.expressions import Combinable
 
 from exports.models.base import ClockTimestamp
 
@@ -70,3 +71,14 @@ def run_until_idle(process_next: Callable[[], bool], max_seconds: float) -> None
     deadline = time.monotonic() + max_seconds
     while time.monotonic() < deadline and process_next():
         pass
+
+
+def time_until(pending: QuerySet[RowT], due_at: str | Combinable) -> timedelta | None:
+    """Return the time until the earliest `due_at` of the rows: negative if it has passed, or None if there is none."""
+    remaining: timedelta | None = pending.aggregate(remaining=Min(due_at) - ClockTimestamp())["remaining"]
+    return remaining
+
+
+def earliest(*times: timedelta | None) -> timedelta | None:
+    """Return the smallest result of several `time_until()` calls."""
+    return min((each for each in times if each is not None), default=None)

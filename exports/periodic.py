@@ -1,45 +1,40 @@
-"""Runs periodic jobs, either in threads or as management commands.
-
-The jobs are listed in `settings.PERIODIC_JOBS`.
-"""
+"""The definition of a background job, and the threads with which a process looks after itself."""
 
 import atexit
-import json
 import logging
 import signal
 import threading
 from collections.abc import Callable
-from dataclasses import asdict, dataclass
-from typing import Any, Self
+from dataclasses import dataclass
+from typing import Self
 
-from django.conf import settings
-from django.core.management.base import BaseCommand, CommandError, CommandParser
 from django.db import close_old_connections, connections
 from django.utils.module_loading import import_string
-
-from exports.errors import ExportError
 
 logger = logging.getLogger(__name__)
 
 
 @dataclass(frozen=True, slots=True)
-class PeriodicJob:
-    """A function that runs at a fixed interval. It must be safe to run concurrently with itself.
+class Job:
+    """Background work that any worker on a queue can do. `exports.queue.jobs` runs it.
 
     Attributes:
-        name: The name in logs. For a job with a queue, this is also the name of its Celery task.
-        function: The function's dotted path. Only the processes that run the job import the function.
-        seconds: The interval between runs.
-        queue: If set, Celery beat sends the job to this queue, and one worker runs it.
-        threads_in: The kinds of process that run the job in a dedicated thread. A kind is "web" or a Celery
-            worker's role. Every process of a listed kind runs the job.
+        name: The name of the job's Celery task and notification channel.
+        function: The dotted path of a function that does a bounded batch of the work that is due. It must be
+            idempotent, and correct even if it runs concurrently with itself.
+        queue: The Celery queue, which determines the database role. None if only a command runs the job.
+        seconds: The interval at which the job runs even if nothing wakes it.
+        due: For a job that is woken on demand, the dotted path of a function that returns the time until the
+            earliest pending work is due: a `timedelta`, negative if it is overdue, or None if there is no work.
+        may_overlap: Whether several runs may be active, because each leases one long item.
     """
 
     name: str
     function: str
+    queue: str | None
     seconds: float
-    queue: str = ""
-    threads_in: tuple[str, ...] = ()
+    due: str = ""
+    may_overlap: bool = False
 
     def load(self) -> Callable[[], object]:
         """Import and return the job's function."""
@@ -50,7 +45,7 @@ class PeriodicJob:
 class PeriodicThread:
     """A daemon thread that calls `work` once at startup and then at regular intervals.
 
-    An exception in `work` does not stop the thread.
+    Use it only for work on this process or host, such as its heartbeat. An exception does not stop the thread.
     """
 
     def __init__(self, name: str, work: Callable[[], object], every_seconds: float) -> None:
@@ -83,17 +78,6 @@ class PeriodicThread:
         connections.close_all()
 
 
-def start_periodic_threads(process_kind: str) -> None:
-    """Start a thread for each periodic job whose `threads_in` attribute contains `process_kind`."""
-    threads = [
-        PeriodicThread(job.name, job.load(), job.seconds)
-        for job in settings.PERIODIC_JOBS
-        if process_kind in job.threads_in
-    ]
-    for thread in threads:
-        thread.start()
-
-
 def stop_on_signal() -> threading.Event:
     """Return an event that is set when the process receives SIGTERM or SIGINT."""
     stopped = threading.Event()
@@ -103,34 +87,3 @@ def stop_on_signal() -> threading.Event:
         # Python removes its handlers during shutdown, when a repeated signal would change the exit status.
         atexit.register(signal.signal, signum, signal.SIG_IGN)
     return stopped
-
-
-class PeriodicCommand(BaseCommand):
-    """Base class for commands that run the periodic job `job_name` in the foreground."""
-
-    job_name: str
-    requires_system_checks = ()  # The checks would import the console; manage.py runs the startup checks instead.
-
-    def add_arguments(self, parser: CommandParser) -> None:
-        """Add the `--once` option to the command."""
-        parser.add_argument("--once", action="store_true", help="run once and exit")
-
-    def run_job(self, job: PeriodicJob, /) -> object:
-        """Run the job once, and return its counters as a dictionary or dataclass."""
-        return job.load()()
-
-    def handle(self, *_: Any, once: bool, **__: Any) -> None:
-        """Run the periodic job repeatedly until the process receives SIGTERM or SIGINT.
-
-        After each run, print the job's counters as one line of JSON. With `--once`, run the job only once.
-        """
-        job = next(job for job in settings.PERIODIC_JOBS if job.name == self.job_name)
-        stopped = threading.Event() if once else stop_on_signal()
-        while True:
-            close_old_connections()
-            try:
-                self.stdout.write(json.dumps(self.run_job(job), default=asdict))
-            except ExportError as error:
-                raise CommandError(str(error)) from error
-            if once or stopped.wait(job.seconds):
-                return

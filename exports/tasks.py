@@ -1,12 +1,17 @@
-"""The export worker's Celery task and shutdown handlers. Periodic tasks are listed in `config.periodic_jobs`."""
+"""The export worker's Celery task and signal handlers. Background jobs are listed in `config.jobs`."""
 
 from functools import partial
+from typing import Any
 from uuid import UUID
 
 from celery import shared_task, signals
 
 from exports.compat.celery_requests import ManualAckTask
+from exports.conf import get_settings
+from exports.database import rewinds
+from exports.periodic import PeriodicThread
 from exports.queue import broker
+from exports.worker import spool_clean_up
 from exports.worker.process import get_worker_process
 from exports.worker.retries import FINISH_TIMEOUT_SECONDS
 from exports.worker.runner import run_wake_up
@@ -19,6 +24,14 @@ def run_export(job_id: str) -> None:
     broker.acknowledge_or_redeliver(
         partial(run_wake_up, UUID(job_id), worker=worker), wait=worker.drain.wait_until_begun
     )
+
+
+@signals.worker_ready.connect
+def start_housekeeping(sender: Any, **_: object) -> None:
+    """Keep the high-water mark current and this host's spool clean, whichever other processes are running."""
+    if broker.EXPORTS_QUEUE in sender.app.amqp.queues.consume_from:
+        PeriodicThread("check_for_rewind", rewinds.check_for_rewind, rewinds.CHECK_EVERY_SECONDS).start()
+        PeriodicThread("clean_up", spool_clean_up.run, get_settings().clean_up_every_seconds).start()
 
 
 @signals.worker_shutting_down.connect

@@ -3,8 +3,7 @@
 A poll ends the hold on a partner whose server is reachable again. It also reads acknowledgment files and removes
 orphaned files.
 
-A periodic job finds the partners that are due for a poll. Each partner is polled by a separate task, so that an
-unresponsive server does not delay the others.
+A partner is polled only while something may be waiting on its server, and by one thread at a time.
 """
 
 import io
@@ -16,6 +15,7 @@ from typing import Final
 from uuid import UUID
 
 from django.db.models import Exists, F, OuterRef, Q, QuerySet
+from django.db.models.functions import Coalesce
 
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import Publishing
@@ -23,12 +23,13 @@ from exports.contracts.versions import find_contract, load_versions
 from exports.delivery.connections import open_session
 from exports.delivery.session import SftpSession
 from exports.delivery.verdicts.evidence import Found, Reply
-from exports.leases import get_retry_delay
+from exports.leases import earliest, get_retry_delay, time_until
 from exports.models import ConnectionTest, Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
 from exports.queries.delivery_case import load_cases
 from exports.queue.heartbeats import record_heartbeats
 from exports.queue.holds import is_destination_held, record_connection_error
+from exports.queue.jobs import try_lock
 from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.states import AUTOMATIC_HOLDS, HoldCause, Status
 from reconciliation.acknowledgments import (
@@ -48,9 +49,11 @@ from reconciliation.uncollected import POLL_INTERVAL, find_waiting_exports, rele
 logger = logging.getLogger(__name__)
 
 RESPONSE_POLL_INTERVAL: Final = timedelta(minutes=1)
-"""How often to poll a partner's server if the contract defines acknowledgment or rejection files."""
-IDLE_POLL_INTERVAL: Final = timedelta(hours=1)
-"""How often a partner's server is polled if the contract defines no acknowledgment or rejection files."""
+"""How often a partner is polled while an acknowledgment or rejection file is awaited."""
+CLEAN_UP_INTERVAL: Final = timedelta(hours=1)
+"""How often a partner is polled for a day after a delivery, and while an outcome is unknown."""
+IDLE_POLL_INTERVAL: Final = timedelta(days=1)
+"""How often any other partner is polled, provided that it has had an export."""
 SESSION_DEADLINE_SECONDS: Final = 120.0
 MIN_RETRY_DELAY: Final = timedelta(seconds=15)
 """The minimum delay before retrying the connection to an unreachable partner.
@@ -67,11 +70,8 @@ MAX_AUTHENTICATION_RETRY_DELAY: Final = timedelta(minutes=15)
 
 It is long because many servers block an IP address after repeated failures.
 """
-HOLD_EXTENSION_MARGIN: Final = timedelta(seconds=5)
-"""How long before an `Unreachable` hold expires to poll the partner again.
-
-The margin leaves time to extend the hold.
-"""
+NEXT_RETRY: Final = Coalesce("retry_at", F("created_at") + timedelta(seconds=10))
+"""When the server of an `Unreachable` hold is polled next."""
 MAX_DUE_DESTINATIONS: Final = 100
 """The maximum number of partners that are polled in one cycle."""
 
@@ -99,6 +99,18 @@ def start_poll_cycle() -> list[UUID]:
     return find_due_destinations()
 
 
+def get_time_until_due() -> timedelta | None:
+    """Return the time until the next poll that a user or an export waits for. Other polls can be a little late."""
+    active = Destination.objects.filter(_is_active())
+    uncollected = active.filter(Exists(find_waiting_exports(OuterRef("pk"))))
+    return earliest(
+        time_until(ConnectionTest.objects.filter(started_at=None), "requested_at"),
+        time_until(find_due_scans(), "rewind__detected_at"),
+        time_until(_find_outages().filter(destination__in=active), NEXT_RETRY),
+        time_until(uncollected, F("polled_at") + POLL_INTERVAL),
+    )
+
+
 def find_due_destinations() -> list[UUID]:
     """Return the IDs of the destinations with pending work, least recently polled first."""
     tests = ConnectionTest.objects.filter(contract__destination=OuterRef("pk"), started_at=None)
@@ -110,32 +122,38 @@ def find_due_destinations() -> list[UUID]:
 def poll_destination(destination_id: UUID) -> None:
     """Connect to a partner's server and run the pending work, such as checking for acknowledgments.
 
-    If several processes call this for the same partner at once, only one does the work. Failed work is retried
-    by a later poll.
+    Do nothing if the partner is already being polled. Failed work is retried by a later poll.
     """
-    run_connection_tests(destination_id)
-    run_scans(destination_id)
-    # Read the hold first. If another process extends it after the due check, the compare-and-set below then fails.
-    outage = _find_outages(destination_id).first()
-    destination = Destination.objects.filter(_is_due(), id=destination_id).annotate(now=ClockTimestamp()).first()
-    if destination is None or (contract := find_contract(destination.active_contract_id)) is None:
-        return
-    is_claimed = _extend_hold(outage, destination.now) if outage else _claim(destination)
-    if is_claimed:
-        _poll(destination, contract, outage, destination.now)
+    with try_lock(f"poll:{destination_id}") as is_locked:
+        if not is_locked:
+            return
+        run_connection_tests(destination_id)
+        run_scans(destination_id)
+        destination = Destination.objects.filter(_is_due(), id=destination_id).annotate(now=ClockTimestamp()).first()
+        if destination is None:
+            return
+        outage = _find_outages().filter(destination_id=destination_id).first()
+        if outage:
+            _plan_retry(outage, destination.now)
+        else:
+            Destination.objects.filter(id=destination_id).update(polled_at=destination.now)
+        if contract := find_contract(destination.active_contract_id):
+            _poll(destination, contract, outage, destination.now)
 
 
 def _poll(destination: Destination, contract: Contract, outage: Hold | None, now: datetime) -> None:
     since = destination.responses_unread_since or destination.polled_at or now
+    # Checked first, so that a delivery that ends in between is seen by one of the two queries.
+    is_delivering = ExportJob.objects.filter(destination_id=destination.id, status=Status.DELIVERING).exists()
     jobs = find_unacknowledged(destination.id, since)
+    is_awaiting = is_delivering or bool(jobs)
+    row = Destination.objects.filter(id=destination.id)
+    # If this poll fails, the next one must still check the exports whose deadline passes in the meantime.
+    row.update(responses_unread_since=since if is_awaiting else None)
     start_of_hour = now.replace(minute=0, second=0, microsecond=0)
     is_first_of_hour = destination.polled_at is None or destination.polled_at < start_of_hour
     if not (outage or jobs or is_first_of_hour or find_waiting_exports(destination.id).exists()):
         return
-    row = Destination.objects.filter(id=destination.id)
-    if jobs:
-        # If this poll fails, the next one must still check the exports whose deadline passes in the meantime.
-        row.update(responses_unread_since=since)
     session = _connect(destination, contract, outage, now)
     if session is None:
         return
@@ -145,7 +163,8 @@ def _poll(destination: Destination, contract: Contract, outage: Hold | None, now
             return
         awaited = list_awaited_responses(jobs, now)
         collect_responses(session, awaited.pop(contract.account, []))
-        row.exclude(responses_unread_since=None).update(responses_unread_since=None)
+        if is_awaiting:
+            row.update(responses_unread_since=now)
         release_waiting_exports(session, destination.id, contract)
         if is_first_of_hour and contract.may_remove:
             remove_orphaned_files(session, contract, destination)
@@ -163,8 +182,9 @@ def _connect(destination: Destination, contract: Contract, outage: Hold | None, 
     except ConnectError as error:
         logger.info("partner_poll_failed", extra={"destination_id": str(destination.id), "detail": str(error)})
         record_connection_error(destination.id, contract, error)
-        if outage and error.kind is ConnectFailure.AUTHENTICATION:
-            _extend_hold(outage, now, MAX_AUTHENTICATION_RETRY_DELAY)
+        if outage:
+            is_rejected = error.kind is ConnectFailure.AUTHENTICATION
+            _plan_retry(outage, now, MAX_AUTHENTICATION_RETRY_DELAY if is_rejected else MAX_RETRY_DELAY)
         return None
 
 
@@ -205,46 +225,39 @@ def _is_due() -> Q:
     retry delay is used instead of the poll interval.
     """
     now = ClockTimestamp()
-    outages = _find_outages(OuterRef("pk"))
-    interval_elapsed = (
+    outages = _find_outages().filter(destination_id=OuterRef("pk")).alias(next_retry=NEXT_RETRY)
+    responds = Q(active_contract__terms__acknowledgment_name__gt="") | Q(active_contract__terms__rejection_name__gt="")
+    interval_elapsed = Q(Exists(ExportJob.objects.filter(destination_id=OuterRef("pk")))) & (
         Q(polled_at=None)
         | Q(polled_at__lt=now - IDLE_POLL_INTERVAL)
-        | Q(active_contract__terms__acknowledgment_name__gt="", polled_at__lt=now - RESPONSE_POLL_INTERVAL)
-        | Q(active_contract__terms__rejection_name__gt="", polled_at__lt=now - RESPONSE_POLL_INTERVAL)
+        | Q(_may_await(within=IDLE_POLL_INTERVAL), polled_at__lt=now - CLEAN_UP_INTERVAL)
+        | Q(responds, _may_await(within=RESPONSE_POLL_INTERVAL), polled_at__lt=now - RESPONSE_POLL_INTERVAL)
         | Q(Exists(find_waiting_exports(OuterRef("pk"))), polled_at__lt=now - POLL_INTERVAL)
     )
+    return _is_active() & (Exists(outages.filter(next_retry__lte=now)) | (~Exists(outages) & interval_elapsed))
+
+
+def _is_active() -> Q:
     # During a manual hold or a freeze, only connection tests and rewind scans contact the partner.
-    is_active = Q(is_enabled=True, tenant__is_active=True, active_contract__isnull=False)
-    is_active &= ~Q(is_destination_held(ignore=AUTOMATIC_HOLDS))
-    return is_active & (
-        Exists(outages.filter(until__lt=now + HOLD_EXTENSION_MARGIN)) | (~Exists(outages) & interval_elapsed)
+    is_enabled = Q(is_enabled=True, tenant__is_active=True, active_contract__isnull=False)
+    return is_enabled & ~Q(is_destination_held(ignore=AUTOMATIC_HOLDS))
+
+
+def _may_await(*, within: timedelta) -> Q:
+    """Match destinations whose last poll left something awaited, or that had a delivery at most `within` before it."""
+    recent = ExportJob.objects.filter(
+        destination_id=OuterRef("pk"), delivery_authorized_at__gt=OuterRef("polled_at") - within
     )
+    return Q(responses_unread_since__isnull=False) | Exists(recent)
 
 
-def _find_outages(destination_id: UUID | OuterRef) -> QuerySet[Hold]:
-    return Hold.objects.filter(destination_id=destination_id, cause=HoldCause.UNREACHABLE, ended_at=None)
+def _find_outages() -> QuerySet[Hold]:
+    return Hold.objects.filter(cause=HoldCause.UNREACHABLE, ended_at=None)
 
 
-def _claim(destination: Destination) -> bool:
-    """Record that this process is starting to poll a partner's server.
-
-    Return False if another process has started a poll since `destination` was loaded.
-    """
-    unchanged = Destination.objects.filter(id=destination.id, polled_at=destination.polled_at)
-    return bool(unchanged.update(polled_at=ClockTimestamp()))
-
-
-def _extend_hold(outage: Hold, now: datetime, max_delay: timedelta = MAX_RETRY_DELAY) -> bool:
-    """Keep an unreachable partner on hold until the next connection attempt.
-
-    Return False if another process has changed or ended the hold in the meantime.
-    """
-    assert outage.until is not None  # noqa: S101 - every outage hold has an expiry
-    unchanged = Hold.objects.filter(id=outage.id, until=outage.until, ended_at=None)
-    outage.until = (
-        now + HOLD_EXTENSION_MARGIN + get_retry_delay((now - outage.created_at) / 4, MIN_RETRY_DELAY, max_delay)
-    )
-    return bool(unchanged.update(until=outage.until))
+def _plan_retry(outage: Hold, now: datetime, max_delay: timedelta = MAX_RETRY_DELAY) -> None:
+    delay = get_retry_delay((now - outage.created_at) / 4, MIN_RETRY_DELAY, max_delay)
+    Hold.objects.filter(id=outage.id).update(retry_at=ClockTimestamp() + delay)
 
 
 def _end_outage(session: SftpSession, contract: Contract, outage: Hold) -> bool:

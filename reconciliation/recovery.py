@@ -95,8 +95,7 @@ def recover() -> dict[str, int]:
     except (DatabaseError, InterfaceError) as error:
         logger.warning("recovery_stopped", extra={"error": type(error).__name__, "detail": str(error)})
         unfinished = 1
-    finally:
-        connection.close()  # Discards the run's lock_timeout.
+        connection.close()
     metrics.recovery_unfinished.inc(unfinished)
     counts = {result.value: run.results[result] for result in Result} | {"unfinished": unfinished}
     if any(counts.values()):
@@ -136,11 +135,17 @@ class _Run:
 
         Return True if the work finished within the time limit, `MAX_RUN_SECONDS`.
         """
+        expired = find_expired_attempts()
+        if not expired:
+            return True
         execute(f"SET lock_timeout = {LOCK_TIMEOUT_MS}")
-        if waiting := self._process(find_expired_attempts()):
-            check_remote_files(waiting, self._name)
-            self._has_checked_servers = True
-            waiting = self._process(waiting)
+        try:
+            if waiting := self._process(expired):
+                check_remote_files(waiting, self._name)
+                self._has_checked_servers = True
+                waiting = self._process(waiting)
+        finally:
+            connection.close()  # Discards the lock_timeout.
         self.results[Result.WAITING] = len(waiting)
         return time.monotonic() < self._deadline
 

@@ -2,7 +2,7 @@
 
 The record of a delivery can be lost in a database rewind, such as a restore from backup.
 
-A scan changes nothing on the server. It runs in the periodic polling job, because the admin
+A scan changes nothing on the server. It runs in the partner poll, because the admin
 console cannot decrypt SFTP credentials.
 """
 

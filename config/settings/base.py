@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 from config.env import BASE_DIR, URL_VARIABLE, read_environment
+from config.jobs import get_jobs
 from config.logs import configure_structlog, logging_config
-from config.periodic_jobs import get_periodic_jobs
 from config.service_urls import database_options, get_host, mail_options
 
 ENVIRONMENT, EXPORTS = read_environment()
@@ -181,7 +181,7 @@ DEFAULT_FROM_EMAIL = ENVIRONMENT.mail_from
 
 CELERY_BROKER_URL = ENVIRONMENT.broker_url
 BROKER_MASTER = ENVIRONMENT.broker_master
-PERIODIC_JOBS = get_periodic_jobs(EXPORTS)
+BACKGROUND_JOBS = get_jobs(EXPORTS)
 
 # Logging the user would query the database, and logging must work during a database outage.
 DJANGO_STRUCTLOG_USER_ID_FIELD = None

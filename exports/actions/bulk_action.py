@@ -13,6 +13,7 @@ from uuid import UUID
 
 from django.contrib.auth.models import User
 from django.db import transaction
+from django.db.models.functions import Greatest
 from pydantic import TypeAdapter
 
 from exports.access import TenantScope, find_tenant_scope
@@ -23,7 +24,7 @@ from exports.actions.request_cancellation import CancellationInput, Recorded, re
 from exports.actors import AccessChangedError, Actor, guard_writes
 from exports.failpoints import failpoint
 from exports.ids import derive_id
-from exports.leases import lease_next, run_until_idle
+from exports.leases import lease_next, run_until_idle, time_until
 from exports.models import BulkAction, BulkActionItem
 from exports.models.base import ClockTimestamp
 from exports.sql import execute
@@ -58,7 +59,7 @@ LEASE = timedelta(seconds=30)
 MAX_RUN_SECONDS = 20.0
 """The time limit of one Celery task that processes bulk actions.
 
-Any remaining work is continued by the next task, which starts within a second.
+Any remaining work is continued by the next task, which starts within seconds.
 """
 
 
@@ -168,6 +169,11 @@ def run() -> None:
     This function requires the `api` database role.
     """
     run_until_idle(run_batch, MAX_RUN_SECONDS)
+
+
+def get_time_until_due() -> timedelta | None:
+    pending = BulkAction.objects.filter(confirmed_at__isnull=False, finished_at=None)
+    return time_until(pending, Greatest("confirmed_at", "lease_expires_at"))
 
 
 def run_batch() -> bool:

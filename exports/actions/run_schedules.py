@@ -8,6 +8,7 @@ from uuid import UUID
 from django.db import transaction
 
 from exports.actions.create_export import get_cancellation_window
+from exports.leases import time_until
 from exports.models import ExportJob, RunOutcome, Schedule, ScheduleRun
 from exports.models.base import ClockTimestamp
 from exports.queries.rewinds import find_open_rewind
@@ -32,6 +33,10 @@ def run() -> None:
                 pass
         except Exception:
             logger.exception("schedule_run_failed", extra={"schedule_id": str(schedule_id)})
+
+
+def get_time_until_due() -> timedelta | None:
+    return time_until(Schedule.objects.all(), "next_run_at")
 
 
 def run_next(schedule_id: UUID) -> bool:

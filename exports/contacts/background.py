@@ -1,4 +1,4 @@
-"""The periodic jobs that run imports. Imports are queued in the database, so they survive a lost broker message."""
+"""The background jobs that run imports. Imports are queued in the database, so they survive a lost broker message."""
 
 import uuid
 from datetime import timedelta
@@ -11,7 +11,7 @@ from django.utils import timezone
 from exports.contacts.imports import run_import
 from exports.contacts.lease import lease_expiry
 from exports.contacts.lifecycle import finish_imports, start_sync
-from exports.leases import claim_next
+from exports.leases import claim_next, earliest, time_until
 from exports.models import ContactImport, DatabaseSync, ImportSource, ImportStatus
 from exports.models.base import ClockTimestamp
 from exports.models.imports import PAUSED_STATUSES
@@ -39,6 +39,17 @@ def schedule_imports() -> None:
             start_sync(sync, f"schedule:{sync.id}")
             sync.next_run_at = sync.get_next_run(now)
             sync.save(update_fields=["next_run_at"])
+
+
+def get_time_until_due() -> timedelta | None:
+    return time_until(ContactImport.objects.filter(status=ImportStatus.QUEUED), "created_at")
+
+
+def get_time_until_scheduling() -> timedelta | None:
+    return earliest(
+        time_until(ContactImport.objects.filter(status=ImportStatus.RUNNING), "lease_expires_at"),
+        time_until(DatabaseSync.objects.filter(tenant__is_active=True), "next_run_at"),
+    )
 
 
 def _claim() -> ContactImport | None:

@@ -41,7 +41,7 @@ IMPORT_STATE = (
     " confirmed_by finished_at is_dismissed notes"
 )
 HOLD_REASON = "reason has_new_host_key"
-HOLD_END = "until ended_at ended_by ended_reason released_at"
+HOLD_END = "until retry_at ended_at ended_by ended_reason released_at"
 HOLD = f"id tenant_id destination_id job_id version cause findings created_by created_at {HOLD_REASON} {HOLD_END}"
 SCHEDULE = "selection_id cron_line time_zone window_hours waits next_run_at"
 PRIVACY_PROGRESS = "contact_ids mentioned_in process_at dismissed_removals lifted_by lifted_reason lifted_at"
@@ -52,6 +52,8 @@ NOTICE = (
 TEST_RESULT = "started_at finished_at report"
 USER = "password last_login is_superuser username first_name last_name email is_staff is_active date_joined"
 HEARTBEAT = insert("process_id role started_at seen_at") | {"UPDATE": "role started_at seen_at"}
+JOB_STATE = "running_in started_at succeeded_at problem"
+BACKGROUND_JOB = insert(f"name {JOB_STATE}") | update(JOB_STATE)
 
 # The authentication tables of Django and django-allauth.
 AUTHENTICATION_TABLES: dict[str, Privileges] = {
@@ -168,6 +170,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "privacy_notices": update("export_ids due_at problem dismissed_by dismissed_reason closed_at"),
         "former_identifiers": READ,
         "process_heartbeats": HEARTBEAT,
+        "background_jobs": BACKGROUND_JOB,
         "feed_events": READ,
         "subscriptions": insert(ALL) | update(ALL),
         "refused_events": insert("subscription_id event_id since due_at problem") | update("since due_at"),
@@ -218,6 +221,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "privacy_notices": insert(NOTICE) | update("export_ids due_at problem sent_to closed_at"),
         # The cleanup job deletes the heartbeats of stopped processes.
         "process_heartbeats": HEARTBEAT | {"DELETE": ALL},
+        "background_jobs": BACKGROUND_JOB,
         # The worker sends notifications, and checks each recipient's permissions first.
         "feed_events": insert("tenant_id destination_id job_id kind detail recorded_at number") | update("number"),
         "subscriptions": update("is_active cursor newest due_at lease_expires_at failing_since recent_attempts"),
@@ -256,6 +260,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "rewind_scans": insert(ALL) | update("started_at finished_at files error"),
         "schedules": READ,
         "process_heartbeats": HEARTBEAT,
+        "background_jobs": BACKGROUND_JOB,
     },
     Role.RECONCILER: {
         "export_jobs": update("status failure_reason"),
@@ -268,7 +273,8 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "destination_contracts": READ,
         "overwrite_agreements": READ,
     },
-    Role.RETENTION: {},  # may only call exports_remove_expired and exports_prune
+    # Deletes only through exports_remove_expired and exports_prune.
+    Role.RETENTION: {"background_jobs": BACKGROUND_JOB},
 }
 """Maps each database role to its privileges on each table.
 

@@ -13,7 +13,7 @@ The rewind check looks for four signs:
   restored, the time in the database is earlier than the time in Redis (the high-water mark).
 
 For the roles in `CHECKED_ROLES`, the check runs on each new connection before that connection is used.
-Workers repeat the check every second to keep the high-water mark current.
+Export workers repeat the check every second to keep the high-water mark current.
 """
 
 import logging
@@ -41,6 +41,8 @@ from exports.states import Role
 logger = logging.getLogger(__name__)
 
 MARK_KEY = "exports:high-water-mark"
+CHECK_EVERY_SECONDS = 1.0
+"""The interval between checks, which is the shortest rewind that the high-water mark is certain to reveal."""
 REDIS_TIMEOUT_SECONDS = 0.5
 """The Redis timeout for the rewind check.
 

@@ -1199,6 +1199,7 @@ class Migration(migrations.Migration):
                 ("created_by", models.TextField()),
                 ("created_at", models.DateTimeField(db_default=NOW)),
                 ("until", models.DateTimeField(blank=True, null=True)),
+                ("retry_at", models.DateTimeField(blank=True, editable=False, null=True)),
                 ("ended_at", models.DateTimeField(blank=True, null=True)),
                 ("ended_by", models.TextField(blank=True, null=True)),
                 ("ended_reason", models.TextField(blank=True, null=True)),
@@ -1347,6 +1348,23 @@ class Migration(migrations.Migration):
             ],
             options={
                 "db_table": "process_heartbeats",
+            },
+        ),
+        migrations.CreateModel(
+            name="BackgroundJob",
+            fields=[
+                ("name", models.TextField(primary_key=True, serialize=False)),
+                (
+                    "role",
+                    models.TextField(db_default=models.Func(template="CURRENT_USER", output_field=models.TextField())),
+                ),
+                ("running_in", models.TextField(null=True)),
+                ("started_at", models.DateTimeField(null=True)),
+                ("succeeded_at", models.DateTimeField(null=True)),
+                ("problem", models.TextField(db_default="")),
+            ],
+            options={
+                "db_table": "background_jobs",
             },
         ),
         # Dismissals and bulk actions

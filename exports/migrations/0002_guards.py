@@ -786,6 +786,57 @@ CREATE POLICY heartbeats_update ON process_heartbeats FOR UPDATE USING (role = c
 CREATE POLICY heartbeats_delete ON process_heartbeats FOR DELETE USING (current_user = 'exports_worker');
 """
 
+# Likewise, no role can lock another role's job or misreport its result.
+BACKGROUND_JOBS = """
+ALTER TABLE background_jobs ENABLE ROW LEVEL SECURITY;
+CREATE POLICY jobs_read ON background_jobs FOR SELECT USING (true);
+CREATE POLICY jobs_write ON background_jobs USING (role = current_user);
+"""
+
+# The arguments name the jobs that the change may give work. A notification is only a hint; see exports.queue.jobs.
+WAKE_UPS = """
+CREATE FUNCTION exports_wake() RETURNS trigger LANGUAGE plpgsql AS $wake$
+BEGIN
+    IF TG_OP = 'INSERT' OR NEW IS DISTINCT FROM OLD THEN
+        PERFORM pg_notify(job, '') FROM unnest(TG_ARGV) AS job;
+    END IF;
+    RETURN NULL;
+END $wake$;
+
+CREATE TRIGGER tg_outbox_wake AFTER INSERT ON outbox
+    FOR EACH ROW EXECUTE FUNCTION exports_wake('outbox');
+CREATE TRIGGER tg_holds_wake AFTER INSERT OR UPDATE OF until, ended_at ON holds
+    FOR EACH ROW EXECUTE FUNCTION exports_wake('exports.wake_held');
+CREATE TRIGGER tg_destinations_wake AFTER UPDATE OF wake_requested_at, is_enabled ON destinations
+    FOR EACH ROW EXECUTE FUNCTION exports_wake('exports.wake_held');
+CREATE TRIGGER tg_destinations_wake_poll AFTER UPDATE OF polled_at ON destinations
+    FOR EACH ROW EXECUTE FUNCTION exports_wake('reconciliation.poll_partners');
+CREATE TRIGGER tg_database_rewinds_wake AFTER INSERT ON database_rewinds
+    FOR EACH ROW EXECUTE FUNCTION exports_wake('reconciliation.poll_partners');
+CREATE TRIGGER tg_connection_tests_wake AFTER INSERT ON connection_tests
+    FOR EACH ROW EXECUTE FUNCTION exports_wake('reconciliation.poll_partners');
+CREATE TRIGGER tg_rewind_scans_wake AFTER UPDATE OF started_at ON rewind_scans
+    FOR EACH ROW EXECUTE FUNCTION exports_wake('reconciliation.poll_partners');
+CREATE TRIGGER tg_feed_events_wake AFTER INSERT ON feed_events
+    FOR EACH ROW EXECUTE FUNCTION exports_wake('exports.notify');
+CREATE TRIGGER tg_subscriptions_wake AFTER UPDATE OF is_active, due_at ON subscriptions
+    FOR EACH ROW EXECUTE FUNCTION exports_wake('exports.notify');
+CREATE TRIGGER tg_refused_events_wake AFTER INSERT OR UPDATE OF due_at ON refused_events
+    FOR EACH ROW EXECUTE FUNCTION exports_wake('exports.notify');
+CREATE TRIGGER tg_privacy_requests_wake AFTER INSERT OR UPDATE OF process_at ON privacy_requests
+    FOR EACH ROW EXECUTE FUNCTION exports_wake('exports.process_privacy');
+CREATE TRIGGER tg_privacy_notices_wake AFTER INSERT OR UPDATE OF due_at ON privacy_notices
+    FOR EACH ROW EXECUTE FUNCTION exports_wake('exports.process_privacy');
+CREATE TRIGGER tg_bulk_actions_wake AFTER UPDATE OF confirmed_at, finished_at ON bulk_actions
+    FOR EACH ROW EXECUTE FUNCTION exports_wake('exports.run_bulk_actions');
+CREATE TRIGGER tg_schedules_wake AFTER INSERT OR UPDATE OF next_run_at ON schedules
+    FOR EACH ROW EXECUTE FUNCTION exports_wake('exports.start_scheduled');
+CREATE TRIGGER tg_contact_imports_wake AFTER INSERT OR UPDATE OF status ON contact_imports
+    FOR EACH ROW EXECUTE FUNCTION exports_wake('exports.run_imports', 'exports.schedule_imports');
+CREATE TRIGGER tg_database_syncs_wake AFTER INSERT OR UPDATE OF next_run_at ON database_syncs
+    FOR EACH ROW EXECUTE FUNCTION exports_wake('exports.schedule_imports');
+"""
+
 # Feed events are written in the same transaction as the change. The trigger runs as the owner, so the roles that cause
 # events need no privilege on the feed.
 FEED = """
@@ -1197,6 +1248,8 @@ class Migration(migrations.Migration):
         migrations.RunSQL(REWINDS),
         migrations.RunSQL(PRUNING),
         migrations.RunSQL(HEARTBEATS),
+        migrations.RunSQL(BACKGROUND_JOBS),
+        migrations.RunSQL(WAKE_UPS),
         migrations.RunSQL(FEED),
         migrations.RunSQL(SUPPRESSIONS),
         migrations.RunSQL(CURRENT_FILES),

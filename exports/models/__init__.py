@@ -39,7 +39,7 @@ from exports.models.imports import (
     TlsMode,
 )
 from exports.models.notifications import Channel, FeedEvent, Interval, RefusedEvent, Subscription, SubscriptionSecret
-from exports.models.operations import AttemptProgress, Hold, ProcessHeartbeat
+from exports.models.operations import AttemptProgress, BackgroundJob, Hold, ProcessHeartbeat
 from exports.models.privacy import FormerIdentifiers, PrivacyNotice, PrivacyRequest, RequestKind, Suppression
 from exports.models.rewinds import DatabaseIdentity, DatabaseRewind, RewindRelease, RewindScan, RewindSignal
 from exports.models.schedules import RunOutcome, Schedule, ScheduleRun
@@ -51,6 +51,7 @@ __all__ = [
     "AttemptProgress",
     "AuditEntry",
     "AuthorizedFile",
+    "BackgroundJob",
     "BulkAction",
     "BulkActionItem",
     "CancellationRequest",

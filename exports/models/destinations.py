@@ -26,7 +26,7 @@ class Destination(models.Model):
     polled_at = models.DateTimeField(null=True, editable=False)
     """When the partner's server was last polled for acknowledgments and leftover files."""
     responses_unread_since = models.DateTimeField(null=True, editable=False)
-    """The time of the last successful poll for acknowledgments, or None if no later poll is unfinished or failed."""
+    """When acknowledgments were last read, or None if the last poll found that nothing is awaited."""
     wake_requested_at = models.DateTimeField(null=True, editable=False)
     """When new wake-up messages were requested for this partner's waiting exports.
 

@@ -1,4 +1,4 @@
-"""Operational state: holds, attempt progress and process heartbeats."""
+"""Operational state: holds, attempt progress, process heartbeats and background jobs."""
 
 import uuid
 from typing import ClassVar, Self
@@ -41,6 +41,8 @@ class Hold(models.Model):
     created_by = models.TextField()
     created_at = models.DateTimeField(db_default=ClockTimestamp())
     until = models.DateTimeField(null=True, blank=True)
+    retry_at = models.DateTimeField(null=True, blank=True, editable=False)
+    """When the server of an `Unreachable` hold is polled next. None until its first poll."""
     ended_at = models.DateTimeField(null=True, blank=True)
     ended_by = models.TextField(null=True, blank=True)
     ended_reason = models.TextField(null=True, blank=True)
@@ -106,3 +108,22 @@ class ProcessHeartbeat(models.Model):
 
     def __str__(self) -> str:
         return self.process_id
+
+
+class BackgroundJob(models.Model):
+    """The state of a background job, or of one partner's poll. Written only by `exports.queue.jobs`."""
+
+    name = models.TextField(primary_key=True)
+    role = models.TextField(db_default=models.Func(template="CURRENT_USER", output_field=models.TextField()))
+    running_in = models.TextField(null=True)
+    """The process that holds the job's lock. The lock is void if that process has no recent heartbeat."""
+    started_at = models.DateTimeField(null=True)
+    succeeded_at = models.DateTimeField(null=True)
+    problem = models.TextField(db_default="")
+    """The type of the exception that ended the last run, or an empty string."""
+
+    class Meta:
+        db_table = "background_jobs"
+
+    def __str__(self) -> str:
+        return self.name

@@ -15,14 +15,15 @@ from typing import cast
 from django.contrib.auth.models import User
 from django.core.mail import EmailMessage
 from django.db import transaction
-from django.db.models import Exists, F, OuterRef, Q
+from django.db.models import Exists, F, OuterRef, Q, QuerySet
+from django.db.models.functions import Greatest
 from django.utils import timezone
 from standardwebhooks import Webhook
 
 from exports.conf import get_settings
 from exports.credentials import SecretError, decrypt
 from exports.failpoints import failpoint
-from exports.leases import lease_next, run_until_idle
+from exports.leases import earliest, lease_next, run_until_idle, time_until
 from exports.models import Channel, Destination, FeedEvent, RefusedEvent, Subscription
 from exports.models.base import ClockTimestamp
 from exports.notifications.connections import NotificationError, post
@@ -30,7 +31,6 @@ from exports.notifications.feed import number_events
 from exports.notifications.messages import as_chat, as_json, as_text, get_subject, summarize_events
 from exports.notifications.retries import find_refused, handle_failure, handle_success
 from exports.printable import make_printable
-from exports.sql import execute
 
 logger = logging.getLogger(__name__)
 
@@ -49,15 +49,6 @@ MAX_EVENTS_PER_MESSAGE = 10_000
 """The maximum number of events in one email or chat message. Further events go into the next message."""
 MAX_LOGGED_ATTEMPTS = 20
 AUTH_BACKEND = "django.contrib.auth.backends.ModelBackend"
-_MAY_BE_DUE = """
-    SELECT EXISTS (
-        SELECT FROM subscriptions s WHERE s.is_active AND s.due_at <= clock_timestamp()
-        AND (s.newest > s.cursor OR EXISTS (
-            SELECT FROM refused_events r WHERE r.subscription_id = s.id AND r.due_at <= clock_timestamp())))"""
-"""A cheap SQL query that tests whether any notification might be due. Every worker runs it once a second.
-
-It can give false positives, but it never misses a subscription that `_lease_subscription()` would find.
-"""
 
 
 def run() -> None:
@@ -66,9 +57,17 @@ def run() -> None:
     Sending stops when no more notifications are due, or when `MAX_RUN_SECONDS` have passed.
     """
     number_events()
-    if not execute(_MAY_BE_DUE, {})[0][0]:
-        return
     run_until_idle(send_next, MAX_RUN_SECONDS)
+
+
+def get_time_until_due() -> timedelta | None:
+    active = _find_active()
+    refused = RefusedEvent.objects.filter(subscription__in=active, due_at__isnull=False)
+    return earliest(
+        time_until(FeedEvent.objects.filter(number=None), "recorded_at"),
+        time_until(active.filter(newest__gt=F("cursor")), Greatest("due_at", "lease_expires_at")),
+        time_until(refused, Greatest("due_at", "subscription__due_at", "subscription__lease_expires_at")),
+    )
 
 
 def send_next() -> bool:
@@ -95,21 +94,17 @@ def send_next() -> bool:
     return True
 
 
-def _lease_subscription() -> Subscription | None:
-    """Take a lease on the subscription whose next notification is the most overdue.
-
-    A user's subscription is skipped if that user no longer has permission to view the tenant's exports.
-    """
+def _find_active() -> QuerySet[Subscription]:
+    """Return the active subscriptions, except those of users who may no longer view the tenant's exports."""
     viewers = User.objects.with_perm("exports.view_exportjob", backend=AUTH_BACKEND)
     members = viewers.filter(Q(is_superuser=True) | Q(memberships__tenant=OuterRef("tenant")), id=OuterRef("user"))
+    return Subscription.objects.filter(Q(user=None) | Exists(members), is_active=True, tenant__is_active=True)
+
+
+def _lease_subscription() -> Subscription | None:
+    """Take a lease on the subscription whose next notification is the most overdue."""
     refused = RefusedEvent.objects.filter(subscription=OuterRef("id"), due_at__lte=ClockTimestamp())
-    due = Subscription.objects.filter(
-        Q(user=None) | Exists(members),
-        Q(newest__gt=F("cursor")) | Exists(refused),
-        due_at__lte=ClockTimestamp(),
-        is_active=True,
-        tenant__is_active=True,
-    )
+    due = _find_active().filter(Q(newest__gt=F("cursor")) | Exists(refused), due_at__lte=ClockTimestamp())
     return lease_next(due.order_by("due_at"), LEASE)
 
 

@@ -1,4 +1,4 @@
-"""The periodic job for privacy requests. It creates and sends notices to partners, and completes erasures."""
+"""The background job for privacy requests. It creates and sends notices to partners, and completes erasures."""
 
 import logging
 from collections import defaultdict
@@ -10,7 +10,7 @@ from django.db import transaction
 from django.db.models import F
 from django.utils import timezone
 
-from exports.leases import get_retry_delay, lock_next
+from exports.leases import earliest, get_retry_delay, lock_next, run_until_idle, time_until
 from exports.models import ExportAttemptEvent, ExportJob, PrivacyNotice, PrivacyRequest, RequestKind
 from exports.models.base import ClockTimestamp
 from exports.privacy.disclosures import find_disclosures
@@ -21,6 +21,7 @@ from exports.states import EventKind, Status
 
 logger = logging.getLogger(__name__)
 
+MAX_RUN_SECONDS = 20.0
 MIN_DELAY = timedelta(seconds=5)
 MAX_DELAY = timedelta(hours=1)
 """The maximum delay before an unfinished privacy request is processed again.
@@ -40,8 +41,14 @@ def run() -> None:
 
     Several workers can safely run this function at the same time.
     """
-    while _process_next_request() or send_next_notice():
-        pass
+    run_until_idle(lambda: _process_next_request() or send_next_notice(), MAX_RUN_SECONDS)
+
+
+def get_time_until_due() -> timedelta | None:
+    return earliest(
+        time_until(PrivacyRequest.objects.all(), "process_at"),
+        time_until(PrivacyNotice.objects.filter(closed_at=None), "due_at"),
+    )
 
 
 def _process_next_request() -> bool:

@@ -12,13 +12,17 @@ from typing import Any
 
 from celery import current_app
 from celery.exceptions import Reject
+from django.db import DatabaseError, InterfaceError
 from kombu import Producer
+from kombu.exceptions import KombuError, OperationalError
+from redis.exceptions import RedisError
 from structlog.contextvars import bound_contextvars
 
 from exports import metrics
 from exports.compat.celery_requests import get_current_request
 from exports.compat.kombu_redis import get_redis_client
 from exports.managers import WakeUp
+from exports.periodic import Job
 
 logger = logging.getLogger(__name__)
 
@@ -33,6 +37,8 @@ REDELIVERY_PAUSE_SECONDS = (1.0, 5.0)
 
 The delay is chosen at random. It prevents a busy loop during a database outage.
 """
+TRANSIENT_ERRORS = (DatabaseError, InterfaceError, KombuError, OperationalError, RedisError, OSError)
+"""The errors that a database or broker outage causes."""
 
 
 def acknowledge_or_redeliver(work: Callable[[Callable[[], None]], None], wait: Callable[[float], object]) -> None:
@@ -84,6 +90,12 @@ def publish(wake_ups: Sequence[WakeUp], producer: Any) -> None:
                 producer=producer,
                 ignore_result=True,
             )
+
+
+def send_job(job: Job) -> None:
+    """Publish a message that makes one worker run a background job."""
+    with open_producer() as producer:
+        current_app.send_task(job.name, queue=job.queue, producer=producer, ignore_result=True)
 
 
 def close_connections() -> None:

@@ -16,12 +16,11 @@ import time
 from dataclasses import dataclass
 from uuid import UUID
 
-from django.db import DatabaseError, InterfaceError, close_old_connections, connection, transaction
-from kombu.exceptions import KombuError, OperationalError
-from redis.exceptions import RedisError
+from django.db import close_old_connections, connection, transaction
 
 from exports import metrics
 from exports.conf import get_settings
+from exports.database.listener import Listener
 from exports.failpoints import failpoint
 from exports.models import OutboxMessage
 from exports.models.exports import NO_TENANT
@@ -32,13 +31,12 @@ logger = logging.getLogger(__name__)
 
 BACKOFF_SECONDS = (0.2, 10.0)
 """The minimum and maximum delay before the dispatcher retries after a database or broker error."""
-MAX_CONSUMED_PER_SECOND = 2_500
-"""A generous estimate of how many wake-up messages the workers can consume per second.
-
-When the broker's queue is full, the dispatcher uses this rate to compute how long to sleep.
-"""
-TRANSIENT_ERRORS = (DatabaseError, InterfaceError, KombuError, OperationalError, RedisError, OSError)
-"""Errors caused by a database or broker outage. Any other exception is a bug, and terminates the process."""
+CHANNEL = "outbox"
+"""The channel on which the database announces new wake-ups."""
+IDLE_SECONDS = 1.0
+"""How long an idle dispatcher waits for a notification before it reads the outbox anyway."""
+MIN_THROTTLE_SECONDS = 0.002
+"""The first pause while the broker's queue is full. Further pauses double, up to EXPORT_DISPATCH_POLL_MS."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,12 +91,15 @@ def run(stopped: threading.Event) -> None:
     """Publish outbox messages to the broker until `stopped` is set.
 
     If the database or broker is down, retry with exponential backoff. A heartbeat is recorded only after a
-    successful pass, so a dispatcher that cannot publish is reported as down.
+    successful pass, so a dispatcher that cannot publish is reported as down. Any other exception is a bug, and
+    terminates the process.
     """
     name = get_process_name("dispatcher")
     last_heartbeat = 0.0
     delay = BACKOFF_SECONDS[0]
+    throttle = MIN_THROTTLE_SECONDS
     last_tenant = NO_TENANT
+    listener = Listener([CHANNEL])
     while not stopped.is_set():
         try:
             result = run_once(get_settings().dispatch_batch, last_tenant)
@@ -106,16 +107,19 @@ def run(stopped: threading.Event) -> None:
                 close_old_connections()  # Not on every poll, because it triggers a health check query.
                 record_heartbeats([name])
                 last_heartbeat = time.monotonic()
-        except TRANSIENT_ERRORS as error:
+            last_tenant = result.last_tenant
+            if result.is_throttled:
+                listener.wait(0)  # Discard the notifications, or they would accumulate.
+                stopped.wait(throttle)
+                throttle = min(throttle * 2, get_settings().dispatch_poll_ms / 1000)
+            else:
+                throttle = MIN_THROTTLE_SECONDS
+                listener.wait(0 if result.published else min(IDLE_SECONDS, get_settings().heartbeat_seconds))
+        except broker.TRANSIENT_ERRORS as error:
             logger.warning("dispatch_failed", extra={"error": type(error).__name__, "detail": str(error)})
             connection.close()
             broker.close_connections()
             stopped.wait(delay)
             delay = min(delay * 2, BACKOFF_SECONDS[1])
-            continue
-        delay = BACKOFF_SECONDS[0]
-        last_tenant = result.last_tenant
-        if result.is_throttled:
-            stopped.wait(get_settings().dispatch_depth / 2 / MAX_CONSUMED_PER_SECOND)
-        elif result.published < get_settings().dispatch_batch:
-            stopped.wait(get_settings().dispatch_poll_ms / 1000)
+        else:
+            delay = BACKOFF_SECONDS[0]

@@ -2,7 +2,7 @@
 
 A worker records its own heartbeat. When it receives a task, it also records a heartbeat for that task's queue.
 
-Celery beat regularly sends tasks to every queue. A stale queue heartbeat therefore means that the queue's worker
+Celery beat regularly sends a ping to every queue. A stale queue heartbeat therefore means that the queue's worker
 has stopped receiving messages, even if that worker is still alive.
 """
 
@@ -13,7 +13,7 @@ import threading
 from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import datetime, timedelta
-from functools import cache
+from functools import cache, partial
 
 from celery import Task, signals
 from django.conf import settings
@@ -21,15 +21,17 @@ from django.db import connection
 
 from exports import metrics
 from exports.compat.connection_params import get_role_name
+from exports.conf import get_settings
 from exports.models import ProcessHeartbeat
 from exports.models.base import ClockTimestamp
+from exports.periodic import PeriodicThread
 
 MAX_PROCESS_AGE_SECONDS = 20.0
 """The maximum age of a process's heartbeat. After three missed heartbeats, a process is considered down."""
 MAX_QUEUE_AGE_SECONDS = 45.0
 """The maximum age of a Celery queue's heartbeat.
 
-This limit is longer than `MAX_PROCESS_AGE_SECONDS`, because the periodic tasks that update the
+This limit is longer than `MAX_PROCESS_AGE_SECONDS`, because the pings that update the
 heartbeat may wait behind other messages in the queue.
 """
 RETENTION = timedelta(hours=1)
@@ -118,7 +120,8 @@ def receive_ping() -> None:
 
     Only Celery beat schedules the task that calls this function, so each call shows that beat is alive.
     """
-    worker_activity.mark_seen(BEAT)
+    if settings.EXPORT_ROLE == "worker":  # Only one role can write each heartbeat.
+        worker_activity.mark_seen(BEAT)
 
 
 def record_worker_heartbeat() -> None:
@@ -133,9 +136,13 @@ def record_worker_heartbeat() -> None:
     record_heartbeats([get_process_name(settings.EXPORT_ROLE), *active.intersection(MAX_AGE_SECONDS)])
 
 
-def record_web_heartbeat() -> None:
-    """Record a heartbeat for this web process."""
-    record_heartbeats([get_process_name("web")])
+def start_worker_heartbeat() -> None:
+    PeriodicThread("heartbeat", record_worker_heartbeat, get_settings().heartbeat_seconds).start()
+
+
+def start_web_heartbeat() -> None:
+    record = partial(record_heartbeats, [get_process_name("web")])
+    PeriodicThread("heartbeat", record, get_settings().heartbeat_seconds).start()
 
 
 def delete_old_heartbeats() -> int:

@@ -12,13 +12,15 @@ the hold ends, this module sends new wake-up messages.
 """
 
 import logging
+from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import asdict, dataclass
 from datetime import datetime, timedelta
 from typing import Any, Final
 from uuid import UUID
 
-from django.db.models import BooleanField, Exists, F, Func, OuterRef, Q, QuerySet, Value
+from django.db.models import BooleanField, Exists, F, Func, OuterRef, Q, QuerySet, Subquery, Value
+from django.db.models.functions import Coalesce
 
 from exports import metrics, sql
 from exports.conf import get_settings
@@ -26,6 +28,7 @@ from exports.contracts.contract import Contract
 from exports.contracts.versions import find_contract
 from exports.failpoints import failpoint
 from exports.files.safety import Finding
+from exports.leases import earliest, time_until
 from exports.models import Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
 from exports.sftp.connection import ConnectError, ConnectFailure
@@ -33,16 +36,11 @@ from exports.states import HoldCause, Status
 
 logger = logging.getLogger(__name__)
 
-HOLD_SECONDS: Final = {HoldCause.UNREACHABLE: 15.0, HoldCause.REFUSED: 40.0}
+HOLD_SECONDS: Final = {HoldCause.REFUSED: 40.0}
 """Maps a hold's cause to the number of seconds after which the hold expires.
 
-A hold on a destination never expires if it has any other cause.
-
-A hold can be extended before it expires:
-
-- An `Unreachable` hold is extended by the periodic poll of the partner's server.
-- A `Refused` hold is extended while a worker keeps retrying the refused delivery. If that worker stops,
-  the hold expires within a minute.
+A `Refused` hold is extended while a worker keeps retrying the refused delivery. If that worker stops, the hold
+expires within a minute. Other automatic holds never expire: a successful poll ends an `Unreachable` hold.
 """
 REFUSED_EXTENSION: Final = timedelta(seconds=15)
 IN_FLIGHT_WINDOW: Final = timedelta(seconds=30)
@@ -55,6 +53,10 @@ MAX_BATCH_SIZE: Final = 500
 
 The exports of such a destination cannot start, so no concurrency limit applies.
 """
+MAX_HOLDS_PER_RUN: Final = 200
+"""The maximum number of ended holds whose exports one run wakes."""
+WATCH_INTERVAL: Final = timedelta(seconds=1)
+"""How often the job runs while a `Full` or `Refused` hold is open. These holds depend on running attempts."""
 MAINTENANCE: Final = "the maintenance worker"
 _IS_FULL: Final = """
     SELECT EXISTS (
@@ -191,6 +193,12 @@ def run() -> WakeResult:
     return result
 
 
+def get_time_until_due() -> timedelta | None:
+    unreleased = Hold.objects.filter(released_at=None)
+    is_watching = unreleased.filter(cause__in=(HoldCause.FULL, HoldCause.REFUSED)).exists()
+    return earliest(time_until(unreleased, Coalesce("ended_at", "until")), WATCH_INTERVAL if is_watching else None)
+
+
 def run_once() -> WakeResult:
     """End expired holds, and send wake-up messages for exports that are no longer on hold.
 
@@ -207,16 +215,48 @@ def run_once() -> WakeResult:
     canceled = ExportJob.objects.filter(id=OuterRef("job_id"), status=Status.CANCELED)
     obsolete = holds.filter(Exists(canceled), cause=HoldCause.DELAYED, ended_at=None)
     obsolete.update(ended_at=ClockTimestamp(), ended_by=MAINTENANCE, ended_reason="The export was canceled.")
+    # Such a partner is not polled, and its exports must be woken to be rejected.
+    is_disabled = Q(destination__is_enabled=False) | Q(tenant__is_active=False)
+    unpolled = holds.filter(is_disabled, cause=HoldCause.UNREACHABLE, ended_at=None)
+    unpolled.update(ended_at=ClockTimestamp(), ended_by=MAINTENANCE, ended_reason="The partner is disabled.")
     woken = _wake_requested()
+    unreleased = holds.filter(released_at=None).annotate(now=ClockTimestamp())
+    ended = list(unreleased.exclude(ended_at=None).order_by("ended_at")[:MAX_HOLDS_PER_RUN])
+    on_exports = [hold for hold in ended if hold.job_id is not None]
     released = 0
-    unreleased = holds.filter(Q(cause=HoldCause.FULL) | Q(ended_at__isnull=False), released_at=None)
-    for hold in unreleased.annotate(now=ClockTimestamp()).order_by("ended_at"):
-        before = hold.ended_at or hold.now - IN_FLIGHT_WINDOW
-        for destination in _find_waiting(hold, before):
-            free_slots = _count_free_slots(destination, before)
-            woken += _wake(destination.id, free_slots, before, hold.job_id)
-        released += _release(hold)
+    if on_exports:
+        woken += _wake_exports(on_exports)
+        released += holds.filter(id__in=[hold.id for hold in on_exports]).update(released_at=ClockTimestamp())
+    for hold in (*ended, *unreleased.filter(cause=HoldCause.FULL, ended_at=None)):
+        if hold.job_id is None:
+            before = hold.ended_at or hold.now - IN_FLIGHT_WINDOW
+            for destination in _find_waiting(hold, before):
+                woken += _wake(destination.id, _count_free_slots(destination, before), before, None)
+            released += _release(hold)
     return WakeResult(woken, released)
+
+
+def _wake_exports(ended: Sequence[Hold]) -> int:
+    """Wake the exports of some ended holds on single exports, and return how many were woken.
+
+    Many exports can share a start time, so the free slots are counted once for each destination.
+    """
+    own = Hold.objects.filter(id__in=[hold.id for hold in ended], job_id=OuterRef("id")).order_by("-ended_at")
+    queued = ExportJob.objects.filter(id__in=[hold.job_id for hold in ended], status=Status.QUEUED)
+    waiting = queued.annotate(ended_at=Subquery(own.values("ended_at")[:1])).filter(woken_at__lt=F("ended_at"))
+    by_destination: dict[UUID, dict[UUID, datetime]] = defaultdict(dict)
+    for job in waiting.exclude(IS_EXPORT_HELD).order_by("woken_at"):
+        by_destination[job.destination_id][job.id] = job.ended_at
+    total = 0
+    for destination in Destination.objects.filter(id__in=by_destination):
+        ends = by_destination[destination.id]
+        before = max(ends.values())
+        free_slots = _count_free_slots(destination, before)
+        woken = sum(_wake(destination.id, 1, before, job_id) for job_id in list(ends)[:free_slots])
+        if woken < len(ends):
+            hold_full(destination.id, MAINTENANCE)
+        total += woken
+    return total
 
 
 def wake_all() -> int:
@@ -301,9 +341,7 @@ def _find_waiting(hold: Hold, before: datetime | None) -> QuerySet[Destination]:
     """
     export_filter = Q() if before is None else Q(woken_at__lt=before)
     destination_filter = Q() if hold.tenant_id is None else Q(tenant_id=hold.tenant_id)
-    if hold.job_id is not None:
-        export_filter &= Q(id=hold.job_id)
-    elif hold.destination_id is not None:
+    if hold.destination_id is not None:
         destination_filter &= Q(id=hold.destination_id)
     return _find_wakeable(export_filter).filter(destination_filter)
 

@@ -1,10 +1,12 @@
 """The `clean_up` management command."""
 
-from exports.periodic import PeriodicCommand
+from exports.conf import get_settings
+from exports.management.job_command import JobCommand
+from exports.periodic import Job
 
 
-class Command(PeriodicCommand):
+class Command(JobCommand):
     """Delete stale heartbeats, stale progress records, and abandoned files in this host's spool directory."""
 
     help = __doc__ or ""
-    job_name = "exports.clean_up"
+    job = Job("exports.clean_up", "exports.worker.spool_clean_up.run", None, get_settings().clean_up_every_seconds)

@@ -1,10 +1,10 @@
 """The `remove_expired` management command."""
 
-from exports.periodic import PeriodicCommand
+from exports.management.job_command import JobCommand, find_job
 
 
-class Command(PeriodicCommand):
+class Command(JobCommand):
     """Delete expired disclosure lists, expired delivery evidence, and obsolete rows in internal tables."""
 
     help = __doc__ or ""
-    job_name = "retention"
+    job = find_job("retention")

@@ -1,10 +1,10 @@
 """The `sweep` management command."""
 
-from exports.periodic import PeriodicCommand
+from exports.management.job_command import JobCommand, find_job
 
 
-class Command(PeriodicCommand):
+class Command(JobCommand):
     """Send a new wake-up message for each export that has been waiting too long for a worker."""
 
     help = __doc__ or ""
-    job_name = "exports.sweep"
+    job = find_job("exports.sweep")

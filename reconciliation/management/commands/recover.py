@@ -1,10 +1,10 @@
 """The `recover` management command."""
 
-from exports.periodic import PeriodicCommand
+from exports.management.job_command import JobCommand, find_job
 
 
-class Command(PeriodicCommand):
+class Command(JobCommand):
     """Take over attempts whose lease has expired."""
 
     help = __doc__ or ""
-    job_name = "reconciliation.recover"
+    job = find_job("reconciliation.recover")

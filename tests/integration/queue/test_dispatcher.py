@@ -14,7 +14,7 @@ from django.db import DatabaseError, connections
 
 from config.dev.stack import Stack
 from exports.models import ExportJob, OutboxMessage
-from exports.queue import dispatcher, sweeper
+from exports.queue import broker, dispatcher, sweeper
 from exports.sql import STATEMENTS
 from exports.states import Status
 from tests.support.broker.apps import use_broker
@@ -81,7 +81,7 @@ def test_broker_outage_leaves_outbox_messages_unpublished(
     waiting = get_unpublished_ids()
     relay.set_accept_mode(accept_mode)
     relay.cut()
-    with pytest.raises(dispatcher.TRANSIENT_ERRORS):
+    with pytest.raises(broker.TRANSIENT_ERRORS):
         dispatch()
     assert get_unpublished_ids() == waiting
 
@@ -99,7 +99,7 @@ def test_outbox_message_is_published_again_after_a_broker_timeout(
     job = ExportFactory.create(destination=recipient.destination)
     waiting = get_unpublished_ids()
     relay.mute()  # The connection stays open, but no response arrives.
-    with pytest.raises(dispatcher.TRANSIENT_ERRORS):
+    with pytest.raises(broker.TRANSIENT_ERRORS):
         dispatch()
     assert get_unpublished_ids() == waiting
 

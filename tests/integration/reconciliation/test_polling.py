@@ -18,6 +18,7 @@ from exports.contracts.delivery import Publishing
 from exports.delivery.temporary_files import make_temporary_name
 from exports.models import ConnectionTest, Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
+from exports.queue import holds
 from exports.queue.holds import hold_destination
 from exports.states import HoldCause, Status
 from reconciliation.connection_tests import end_interrupted_tests
@@ -58,17 +59,33 @@ def pass_time(*destinations: Destination, **passed: float) -> None:
     time = timedelta(**passed)
     polled = Destination.objects.filter(id__in=[destination.id for destination in destinations])
     polled.update(polled_at=F("polled_at") - time)
-    Hold.objects.update(created_at=F("created_at") - time, until=F("until") - time)
+    Hold.objects.update(created_at=F("created_at") - time, retry_at=F("retry_at") - time)
 
 
 # Scheduling
 
 
-@pytest.mark.parametrize(("contract", "minutes"), [({}, 60), ({"acknowledgment_name": "{name}.ack"}, 1)])
-def test_partners_are_polled_more_often_if_they_send_acknowledgments(
-    partner: PartnerAccount, contract: dict[str, Any], minutes: int
+ACKNOWLEDGES = {"acknowledgment_name": "{name}.ack"}
+
+
+@pytest.mark.parametrize(
+    ("terms", "state", "minutes"),
+    [
+        (ACKNOWLEDGES, "completed", 1),
+        (ACKNOWLEDGES, "delivering", 1),
+        (ACKNOWLEDGES, "unknown", 1),
+        (ACKNOWLEDGES, "running", 1_440),
+        ({}, "completed", 60),
+        ({}, "running", 1_440),
+    ],
+)
+def test_poll_interval_depends_on_what_is_awaited(
+    partner: PartnerAccount, terms: dict[str, Any], state: str, minutes: int
 ) -> None:
-    destination = DestinationFactory.create(write_only=True, contract__account=partner, terms=contract)
+    destination = DestinationFactory.create(write_only=True, contract__account=partner, terms=terms)
+    assert find_due() == []
+    ExportFactory.create(destination=destination, **{state: True})
+    ExportJob.objects.update(delivery_authorized_at=F("delivery_authorized_at") - timedelta(hours=2))
     assert find_due() == [destination.id]
     poll(destination)
     assert find_due() == []
@@ -78,8 +95,27 @@ def test_partners_are_polled_more_often_if_they_send_acknowledgments(
     assert find_due() == [destination.id]
 
 
+def test_partner_is_polled_every_minute_only_from_delivery_to_acknowledgment(partner: PartnerAccount) -> None:
+    destination = DestinationFactory.create(write_only=True, contract__account=partner, terms=ACKNOWLEDGES)
+    ExportFactory.create(destination=destination)
+    poll(destination)
+    pass_time(destination, minutes=5)
+    assert find_due() == []
+
+    job = ExportFactory.create(destination=destination, completed=True)
+    (partner.directory / f"{job.expected_file_name}.ack").touch()
+    ExportJob.objects.update(delivery_authorized_at=F("delivery_authorized_at") - timedelta(minutes=4))
+    for _ in range(2):  # The second poll finds that nothing more is awaited.
+        assert find_due() == [destination.id]
+        poll(destination)
+        pass_time(destination, minutes=2)
+    assert find_due() == []
+
+
 def test_least_recently_polled_destination_is_polled_first(partner: PartnerAccount) -> None:
     destinations = [DestinationFactory.create(write_only=True, contract__account=partner) for _ in range(4)]
+    for destination in destinations:
+        ExportFactory.create(destination=destination, completed=True)
     for destination in destinations[1:]:
         poll(destination)
     pass_time(destinations[1], destinations[3], hours=2)
@@ -95,6 +131,7 @@ def test_paused_destination_is_not_polled(scope: str) -> None:
         destination = DestinationFactory.create(
             approved=True, contract__password="unused", terms={"port": silent.port, "timeout_seconds": 1}
         )
+        ExportFactory.create(destination=destination)
         held = {"tenant": {"tenant": destination.tenant}, "everything": {}}.get(scope, {"destination": destination})
         HoldFactory.create(reason="maintenance", **held)
 
@@ -137,7 +174,7 @@ def test_hold_ends_when_the_server_accepts_files_again(partner: PartnerAccount) 
     assert list((partner.directory / "in").iterdir()) == []
 
 
-@pytest.mark.parametrize(("user", "expected"), [(None, [20, 50, 50]), ("nobody", [20, 60, 900])])
+@pytest.mark.parametrize(("user", "expected"), [(None, [15, 45, 45]), ("nobody", [15, 55, 900])])
 def test_reconnection_delay_is_longer_after_an_authentication_failure(
     partner: PartnerAccount, user: str | None, expected: list[int]
 ) -> None:
@@ -151,9 +188,19 @@ def test_reconnection_delay_is_longer_after_an_authentication_failure(
     for minutes in (0.6, 3, 180):
         pass_time(destination, minutes=minutes)
         poll(destination)
-        [left] = Hold.objects.annotate(left=F("until") - ClockTimestamp()).values_list("left", flat=True)
-        delays.append(round(left.total_seconds(), -1))
+        [left] = Hold.objects.annotate(left=F("retry_at") - ClockTimestamp()).values_list("left", flat=True)
+        delays.append(5 * round(left.total_seconds() / 5))
     assert delays == expected
+
+
+def test_outage_hold_lasts_without_polls_until_the_partner_is_disabled(destination: Destination) -> None:
+    start_outage(destination)
+    pass_time(destination, days=30)
+    run_as("worker", holds.run_once)
+    assert Hold.objects.filter(ended_at=None, until=None).exists()
+
+    Destination.objects.update(is_enabled=False)
+    assert run_as("worker", holds.run_once).woken == 1
 
 
 def test_polling_writes_nothing_if_the_partner_uses_direct_uploads(partner: PartnerAccount) -> None:

@@ -1,10 +1,12 @@
-"""Tests for the completeness and consistency of the process list and the list of periodic jobs."""
+"""Tests for the completeness and consistency of the process list and the list of background jobs."""
 
 import re
+from collections import Counter
 
 from django.conf import settings
+from django.utils.module_loading import import_string
 
-from config.celery import QUEUES, app
+from config.celery import PING, QUEUES, app
 from config.processes import PROCESSES
 from exports.queue import heartbeats
 from tests.support.installation import run_python
@@ -29,9 +31,18 @@ def test_preload_module_reads_no_settings_and_starts_no_threads() -> None:
     assert result.stdout == "1\n", result.stderr
 
 
-def test_every_periodic_job_refers_to_an_existing_function() -> None:
-    assert all(callable(job.load()) for job in settings.PERIODIC_JOBS)
+def test_every_job_refers_to_existing_functions() -> None:
+    paths = [path for job in settings.BACKGROUND_JOBS for path in (job.function, job.due) if path]
+    assert all(callable(import_string(path)) for path in paths)
 
 
-def test_every_queue_with_periodic_tasks_is_monitored() -> None:
-    assert {job.queue for job in settings.PERIODIC_JOBS if job.queue} == set(heartbeats.QUEUES)
+def test_every_monitored_queue_is_pinged() -> None:
+    pinged = {entry["options"]["queue"] for entry in app.conf.beat_schedule.values() if entry["task"] == PING}
+    assert pinged >= set(heartbeats.QUEUES)
+
+
+def test_no_job_has_to_wait_for_a_thread() -> None:
+    commands = " ".join(process.arguments for process in PROCESSES.values())
+    threads = {queue: int(count) for queue, count in re.findall(r"-Q (\w+) -c (\d+)", commands)}
+    jobs = Counter(job.queue for job in settings.BACKGROUND_JOBS if job.queue)
+    assert [queue for queue, count in jobs.items() if count >= threads[queue]] == []

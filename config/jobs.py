@@ -1,0 +1,75 @@
+"""The list of all background jobs. See `exports.queue.jobs` for how they run."""
+
+from exports.conf import ExportSettings
+from exports.periodic import Job
+
+
+def get_jobs(settings: ExportSettings) -> list[Job]:
+    """Return all background jobs, with the intervals from `settings`."""
+    return [
+        Job("reconciliation.recover", "reconciliation.recovery.recover", "maintenance", settings.recover_every_seconds),
+        Job("exports.sweep", "exports.queue.sweeper.run", "maintenance", settings.sweep_every_seconds),
+        Job("exports.check_broker", "exports.queue.broker_loss.wake_after_broker_loss", "maintenance", 10),
+        Job("exports.report_late", "exports.notifications.feed.report_late_exports", "maintenance", 60),
+        Job(
+            "exports.wake_held",
+            "exports.queue.holds.run",
+            "maintenance",
+            30,
+            due="exports.queue.holds.get_time_until_due",
+        ),
+        Job(
+            "exports.notify",
+            "exports.notifications.sending.run",
+            "maintenance",
+            60,
+            due="exports.notifications.sending.get_time_until_due",
+        ),
+        Job(
+            "exports.process_privacy",
+            "exports.privacy.processing.run",
+            "maintenance",
+            60,
+            due="exports.privacy.processing.get_time_until_due",
+        ),
+        Job(
+            "reconciliation.poll_partners",
+            "reconciliation.tasks.start_polls",
+            "acknowledgments",
+            15,
+            due="reconciliation.polling.get_time_until_due",
+        ),
+        # Workers on the bulk queue have the API's database role, so they can create and cancel exports.
+        Job(
+            "exports.run_bulk_actions",
+            "exports.actions.bulk_action.run",
+            "bulk",
+            60,
+            due="exports.actions.bulk_action.get_time_until_due",
+        ),
+        Job(
+            "exports.start_scheduled",
+            "exports.actions.run_schedules.run",
+            "bulk",
+            30,
+            due="exports.actions.run_schedules.get_time_until_due",
+        ),
+        Job(
+            "exports.schedule_imports",
+            "exports.contacts.background.schedule_imports",
+            "bulk",
+            60,
+            due="exports.contacts.background.get_time_until_scheduling",
+        ),
+        # An import can take minutes, and must not delay scheduled exports.
+        Job(
+            "exports.run_imports",
+            "exports.contacts.background.run_queued_imports",
+            "imports",
+            60,
+            due="exports.contacts.background.get_time_until_due",
+            may_overlap=True,
+        ),
+        # No Celery worker has the database role that may delete history.
+        Job("retention", "exports.operations.pruning.apply_retention", None, 86_400),
+    ]

@@ -1,0 +1,42 @@
+"""The base class of the commands that run a background job without Celery."""
+
+import json
+import threading
+from dataclasses import asdict
+from typing import Any
+
+from django.conf import settings
+from django.core.management.base import BaseCommand, CommandError, CommandParser
+from django.db import close_old_connections
+
+from exports.errors import ExportError
+from exports.periodic import Job, stop_on_signal
+from exports.queue.jobs import run_and_record
+
+
+def find_job(name: str) -> Job:
+    return next(job for job in settings.BACKGROUND_JOBS if job.name == name)
+
+
+class JobCommand(BaseCommand):
+    """Runs `job` in the foreground until SIGTERM or SIGINT, and prints the counters of each run as a line of JSON.
+
+    The command does not wait for a worker that is running the same job.
+    """
+
+    job: Job
+    requires_system_checks = ()  # The checks would import the console; manage.py runs the startup checks instead.
+
+    def add_arguments(self, parser: CommandParser) -> None:
+        parser.add_argument("--once", action="store_true", help="run once and exit")
+
+    def handle(self, *_: Any, once: bool, **__: Any) -> None:
+        stopped = threading.Event() if once else stop_on_signal()
+        while True:
+            close_old_connections()
+            try:
+                self.stdout.write(json.dumps(run_and_record(self.job.name, self.job.load()), default=asdict))
+            except ExportError as error:
+                raise CommandError(str(error)) from error
+            if once or stopped.wait(self.job.seconds):
+                return

@@ -1,0 +1,178 @@
+"""Runs the background jobs in `settings.BACKGROUND_JOBS` as Celery tasks.
+
+A job finds its work in the database, so its message is only a hint, like an export's wake-up. There are three hints:
+
+- When a row changes, the trigger function `exports_wake` notifies the workers that run the job.
+- After each run, the worker asks the job when its next work is due, and sets a timer.
+- Celery beat sends each job at a long interval, in case the other two hints were lost.
+"""
+
+import logging
+import math
+import threading
+import time
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, suppress
+from datetime import timedelta
+from typing import Final, TypeVar
+
+from django.conf import settings
+from django.db import DatabaseError, InterfaceError, connection
+from django.utils.module_loading import import_string
+
+from exports.database.listener import Listener
+from exports.periodic import Job
+from exports.queue import broker
+from exports.queue.heartbeats import MAX_PROCESS_AGE_SECONDS, get_process_name
+from exports.sql import execute
+
+logger = logging.getLogger(__name__)
+
+T = TypeVar("T")
+
+MIN_INTERVAL_SECONDS: Final = 0.25
+"""The minimum time between two messages that one worker sends for a job. More frequent hints are merged."""
+RETRY_SECONDS: Final = (1.0, 5.0)
+"""The minimum and maximum delay before a job runs again for work that is already due."""
+
+_LOCK: Final = """
+    INSERT INTO background_jobs AS job (name, running_in, started_at)
+    VALUES (%(name)s::text, %(process)s::text, clock_timestamp())
+    ON CONFLICT (name) DO UPDATE SET running_in = excluded.running_in, started_at = excluded.started_at
+    WHERE job.running_in = excluded.running_in OR NOT EXISTS (
+        SELECT FROM process_heartbeats
+        WHERE process_id = job.running_in AND seen_at > clock_timestamp() - make_interval(secs => %(max_age)s::float8))
+    RETURNING true"""
+_UNLOCK: Final = "UPDATE background_jobs SET running_in = NULL WHERE name = %(name)s AND running_in = %(process)s"
+_RECORD: Final = """
+    INSERT INTO background_jobs AS job (name, problem, succeeded_at)
+    VALUES (%(name)s::text, %(problem)s::text, CASE WHEN %(problem)s::text = '' THEN clock_timestamp() END)
+    ON CONFLICT (name) DO UPDATE
+    SET problem = excluded.problem, succeeded_at = coalesce(excluded.succeeded_at, job.succeeded_at)"""
+
+_local_locks: Final[dict[str, threading.Lock]] = {}
+
+
+@contextmanager
+def try_lock(name: str) -> Iterator[bool]:
+    """Try to become the only thread of the installation that does the work called `name`. Yield whether it succeeded.
+
+    The lock lasts only as long as its process records heartbeats. Unlike an advisory lock, it survives a reconnection,
+    and a frozen process cannot keep it. A process that resumes may therefore overlap its successor, so the lock saves
+    work but must not be needed for correctness.
+    """
+    local_lock = _local_locks.setdefault(name, threading.Lock())
+    if not local_lock.acquire(blocking=False):
+        yield False
+        return
+    holder = {"name": name, "process": get_process_name(settings.EXPORT_ROLE)}
+    try:
+        is_locked = bool(execute(_LOCK, holder | {"max_age": MAX_PROCESS_AGE_SECONDS}))
+        try:
+            yield is_locked
+        finally:
+            if is_locked:
+                execute(_UNLOCK, holder)
+    finally:
+        local_lock.release()
+
+
+def run_and_record(name: str, work: Callable[[], T]) -> T:
+    """Call `work`, and record its success or its exception in the job's row. The exception propagates."""
+    try:
+        result = work()
+    except Exception as error:
+        with suppress(DatabaseError, InterfaceError):
+            # Only the type, because the message could contain contact data.
+            execute(_RECORD, {"name": name, "problem": type(error).__name__})
+        raise
+    execute(_RECORD, {"name": name, "problem": ""})
+    return result
+
+
+def run(job: Job) -> float | None:
+    """Run a job unless it is already running. Return the seconds until it should run again, or None. Never raises."""
+    try:
+        if job.may_overlap:
+            run_and_record(job.name, job.load())
+        else:
+            with try_lock(job.name) as is_locked:
+                if not is_locked:
+                    return RETRY_SECONDS[0]  # The other run may have looked for work before this work arrived.
+                run_and_record(job.name, job.load())
+        return _get_delay(import_string(job.due)()) if job.due else None
+    except broker.TRANSIENT_ERRORS as error:
+        logger.warning("job_interrupted", extra={"job": job.name, "error": type(error).__name__, "detail": str(error)})
+        connection.close()
+    except Exception:
+        logger.exception("job_failed", extra={"job": job.name})
+    return RETRY_SECONDS[1] if job.due else None
+
+
+def _get_delay(due_in: timedelta | None) -> float | None:
+    if due_in is None:
+        return None
+    seconds = due_in.total_seconds()
+    # Overdue work is either the next batch or blocked, so back off as it gets older.
+    return seconds if seconds > 0 else min(max(-seconds / 60, RETRY_SECONDS[0]), RETRY_SECONDS[1])
+
+
+class Waker:
+    """Sends a job's message when the database reports new work for it, or when its timer expires. Thread-safe."""
+
+    def __init__(self) -> None:
+        self._due_at: dict[Job, float] = {}
+        self._sent_at: dict[Job, float] = {}
+        self._changed = threading.Condition()
+
+    def start(self, jobs: Sequence[Job]) -> None:
+        """Start the threads that wake the jobs of this worker's queues."""
+        threading.Thread(target=self._send_when_due, name="job-timers", daemon=True).start()
+        if on_demand := {job.name: job for job in jobs if job.due}:
+            threading.Thread(target=self._listen, args=(on_demand,), name="job-listener", daemon=True).start()
+
+    def wake(self, job: Job, after_seconds: float = 0.0) -> None:
+        """Send the job's message after a delay, unless one is already planned earlier."""
+        with self._changed:
+            earliest = self._sent_at.get(job, -math.inf) + MIN_INTERVAL_SECONDS
+            due_at = max(time.monotonic() + after_seconds, earliest)
+            if due_at < self._due_at.get(job, math.inf):
+                self._due_at[job] = due_at
+                self._changed.notify()
+
+    def _listen(self, jobs: dict[str, Job]) -> None:
+        listener = Listener(jobs)
+        while True:
+            try:
+                for name in listener.wait(60):
+                    self.wake(jobs[name])
+                time.sleep(MIN_INTERVAL_SECONDS / 2)  # Under load, read the notifications in batches.
+            except broker.TRANSIENT_ERRORS as error:
+                logger.warning("job_listener_failed", extra={"error": type(error).__name__})
+                connection.close()
+                time.sleep(RETRY_SECONDS[0])
+
+    def _send_when_due(self) -> None:
+        while True:
+            job = self._wait_for_due()
+            try:
+                broker.send_job(job)
+            except broker.TRANSIENT_ERRORS as error:
+                logger.warning("job_not_sent", extra={"job": job.name, "error": type(error).__name__})
+                self.wake(job, RETRY_SECONDS[1])
+
+    def _wait_for_due(self) -> Job:
+        with self._changed:
+            while True:
+                job = min(self._due_at, key=self._due_at.__getitem__, default=None)
+                if job is None:
+                    self._changed.wait()
+                elif (seconds := self._due_at[job] - time.monotonic()) > 0:
+                    self._changed.wait(min(seconds, job.seconds))  # A far-off due time would overflow the timeout.
+                else:
+                    del self._due_at[job]
+                    self._sent_at[job] = time.monotonic()
+                    return job
+
+
+waker: Final = Waker()
