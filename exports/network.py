@@ -8,9 +8,10 @@ import socket
 import ssl
 import threading
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from concurrent.futures import Future
 from contextlib import suppress
+from contextvars import ContextVar
 from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network, ip_address, ip_network
 from typing import Final, Self
 
@@ -20,6 +21,9 @@ Network = IPv4Network | IPv6Network
 
 LOOPBACK_NETWORKS: Final = (ip_network("127.0.0.0/8"), ip_network("::1/128"))
 MIN_TIMEOUT_SECONDS: Final = 0.1
+
+before_remote_wait: Final[ContextVar[Callable[[], None]]] = ContextVar("before_remote_wait", default=lambda: None)
+"""The function that a transport calls before it may block on a partner's server. Workers free their slot with it."""
 
 
 class AddressError(Exception):

@@ -13,8 +13,8 @@ from exports.periodic import PeriodicThread
 from exports.queue import broker
 from exports.worker import spool_clean_up
 from exports.worker.process import get_worker_process
-from exports.worker.retries import FINISH_TIMEOUT_SECONDS
 from exports.worker.runner import run_wake_up
+from exports.worker.threads import FINISH_TIMEOUT_SECONDS
 
 
 @shared_task(base=ManualAckTask, name=broker.RUN_EXPORT)
@@ -22,7 +22,8 @@ def run_export(job_id: str) -> None:
     """Claim, build and deliver an export, if it is still queued and policy allows it."""
     worker = get_worker_process()
     broker.acknowledge_or_redeliver(
-        partial(run_wake_up, UUID(job_id), worker=worker), wait=worker.drain.wait_until_begun
+        lambda acknowledge: worker.threads.run(partial(run_wake_up, UUID(job_id), acknowledge, worker)),
+        wait=worker.drain.wait_until_begun,
     )
 
 
@@ -41,11 +42,8 @@ def begin_drain(**_: object) -> None:
 
 
 @signals.worker_shutdown.connect
-def wait_for_retries(**_: object) -> None:
-    """Before the worker exits, wait for the threads that are retrying deliveries.
-
-    This gives those deliveries time to record their outcomes.
-    """
+def wait_for_slow_exports(**_: object) -> None:
+    """Before the worker exits, give the exports that run without a slot time to record their outcomes."""
     worker = get_worker_process()
     worker.drain.begin()
-    worker.retries.join(deadline=worker.drain.ends_at + FINISH_TIMEOUT_SECONDS)
+    worker.threads.join(deadline=worker.drain.ends_at + FINISH_TIMEOUT_SECONDS)

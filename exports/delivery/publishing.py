@@ -149,7 +149,7 @@ class PartnerDelivery:
             session.close()
         raise ConnectError(ConnectFailure.NO_RESPONSE, f"{self._contract.host} repeatedly drops the connection.")
 
-    def advance(self) -> Verdict | None:
+    def _advance(self) -> Verdict | None:
         """Try once to upload, verify and publish the remaining files.
 
         The delivery must already be authorized. If the previous call ended with a retryable error, this
@@ -158,7 +158,7 @@ class PartnerDelivery:
         Returns:
             The delivery's `Verdict`, which the caller must record together with `last_evidence`.
 
-            None if a retryable error occurred. The caller must then call this method again, from any thread.
+            None if a retryable error occurred. The caller must then call this method again.
         """
         self._has_started = True
         try:
@@ -181,11 +181,11 @@ class PartnerDelivery:
         return evaluate(self._case, Evaluator.ATTEMPT)
 
     def run(self, between_tries: Callable[[], None] = lambda: None) -> Verdict:
-        """Call `advance()` repeatedly until it returns a verdict on the delivery.
+        """Upload, verify and publish the files, retrying until there is a verdict on the delivery.
 
         The time limit is the contract's delivery deadline plus `GRACE_SECONDS`.
         """
-        while (verdict := self.advance()) is None:
+        while (verdict := self._advance()) is None:
             between_tries()
         return verdict
 

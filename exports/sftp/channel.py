@@ -11,6 +11,7 @@ from typing import Final, TypeVar
 
 import paramiko
 
+from exports.network import before_remote_wait
 from exports.printable import make_printable
 from exports.sftp.packets import OK, MalformedPacketError, PacketReader, PacketType, uint32
 
@@ -209,6 +210,7 @@ class SftpChannel:
         """
         if self.error is not None:
             raise self.error
+        before_remote_wait.get()()
         try:
             return operation()
         except TimeoutError as error:

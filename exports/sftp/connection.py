@@ -13,7 +13,7 @@ from paramiko.ssh_exception import IncompatiblePeer
 from exports.compat.ssh_transport import Transport
 from exports.credentials import Secret
 from exports.errors import ExportError
-from exports.network import AddressError, Network, OutboundConnection, resolve
+from exports.network import AddressError, Network, OutboundConnection, before_remote_wait, resolve
 from exports.printable import make_printable
 from exports.sftp.authentication import AuthenticationError, authenticate
 from exports.sftp.channel import ConnectionLostError, SftpChannel
@@ -132,6 +132,7 @@ class SftpConnection:
     @contextmanager
     def _connecting(self) -> Iterator[None]:
         """Apply the connection timeout to a `with` block, and convert every failure in it to ConnectError."""
+        before_remote_wait.get()()
         try:
             with self._tcp:
                 yield

@@ -8,7 +8,6 @@ aborted. If it is lost later, the delivery continues.
 
 import logging
 from contextlib import ExitStack
-from functools import partial
 from typing import assert_never
 
 from django.db import connection
@@ -29,13 +28,11 @@ def run_attempt(attempt: Attempt, claimed_at: float) -> None:
 
     Nothing is sent if authorization is refused.
 
-    If sending must be retried, this function returns and the retries run in the background. This keeps a
-    failing partner from occupying all of the worker's threads.
-
     Args:
         attempt: The export attempt that this worker has claimed.
         claimed_at: The value of `time.monotonic()` just before the worker sent the claim to the database.
     """
+    attempt.worker.threads.begin_step(attempt.job.destination_id)
     with ExitStack() as cleanup:
         cleanup.callback(attempt.wake_next)
         cleanup.enter_context(attempt.watch(claimed_at))
@@ -48,18 +45,8 @@ def run_attempt(attempt: Attempt, claimed_at: float) -> None:
         cleanup.callback(attempt.worker.drain.on_drain_timeout(prepared.delivery.request_shutdown))
         cleanup.enter_context(metrics.phase_seconds.labels("deliver").time())
         attempt.progress_tracker.begin(Phase.UPLOADING, prepared.file.bytes)
-        verdict = prepared.delivery.advance()
-        if verdict is None:
-            attempt.worker.retries.run(partial(_retry, attempt, prepared, cleanup.pop_all()))
-        else:
-            _finish(attempt, prepared, verdict)
-
-
-def _retry(attempt: Attempt, prepared: Prepared, cleanup: ExitStack) -> None:
-    with cleanup:
         # Many deliveries can be pausing at once; none of them keeps a database connection meanwhile.
-        verdict = prepared.delivery.run(between_tries=connection.close)
-        _finish(attempt, prepared, verdict)
+        _finish(attempt, prepared, prepared.delivery.run(between_tries=connection.close))
 
 
 def _finish(attempt: Attempt, prepared: Prepared, verdict: Verdict) -> None:

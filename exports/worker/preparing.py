@@ -125,6 +125,7 @@ def _wait_for_collection(attempt: Attempt) -> None:
 
 def _build(attempt: Attempt) -> ExportFile:
     failpoint("build.before")
+    attempt.worker.threads.begin_step(attempt.job.destination_id)
     attempt.progress_tracker.begin(Phase.BUILDING)
     with metrics.phase_seconds.labels("build").time():
         file = build(

@@ -8,8 +8,8 @@ from functools import cache
 from exports.conf import get_settings
 from exports.queue.heartbeats import get_process_name
 from exports.worker.lease_renewer import LeaseRenewer
-from exports.worker.retries import MAX_RETRY_THREADS, RetryThreads
 from exports.worker.stop_watcher import StopWatcher
+from exports.worker.threads import AttemptThreads
 
 
 class Drain:
@@ -95,10 +95,10 @@ class WorkerProcess:
     `worker_id` identifies the process in the database columns `claimed_by` and `observed_by`.
     """
 
-    def __init__(self, max_retry_threads: int = 0) -> None:
+    def __init__(self) -> None:
         self.worker_id = get_process_name("worker")
         self.drain = Drain()
-        self.retries = RetryThreads(max_retry_threads)
+        self.threads = AttemptThreads()
         self.renewer = LeaseRenewer()
         self.watcher = StopWatcher()
 
@@ -106,4 +106,4 @@ class WorkerProcess:
 @cache
 def get_worker_process() -> WorkerProcess:
     """Return the `WorkerProcess` of the current process."""
-    return WorkerProcess(max_retry_threads=MAX_RETRY_THREADS)
+    return WorkerProcess()

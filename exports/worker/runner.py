@@ -78,11 +78,12 @@ def _claim_and_run(
     attempt_id = uuid.uuid4()
     sent_at = time.monotonic()
     writes = AttemptWrites(job.id, attempt_id, worker.worker_id, lambda: worker.drain.ends_at)
-    claim = writes.claim(job, allowed.contract_id, allowed.contract.concurrency_limit)
+    limit = allowed.contract.concurrency_limit if worker.threads.has_room_for(job.destination_id) else 0
+    claim = writes.claim(job, allowed.contract_id, limit)
     if claim is Claim.FULL:
         hold_full(job.destination_id, worker.worker_id)
         # Retry: if an attempt freed its slot just before the hold was opened, it did not wake this export.
-        claim = writes.claim(job, allowed.contract_id, allowed.contract.concurrency_limit)
+        claim = writes.claim(job, allowed.contract_id, limit)
     if claim is Claim.UNKNOWN:
         return
     _acknowledge(acknowledge)

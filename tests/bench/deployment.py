@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, ExitStack, closing, contextmanager
 from dataclasses import dataclass
 
-from config.dev.directory import LOOPBACK, find_free_port, listen_on_free_port
+from config.dev.directory import LOOPBACK, find_free_port, is_ready, listen_on_free_port
 from config.dev.processes import DevstackError, Process, wait_until
 from exports.models import Tenant
 from tests.bench.bench import Bench
@@ -48,6 +48,17 @@ def run_plain_workers(bench: Bench, processes: int, **variables: str) -> Iterato
 def run_dispatcher(bench: Bench) -> AbstractContextManager[Process]:
     """Run the dispatcher until the block ends."""
     return bench.process("dispatcher", ["manage.py", "dispatch_outbox"], "dispatcher")
+
+
+@contextmanager
+def run_installation(bench: Bench) -> Iterator[Process]:
+    """Run `manage.py serve` until the block ends. The block begins when the installation is ready."""
+    port = find_free_port()
+    with bench.session() as admin:
+        admin.execute("DELETE FROM process_heartbeats")  # Those of an earlier run would pass the readiness check.
+    with bench.process("serve", ["manage.py", "serve"], "api", WEB_BIND=f"{LOOPBACK}:{port}") as service:
+        _wait(lambda: is_ready(LOOPBACK, port))
+        yield service
 
 
 @contextmanager

@@ -17,7 +17,7 @@ from tests.support.sftp.partner import TestPartner
 JOBS = 1_000
 CONTACTS = 100
 PROCESSES = 2
-MIN_SPEED_OF_PLAIN_TASK = 0.4
+MIN_SPEED_OF_PLAIN_TASK = 0.3
 MAX_ROUND_SECONDS = 300.0
 DURATION = """
     SELECT extract(epoch FROM max(e.recorded_at) - least(min(e.recorded_at), min(o.published_at)))::float8

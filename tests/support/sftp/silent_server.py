@@ -33,6 +33,13 @@ class SilentServer:
             if self._hangs_up:
                 connection.close()
 
+    def count_open(self) -> int:
+        """Return the number of connections that the client has not closed."""
+        established = 1
+        return sum(
+            each.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, 1)[0] == established for each in self.connections
+        )
+
     def hang_up(self) -> None:
         """Close all accepted connections."""
         for connection in self.connections:

@@ -1,0 +1,97 @@
+"""Measures what an installation uses while it has nothing to do: CPU time, statements, commands, WAL and memory."""
+
+import time
+from collections.abc import Iterator
+from dataclasses import astuple, dataclass
+from pathlib import Path
+
+import psutil
+import redis
+
+from tests.bench import deployment
+from tests.bench.bench import Bench
+from tests.bench.results import Figure
+from tests.bench.workload import create_destination, run_partner
+from tests.support.factories import TenantFactory
+
+PARTNERS = (4, 500)
+WARM_UP_SECONDS = 15
+SECONDS = 60
+"""The longest interval of any job except retention."""
+MAX_CPU_PERCENT = 4
+MAX_STATEMENTS_PER_SECOND = 15
+MAX_MEMORY_MIB = 631
+
+
+@dataclass(frozen=True, slots=True)
+class _Counters:
+    application_cpu: float
+    database_cpu: float
+    broker_cpu: float
+    statements: float
+    commands: float
+    wal_bytes: float
+
+
+def run(bench: Bench) -> Iterator[Figure]:
+    """Run `manage.py serve` with a few and with many partners, all of which send acknowledgment files."""
+    tenant = TenantFactory.create()
+    created = 0
+    with run_partner() as partner:
+        for count in PARTNERS:
+            for number in range(created, count):
+                create_destination(partner, tenant, file_name=f"{number}-{{key}}.csv", acknowledgment_name="{name}.ack")
+            created = count
+            yield from _measure(bench, f"{count} partners")
+
+
+def _measure(bench: Bench, name: str) -> Iterator[Figure]:
+    with bench.session() as admin:
+        admin.execute("VACUUM ANALYZE")
+        admin.execute("ALTER SYSTEM SET log_statement = 'all'")
+        admin.execute("SELECT pg_reload_conf()")
+        try:
+            with deployment.run_installation(bench) as service:
+                time.sleep(WARM_UP_SECONDS)
+                application = psutil.Process(service.popen.pid)
+                before = astuple(_read_counters(bench, application))
+                time.sleep(SECONDS)
+                after = astuple(_read_counters(bench, application))
+                memory = sum(each.memory_full_info().pss for each in _list_family(application)) / 2**20
+        finally:
+            admin.execute("ALTER SYSTEM RESET log_statement")
+            admin.execute("SELECT pg_reload_conf()")
+    rate = _Counters(*((end - start) / SECONDS for start, end in zip(before, after, strict=True)))
+    detail = f"application {rate.application_cpu:.1%}, PostgreSQL {rate.database_cpu:.1%}, broker {rate.broker_cpu:.1%}"
+    cpu = 100 * (rate.application_cpu + rate.database_cpu + rate.broker_cpu)
+    yield Figure(f"{name}: CPU", cpu, "% of a core", at_most=MAX_CPU_PERCENT, detail=detail)
+    yield Figure(f"{name}: statements", rate.statements, "per second", at_most=MAX_STATEMENTS_PER_SECOND)
+    yield Figure(f"{name}: broker commands", rate.commands, "per second")
+    yield Figure(f"{name}: WAL", rate.wal_bytes * 86_400 / 1e6, "MB per day")
+    yield Figure(f"{name}: application memory", memory, "MiB", at_most=MAX_MEMORY_MIB, detail="proportional set size")
+
+
+def _read_counters(bench: Bench, application: psutil.Process) -> _Counters:
+    with bench.session() as admin, redis.Redis.from_url(bench.values["BROKER_URL"]) as broker:
+        ((wal_bytes, pid),) = admin.execute("SELECT (pg_current_wal_lsn() - '0/0')::float8, pg_backend_pid()")
+        postmaster = psutil.Process(psutil.Process(pid).ppid())
+        info = broker.info()
+    log = Path(f"/proc/{postmaster.pid}/fd/2").read_bytes()
+    return _Counters(
+        _get_cpu_seconds(application),
+        _get_cpu_seconds(postmaster),
+        info["used_cpu_sys"] + info["used_cpu_user"],
+        log.count(b"LOG:  statement: ") + log.count(b"LOG:  execute "),
+        info["total_commands_processed"],
+        wal_bytes,
+    )
+
+
+def _get_cpu_seconds(root: psutil.Process) -> float:
+    """Return the CPU time of a process and its descendants, including those that have exited."""
+    times = (each.cpu_times() for each in _list_family(root))
+    return sum(each.user + each.system + each.children_user + each.children_system for each in times)
+
+
+def _list_family(root: psutil.Process) -> list[psutil.Process]:
+    return [root, *root.children(recursive=True)]

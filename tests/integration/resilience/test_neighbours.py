@@ -1,0 +1,86 @@
+"""No partner or tenant keeps another's exports waiting. The processes are real, and have the default settings."""
+
+from pathlib import Path
+from typing import Any
+
+import psycopg
+import pytest
+
+from config.dev.partner import PartnerAccount
+from exports.models import ExportJob, Hold
+from exports.queue import holds
+from exports.states import EventKind, HoldCause, Status
+from exports.worker.threads import MAX_IDLE_CONNECTIONS
+from tests.support import neighbours
+from tests.support.constants import ALIASES
+from tests.support.factories import DestinationFactory, ExportFactory, Recipient, RecipientFactory
+from tests.support.queries import reload
+from tests.support.roles import run_as
+from tests.support.services import Services
+from tests.support.waiting import wait_until
+
+pytestmark = [pytest.mark.processes, pytest.mark.django_db(transaction=True, databases=ALIASES)]
+
+
+def test_silent_and_slow_partners_do_not_keep_other_exports_from_starting(
+    recipient: Recipient, services: Services, tmp_path: Path, superuser_connection: psycopg.Connection[Any]
+) -> None:
+    services.start("worker", "dispatcher")
+    sessions = "SELECT count(*) FROM pg_stat_activity WHERE usename = 'exports_worker' AND query ~ 'authorized|secrets'"
+
+    with (
+        neighbours.silent_partners(8, timeout_seconds=120) as silent,
+        neighbours.slow_uploads(tmp_path / "slow", partners=2, each=4) as uploads,
+    ):
+        bystander = ExportFactory.create(destination=recipient.destination)
+        wait_until(recipient.file_path(bystander).exists)
+
+        assert (len(silent.connections), neighbours.count_outages()) == (8, 0), "the silent partners are still awaited"
+        assert {reload(job).status for job in uploads} == {Status.DELIVERING}
+        ((connected,),) = superuser_connection.execute(sessions)
+        assert connected <= MAX_IDLE_CONNECTIONS + 4
+
+
+@pytest.mark.soak
+def test_silent_partners_stay_on_hold_and_have_one_poll_each(recipient: Recipient, services: Services) -> None:
+    services.start("worker", "dispatcher", "beat", "partners")
+    with neighbours.silent_partners(8) as silent:
+        wait_until(lambda: neighbours.count_outages() == 8, 60)
+        wait_until(lambda: len(silent.connections) >= 8 + 12, 150)
+        bystander = ExportFactory.create(destination=recipient.destination)
+        wait_until(recipient.file_path(bystander).exists, 5)
+
+        assert silent.count_open() <= 8
+        assert Hold.objects.filter(cause=HoldCause.UNREACHABLE).count() == neighbours.count_outages() == 8
+
+
+def test_export_waits_for_at_most_20_of_another_tenants_backlog(
+    recipient: Recipient, partner: PartnerAccount, services: Services
+) -> None:
+    busy = RecipientFactory.create(account=partner)
+    services.start("worker", "dispatcher")
+    neighbours.create_backlog(busy.destination, 2_000)
+    wait_until(ExportJob.objects.filter(status=Status.COMPLETED).exists)
+
+    assert neighbours.count_overtakers(ExportFactory.create(destination=recipient.destination)) <= 20
+
+
+def test_exports_with_one_start_time_are_woken_in_bounded_batches() -> None:
+    neighbours.reach_start_time(DestinationFactory.create(approved=True, terms={"max_running": 4}), 1_000)
+
+    first = run_as("worker", holds.run_once)
+
+    assert first == holds.WakeResult(woken=4, released=holds.MAX_HOLDS_PER_RUN)
+    assert run_as("worker", holds.get_time_until_due).total_seconds() < 0
+    assert Hold.objects.filter(cause=HoldCause.FULL, ended_at=None).count() == 1
+
+
+@pytest.mark.soak
+def test_exports_with_one_start_time_do_not_delay_recovery(
+    recipient: Recipient, partner: PartnerAccount, services: Services
+) -> None:
+    services.start("worker", "dispatcher", "beat")
+    neighbours.reach_start_time(RecipientFactory.create(account=partner).destination, 1_000)
+
+    neighbours.wait_for_event(neighbours.crash_worker(recipient.destination), EventKind.REQUEUED_BY_RECOVERY, 15)
+    wait_until(lambda: not ExportJob.objects.exclude(status=Status.COMPLETED).exists(), 150)
