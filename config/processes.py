@@ -85,7 +85,7 @@ PROCESSES = {
     ),
     "imports": ProcessType(
         "Runs contact imports and database syncs, which can take minutes.",
-        _celery_worker("imports", threads=2),
+        _celery_worker("imports", threads=3),
         roles=("api",),
         secrets=("BROKER_URL", "CREDENTIAL_KEYS"),
     ),

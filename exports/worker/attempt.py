@@ -173,7 +173,7 @@ class Attempt:
     def _write_hold(self, write: Callable[[], object]) -> None:
         """Call `write` to update a hold or add a wake-up message.
 
-        Database errors are logged instead of raised. Another export attempt or a periodic job will make the
+        Database errors are logged instead of raised. Another export attempt or a background job will make the
         change later.
         """
         try:

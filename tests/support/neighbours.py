@@ -21,7 +21,8 @@ from tests.support.waiting import wait_until
 
 _WAKE_UP = """
     INSERT INTO outbox (message_id, kind, job_id, tenant_id, created_at)
-    SELECT gen_random_uuid(), 'ExportReady', id, tenant_id, clock_timestamp() FROM export_jobs WHERE id = ANY(%(ids)s)"""
+    SELECT gen_random_uuid(), 'ExportReady', id, tenant_id, clock_timestamp()
+    FROM export_jobs WHERE id = ANY(%(ids)s)"""
 _DELAY = """
     INSERT INTO holds (id, tenant_id, job_id, cause, reason, created_by, until)
     SELECT gen_random_uuid(), tenant_id, id, 'Delayed', 'Waiting for its start time.', created_by, now()
@@ -51,7 +52,7 @@ def count_outages() -> int:
 
 @contextmanager
 def slow_uploads(root: Path, partners: int, each: int) -> Iterator[list[ExportJob]]:
-    """Start `each` uploads to each partner. Yield the exports when all are uploading, and let them finish afterwards."""
+    """Start `each` uploads to each partner. Yield the exports when all are uploading, and then let them finish."""
 
     async def stall(request: str, _files: FlakyFiles) -> None:
         while request == "write" and not released.is_set():  # noqa: ASYNC110 - the event is set by another thread

@@ -216,6 +216,7 @@ def test_rejection_is_found_even_if_its_deadline_passed_during_an_outage(server:
     poll(job)
 
     assert get_responses(job) == [(Binding.ATTEMPT, False)]
+    poll(job)
     assert Destination.objects.get().responses_unread_since is None
 
 

@@ -14,7 +14,7 @@ from config.dev.stack import Stack
 from exports.contracts.connection_report import ConnectionReport
 from exports.models import ConnectionTest, Destination, DestinationContract
 from tests.support.constants import ALIASES
-from tests.support.factories import ConnectionTestFactory
+from tests.support.factories import ConnectionTestFactory, ExportFactory
 from tests.support.processes import Process, worker_environment
 
 pytestmark = [pytest.mark.processes, pytest.mark.django_db(transaction=True, databases=ALIASES)]
@@ -46,6 +46,7 @@ def test_partner_worker_runs_connection_tests_without_celery_beat(
 
 
 def test_poll_partners_command_works_without_a_worker(environment: dict[str, str], reachable: Destination) -> None:
+    ExportFactory.create(destination=reachable, completed=True)
     command = [sys.executable, "manage.py", "poll_partners", "--once"]
     subprocess.run(command, cwd=PROJECT, env=environment, check=True, timeout=60)
 
