@@ -248,7 +248,7 @@ def _may_await(*, within: timedelta) -> Q:
     recent = ExportJob.objects.filter(
         destination_id=OuterRef("pk"), delivery_authorized_at__gt=OuterRef("polled_at") - within
     )
-    return Q(responses_unread_since__isnull=False) | Exists(recent)
+    return Q(responses_unread_since__isnull=False) | Q(Exists(recent))
 
 
 def _find_outages() -> QuerySet[Hold]:

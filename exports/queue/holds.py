@@ -220,20 +220,26 @@ def run_once() -> WakeResult:
     unpolled = holds.filter(is_disabled, cause=HoldCause.UNREACHABLE, ended_at=None)
     unpolled.update(ended_at=ClockTimestamp(), ended_by=MAINTENANCE, ended_reason="The partner is disabled.")
     woken = _wake_requested()
-    unreleased = holds.filter(released_at=None).annotate(now=ClockTimestamp())
+    unreleased = holds.filter(released_at=None)
     ended = list(unreleased.exclude(ended_at=None).order_by("ended_at")[:MAX_HOLDS_PER_RUN])
     on_exports = [hold for hold in ended if hold.job_id is not None]
     released = 0
     if on_exports:
         woken += _wake_exports(on_exports)
         released += holds.filter(id__in=[hold.id for hold in on_exports]).update(released_at=ClockTimestamp())
-    for hold in (*ended, *unreleased.filter(cause=HoldCause.FULL, ended_at=None)):
-        if hold.job_id is None:
-            before = hold.ended_at or hold.now - IN_FLIGHT_WINDOW
-            for destination in _find_waiting(hold, before):
-                woken += _wake(destination.id, _count_free_slots(destination, before), before, None)
+    for hold in ended:
+        if hold.job_id is None and hold.ended_at is not None:
+            woken += _wake_scope(hold, hold.ended_at)
             released += _release(hold)
+    for full in unreleased.filter(cause=HoldCause.FULL, ended_at=None).annotate(now=ClockTimestamp()):
+        woken += _wake_scope(full, full.now - IN_FLIGHT_WINDOW)
+        released += _release(full)
     return WakeResult(woken, released)
+
+
+def _wake_scope(hold: Hold, before: datetime) -> int:
+    waiting = _find_waiting(hold, before)
+    return sum(_wake(destination.id, _count_free_slots(destination, before), before, None) for destination in waiting)
 
 
 def _wake_exports(ended: Sequence[Hold]) -> int:
@@ -243,10 +249,10 @@ def _wake_exports(ended: Sequence[Hold]) -> int:
     """
     own = Hold.objects.filter(id__in=[hold.id for hold in ended], job_id=OuterRef("id")).order_by("-ended_at")
     queued = ExportJob.objects.filter(id__in=[hold.job_id for hold in ended], status=Status.QUEUED)
-    waiting = queued.annotate(ended_at=Subquery(own.values("ended_at")[:1])).filter(woken_at__lt=F("ended_at"))
+    waiting = queued.annotate(freed_at=Subquery(own.values("ended_at")[:1])).filter(woken_at__lt=F("freed_at"))
     by_destination: dict[UUID, dict[UUID, datetime]] = defaultdict(dict)
     for job in waiting.exclude(IS_EXPORT_HELD).order_by("woken_at"):
-        by_destination[job.destination_id][job.id] = job.ended_at
+        by_destination[job.destination_id][job.id] = job.freed_at
     total = 0
     for destination in Destination.objects.filter(id__in=by_destination):
         ends = by_destination[destination.id]

@@ -90,7 +90,7 @@ def _read_counters(bench: Bench, application: psutil.Process) -> _Counters:
 def _get_cpu_seconds(root: psutil.Process) -> float:
     """Return the CPU time of a process and its descendants, including those that have exited."""
     times = (each.cpu_times() for each in _list_family(root))
-    return sum(each.user + each.system + each.children_user + each.children_system for each in times)
+    return float(sum(each.user + each.system + each.children_user + each.children_system for each in times))
 
 
 def _list_family(root: psutil.Process) -> list[psutil.Process]:

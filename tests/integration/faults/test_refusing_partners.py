@@ -160,6 +160,6 @@ def poll(job: ExportJob, after_seconds: int = 60) -> bool:
     Return True if no export is on hold afterwards.
     """
     passed = timedelta(seconds=after_seconds)
-    Hold.objects.update(created_at=F("created_at") - passed, until=F("until") - passed)
+    Hold.objects.update(created_at=F("created_at") - passed, retry_at=F("retry_at") - passed)
     BY_NAME["acknowledge"].act(job.id, "acknowledger")
     return not Hold.objects.filter(ended_at=None).exists()

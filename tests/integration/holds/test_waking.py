@@ -202,10 +202,10 @@ def test_export_is_not_woken_while_it_is_locked() -> None:
     assert wake().woken == 1
 
 
-def test_exports_are_enqueued_again_when_an_outage_hold_expires() -> None:
+def test_exports_are_enqueued_again_when_a_refusal_hold_expires() -> None:
     destination = DestinationFactory.create(approved=True)
     job = create_overdue_export(destination)
-    run_as("worker", hold_destination, destination.id, HoldCause.UNREACHABLE, "Timed out", "worker:test")
+    run_as("worker", hold_destination, destination.id, HoldCause.REFUSED, "Disk full", "worker:test")
     assert (wake(), isinstance(evaluate_policy(job), PolicyHold)) == (WakeResult(), True)
     Hold.objects.update(until=ClockTimestamp() - timedelta(seconds=1))
     assert wake() == WakeResult(woken=1, released=1)

@@ -23,8 +23,8 @@ from exports.queue.holds import hold_destination
 from exports.states import FailureReason, HoldCause, Status
 from exports.worker.lease_renewer import RenewalFailure
 from exports.worker.writes import FinalWriteResult
+from reconciliation.polling import poll_due_destinations
 from reconciliation.recovery import Result
-from reconciliation.tasks import poll_due_destinations
 from tests.support.database.outage import database_unavailable
 from tests.support.dependencies import skip_or_fail
 from tests.support.factories import DestinationFactory, ExportFactory, HoldFactory, TenantFactory

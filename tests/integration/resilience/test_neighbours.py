@@ -71,7 +71,9 @@ def test_exports_with_one_start_time_are_woken_in_bounded_batches() -> None:
     first = run_as("worker", holds.run_once)
 
     assert first == holds.WakeResult(woken=4, released=holds.MAX_HOLDS_PER_RUN)
-    assert run_as("worker", holds.get_time_until_due).total_seconds() < 0
+    due_in = run_as("worker", holds.get_time_until_due)
+    assert due_in is not None
+    assert due_in.total_seconds() < 0
     assert Hold.objects.filter(cause=HoldCause.FULL, ended_at=None).count() == 1
 
 

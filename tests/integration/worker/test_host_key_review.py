@@ -55,7 +55,7 @@ def test_polling_records_a_new_host_key_on_the_existing_hold(series: ExportSerie
         "Connection refused.",
         "worker:1",
     )
-    Hold.objects.update(until=timezone.now())
+    Hold.objects.update(retry_at=timezone.now())
 
     series.poll()
 
