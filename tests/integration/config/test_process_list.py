@@ -32,7 +32,7 @@ pytestmark = [
 
 def test_bulk_worker_runs_a_confirmed_bulk_action(stack: Stack, spool: Path, recipient: Recipient) -> None:
     jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(3)]
-    omar = UserFactory.create(username="omar")
+    omar = UserFactory.create(username="omar", tenants=[recipient.tenant], role="Export operators")
     action = run_as(
         "api", bulk_action.plan, "cancel", omar, [job.id for job in jobs], requested_by="user:omar", chosen_by=None
     )
