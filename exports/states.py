@@ -262,6 +262,7 @@ class FieldRole(StrEnum):
     FAMILY_NAME = "family_name"
     STREET = "street"
     POSTAL_CODE = "postal_code"
+    CITY = "city"
     COMPANY = "company"
 
     @property
@@ -277,6 +278,25 @@ class IdentifierKind(StrEnum):
     PHONE = "phone"
     POSTAL = "postal"
     NAME = "name"
+
+
+class LinkState(StrEnum):
+    """How a contact relates to the person in a privacy request (invariants I15, I16)."""
+
+    CONFIRMED = "Confirmed"
+    """The contact is the person. It is left out of exports, named in notices and, for an erasure, erased."""
+    LINKED = "Linked"
+    """The contact is taken for the person, and left out. The request learns its identifiers."""
+    POSSIBLE = "Possible"
+    """The contact is left out while it holds one of the person's email addresses or an entered phone number."""
+    FORMER = "Former"
+    """The contact once had an entered address, or has the person's ID under another name. It is not left out."""
+    REJECTED = "Rejected"
+    """A user decided that the contact is someone else."""
+
+    @property
+    def is_undecided(self) -> bool:
+        return self not in {LinkState.CONFIRMED, LinkState.REJECTED}
 
 
 class HoldCause(StrEnum):

@@ -22,7 +22,7 @@ from exports.admin.contacts.imports import list_import_problems
 from exports.admin.exports.action_page import export_url
 from exports.admin.exports.summaries import build_rows
 from exports.admin.formats import format_count
-from exports.admin.privacy.requests import list_failed_notices
+from exports.admin.privacy.requests import list_failed_notices, list_undecided_matches
 from exports.admin.status_text import label_hold
 from exports.admin.system.health import find_outages
 from exports.admin.system.rewinds import list_open_rewind
@@ -152,6 +152,7 @@ PROVIDERS: Final[list[Provider]] = [
     _list_uncollected_files,
     _list_expiring_keys,
     list_failed_notices,
+    list_undecided_matches,
     list_import_problems,
 ]
 """The functions that build the "Needs attention" list.

@@ -6,21 +6,30 @@ from rest_framework import serializers
 
 from exports.api.strict import RequestIdField, StrictSerializer
 from exports.models import RequestKind
-from exports.privacy.suppressions import MAX_MATCHES
+from exports.privacy.subjects import MAX_MATCHES
+from exports.states import IdentifierKind, LinkState
 
 
 class SubjectBody(StrictSerializer):
-    """A person, identified by contact ID, email address or both."""
+    """A person, identified by a contact ID, an email address, a phone number, or a name with a postal address."""
 
     external_id = serializers.CharField(required=False, max_length=255)
     email = serializers.CharField(required=False, max_length=320)
+    phone = serializers.CharField(
+        required=False, max_length=50, help_text="Needs a country code unless a contact has it."
+    )
+    name = serializers.CharField(required=False, max_length=255, help_text="The given name, then the family name.")
+    street = serializers.CharField(required=False, max_length=255)
+    postal_code = serializers.CharField(required=False, max_length=20)
+    allow_shared = serializers.BooleanField(
+        required=False, help_text="Accept an email address or phone number that ten or more people share."
+    )
 
 
 class PrivacyRequestBody(SubjectBody):
     """A person's privacy request: either an objection or an erasure request.
 
     An objection excludes the person from exports. An erasure request also deletes the person's data.
-    Identify the person by contact ID, email address or both.
     """
 
     id = RequestIdField(required=False, help_text="The idempotency key, which becomes the request's ID.")
@@ -30,15 +39,33 @@ class PrivacyRequestBody(SubjectBody):
         child=serializers.IntegerField(),
         required=False,
         max_length=MAX_MATCHES,
-        help_text="The `number` of each match that is this person. The contact with `external_id` is always included.",
+        help_text="The `number` of each match that is this person. Implies `external_id`, unless that is rejected.",
+    )
+    rejected_contacts = serializers.ListField(
+        child=serializers.IntegerField(),
+        required=False,
+        max_length=MAX_MATCHES,
+        help_text="The `number` of each match that is someone else.",
     )
 
 
+class DecisionBody(StrictSerializer):
+    """A decision about one of a request's undecided matches."""
+
+    contact = serializers.IntegerField(min_value=1, max_value=2**63 - 1, help_text="The match's `number`.")
+    is_same_person = serializers.BooleanField()
+
+
 class MatchSerializer(serializers.Serializer[Any]):
-    """A contact that was found by its ID, or by a current or former email address."""
+    """A contact that is, or may be, the person."""
 
     number = serializers.IntegerField(source="contact.id")
     external_id = serializers.CharField(source="contact.external_id", allow_null=True, help_text="Null if deleted.")
+    state = serializers.ChoiceField(
+        [each.value for each in LinkState],
+        help_text="Linked, Possible and Former are undecided. Former and Rejected contacts are still exported.",
+    )
+    matched_by = serializers.ListField(child=serializers.ChoiceField([each.value for each in IdentifierKind]))
     has_address = serializers.BooleanField(help_text="The contact has the given address now.")
 
 
@@ -115,7 +142,7 @@ class NoticeSerializer(serializers.Serializer[Any]):
 class PrivacyRequestSerializer(serializers.Serializer[Any]):
     """A recorded privacy request.
 
-    The submitted contact ID and email address are not returned, because they are stored only as keyed hashes.
+    The submitted identifiers are not returned, because they are stored only as keyed hashes.
     """
 
     id = serializers.UUIDField()
@@ -134,6 +161,7 @@ class PrivacyRequestSerializer(serializers.Serializer[Any]):
 class PrivacyRequestDetailSerializer(PrivacyRequestSerializer, DisclosureListSerializer):
     """A privacy request and the exports that contained the data subject's personal data."""
 
+    matches = MatchSerializer(many=True)
     pending_removals = serializers.ListField(
         child=serializers.UUIDField(), help_text="Destinations whose removal row an erasure is waiting for."
     )

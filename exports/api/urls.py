@@ -40,6 +40,9 @@ urlpatterns = [
     path("privacy-requests/", privacy_requests({"get": "list", "post": "create"}), name="privacy-requests"),
     path("privacy-requests/search/", privacy_requests({"post": "search"}), name="privacy-search"),
     path("privacy-requests/<str:request_id>/", privacy_requests({"get": "retrieve"}), name="privacy-request"),
+    path(
+        "privacy-requests/<str:request_id>/decisions/", privacy_requests({"post": "decide"}), name="privacy-decisions"
+    ),
     path("schema/", SchemaView.as_view(), name="schema"),
     # Without this catch-all, a missing slash would be redirected, and a POST would arrive as a GET without its body.
     re_path(r"^", not_found),

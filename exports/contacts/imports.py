@@ -224,8 +224,8 @@ def _save_rows(record: ContactImport, table: Table, settings: ImportSettings, ch
     with TemporaryFile() as spool:
         pipeline.scan(spool)
         wait_for_lock(lock_store, tenant_id, MAX_LOCK_WAIT_SECONDS, pipeline.report_progress)
-        with changing_contacts(tenant_id):
-            return pipeline.apply(spool)
+        with changing_contacts(tenant_id) as linker:
+            return pipeline.apply(spool, linker)
 
 
 def _detect_currencies(tenant_id: UUID, table: Table, settings: ImportSettings) -> None:

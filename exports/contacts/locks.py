@@ -1,19 +1,22 @@
-"""The two advisory locks on a tenant's contacts: the field lock and the store lock.
+"""The advisory locks on a tenant's contacts: the field lock, the store lock and the link lock.
 
-Each lock is held until the transaction ends. Neither lock blocks readers. A transaction that needs both must
-take the field lock first.
+Each lock is held until the transaction ends. None of them blocks readers. A transaction that needs several must
+take them in that order.
 
 If a lock cannot be acquired within the database role's lock timeout, OperationalError is raised.
 """
 
 import time
 from collections.abc import Callable
+from typing import Final
 from uuid import UUID
 
 from django.db import OperationalError, transaction
 from psycopg.errors import LockNotAvailable
 
 from exports.sql import execute
+
+_STORE: Final = "exports.contacts:{}"
 
 
 def lock_fields(tenant_id: UUID) -> None:
@@ -26,7 +29,19 @@ def lock_fields(tenant_id: UUID) -> None:
 
 def lock_store(tenant_id: UUID) -> None:
     """Lock a tenant's contacts against other writers. An import holds this lock only while saving its changes."""
-    _lock(f"exports.contacts:{tenant_id}")
+    _lock(_STORE.format(tenant_id))
+
+
+def try_sharing_store(tenant_id: UUID) -> bool:
+    """Keep writers away from a tenant's contacts. Return False at once if one holds the store lock or waits for it."""
+    query = "SELECT pg_try_advisory_xact_lock_shared(hashtextextended(%(name)s, 0))"
+    ((is_locked,),) = execute(query, {"name": _STORE.format(tenant_id)})
+    return bool(is_locked)
+
+
+def lock_links(tenant_id: UUID) -> None:
+    """Lock the links between a tenant's privacy requests and its contacts against other writers."""
+    _lock(f"exports.links:{tenant_id}")
 
 
 def wait_for_lock(
@@ -35,7 +50,7 @@ def wait_for_lock(
     """Acquire a lock, retrying after each PostgreSQL lock timeout for up to `seconds`.
 
     Args:
-        lock: `lock_fields` or `lock_store`.
+        lock: `lock_fields`, `lock_store` or `lock_links`.
         tenant_id: The tenant to lock.
         seconds: How long to keep retrying.
         on_retry: Called after each lock timeout. It can raise to stop waiting.

@@ -22,10 +22,11 @@ from pyroaring import BitMap64
 
 from exports.contacts.fields import ContactDataError, get_fields
 from exports.contacts.import_settings import ImportSettings
+from exports.contacts.links import Linker
 from exports.contacts.mapping import FALLBACK_TYPES
 from exports.contacts.normalization import PARSER_VERSION, normalize_email, normalize_id
 from exports.contacts.readers import ABSENT
-from exports.contacts.store import BATCH_SIZE, Change, ContactWriter, Outcome, delete_contacts, is_valid_id
+from exports.contacts.store import BATCH_SIZE, Change, ContactWriter, Outcome, is_valid_id
 from exports.contacts.tables import Table
 from exports.contacts.values import UNREADABLE, describe_unreadable
 from exports.sql import Row, execute
@@ -187,7 +188,7 @@ class Pipeline:
             self.report_progress()
         pickle.dump(pending, spool)
 
-    def apply(self, spool: IO[bytes]) -> Report:
+    def apply(self, spool: IO[bytes], linker: Linker) -> Report:
         """Save the contacts that `scan()` wrote to `spool`, a temporary file.
 
         For a full import, also delete existing contacts that are not in the imported data.
@@ -195,7 +196,7 @@ class Pipeline:
         Raises:
             ContactDataError: Two different rows have the same ID.
         """
-        writer = ContactWriter(self._tenant_id, self._options)
+        writer = ContactWriter(self._tenant_id, self._options, linker)
         size = spool.tell()
         spool.seek(0)
         while spool.tell() < size:
@@ -204,7 +205,7 @@ class Pipeline:
             self._save(batch, writer)
             self._percent = _SCAN_PERCENT + (100 - _SCAN_PERCENT) * spool.tell() // size
             self.report_progress()
-        self._delete_missing()
+        self._delete_missing(writer)
         self._report.counts["invalid"] += self._unlisted_invalid
         self._report.problems.sort(key=itemgetter("line"))
         return self._report
@@ -337,10 +338,10 @@ class Pipeline:
             ((numbers, after),) = self._query(_LIST_NUMBERS, after=after)
             self._deletable.update(numbers or [])
 
-    def _delete_missing(self) -> None:
+    def _delete_missing(self, writer: ContactWriter) -> None:
         missing = iter(self._deletable - self._scanned - self._finished)
         while numbers := list(islice(missing, BATCH_SIZE)):
-            self._report.counts["deleted"] += delete_contacts(self._tenant_id, numbers)
+            self._report.counts["deleted"] += writer.delete(numbers)
             self._report.deleted_hash.update(repr(numbers).encode())
             self.report_progress()
 

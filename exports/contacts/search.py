@@ -5,8 +5,10 @@ from typing import Final
 from uuid import UUID
 
 from django.db.models import Q
+from psycopg import sql
 
-from exports.contacts.identifiers import get_hasher
+from exports.contacts.fields import get_fields, get_roles, original_sql
+from exports.contacts.identifiers import get_hasher, squeeze
 from exports.contacts.normalization import fold
 from exports.models import Contact, ContactField
 from exports.models.contacts import LookupHashes
@@ -26,11 +28,10 @@ _SEARCHABLE_ROLES: Final = frozenset({FieldRole.GIVEN_NAME, FieldRole.FAMILY_NAM
 _WORD: Final = re.compile(r"(?<!\S)\S+@\S+|\w+")
 _PHONE: Final = re.compile(r"(\+|00)([\d ()/.-]+)")
 # MATERIALIZED hides the LIMIT from the planner, which would otherwise scan the table in the hope of early matches.
-_SEARCH: Final = """
-WITH matching AS MATERIALIZED (
-    SELECT id FROM contacts WHERE tenant_id = %(tenant_id)s AND search_terms @@ %(query)s::tsquery)
-SELECT id FROM matching LIMIT %(limit)s
-"""
+_SEARCH: Final = sql.SQL("""
+WITH matching AS MATERIALIZED (SELECT id FROM contacts contact WHERE tenant_id = {} AND {})
+SELECT id FROM matching LIMIT {}
+""")
 
 
 def is_searchable(field: ContactField) -> bool:
@@ -65,11 +66,25 @@ def search_contacts(tenant_id: UUID, text: str, limit: int) -> list[Contact]:
     found: list[Contact] = list(contacts.filter(is_exact).order_by("updated_at")[:limit])
 
     phone = _PHONE.fullmatch(text)
-    if terms := split_terms(re.sub(r"\(0\)|\D", "", phone[2]) if phone else text)[:MAX_SEARCH_TERMS]:
-        parameters = {"tenant_id": tenant_id, "query": " & ".join(map(_quote_term, terms)), "limit": limit}
-        numbers = [number for (number,) in execute(_SEARCH, parameters, prepare=False)]
-        found += sorted(set(contacts.filter(id__in=numbers)) - set(found), key=str)
+    words = re.sub(r"\(0\)|\D", "", phone[2]) if phone else text
+    found += [each for each in find_by_name(tenant_id, words, "", limit) if each not in found]
     return found[:limit]
+
+
+def find_by_name(tenant_id: UUID, name: str, postal_code: str, limit: int) -> list[Contact]:
+    """Return up to `limit` live contacts with all words of `name` and with `postal_code`. Either may be empty."""
+    conditions = []
+    if terms := split_terms(name)[:MAX_SEARCH_TERMS]:
+        conditions.append(sql.SQL("search_terms @@ {}::tsquery").format(" & ".join(map(_quote_term, terms))))
+    if code := squeeze(postal_code):
+        if (field := get_roles(get_fields(tenant_id)).get(FieldRole.POSTAL_CODE)) is None:
+            return []
+        conditions.append(sql.SQL("translate(lower({}), ' -.', '') = {}").format(original_sql(field), code))
+    if not conditions:
+        return []
+    query = _SEARCH.format(tenant_id, sql.SQL(" AND ").join(conditions), limit)
+    numbers = [number for (number,) in execute(query.as_string(), prepare=False)]
+    return sorted(Contact.objects.filter(id__in=numbers), key=str)
 
 
 def _quote_term(term: str) -> str:

@@ -18,6 +18,7 @@ from pydantic_core import to_json
 from exports.contacts.field_types import get_parser
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
 from exports.contacts.identifiers import IdentifierReader, Identifiers, get_hasher
+from exports.contacts.links import Linker
 from exports.contacts.locks import lock_store
 from exports.contacts.normalization import (
     DEFAULT_OPTIONS,
@@ -26,8 +27,7 @@ from exports.contacts.normalization import (
     normalize_phone,
 )
 from exports.contacts.search import is_searchable, split_terms
-from exports.models import Contact, ContactStore, PrivacyRequest, RequestKind
-from exports.models.base import ClockTimestamp
+from exports.models import ContactStore
 from exports.sql import Row, execute
 from exports.states import FieldType
 
@@ -46,11 +46,6 @@ Values = list[str | None]
 _SELECT: Final = """
 SELECT id, external_id IS NOT NULL, originals, normalized, id_hash, email_hashes, phone_hashes, postal_hash, name_hash
 FROM contacts WHERE id_hash = ANY (%(hashes)b::bigint[]) AND tenant_id = %(tenant_id)s
-"""
-_ERASED: Final = """
-SELECT addition.key FROM json_each(%(additions)s::json) addition, json_array_elements_text(addition.value) given (hash)
-JOIN suppressions s ON s.hash = given.hash::bigint
-JOIN privacy_requests r ON r.id = s.request_id AND r.kind = 'Erasure' AND r.lifted_at IS NULL
 """
 _INPUT_ROWS: Final = """
 json_to_recordset(%(rows)s::json) AS given (
@@ -76,6 +71,13 @@ SET external_id = given.external_id, originals = given.originals, normalized = g
 FROM {_INPUT_ROWS}
 WHERE contact.id = given.id
 RETURNING contact.id
+"""
+_DELETE: Final = """
+UPDATE contacts
+SET external_id = NULL, originals = '{}', normalized = '{}', has_invalid = false, search_terms = NULL, row_hash = NULL,
+    updated_at = clock_timestamp(), deleted_at = clock_timestamp()
+WHERE tenant_id = %(tenant_id)s AND id = ANY (%(numbers)b::bigint[]) AND external_id IS NOT NULL
+RETURNING id_hash, email_hashes, phone_hashes, postal_hash, name_hash
 """
 
 
@@ -140,14 +142,14 @@ class _ContactRow(TypedDict):
 class ContactWriter:
     """Parses and writes a tenant's contacts. Use it inside `changing_contacts`."""
 
-    def __init__(self, tenant_id: UUID, options: ParseOptions) -> None:
+    def __init__(self, tenant_id: UUID, options: ParseOptions, linker: Linker) -> None:
+        self._linker = linker
         self._tenant_id = tenant_id
         self._options = options
         self._hasher = get_hasher(tenant_id)
         all_fields = get_fields(tenant_id)
         self._reader = IdentifierReader(self._hasher, all_fields)
         fields = {each.position - 1: each for each in all_fields.values() if each.key != EXTERNAL_ID}
-        self._has_erasures = PrivacyRequest.objects.filter(tenant_id=tenant_id, kind=RequestKind.ERASURE).exists()
         self._width = max(fields, default=-1) + 1
         self._fields = {
             each.key: (index, _make_parser(each.type, replace(options, currency=each.currency)))
@@ -173,12 +175,16 @@ class ContactWriter:
             for row in self._execute(_SELECT, hashes=hashes)
         }
         results: dict[str, Saved] = {}
-        rows = []
+        prepared = []
         for change, id_hash in zip(changes, hashes, strict=True):
-            results[change.external_id], row = self._prepare(change, known.get(id_hash, _Stored()))
-            rows.append(row)
-        if self._has_erasures:
-            rows = self._skip_erased(rows, results)
+            stored = known.get(id_hash, _Stored())
+            results[change.external_id], row, after = self._prepare(change, stored)
+            prepared.append((row, stored.identifiers if stored.is_live else None, after))
+        erased = self._linker.screen([(before, after) for _, before, after in prepared])
+        rows = [row for row, _, _ in prepared if row["id_hash"] not in erased]
+        results |= {
+            row["external_id"]: Saved(Outcome.ERASED, None, []) for row, _, _ in prepared if row["id_hash"] in erased
+        }
         if updates := [row for row in rows if row["id"] is not None]:
             self._execute(_UPDATE, rows=to_json(updates).decode())
         if inserts := [row for row in rows if row["id"] is None]:
@@ -186,27 +192,16 @@ class ContactWriter:
                 results[external_id].number = number
         return list(results.values())
 
-    def _skip_erased(self, rows: list[_ContactRow], results: dict[str, Saved]) -> list[_ContactRow]:
-        """Return `rows` without those that would re-create an erased contact.
+    def delete(self, numbers: Collection[int]) -> int:
+        """Clear contacts' data, and return how many were live. A tombstone with their identifiers' hashes remains."""
+        deleted = [Identifiers(*row) for row in self._execute(_DELETE, numbers=list(numbers))]
+        self._linker.note_deletions(deleted)
+        return len(deleted)
 
-        Each omitted row is marked as ERASED in `results`.
-
-        Updates to existing contacts are always kept. If an update contains an erased person's email address,
-        the contact is saved but excluded from exports.
-        """
-        additions = {
-            row["external_id"]: [row["id_hash"], *row["email_hashes"]]
-            for row in rows
-            if results[row["external_id"]].outcome is Outcome.ADDED
-        }
-        for (external_id,) in self._execute(_ERASED, additions=to_json(additions).decode()):
-            results[external_id] = Saved(Outcome.ERASED, None, [])
-        return [row for row in rows if results[row["external_id"]].outcome is not Outcome.ERASED]
-
-    def _prepare(self, change: Change, stored: _Stored) -> tuple[Saved, _ContactRow]:
+    def _prepare(self, change: Change, stored: _Stored) -> tuple[Saved, _ContactRow, Identifiers]:
         """Compute a contact's new values from `change`, without saving them.
 
-        Return the outcome (a `Saved` object) and the database row to write.
+        Return the outcome (a `Saved` object), the database row to write, and its identifiers.
         """
         originals, normalized = self._parse(change.values, stored)
         if not stored.is_live:
@@ -232,7 +227,7 @@ class ContactWriter:
             "row_hash": _bytea(change.row_hash) if change.row_hash else None,
             "is_changed": outcome is not Outcome.UNCHANGED,
         }
-        return Saved(outcome, stored.number, invalid), row
+        return Saved(outcome, stored.number, invalid), row, identifiers
 
     def _identify(self, change: Change, stored: _Stored, originals: Values, normalized: Values) -> Identifiers:
         """Return a contact's new identifiers. Those of unstored values stay if `change` omits a field of their type."""
@@ -304,14 +299,17 @@ def _bytea(value: bytes) -> str:
 
 
 @contextmanager
-def changing_contacts(tenant_id: UUID) -> Iterator[None]:
+def changing_contacts(tenant_id: UUID) -> Iterator[Linker]:
     """Run the `with` block in one transaction, and lock the tenant's contacts against other writers.
 
-    An export that is built at the same time sees either all of the changes made in the block or none.
+    An export that is built at the same time sees either all of the changes made in the block or none, together
+    with their effects on privacy requests.
     """
     with transaction.atomic():
         lock_store(tenant_id)
-        yield
+        linker = Linker(tenant_id)
+        yield linker
+        linker.finish()
         ContactStore.objects.filter(tenant_id=tenant_id).update(revision=F("revision") + 1)
 
 
@@ -321,26 +319,14 @@ def save_contacts(
     """Add or update contacts, given as `{external ID: {field key: text}}`. See `ContactWriter.save`."""
     changes = [Change(external_id, values) for external_id, values in contacts.items()]
     results = []
-    with changing_contacts(tenant_id):
-        writer = ContactWriter(tenant_id, options)
+    with changing_contacts(tenant_id) as linker:
+        writer = ContactWriter(tenant_id, options, linker)
         for start in range(0, len(changes), BATCH_SIZE):
             results += writer.save(changes[start : start + BATCH_SIZE])
     return results
 
 
 def delete_contacts(tenant_id: UUID, numbers: Collection[int]) -> int:
-    """Delete contacts by clearing their data, and return how many were deleted.
-
-    Each contact's row remains as a tombstone, with the hashes of its identifiers.
-    """
-    with changing_contacts(tenant_id):
-        return Contact.objects.filter(tenant_id=tenant_id, id__in=numbers).update(
-            external_id=None,
-            originals=[],
-            normalized=[],
-            has_invalid=False,
-            search_terms=None,
-            row_hash=None,
-            updated_at=ClockTimestamp(),
-            deleted_at=ClockTimestamp(),
-        )
+    """Delete contacts. See `ContactWriter.delete`."""
+    with changing_contacts(tenant_id) as linker:
+        return ContactWriter(tenant_id, DEFAULT_OPTIONS, linker).delete(numbers)

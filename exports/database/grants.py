@@ -44,10 +44,12 @@ HOLD_REASON = "reason has_new_host_key"
 HOLD_END = "until retry_at ended_at ended_by ended_reason released_at"
 HOLD = f"id tenant_id destination_id job_id version cause findings created_by created_at {HOLD_REASON} {HOLD_END}"
 SCHEDULE = "selection_id cron_line time_zone window_hours waits next_run_at"
-PRIVACY_PROGRESS = "contact_ids mentioned_in process_at dismissed_removals lifted_by lifted_reason lifted_at"
+PRIVACY_PROGRESS = (
+    "is_stale mentioned_in process_at planned_at erased_at dismissed_removals lifted_by lifted_reason lifted_at"
+)
 NOTICE = (
-    "id request_id destination_id export_ids account created_at due_at problem sent_to dismissed_by dismissed_reason"
-    " closed_at"
+    "id request_id destination_id export_ids contact_ids account created_at due_at problem sent_to dismissed_by"
+    " dismissed_reason closed_at"
 )
 TEST_RESULT = "started_at finished_at report"
 USER = "password last_login is_superuser username first_name last_name email is_staff is_active date_joined"
@@ -162,11 +164,12 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         # Imports run under this role, so unlike a partner's credential, it can read a sync's encrypted password.
         "database_syncs": EDIT,
         "contact_stores": insert("tenant_id ciphertext revision imported_at") | update("revision imported_at"),
-        "privacy_requests": insert(
-            f"id tenant_id kind reference subject_hash created_by created_at planned_at erased_at {PRIVACY_PROGRESS}"
-        )
+        "privacy_requests": insert(f"id tenant_id kind reference created_by created_at {PRIVACY_PROGRESS}")
         | update(PRIVACY_PROGRESS),
-        "suppressions": insert("hash request_id"),
+        "privacy_identifiers": insert(ALL) | {"DELETE": ALL},
+        "privacy_links": insert(ALL)
+        | update("state first_revision last_revision excluded_at confirmed_at")
+        | {"DELETE": ALL},
         "privacy_notices": update("export_ids due_at problem dismissed_by dismissed_reason closed_at"),
         "former_identifiers": READ,
         "process_heartbeats": HEARTBEAT,
@@ -216,7 +219,8 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "contact_fields": READ,
         "contact_stores": READ,
         "privacy_requests": update("process_at planned_at"),
-        "suppressions": READ,
+        "privacy_identifiers": READ,
+        "privacy_links": READ,
         "former_identifiers": READ,
         "privacy_notices": insert(NOTICE) | update("export_ids due_at problem sent_to closed_at"),
         # The cleanup job deletes the heartbeats of stopped processes.

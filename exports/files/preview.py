@@ -28,6 +28,7 @@ _SAMPLE_VALUES: Final[dict[str, str]] = {
     FieldRole.COMPANY: "Weiß & Söhne",
     FieldRole.STREET: "Lindenweg 4",
     FieldRole.POSTAL_CODE: "01067",
+    FieldRole.CITY: "Dresden",
     FieldType.DATE: "1984-02-29",
 }
 

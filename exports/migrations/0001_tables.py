@@ -41,9 +41,12 @@ FIELD_ROLES = (
     ("family_name", "Family name"),
     ("street", "Street"),
     ("postal_code", "Postal code"),
+    ("city", "City"),
     ("company", "Company"),
 )
 HOLD_CAUSES = ("Paused", "Frozen", "Rewound", "Full", "Unreachable", "Refused", "Guard", "Delayed", "Uncollected")
+IDENTIFIER_KINDS = ("id", "email", "phone", "postal", "name")
+LINK_STATES = ("Confirmed", "Linked", "Possible", "Former", "Rejected")
 STATUSES = (
     "Queued",
     "Running",
@@ -742,7 +745,7 @@ class Migration(migrations.Migration):
         ),
         # Compressing a file that is read once or twice would take longer than importing it.
         migrations.RunSQL("ALTER TABLE contact_import_chunks ALTER data SET STORAGE EXTERNAL"),
-        # Privacy requests and suppressions
+        # Privacy requests
         migrations.CreateModel(
             name="PrivacyRequest",
             fields=[
@@ -750,8 +753,7 @@ class Migration(migrations.Migration):
                 ("tenant", models.ForeignKey("exports.tenant", models.PROTECT, related_name="+", db_index=False)),
                 ("kind", models.TextField(choices=[("Objection", "Objection"), ("Erasure", "Erasure")])),
                 ("reference", models.TextField(default="")),
-                ("subject_hash", models.BinaryField()),
-                ("contact_ids", ArrayField(models.BigIntegerField(), default=list)),
+                ("is_stale", models.BooleanField(db_default=False)),
                 ("created_by", models.TextField()),
                 ("created_at", models.DateTimeField(db_default=NOW)),
                 ("process_at", models.DateTimeField(db_default=NOW, null=True)),
@@ -773,17 +775,50 @@ class Migration(migrations.Migration):
                         name="ix_x_privacy_requests_due",
                         condition=models.Q(process_at__isnull=False),
                     ),
+                    models.Index(
+                        fields=["tenant"], name="ix_x_privacy_requests_stale", condition=models.Q(is_stale=True)
+                    ),
                 ],
             },
         ),
         migrations.CreateModel(
-            name="Suppression",
+            name="PrivacyIdentifier",
             fields=[
-                ("pk", models.CompositePrimaryKey("hash", "request_id", serialize=False)),
+                ("pk", models.CompositePrimaryKey("hash", "request_id", "source", serialize=False)),
                 ("hash", models.BigIntegerField()),
-                ("request", models.ForeignKey("exports.privacyrequest", models.PROTECT, related_name="suppressions")),
+                ("request", models.ForeignKey("exports.privacyrequest", models.PROTECT, related_name="identifiers")),
+                ("source", models.BigIntegerField()),
+                ("kind", models.TextField(choices=choices_of(IDENTIFIER_KINDS))),
             ],
-            options={"db_table": "suppressions", "default_permissions": ()},
+            options={"db_table": "privacy_identifiers", "default_permissions": ()},
+        ),
+        migrations.CreateModel(
+            name="PrivacyLink",
+            fields=[
+                ("pk", models.CompositePrimaryKey("request_id", "contact_id", serialize=False)),
+                (
+                    "request",
+                    models.ForeignKey("exports.privacyrequest", models.PROTECT, related_name="links", db_index=False),
+                ),
+                ("contact", unconstrained_foreign_key("exports.contact")),
+                ("state", models.TextField(choices=choices_of(LINK_STATES))),
+                ("first_revision", models.BigIntegerField()),
+                ("last_revision", models.BigIntegerField(null=True)),
+                ("excluded_at", models.DateTimeField(null=True)),
+                ("confirmed_at", models.DateTimeField(null=True)),
+            ],
+            options={
+                "db_table": "privacy_links",
+                "default_permissions": (),
+                "indexes": [
+                    models.Index(fields=["contact"], name="ix_x_privacy_links_contact"),
+                    models.Index(
+                        fields=["request"],
+                        name="ix_x_privacy_links_undecided",
+                        condition=models.Q(state__in=("Linked", "Possible", "Former")),
+                    ),
+                ],
+            },
         ),
         migrations.CreateModel(
             name="PrivacyNotice",
@@ -793,6 +828,7 @@ class Migration(migrations.Migration):
                 ("destination", models.ForeignKey("exports.destination", models.PROTECT, related_name="+")),
                 ("export_ids", ArrayField(models.UUIDField())),
                 ("account", models.TextField(default="")),
+                ("contact_ids", ArrayField(models.BigIntegerField(), db_default=[])),
                 ("created_at", models.DateTimeField(db_default=NOW)),
                 ("due_at", models.DateTimeField(db_default=NOW)),
                 ("problem", models.TextField(default="")),
@@ -821,7 +857,6 @@ class Migration(migrations.Migration):
                 ("external_id", models.TextField(null=True)),
                 ("originals", ArrayField(models.TextField(null=True))),
                 ("normalized", ArrayField(models.TextField(null=True))),
-                ("email_hashes", ArrayField(models.BigIntegerField())),
                 ("recorded_at", models.DateTimeField(db_default=NOW)),
             ],
             options={

@@ -889,54 +889,43 @@ CREATE TRIGGER tg_schedule_runs_feed AFTER INSERT ON schedule_runs
 """
 
 SUPPRESSIONS = """
--- The contacts that no file may contain (I11): those that a request names, and those that have a suppressed address or
--- share one with a named contact. An address shared by over 100 contacts is a placeholder and links no contacts.
--- Hashes are keyed by tenant. OFFSET 0 forces index lookups, so the cost depends on the number of suppressions only.
-CREATE FUNCTION exports_suppressed_contacts(tenant uuid, since timestamptz DEFAULT '-infinity') RETURNS SETOF bigint
-LANGUAGE plpgsql STABLE SET jit = off SET enable_seqscan = off SET enable_nestloop = on AS $suppressed$
+-- The contacts, live or deleted, that hold each hash, and whether live contacts with `min_names` names share it. The
+-- holders of a shared value, and those that once had a value, are returned only if it was entered. The indexed
+-- expression is `LookupHashes`. Hashes are keyed by tenant.
+CREATE FUNCTION exports_find_holders(hashes bigint[], entered boolean[], min_names int)
+RETURNS TABLE (hash bigint, is_entered boolean, is_shared boolean, numbers bigint[])
+LANGUAGE sql STABLE SET jit = off SET enable_seqscan = off AS $holders$
+    SELECT given.hash, given.is_entered, holders.names >= min_names,
+           coalesce(CASE WHEN given.is_entered OR holders.names < min_names THEN holders.numbers END, '{}')
+    FROM unnest(hashes, entered) given (hash, is_entered),
+    LATERAL (SELECT count(DISTINCT coalesce(name_hash, id))
+                        FILTER (WHERE external_id IS NOT NULL AND given.hash <> ALL (former_email_hashes)) AS names,
+                    array_agg(id) FILTER (WHERE given.is_entered OR given.hash <> ALL (former_email_hashes)) AS numbers
+             FROM public.contacts
+             WHERE (email_hashes || phone_hashes || former_email_hashes || (name_hash # postal_hash)) @> ARRAY[given.hash]) holders
+$holders$;
+
+-- The contacts that no file may contain (I11, I15). A contact appears once for each request that leaves it out.
+CREATE FUNCTION exports_suppressed_contacts(tenant uuid) RETURNS SETOF bigint LANGUAGE plpgsql STABLE SET jit = off AS $suppressed$
 BEGIN
     RETURN QUERY
-    WITH suppressed AS (
-        SELECT s.hash FROM public.privacy_requests r JOIN public.suppressions s ON s.request_id = r.id
-        WHERE r.tenant_id = tenant AND r.created_at > since AND r.lifted_at IS NULL),
-    named AS (
-        SELECT c.* FROM suppressed s,
-        LATERAL (SELECT id, email_hashes FROM public.contacts WHERE id_hash = s.hash OFFSET 0) c),
-    gained (hash) AS MATERIALIZED (
-        SELECT unnest(email_hashes) FROM named EXCEPT SELECT hash FROM suppressed),
-    address AS (
-        SELECT hash FROM suppressed
-        UNION ALL
-        SELECT hash FROM gained WHERE (SELECT count(*) FROM public.contacts WHERE external_id IS NOT NULL AND (email_hashes || phone_hashes || former_email_hashes || (name_hash # postal_hash)) @> ARRAY[hash]) <= 100)
-    SELECT id FROM named
-    UNION
-    SELECT c.id FROM address a,
-    LATERAL (SELECT id FROM public.contacts
-             WHERE (email_hashes || phone_hashes || former_email_hashes || (name_hash # postal_hash)) @> ARRAY[a.hash] AND a.hash = ANY (email_hashes) OFFSET 0) c;
+    SELECT l.contact_id FROM public.privacy_requests r JOIN public.privacy_links l ON l.request_id = r.id
+    WHERE r.tenant_id = tenant AND r.lifted_at IS NULL AND l.excluded_at IS NOT NULL;
 END $suppressed$;
 
--- Whether a file contains a contact, or an address, that was suppressed after the build's snapshot. `members` has 65536
--- bits for each of `parts`. VOLATILE, so that it sees what was committed while authorization waited for its lock.
+-- Whether a file contains a contact that is left out now, or one that may have dropped a request's address only after the
+-- build's snapshot. `members` has 65536 bits for each of `parts`. VOLATILE, so that it sees what was committed while
+-- authorization waited for its lock.
 CREATE FUNCTION exports_contains_suppressed(tenant uuid, built_revision bigint, parts int[], members bytea) RETURNS boolean
-LANGUAGE plpgsql VOLATILE AS $contains$
-DECLARE
-    -- No attempt runs this long. The build has applied older requests, unless contacts have changed since.
-    since timestamptz := clock_timestamp() - interval '2 days';
+LANGUAGE plpgsql VOLATILE SET jit = off AS $contains$
 BEGIN
-    IF EXISTS (SELECT FROM public.contact_stores s WHERE s.tenant_id = tenant AND s.revision <> built_revision) THEN
-        since := '-infinity';
-    END IF;
-    IF NOT EXISTS (SELECT FROM public.privacy_requests r WHERE r.tenant_id = tenant AND r.created_at > since) THEN
-        RETURN false;
-    END IF;
     RETURN EXISTS (
-        SELECT FROM (SELECT public.exports_suppressed_contacts(tenant, since)
-                     UNION ALL
-                     SELECT f.contact_id FROM public.former_identifiers f
-                     JOIN public.suppressions s ON s.hash = ANY (f.email_hashes)
-                     JOIN public.privacy_requests r ON r.id = s.request_id AND r.lifted_at IS NULL
-                     WHERE f.tenant_id = tenant AND f.last_revision >= built_revision) contact (id)
-        WHERE get_bit(members, (array_position(parts, (contact.id >> 16)::int) - 1) * 65536 + (contact.id & 65535)) = 1);
+        SELECT FROM public.privacy_requests r JOIN public.privacy_links l ON l.request_id = r.id
+        WHERE r.tenant_id = tenant AND r.lifted_at IS NULL
+          AND get_bit(members, (array_position(parts, (l.contact_id >> 16)::int) - 1) * 65536 + (l.contact_id & 65535)) = 1
+          AND (l.excluded_at IS NOT NULL OR l.state = 'Former' AND EXISTS (
+                   SELECT FROM public.former_identifiers f
+                   WHERE f.contact_id = l.contact_id AND f.last_revision >= built_revision OFFSET 0)));
 END $contains$;
 """
 
@@ -1014,7 +1003,7 @@ LANGUAGE sql STABLE AS $identifying$
         WHERE c.id = contract
         GROUP BY 1, 2, 3)
     SELECT key, position, NOT is_direct FROM sent
-    WHERE is_direct OR role IN ('given_name', 'family_name', 'street', 'postal_code')
+    WHERE is_direct OR role IN ('given_name', 'family_name', 'street', 'postal_code', 'city')
                        AND NOT EXISTS (SELECT FROM sent WHERE key = 'external_id')
 $identifying$;
 
@@ -1038,8 +1027,8 @@ BEGIN
         INTO kept FROM generate_series(1, (SELECT max(i) FROM unnest(indexes) i)) i;
         -- Dynamic SQL is also planned for the actual number of rows, which ranges from one to millions.
         EXECUTE format(
-            'INSERT INTO public.former_identifiers (contact_id, last_revision, tenant_id, external_id, originals, normalized, email_hashes)
-             SELECT id, $2, $1, CASE WHEN $3 THEN o.external_id END, %1$s, %2$s, o.email_hashes
+            'INSERT INTO public.former_identifiers (contact_id, last_revision, tenant_id, external_id, originals, normalized)
+             SELECT id, $2, $1, CASE WHEN $3 THEN o.external_id END, %1$s, %2$s
              FROM old_rows o JOIN new_rows n USING (id)
              WHERE o.tenant_id = $1 AND (o.external_id, %1$s, %2$s) IS DISTINCT FROM (n.external_id, %3$s, %4$s)
              ON CONFLICT DO NOTHING',
@@ -1076,7 +1065,9 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $reopen$
 BEGIN
     IF OLD.status = 'Failed' AND NEW.status = 'Completed' THEN
         UPDATE public.privacy_requests r SET process_at = clock_timestamp()
-        WHERE r.tenant_id = NEW.tenant_id AND r.lifted_at IS NULL AND r.created_at > NEW.created_at - interval '1 minute';
+        WHERE r.tenant_id = NEW.tenant_id AND r.lifted_at IS NULL
+          AND (r.created_at > NEW.created_at - interval '1 minute' OR r.id IN (
+                   SELECT request_id FROM public.privacy_links WHERE confirmed_at > NEW.created_at - interval '1 minute'));
     END IF;
     RETURN NULL;
 END $reopen$;
@@ -1090,6 +1081,7 @@ CREATE FUNCTION exports_erase(erasure uuid) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $erase$
 DECLARE
     request public.privacy_requests;
+    erased bigint[] := ARRAY(SELECT contact_id FROM public.privacy_links WHERE request_id = erasure AND state = 'Confirmed');
     pending_removals bigint;
 BEGIN
     IF session_user <> 'exports_worker' THEN
@@ -1098,12 +1090,15 @@ BEGIN
     SELECT * INTO STRICT request FROM public.privacy_requests r
     WHERE r.id = erasure AND r.kind = 'Erasure' AND r.lifted_at IS NULL AND r.planned_at IS NOT NULL FOR NO KEY UPDATE;
     SELECT count(*) INTO pending_removals
-    FROM public.exports_erase_delta_keys(request.contact_ids, request.dismissed_removals);
-    IF EXISTS (SELECT FROM public.privacy_notices n JOIN public.privacy_requests r ON r.id = n.request_id
-               WHERE n.closed_at IS NULL AND r.contact_ids && request.contact_ids) THEN
+    FROM public.exports_erase_delta_keys(erased, request.dismissed_removals);
+    IF EXISTS (SELECT FROM public.privacy_links l JOIN public.privacy_notices n ON l.contact_id = ANY (n.contact_ids)
+               WHERE l.request_id = erasure AND l.confirmed_at IS NOT NULL AND n.closed_at IS NULL)
+       OR EXISTS (SELECT FROM public.privacy_notices WHERE request_id = erasure AND closed_at IS NULL) THEN
         RETURN false;
     END IF;
-    DELETE FROM public.former_identifiers WHERE contact_id = ANY (request.contact_ids);
+    DELETE FROM public.former_identifiers f USING public.privacy_links l
+    WHERE l.request_id = erasure AND l.confirmed_at IS NOT NULL AND f.contact_id = l.contact_id
+      AND (l.last_revision IS NULL OR f.last_revision <= l.last_revision);
     UPDATE public.privacy_requests SET erased_at = clock_timestamp()
     WHERE id = request.id AND erased_at IS NULL AND pending_removals = 0;
     RETURN pending_removals = 0;

@@ -40,7 +40,14 @@ from exports.models.imports import (
 )
 from exports.models.notifications import Channel, FeedEvent, Interval, RefusedEvent, Subscription, SubscriptionSecret
 from exports.models.operations import AttemptProgress, BackgroundJob, Hold, ProcessHeartbeat
-from exports.models.privacy import FormerIdentifiers, PrivacyNotice, PrivacyRequest, RequestKind, Suppression
+from exports.models.privacy import (
+    FormerIdentifiers,
+    PrivacyIdentifier,
+    PrivacyLink,
+    PrivacyNotice,
+    PrivacyRequest,
+    RequestKind,
+)
 from exports.models.rewinds import DatabaseIdentity, DatabaseRewind, RewindRelease, RewindScan, RewindSignal
 from exports.models.schedules import RunOutcome, Schedule, ScheduleRun
 from exports.models.selections import Selection
@@ -96,6 +103,8 @@ __all__ = [
     "Membership",
     "OutboxMessage",
     "OverwriteAgreement",
+    "PrivacyIdentifier",
+    "PrivacyLink",
     "PrivacyNotice",
     "PrivacyRequest",
     "ProcessHeartbeat",
@@ -110,7 +119,6 @@ __all__ = [
     "Selection",
     "Subscription",
     "SubscriptionSecret",
-    "Suppression",
     "Tenant",
     "TermsChange",
     "TlsMode",

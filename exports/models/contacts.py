@@ -27,7 +27,7 @@ DEFAULT_FIELDS: Final = (
     ("notes", "Notes", FieldType.TEXT, ""),
     ("street", "Street", FieldType.TEXT, FieldRole.STREET),
     ("postal_code", "Postal code", FieldType.TEXT, FieldRole.POSTAL_CODE),
-    ("city", "City", FieldType.TEXT, ""),
+    ("city", "City", FieldType.TEXT, FieldRole.CITY),
     ("region", "State or region", FieldType.TEXT, ""),
     ("birthday", "Birthday", FieldType.DATE, ""),
 )

@@ -1,12 +1,14 @@
-"""Models for privacy requests, suppressions, notices to partners, and contacts' former identifiers."""
+"""Models for privacy requests, their links to contacts, notices to partners, and contacts' former identifiers."""
 
 import uuid
+from datetime import datetime
 
 from django.contrib.postgres.fields import ArrayField
 from django.db import models
 from django.utils.translation import gettext_lazy
 
 from exports.models.base import ClockTimestamp, unconstrained_foreign_key
+from exports.states import IdentifierKind, LinkState
 
 
 class RequestKind(models.TextChoices):
@@ -26,13 +28,8 @@ class PrivacyRequest(models.Model):
     tenant = models.ForeignKey("exports.Tenant", on_delete=models.PROTECT, related_name="+", db_index=False)
     kind = models.TextField(choices=RequestKind)
     reference = models.TextField(default="")
-    subject_hash = models.BinaryField()
-    """A value that identifies retries of this privacy request.
-
-    It combines the keyed hashes of the submitted contact ID and email address.
-    """
-    contact_ids = ArrayField(models.BigIntegerField(), default=list)
-    """The primary keys of the contacts that are confirmed to belong to the person who made the request."""
+    is_stale = models.BooleanField(db_default=False)
+    """Whether the links were made while another transaction was changing contacts. That transaction updates them."""
     created_by = models.TextField()
     created_at = models.DateTimeField(db_default=ClockTimestamp())
     process_at = models.DateTimeField(db_default=ClockTimestamp(), null=True)
@@ -40,7 +37,7 @@ class PrivacyRequest(models.Model):
     planned_at = models.DateTimeField(null=True)
     """The time at which a worker finished creating the partner notices for this privacy request.
 
-    The notices cover every export that began before the request was recorded.
+    The notices cover every export that began before the last confirmation.
     """
     mentioned_in = ArrayField(models.UUIDField(), default=list)
     """The contract versions whose filter conditions contain the erased person's data.
@@ -66,43 +63,89 @@ class PrivacyRequest(models.Model):
             models.Index(
                 fields=("process_at",), name="ix_x_privacy_requests_due", condition=models.Q(process_at__isnull=False)
             ),
+            models.Index(fields=("tenant",), name="ix_x_privacy_requests_stale", condition=models.Q(is_stale=True)),
         )
 
     def __str__(self) -> str:
         return f"{self.get_kind_display()} {self.id.hex[:8]}"
 
     @property
+    def contact_ids(self) -> list[int]:
+        """The numbers of the contacts that are confirmed to be the person now."""
+        return sorted(each.contact_id for each in self.links.all() if each.state == LinkState.CONFIRMED)
+
+    @property
+    def confirmed_at(self) -> datetime:
+        """When a contact was last confirmed, or else when the request was recorded."""
+        return max([self.created_at, *(each.confirmed_at for each in self.links.all() if each.confirmed_at)])
+
+    @property
     def status(self) -> str:
         """The request's status: `InProgress`, `NeedsAttention`, `Completed` or `Lifted`.
 
-        This queries the request's notices unless they are prefetched.
+        This queries the request's notices and links unless they are prefetched.
         """
         if self.lifted_at:
             return "Lifted"
         notices = {each.status for each in self.notices.all()}
-        if "NeedsAttention" in notices:
+        if "NeedsAttention" in notices or any(LinkState(each.state).is_undecided for each in self.links.all()):
             return "NeedsAttention"
         completed_at = self.erased_at if self.kind == RequestKind.ERASURE else self.planned_at
         return "Completed" if completed_at and "Pending" not in notices else "InProgress"
 
 
-class Suppression(models.Model):
-    """A record that excludes contacts from all export files.
+class PrivacyIdentifier(models.Model):
+    """The keyed hash of an identifier that a privacy request knows."""
 
-    Contacts are matched by a keyed hash of their ID or email address. The suppression ends when its privacy
-    request is lifted.
-    """
-
-    pk = models.CompositePrimaryKey("hash", "request_id")
+    pk = models.CompositePrimaryKey("hash", "request_id", "source")
     hash = models.BigIntegerField()
-    request = models.ForeignKey(PrivacyRequest, on_delete=models.PROTECT, related_name="suppressions")
+    request = models.ForeignKey(PrivacyRequest, on_delete=models.PROTECT, related_name="identifiers")
+    source = models.BigIntegerField()
+    """0 if a user entered the identifier. Otherwise, the ID hash of the contact or skipped record that had it."""
+    kind = models.TextField(choices=[(each.value, each.value) for each in IdentifierKind])
 
     class Meta:
-        db_table = "suppressions"
+        db_table = "privacy_identifiers"
         default_permissions = ()
 
     def __str__(self) -> str:
-        return f"Suppression by {self.request_id}"
+        return f"Identifier of {self.request_id}"
+
+
+class PrivacyLink(models.Model):
+    """A contact that is listed on a privacy request. Only `exports.contacts.links` writes these rows."""
+
+    pk = models.CompositePrimaryKey("request_id", "contact_id")
+    request = models.ForeignKey(PrivacyRequest, on_delete=models.PROTECT, related_name="links", db_index=False)
+    contact = unconstrained_foreign_key("exports.Contact")
+    state = models.TextField(choices=[(each.value, each.value) for each in LinkState])
+    first_revision = models.BigIntegerField()
+    last_revision = models.BigIntegerField(null=True)
+    """The link covers the files built from `first_revision` to this one. Not NULL once the ID has been reused."""
+    excluded_at = models.DateTimeField(null=True)
+    """Since when the link leaves the contact out of exports, or NULL if it does not."""
+    confirmed_at = models.DateTimeField(null=True)
+    """When the contact was confirmed. This stays if its ID is reused, because earlier files still need notices."""
+
+    class Meta:
+        db_table = "privacy_links"
+        default_permissions = ()
+        indexes = (
+            models.Index(fields=("contact",), name="ix_x_privacy_links_contact"),
+            models.Index(
+                fields=("request",),
+                name="ix_x_privacy_links_undecided",
+                condition=models.Q(state__in=("Linked", "Possible", "Former")),
+            ),
+        )
+
+    def __str__(self) -> str:
+        return f"{self.state} contact {self.contact_id} of {self.request_id}"
+
+    def covers(self, revision: int) -> bool:
+        """Return whether the contact was confirmed to be the person in a file that was built from `revision`."""
+        is_later = self.last_revision is not None and revision > self.last_revision
+        return self.confirmed_at is not None and revision >= self.first_revision and not is_later
 
 
 class PrivacyNotice(models.Model):
@@ -119,6 +162,8 @@ class PrivacyNotice(models.Model):
     export_ids = ArrayField(models.UUIDField())
     account = models.TextField(default="")
     """The partner's account that received those exports, as in `Contract.account_name`."""
+    contact_ids = ArrayField(models.BigIntegerField(), db_default=[])
+    """The confirmed contacts that the notice names. A contact that is confirmed later gets another notice."""
     created_at = models.DateTimeField(db_default=ClockTimestamp())
     due_at = models.DateTimeField(db_default=ClockTimestamp())
     problem = models.TextField(default="")
@@ -163,7 +208,6 @@ class FormerIdentifiers(models.Model):
     external_id = models.TextField(null=True)
     originals = ArrayField(models.TextField(null=True))
     normalized = ArrayField(models.TextField(null=True))
-    email_hashes = ArrayField(models.BigIntegerField())
     recorded_at = models.DateTimeField(db_default=ClockTimestamp())
 
     class Meta:

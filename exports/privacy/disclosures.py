@@ -3,15 +3,15 @@
 See invariant I14 and GDPR article 15.
 """
 
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass, replace
 from typing import Final
 from uuid import UUID
 
 from exports.contracts.delivery import Publishing
 from exports.contracts.selection import Column
 from exports.contracts.versions import find_contract
-from exports.models import DestinationContract, ExportJob
+from exports.models import DestinationContract, ExportJob, PrivacyRequest
 from exports.sql import execute
 from exports.states import Status
 
@@ -83,3 +83,18 @@ def find_disclosures(tenant_id: UUID, contact_ids: Sequence[int]) -> list[Disclo
         )
         for job_id, contract_id, revision, contacts, lacks_clean_up in files
     ]
+
+
+def find_confirmed_disclosures(request: PrivacyRequest, numbers: Collection[int] | None = None) -> list[Disclosure]:
+    """Return the exports that contained a request's confirmed contacts, while their IDs were the person's (I16).
+
+    If `numbers` is given, only those contacts count.
+    """
+    confirmed = (each for each in request.links.all() if each.confirmed_at)
+    links = {each.contact_id: each for each in confirmed if numbers is None or each.contact_id in numbers}
+    found = find_disclosures(request.tenant_id, list(links)) if links else []
+    narrowed = (
+        replace(each, contact_ids=[number for number in each.contact_ids if links[number].covers(each.revision)])
+        for each in found
+    )
+    return [each for each in narrowed if each.contact_ids]

@@ -4,8 +4,12 @@ Contact field values are deleted immediately. Identifiers are kept until the pri
 files have been sent, because both must identify the person to partners.
 """
 
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Final
 from uuid import UUID
+
+from django.db import transaction
 
 from exports.contacts.lifecycle import fail_open_imports
 from exports.contacts.locks import lock_store, wait_for_lock
@@ -17,7 +21,6 @@ from exports.privacy.selections import (
     erase_from_selections,
     find_mentioning_contracts,
 )
-from exports.privacy.suppressions import find_named_contacts
 from exports.sql import execute
 
 MAX_LOCK_WAIT_SECONDS: Final = 20
@@ -28,30 +31,29 @@ releases the lock after its current batch, normally within two seconds.
 """
 
 
-def stop_imports(tenant_id: UUID) -> None:
-    """Abort a tenant's unfinished imports before a person is erased.
+@contextmanager
+def erasing(tenant_id: UUID) -> Iterator[None]:
+    """Run a block in one transaction with the tenant's contacts locked.
 
-    Also delete the uploaded import files, because they may contain that person's data.
+    Unfinished imports are cancelled and their files deleted, because they may contain the person.
     """
-    fail_open_imports(tenant_id, "A person who may be in this file was erased. Import the file again.")
+    reason = "A person who may be in this file was erased. Import the file again."
+    # Committed on its own, so that a running import sees it and releases the lock.
+    fail_open_imports(tenant_id, reason)
+    with transaction.atomic():
+        wait_for_lock(lock_store, tenant_id, MAX_LOCK_WAIT_SECONDS)
+        yield
+        fail_open_imports(tenant_id, reason)
 
 
-def start_erasure(request: PrivacyRequest) -> None:
-    """Begin erasing a person's data by deleting their contact records and the tenant's import files.
-
-    This runs in the transaction that saves the privacy request.
-    """
-    wait_for_lock(lock_store, request.tenant_id, MAX_LOCK_WAIT_SECONDS)
-    # An import that held the lock may have created the contact with the subject's ID.
-    request.contact_ids = [each.id for each in find_named_contacts(request)]
-    hashes = [each.hash for each in request.suppressions.all()]
-    person = PersonalValues(request.tenant_id, request.contact_ids, hashes)
-    request.mentioned_in = find_mentioning_contracts(person)
-    request.save(update_fields=["contact_ids", "mentioned_in"])
+def erase_contacts(request: PrivacyRequest) -> None:
+    """Delete the values of an erasure's confirmed contacts (invariant I16). Call this inside `erasing`."""
+    person = PersonalValues(request)
+    request.mentioned_in = sorted({*request.mentioned_in, *find_mentioning_contracts(person)})
+    request.save(update_fields=["mentioned_in"])
     erase_from_selections(person)
     erase_from_drafts(person)
-    delete_contacts(request.tenant_id, request.contact_ids)
-    stop_imports(request.tenant_id)
+    delete_contacts(request.tenant_id, person.numbers)
 
 
 def continue_erasure(request: PrivacyRequest) -> bool:

@@ -11,9 +11,9 @@ from exports.contacts.fields import get_fields, normalized_sql
 from exports.contacts.identifiers import Hasher, get_hasher
 from exports.contracts.versions import find_contract
 from exports.files.columns import compose_cell
-from exports.models import ContactField
+from exports.models import ContactField, PrivacyRequest
 from exports.privacy.disclosures import Disclosure
-from exports.privacy.suppressions import is_placeholder
+from exports.privacy.subjects import find_shared
 from exports.sql import execute
 from exports.states import FieldRole, FieldType
 
@@ -36,7 +36,7 @@ LATERAL (SELECT last_revision, external_id, originals, normalized FROM former_id
 """)
 
 
-def find_identifiers(tenant_id: UUID, disclosures: Iterable[Disclosure]) -> list[Identifiers]:
+def find_identifiers(request: PrivacyRequest, disclosures: Iterable[Disclosure]) -> list[Identifiers]:
     """Return a person's identifiers, such as email addresses, as they appeared in exported files.
 
     The identifiers are reconstructed from the contact's data and the column formats at the time each file
@@ -49,20 +49,20 @@ def find_identifiers(tenant_id: UUID, disclosures: Iterable[Disclosure]) -> list
         rows_by_contract[each.contract.id] += [(contact_id, each.revision) for contact_id in each.contact_ids]
     found: list[Identifiers] = []
     for contract_id, rows in rows_by_contract.items():
-        for identifiers in _read_identifiers(tenant_id, contract_id, rows):
+        for identifiers in _read_identifiers(request, contract_id, rows):
             if identifiers not in found:
                 found.append(identifiers)
     return found
 
 
-def _read_identifiers(tenant_id: UUID, contract_id: UUID, rows: list[tuple[int, int]]) -> Iterator[Identifiers]:
+def _read_identifiers(request: PrivacyRequest, contract_id: UUID, rows: list[tuple[int, int]]) -> Iterator[Identifiers]:
     """Yield the identifiers of the contacts in `rows`, formatted according to the given contract version.
 
     Each item in `rows` is a pair `(contact number, revision)`. The contact's values are read as they were at
     that revision.
     """
     contract = find_contract(contract_id)
-    fields = get_fields(tenant_id)
+    fields = get_fields(request.tenant_id)
     is_postal: dict[str, bool] = dict(
         execute("SELECT key, is_postal FROM exports_identifying_fields(%(id)s)", {"id": contract_id})
     )
@@ -77,12 +77,12 @@ def _read_identifiers(tenant_id: UUID, contract_id: UUID, rows: list[tuple[int, 
         contact_ids=[contact_id for contact_id, _ in rows],
         revisions=[revision for _, revision in rows],
     )
-    hasher = get_hasher(tenant_id)
+    hasher = get_hasher(request.tenant_id)
     for pairs in execute(query.as_string(), prepare=False):
         filled = {
             column: cell
             for column, (value, cell) in zip(columns, pairs, strict=True)
-            if cell and _is_personal(fields[column.field], value, hasher)
+            if cell and _is_personal(fields[column.field], value, hasher, request)
         }
         if direct := {column.title: cell for column, cell in filled.items() if not is_postal[column.field]}:
             yield direct
@@ -90,11 +90,9 @@ def _read_identifiers(tenant_id: UUID, contract_id: UUID, rows: list[tuple[int, 
             yield {column.title: cell for column, cell in filled.items()}
 
 
-def _is_personal(field: ContactField, value: str | None, hasher: Hasher) -> bool:
-    """Return whether a normalized field value can identify one person.
-
-    Return False for invalid values and placeholder email addresses, because many contacts may share them.
-    """
+def _is_personal(field: ContactField, value: str | None, hasher: Hasher, request: PrivacyRequest) -> bool:
+    """Return whether a normalized value identifies the person. An invalid or shared value could name strangers."""
     if value is None:
         return False
-    return field.type != FieldType.EMAIL or not any(map(is_placeholder, hasher.hash_emails(value)))
+    hash_all = {FieldType.EMAIL: hasher.hash_emails, FieldType.PHONE: hasher.hash_phones}.get(FieldType(field.type))
+    return hash_all is None or not find_shared(request, hash_all(value))

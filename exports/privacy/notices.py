@@ -34,7 +34,7 @@ from exports.models.base import ClockTimestamp
 from exports.notifications.connections import post
 from exports.notifications.sending import sign
 from exports.printable import make_printable
-from exports.privacy.disclosures import find_disclosures
+from exports.privacy.disclosures import find_confirmed_disclosures
 from exports.privacy.identifiers import Identifiers, find_identifiers
 from exports.queries.rewinds import find_open_rewind
 
@@ -78,10 +78,10 @@ def get_content(notice: PrivacyNotice) -> Content:
     """
     request = notice.request
     covered = set(notice.export_ids)
-    disclosures = find_disclosures(request.tenant_id, request.contact_ids)
+    disclosures = find_confirmed_disclosures(request, notice.contact_ids)
     received = [each for each in disclosures if each.export.id in covered and each.may_have_arrived]
     names = dict.fromkeys(str(each.export.expected_file_name) for each in received)
-    identifiers = find_identifiers(request.tenant_id, received)
+    identifiers = find_identifiers(request, received)
     return Content(identifiers, list(names)[:MAX_FILE_NAMES], [each.export.id for each in received])
 
 

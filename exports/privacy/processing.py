@@ -2,7 +2,9 @@
 
 import logging
 from collections import defaultdict
+from dataclasses import replace
 from datetime import timedelta
+from itertools import product
 from typing import Final
 from uuid import UUID
 
@@ -11,9 +13,9 @@ from django.db.models import F
 from django.utils import timezone
 
 from exports.leases import earliest, get_retry_delay, lock_next, run_until_idle, time_until
-from exports.models import ExportAttemptEvent, ExportJob, PrivacyNotice, PrivacyRequest, RequestKind
+from exports.models import ExportAttemptEvent, PrivacyNotice, PrivacyRequest, RequestKind
 from exports.models.base import ClockTimestamp
-from exports.privacy.disclosures import find_disclosures
+from exports.privacy.disclosures import Disclosure, find_confirmed_disclosures
 from exports.privacy.erasure import continue_erasure
 from exports.privacy.notices import send_next_notice
 from exports.queries.rewinds import find_disclosure_gaps, find_open_rewind
@@ -57,7 +59,7 @@ def _process_next_request() -> bool:
         request = lock_next(due)
         if request is None:
             return False
-        age = timezone.now() - request.created_at
+        age = timezone.now() - request.confirmed_at
         try:
             with transaction.atomic():
                 is_under_review = find_open_rewind() is not None  # The review may find more delivered files.
@@ -82,7 +84,7 @@ def _process(request: PrivacyRequest) -> bool:
         job__status=Status.RUNNING,
         attempt_id=F("job__attempt_id"),
         kind=EventKind.CLAIMED,
-        recorded_at__lt=request.created_at + COMMIT_MARGIN,
+        recorded_at__lt=request.confirmed_at + COMMIT_MARGIN,
     ).exists()
     if not _plan_notices(request) or may_be_in_flight:
         return False
@@ -96,19 +98,26 @@ def _plan_notices(request: PrivacyRequest) -> bool:
     An account's notice is postponed while a file with the person is on its way there. Otherwise the partner could
     delete the person, and then load them again. Return False if a notice was postponed.
     """
-    covered = {export_id for notice in request.notices.all() for export_id in notice.export_ids}
-    uncovered: dict[tuple[UUID, str], list[ExportJob]] = defaultdict(list)
-    for each in find_disclosures(request.tenant_id, request.contact_ids):
-        if each.may_have_arrived and each.export.id not in covered:
-            uncovered[each.export.destination_id, each.account].append(each.export)
+    covered = {pair for notice in request.notices.all() for pair in product(notice.export_ids, notice.contact_ids)}
+    uncovered: dict[tuple[UUID, str], list[Disclosure]] = defaultdict(list)
+    for each in find_confirmed_disclosures(request):
+        numbers = [number for number in each.contact_ids if (each.export.id, number) not in covered]
+        if numbers and each.may_have_arrived:
+            uncovered[each.export.destination_id, each.account].append(replace(each, contact_ids=numbers))
     for destination_id in _find_possible_recipients(request) - {destination_id for destination_id, _ in uncovered}:
         uncovered[destination_id, ""] = []
-    ended = {key: jobs for key, jobs in uncovered.items() if all(job.status != Status.DELIVERING for job in jobs)}
+    ended = {
+        key: sent for key, sent in uncovered.items() if all(each.export.status != Status.DELIVERING for each in sent)
+    }
     PrivacyNotice.objects.bulk_create(
         PrivacyNotice(
-            request=request, destination_id=destination_id, account=account, export_ids=[job.id for job in jobs]
+            request=request,
+            destination_id=destination_id,
+            account=account,
+            export_ids=[each.export.id for each in sent],
+            contact_ids=sorted({number for each in sent for number in each.contact_ids}),
         )
-        for (destination_id, account), jobs in ended.items()
+        for (destination_id, account), sent in ended.items()
     )
     return len(ended) == len(uncovered)
 

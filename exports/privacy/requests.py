@@ -3,81 +3,205 @@
 The caller must first check that the user has the required permission and can access the tenant.
 """
 
-from collections.abc import Collection
+from collections.abc import Callable, Collection, Iterable, Sequence
+from contextlib import nullcontext, suppress
+from dataclasses import dataclass
 from uuid import UUID
 
 from django.db import IntegrityError, transaction
-from django.utils.translation import gettext as _
 
+from exports.contacts.identifiers import get_hasher
+from exports.contacts.links import StoredDirectory, changing_requests, load_people, save_people
+from exports.contacts.matching import ENTERED, Person
 from exports.errors import ExportError
 from exports.ids import derive_id
-from exports.models import AuditEntry, Contact, Destination, PrivacyRequest, RequestKind, Suppression
+from exports.models import AuditEntry, Destination, PrivacyRequest, RequestKind
 from exports.models.base import ClockTimestamp
-from exports.privacy.erasure import start_erasure, stop_imports
+from exports.privacy.erasure import erase_contacts, erasing
 from exports.privacy.notices import close_notice, get_content
-from exports.privacy.suppressions import (
-    Subject,
-    SubjectError,
-    find_matches,
-    find_named_contacts,
-    get_personal_addresses,
-)
+from exports.privacy.subjects import Match, Subject, SubjectError, list_matches
+from exports.states import IdentifierKind, LinkState
 
 
 class RequestIdReusedError(ExportError):
     """The submitted request ID is already used by a different privacy request. Nothing was changed."""
 
 
-def record_request(request: PrivacyRequest, subject: Subject, confirmed: Collection[int]) -> bool:
-    """Save a privacy request and exclude the person from future exports.
+class ConfirmationRequiredError(ExportError):
+    """Nothing was recorded. Repeat the request with `contacts`: the matches that are this person."""
 
-    For an erasure request, also delete the contacts that represent the person. Workers notify the
-    partners later.
+    def __init__(self, matches: list[Match]) -> None:
+        super().__init__()
+        self.matches = matches
+
+
+class DecidedError(ExportError):
+    """This match was already decided otherwise, or the request was lifted. Nothing was changed."""
+
+
+@dataclass(frozen=True, slots=True)
+class Decisions:
+    """What a user decided about a new request's matches, by contact number. The others stay undecided."""
+
+    confirmed: Collection[int] = ()
+    rejected: Collection[int] = ()
+    confirms_id: bool = False
+    """Whether the contact with the entered ID is confirmed too, unless it is rejected."""
+
+
+def record_request(request: PrivacyRequest, subject: Subject, decisions: Decisions | None = None) -> bool:
+    """Save a privacy request, and exclude the person from exports. An erasure also deletes the confirmed contacts.
+
+    Workers notify the partners later.
 
     Args:
         request: An unsaved request with its ID, tenant, kind, reference and author.
-        subject: The person's external ID and email address. Both are suppressed, even if they match no
-            contact.
-        confirmed: The primary keys of the matching contacts that were confirmed to be this person.
-            A contact that has the person's external ID needs no confirmation.
+        subject: What the user entered. It applies to later contacts even if it matches none now.
+        decisions: If None, an only match is confirmed. Of several, an objection confirms the one with the entered ID.
 
     Returns:
         False if the same request was already recorded.
 
     Raises:
-        SubjectError: `subject` is invalid, or a confirmed contact does not match it.
+        SubjectError: `subject` is invalid, or a decision names a contact that does not match it.
+        ConfirmationRequiredError: An erasure without `decisions` has no single, certain match (invariant I16).
         RequestIdReusedError: The request's ID was already used for a different request.
-        OperationalError: An erasure timed out waiting to lock the contacts. The request was not recorded.
+        OperationalError: An import kept the contacts locked. The request was not recorded.
     """
-    hashes = subject.hash(request.tenant_id)
-    request.subject_hash = repr(hashes).encode()
-    request.contact_ids = sorted(confirmed)
-    if _is_replay(request):
+    directory = StoredDirectory(request.tenant_id)
+    entered = subject.identify(get_hasher(request.tenant_id), directory)
+    if _is_replay(request, entered, decisions):
         return False
-    matches = find_matches(request.tenant_id, subject)
-    if not set(confirmed) <= {each.contact.id for each in matches}:
-        raise SubjectError(_("A confirmed contact does not match this ID or address. Search again."))
-    request.contact_ids = [each.contact.id for each in matches if each.has_id or each.contact.id in confirmed]
-    return _save(request, hashes)
+
+    def prepare(directory: StoredDirectory) -> Person:
+        person = entered.copy()
+        _link(directory, [person])
+        subject.check(person, directory)
+        _apply(decisions or _decide_automatically(request, person, directory), person, directory)
+        return person
+
+    try:
+        _save(request, prepare)
+    except (IntegrityError, SubjectError, ConfirmationRequiredError):  # A concurrent retry may have won.
+        if not _is_replay(request, entered, decisions):
+            raise
+        return False
+    return True
 
 
-def escalate_to_erasure(objection: PrivacyRequest, actor: str) -> PrivacyRequest:
-    """Create and return an erasure request for a person who has already filed an objection.
+def record_objections(
+    tenant_id: UUID, objections: Sequence[tuple[PrivacyRequest, Subject]]
+) -> list[SubjectError | None]:
+    """Record a batch of objections in one transaction, each as `record_request` does without decisions.
+
+    Pass about `links.BATCH_SIZE` at a time. A request whose ID exists is skipped, so a batch can be repeated. The
+    caller records the batch in the audit log.
+
+    Returns:
+        For each objection, None or the reason why it was not recorded.
+    """
+    hasher = get_hasher(tenant_id)
+    errors: dict[UUID, SubjectError] = {}
+    people: dict[UUID, Person] = {}
+    request_ids = [request.id for request, _ in objections]
+    with changing_requests(tenant_id, request_ids) as directory:
+        recorded = set(PrivacyRequest.objects.filter(id__in=request_ids).values_list("id", flat=True))
+        new = {request.id: (request, subject) for request, subject in objections if request.id not in recorded}
+        for request, subject in new.values():
+            try:
+                people[request.id] = subject.identify(hasher, directory)
+            except SubjectError as error:
+                errors[request.id] = error
+        _link(directory, people.values())
+        for request_id, person in list(people.items()):
+            request, subject = new[request_id]
+            try:
+                subject.check(person, directory)
+            except SubjectError as error:
+                errors[request_id] = error
+                del people[request_id]
+            else:
+                _apply(_decide_automatically(request, person, directory), person, directory)
+        _link(directory, people.values())
+        PrivacyRequest.objects.bulk_create(new[request_id][0] for request_id in people)
+        save_people(people, stored={})
+    return [errors.get(each) for each in request_ids]
+
+
+def escalate_to_erasure(objection: PrivacyRequest, actor: str, decisions: Decisions) -> PrivacyRequest:
+    """Create and return an erasure request that starts with all that an objection knows, but none of its confirmations.
 
     Calling this again creates no second request. The objection stays in force.
+
+    Raises:
+        SubjectError: A decision names a contact that is no longer listed on the objection.
     """
     erasure = PrivacyRequest(
         id=get_erasure_id(objection),
         tenant_id=objection.tenant_id,
         kind=RequestKind.ERASURE,
         reference=objection.reference,
-        subject_hash=objection.subject_hash,
-        contact_ids=[each.id for each in find_named_contacts(objection)],
         created_by=actor,
     )
+
+    def prepare(directory: StoredDirectory) -> Person:
+        person = load_people([objection.id])[objection.id]
+        for number, link in person.links.items():
+            if link.state is LinkState.CONFIRMED:
+                person.links[number] = link._replace(state=LinkState.LINKED, was_confirmed=False)
+        _link(directory, [person])
+        _apply(decisions, person, directory)
+        return person
+
     if not PrivacyRequest.objects.filter(id=erasure.id).exists():
-        _save(erasure, [each.hash for each in objection.suppressions.all()])
+        with suppress(IntegrityError):  # a double click
+            _save(erasure, prepare)
     return erasure
+
+
+def decide_match(request: PrivacyRequest, number: int, actor: str, *, is_same_person: bool) -> None:
+    """Confirm or reject an undecided match (rules 5 and 6). Repeating a decision changes nothing.
+
+    A confirmed contact gets its notices and, if the request is an erasure, is erased.
+
+    Raises:
+        SubjectError: The contact is not listed on the request.
+        DecidedError: The match was decided otherwise, or the request was lifted.
+        OperationalError: An import kept the contacts locked.
+    """
+    state = LinkState.CONFIRMED if is_same_person else LinkState.REJECTED
+    erases = is_same_person and request.kind == RequestKind.ERASURE
+
+    def is_open() -> bool:
+        link = request.links.select_related("request").filter(contact_id=number).first()
+        if link is None:
+            raise SubjectError("This contact is no longer listed on the request.")
+        if link.state != state and (link.request.lifted_at or not LinkState(link.state).is_undecided):
+            raise DecidedError
+        return link.state != state
+
+    if not is_open():  # before an erasure cancels imports
+        return
+    with (
+        erasing(request.tenant_id) if erases else nullcontext(),
+        changing_requests(request.tenant_id, [request.id]) as directory,
+    ):
+        row = PrivacyRequest.objects.filter(id=request.id)
+        row.select_for_update(no_key=True).get()  # waits for a worker that is processing the request
+        if not is_open():
+            return
+        stored = load_people([request.id])
+        person = stored[request.id].copy()
+        directory.load(person.list_lookups(), numbers=person.links)
+        _apply(Decisions(confirmed=[number]) if is_same_person else Decisions(rejected=[number]), person, directory)
+        directory.link([person], is_new=lambda _: False)
+        save_people({request.id: person}, stored)
+        action = "Confirmed match" if is_same_person else "Rejected match"
+        AuditEntry.objects.record(actor, action, request, detail=f"Contact number {number}")
+        if is_same_person:
+            row.update(process_at=ClockTimestamp(), planned_at=None, erased_at=None)
+        if erases:
+            erase_contacts(row.get())
 
 
 def get_erasure_id(objection: PrivacyRequest) -> UUID:
@@ -88,36 +212,67 @@ def get_erasure_id(objection: PrivacyRequest) -> UUID:
     return derive_id(objection.id, RequestKind.ERASURE)
 
 
-def _is_replay(request: PrivacyRequest) -> bool:
+def _is_replay(request: PrivacyRequest, entered: Person, decisions: Decisions | None) -> bool:
     recorded = PrivacyRequest.objects.filter(id=request.id).first()
     if recorded is None:
         return False
-    fields = "tenant_id", "kind", "reference", "subject_hash", "created_by"
-    is_same = all(getattr(recorded, name) == getattr(request, name) for name in fields)
-    if not (is_same and set(request.contact_ids) <= set(recorded.contact_ids)):
+    person = load_people([request.id])[request.id]
+    confirmed = {number for number, link in person.links.items() if link.was_confirmed}
+    is_same = all(
+        getattr(recorded, name) == getattr(request, name) for name in ("tenant_id", "kind", "reference", "created_by")
+    )
+    if not (is_same and person.sources[ENTERED] == entered.sources[ENTERED]):
+        raise RequestIdReusedError
+    if decisions and not confirmed.issuperset(decisions.confirmed):
         raise RequestIdReusedError
     return True
 
 
-def _save(request: PrivacyRequest, subject_hashes: list[int]) -> bool:
+def _link(directory: StoredDirectory, people: Iterable[Person]) -> None:
+    """Apply the rules as at the time of recording, when an email address alone links a contact without a name."""
+    directory.link(people, is_new=lambda _: True)
+
+
+def _decide_automatically(request: PrivacyRequest, person: Person, directory: StoredDirectory) -> Decisions:
+    """Apply rule 4. A contact that merely once had the address is too uncertain, even as the only match."""
+    if [link.state for link in person.links.values()] in ([], [LinkState.LINKED], [LinkState.POSSIBLE]):
+        return Decisions(confirmed=list(person.links))
     if request.kind == RequestKind.ERASURE:
-        # Committed on its own, so that a running import sees it and releases the lock that the erasure needs.
-        stop_imports(request.tenant_id)
-    hashes = set(subject_hashes)
-    for contact in Contact.all_objects.filter(id__in=request.contact_ids):
-        hashes |= {contact.id_hash, *get_personal_addresses(contact)}
-    try:
-        with transaction.atomic():
-            request.save(force_insert=True)
-            Suppression.objects.bulk_create(Suppression(request=request, hash=each) for each in hashes)
-            AuditEntry.objects.record(request.created_by, "Recorded privacy request", request)
-            if request.kind == RequestKind.ERASURE:
-                start_erasure(request)
-    except IntegrityError:
-        if not _is_replay(request):
-            raise
-        return False
-    return True
+        raise ConfirmationRequiredError(list_matches(person, directory))
+    return Decisions(confirms_id=True)
+
+
+def _apply(decisions: Decisions, person: Person, directory: StoredDirectory) -> None:
+    confirmed, rejected = set(decisions.confirmed), set(decisions.rejected)
+    if confirmed & rejected:
+        raise SubjectError("A contact cannot be both confirmed and rejected.")
+    if not confirmed | rejected <= person.links.keys():
+        raise SubjectError("A selected contact does not match the person. Search again.")
+    if decisions.confirms_id:
+        entered = person.sources[ENTERED]
+        confirmed |= {each for each in person.links if (IdentifierKind.ID, directory.records[each].id_hash) in entered}
+    for number in confirmed - rejected:
+        person.confirm(directory.records[number])
+    for number in rejected:
+        person.reject(directory.records[number], directory)
+
+
+def _save(request: PrivacyRequest, prepare: Callable[[StoredDirectory], Person]) -> None:
+    """Save a new request. `prepare` returns what it knows, with the decisions applied."""
+    is_erasure = request.kind == RequestKind.ERASURE
+    if is_erasure:
+        prepare(StoredDirectory(request.tenant_id))  # A refused erasure must not cancel imports.
+    with (
+        erasing(request.tenant_id) if is_erasure else nullcontext(),
+        changing_requests(request.tenant_id, [request.id]) as directory,
+    ):
+        person = prepare(directory)
+        _link(directory, [person])
+        request.save(force_insert=True)
+        save_people({request.id: person}, stored={})
+        AuditEntry.objects.record(request.created_by, "Recorded privacy request", request)
+        if is_erasure:
+            erase_contacts(request)
 
 
 def lift_request(request: PrivacyRequest, actor: str, reason: str) -> None:

@@ -1,6 +1,5 @@
 """Finds and erases a person's data in saved filter conditions and in saved lists of contact IDs."""
 
-from collections.abc import Collection
 from functools import cache
 from typing import Final
 from uuid import UUID
@@ -11,9 +10,10 @@ from exports.contacts.conditions import Condition, Stored, read_stored, rewrite_
 from exports.contacts.field_types import TYPES, normalize
 from exports.contacts.fields import EXTERNAL_ID, get_fields
 from exports.contacts.identifiers import get_hasher
+from exports.contacts.matching import ENTERED
 from exports.contacts.normalization import ParseOptions, normalize_id
-from exports.models import Contact, ContractDraft, DestinationContract, FormerIdentifiers, Selection
-from exports.privacy.suppressions import is_placeholder
+from exports.models import Contact, ContractDraft, DestinationContract, FormerIdentifiers, PrivacyRequest, Selection
+from exports.privacy.subjects import find_shared
 from exports.states import Operator
 
 _IDENTIFYING_OPERATORS: Final = (Operator.IS, Operator.IS_NOT, Operator.ONE_OF, Operator.NONE_OF, Operator.CONTAINS)
@@ -24,28 +24,24 @@ class PersonalValues:
 
     These values are:
 
-    - Every ID or email address whose hash is in `hashes`.
-    - The person's other email addresses, except for placeholder addresses that many contacts share.
+    - The IDs, email addresses and phone numbers that were entered.
+    - Those of the confirmed contacts, including former addresses, unless they are shared.
     - The values in the person's other fields (except categories such as countries), unless someone else has the
       same value.
 
     Create the instance while the contact store is locked, and before deleting the person's contacts.
-
-    Args:
-        tenant_id: The person's tenant.
-        numbers: The primary keys of the person's contacts.
-        hashes: Keyed hashes of the person's IDs and email addresses, including those that match no
-            contact.
     """
 
-    def __init__(self, tenant_id: UUID, numbers: Collection[int], hashes: Collection[int]) -> None:
-        self.tenant_id = tenant_id
-        self.numbers = numbers
-        self._fields = get_fields(tenant_id)
-        self._hasher = get_hasher(tenant_id)
+    def __init__(self, request: PrivacyRequest) -> None:
+        self.tenant_id = request.tenant_id
+        self.numbers = numbers = request.contact_ids
+        self._fields = get_fields(self.tenant_id)
+        self._hasher = get_hasher(self.tenant_id)
         contacts = list(Contact.all_objects.filter(id__in=numbers))
-        addresses = {each for contact in contacts for each in contact.email_hashes + contact.former_email_hashes}
-        self._hashes = {*hashes, *(each for each in addresses if not is_placeholder(each))}
+        held = {each for c in contacts for each in (*c.email_hashes, *c.former_email_hashes, *c.phone_hashes)}
+        self._hashes = held - find_shared(request, held)
+        self._hashes.update(contact.id_hash for contact in contacts)
+        self._hashes.update(request.identifiers.filter(source=ENTERED).values_list("hash", flat=True))
         versions = [contact.normalized for contact in contacts]
         versions += FormerIdentifiers.objects.filter(contact_id__in=numbers).values_list("normalized", flat=True)
         self._values = {(position, value) for each in versions for position, value in enumerate(each, start=1) if value}
@@ -78,7 +74,7 @@ class PersonalValues:
     def _matches(self, key: str, text: str) -> bool:
         if key == EXTERNAL_ID:
             return self._hasher.hash_id(normalize_id(text.strip())) in self._hashes
-        if not self._hashes.isdisjoint(self._hasher.hash_emails(text)):
+        if not self._hashes.isdisjoint(self._hasher.hash_emails(text) + self._hasher.hash_phones(text)):
             return True
         field = self._fields.get(key)
         if field is None or TYPES[field.type].is_category:

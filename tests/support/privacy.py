@@ -13,8 +13,8 @@ from exports.models import ExportJob, PrivacyRequest, RequestKind, Tenant
 from exports.models.base import ClockTimestamp
 from exports.operations.pruning import remove_expired
 from exports.privacy import processing
-from exports.privacy.requests import record_request
-from exports.privacy.suppressions import Subject, find_matches
+from exports.privacy.requests import Decisions, record_request
+from exports.privacy.subjects import Subject, search_person
 from exports.states import Status
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.queries import reload
@@ -25,15 +25,12 @@ ALIASES = ["default", "api", "worker", "reconciliation", "retention"]
 OFFICER = "user:dora"
 
 
-def suppress(tenant: Tenant, kind: RequestKind = RequestKind.OBJECTION, **subject: str) -> PrivacyRequest:
-    """Record a privacy request for a person, identified by `external_id` or `email`.
-
-    The request covers every contact that matches the identifier.
-    """
+def suppress(tenant: Tenant, kind: RequestKind = RequestKind.OBJECTION, **subject: Any) -> PrivacyRequest:
+    """Record a privacy request for the `Subject` with the given values, and confirm every match."""
     request = PrivacyRequest(tenant=tenant, kind=kind, created_by=OFFICER)
     with role("api"):
-        matches = find_matches(tenant.id, Subject(**subject))
-        record_request(request, Subject(**subject), [each.contact.id for each in matches])
+        matches, _ = search_person(tenant.id, Subject(**subject))
+        record_request(request, Subject(**subject), Decisions([each.contact.id for each in matches]))
     return request
 
 

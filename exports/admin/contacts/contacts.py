@@ -20,7 +20,8 @@ from exports.admin.views import Breadcrumbs, ConsoleView, reject_null_characters
 from exports.contacts.fields import get_fields, get_summary_fields
 from exports.contacts.search import search_contacts
 from exports.models import AuditEntry, Contact
-from exports.privacy.suppressions import find_suppressing_requests
+from exports.privacy.disclosures import find_disclosures
+from exports.privacy.subjects import find_suppressing_requests
 from exports.queries.keyset import Keyset
 from exports.states import FieldRole, FieldType
 
@@ -100,6 +101,6 @@ class ContactView(ConsoleView):
             contact=contact,
             values=values,
             privacy_requests=find_suppressing_requests(contact),
-            **get_disclosure_context(contact.tenant_id, [contact.id]),
+            **get_disclosure_context(contact.tenant_id, find_disclosures(contact.tenant_id, [contact.id])),
             **kwargs,
         )

@@ -15,7 +15,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from exports.admin.formats import escape_formula
-from exports.privacy.disclosures import Disclosure, find_disclosures
+from exports.privacy.disclosures import Disclosure
 from exports.queries.rewinds import find_disclosure_gaps
 from exports.states import Status
 
@@ -33,9 +33,8 @@ def _get_badge(disclosure: Disclosure) -> tuple[Promise | str, str]:
     return ("Temporary file left behind", "amber") if disclosure.is_left_behind else BADGES[disclosure.export.status]
 
 
-def get_disclosure_context(tenant_id: UUID, contact_ids: Sequence[int]) -> dict[str, Any]:
+def get_disclosure_context(tenant_id: UUID, disclosures: Sequence[Disclosure]) -> dict[str, Any]:
     """Return the context of the template admin/exports/privacy/disclosures.html."""
-    disclosures = find_disclosures(tenant_id, contact_ids)
     counts: Counter[UUID] = Counter()
     rows = []
     for each in disclosures:
@@ -49,12 +48,12 @@ def get_disclosure_context(tenant_id: UUID, contact_ids: Sequence[int]) -> dict[
     }
 
 
-def download_disclosures(tenant_id: UUID, contact_ids: Sequence[int]) -> HttpResponse:
-    """Return the disclosure records of the given contacts as a CSV attachment."""
+def download_disclosures(tenant_id: UUID, disclosures: Sequence[Disclosure]) -> HttpResponse:
+    """Return disclosure records as a CSV attachment."""
     response = HttpResponse(content_type="text/csv; charset=utf-8")
     response["Content-Disposition"] = 'attachment; filename="disclosures.csv"'
     rows = [(_("Time (UTC)"), _("Recipient"), _("Delivery"), _("Data"))]
-    for each in find_disclosures(tenant_id, contact_ids):
+    for each in disclosures:
         export = each.export
         columns = ", ".join(column.title for column in each.columns)
         sent_at = f"{export.delivery_authorized_at:%Y-%m-%d %H:%M}"

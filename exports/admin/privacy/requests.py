@@ -5,27 +5,42 @@ from functools import cached_property
 from typing import Any, Final
 
 from django import forms
+from django.contrib import messages
+from django.core.exceptions import BadRequest
 from django.db import OperationalError
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
+from django.template.defaultfilters import pluralize
 from django.urls import reverse
 from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
+from django.views import View
 
 from exports.access import TenantScope, actor_name
 from exports.admin.access import audit, require_permission, selected_scope, tenant_scope
 from exports.admin.lists import paginate
 from exports.admin.privacy.disclosures import download_disclosures, get_disclosure_context
+from exports.admin.privacy.matches import ContactNumbersField, describe_matches, preselect
 from exports.admin.privacy.search import BUSY
-from exports.admin.views import AttentionItem, Breadcrumbs, ConsoleFormView, ConsoleMixin, ConsoleView
-from exports.models import Destination, DestinationContract, PrivacyNotice, PrivacyRequest, RequestKind
+from exports.admin.privacy.summary import summarize
+from exports.admin.views import REFRESH_HEADER, AttentionItem, Breadcrumbs, ConsoleFormView, ConsoleMixin, ConsoleView
+from exports.models import (
+    Destination,
+    DestinationContract,
+    PrivacyLink,
+    PrivacyNotice,
+    PrivacyRequest,
+    RequestKind,
+)
 from exports.models.base import ClockTimestamp
 from exports.privacy import requests
+from exports.privacy.disclosures import find_confirmed_disclosures
 from exports.privacy.erasure import find_pending_removals
 from exports.privacy.notices import get_content
-from exports.privacy.suppressions import find_named_contacts
+from exports.privacy.subjects import Match, SubjectError, find_matches
 from exports.queries.keyset import Keyset
+from exports.states import LinkState
 
 MAX_ATTENTION_ITEMS: Final = 20
 
@@ -47,6 +62,25 @@ def list_failed_notices(request: HttpRequest, scope: TenantScope) -> Iterator[At
         )
 
 
+def list_undecided_matches(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
+    """Yield a "Needs attention" item for each request with undecided matches, erasures first (rule 5)."""
+    if not request.user.has_perm("exports.view_privacyrequest"):
+        return
+    undecided = PrivacyLink.objects.filter(state__in=[each for each in LinkState if each.is_undecided])
+    waiting = scope.narrow(PrivacyRequest.objects.filter(lifted_at=None, id__in=undecided.values("request_id")))
+    for each in waiting.prefetch_related("links").order_by("kind", "created_at")[:MAX_ATTENTION_ITEMS]:
+        count = sum(LinkState(link.state).is_undecided for link in each.links.all())
+        yield AttentionItem(
+            tone="amber",
+            label="Same person?",
+            subject=str(each),
+            summary=f"{count} contact{pluralize(count)} may be the person who made this request.",
+            since=each.created_at,
+            action="Review",
+            url=reverse("admin:privacy_request", args=[each.id]),
+        )
+
+
 class RequestListView(ConsoleView):
     """The page that lists the privacy requests of the selected tenants, newest first."""
 
@@ -57,7 +91,7 @@ class RequestListView(ConsoleView):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add one page of privacy requests to the context."""
         rows = selected_scope(self.request).narrow(PrivacyRequest.objects.select_related("tenant"))
-        page = paginate(self.request, rows.prefetch_related("notices"), Keyset(("created_at", "id")))
+        page = paginate(self.request, rows.prefetch_related("notices", "links"), Keyset(("created_at", "id")))
         return super().get_context_data(page=page, **kwargs)
 
 
@@ -71,6 +105,14 @@ class RequestMixin(ConsoleMixin):
         """The privacy request identified by the URL. Raises Http404 if the user may not access its tenant."""
         visible = tenant_scope(self.request).narrow(PrivacyRequest.objects.all())
         return get_object_or_404(visible, id=self.kwargs["request_id"])
+
+    def list_matches(self) -> list[Match]:
+        """Return the request's contacts, and record in the audit log that the user saw their values."""
+        matches = find_matches(self.privacy_request)
+        numbers = [each.contact.id for each in matches if not each.contact.deleted_at]
+        if numbers and REFRESH_HEADER not in self.request.headers:
+            audit(self.request, "Viewed matches", self.privacy_request, f"Contact numbers: {numbers}")
+        return matches
 
     def get_breadcrumbs(self) -> Breadcrumbs:
         """Return a breadcrumb that links to the list of privacy requests."""
@@ -100,15 +142,20 @@ class RequestView(RequestMixin, ConsoleView):
         mentions = DestinationContract.objects.filter(id__in=shown.mentioned_in)
         notices = shown.notices.select_related("destination").order_by("destination__name", "created_at")
         removals = find_pending_removals(shown)
+        matches = describe_matches(shown.tenant_id, self.list_matches())
         return super().get_context_data(
             privacy_request=shown,
+            summary=summarize(shown, has_pending_removals=bool(removals)),
+            undecided=[each for each in matches if each.state and each.state.is_undecided and not shown.lifted_at],
+            confirmed=[each for each in matches if each.state is LinkState.CONFIRMED],
+            rejected=[each for each in matches if each.state is LinkState.REJECTED],
+            has_failed_notices=any(each.status == "NeedsAttention" for each in notices),
             is_preparing=shown.status == "InProgress" and not notices and not removals,
-            contacts=find_named_contacts(shown),
             erasure=PrivacyRequest.objects.filter(id=requests.get_erasure_id(shown)).first(),
             notices=[(each, get_content(each) if each.status == "NeedsAttention" else None) for each in notices],
             mentions=mentions.select_related("destination").order_by("destination__name", "version"),
             removals=removals,
-            **get_disclosure_context(shown.tenant_id, shown.contact_ids),
+            **get_disclosure_context(shown.tenant_id, find_confirmed_disclosures(shown)),
             **kwargs,
         )
 
@@ -117,9 +164,38 @@ class RequestView(RequestMixin, ConsoleView):
         shown = self.privacy_request
         if "download" in request.POST:
             audit(request, "Downloaded disclosure records", shown)
-            return download_disclosures(shown.tenant_id, shown.contact_ids)
+            return download_disclosures(shown.tenant_id, find_confirmed_disclosures(shown))
         require_permission(request, "exports.change_privacyrequest")
         shown.notices.filter(closed_at=None).exclude(problem="").update(problem="", due_at=ClockTimestamp())
+        return redirect(self.get_success_url())
+
+
+class DecisionForm(forms.Form):
+    contact = forms.IntegerField(min_value=1, max_value=2**63 - 1)
+    decision = forms.ChoiceField(choices=[("same", "Same person"), ("other", "Someone else")])
+
+
+class DecideView(RequestMixin, View):
+    """Confirms or rejects one of a request's undecided matches."""
+
+    permission_required = "exports.change_privacyrequest"
+
+    def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
+        shown = self.privacy_request
+        form = DecisionForm(request.POST)
+        if not form.is_valid():
+            raise BadRequest("Invalid decision.")
+        is_same_person = form.cleaned_data["decision"] == "same"
+        if is_same_person and shown.kind == RequestKind.ERASURE:
+            require_permission(request, "exports.add_privacyrequest")
+        try:
+            requests.decide_match(
+                shown, form.cleaned_data["contact"], actor_name(request.user), is_same_person=is_same_person
+            )
+        except (SubjectError, requests.DecidedError) as error:
+            messages.error(request, str(error))
+        except OperationalError:
+            messages.error(request, BUSY)
         return redirect(self.get_success_url())
 
 
@@ -165,11 +241,16 @@ class LiftView(ActionView):
         return super().form_valid(form)
 
 
+class EraseForm(forms.Form):
+    contacts = ContactNumbersField()
+
+
 class EraseView(ActionView):
     """The page that turns a privacy objection into an erasure request."""
 
     permission_required = "exports.add_privacyrequest"
-    form_class = forms.Form
+    template_name = "admin/exports/privacy/erase.html"
+    form_class = EraseForm
     title = submit_label = gettext_lazy("Erase this person")
     effect = gettext_lazy(
         "The person's values are deleted permanently, and later imports skip them. Partners are notified again. "
@@ -177,8 +258,10 @@ class EraseView(ActionView):
     )
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Extend the context with the contacts that would be erased."""
-        return super().get_context_data(contacts=find_named_contacts(self.privacy_request), **kwargs)
+        """Extend the context with the contacts that match now (rule 4)."""
+        matches = [each for each in self.list_matches() if each.state is not LinkState.REJECTED]
+        rows = describe_matches(self.privacy_request.tenant_id, matches)
+        return super().get_context_data(matches=rows, checked=preselect(matches), **kwargs)
 
     def form_valid(self, form: forms.Form) -> HttpResponse:
         """Record the erasure request and redirect to its page."""
@@ -186,9 +269,11 @@ class EraseView(ActionView):
             form.add_error(None, _("Only an objection that is in force can become an erasure."))
             return self.form_invalid(form)
         try:
-            erasure = requests.escalate_to_erasure(self.privacy_request, actor_name(self.request.user))
-        except OperationalError:
-            form.add_error(None, BUSY)
+            erasure = requests.escalate_to_erasure(
+                self.privacy_request, actor_name(self.request.user), requests.Decisions(form.cleaned_data["contacts"])
+            )
+        except (SubjectError, OperationalError) as error:
+            form.add_error(None, str(error) if isinstance(error, SubjectError) else BUSY)
             return self.form_invalid(form)
         return redirect("admin:privacy_request", erasure.id)
 

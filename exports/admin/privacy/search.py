@@ -4,7 +4,8 @@ Every step uses POST. This keeps IDs and addresses out of URLs, access logs and 
 """
 
 import uuid
-from typing import Any
+from dataclasses import replace
+from typing import Any, Final
 
 from django import forms
 from django.db import OperationalError
@@ -16,34 +17,43 @@ from django.utils.translation import gettext_lazy as _
 from exports.access import actor_name
 from exports.admin.access import audit, require_permission
 from exports.admin.privacy.disclosures import download_disclosures, get_disclosure_context
+from exports.admin.privacy.matches import ContactNumbersField, describe_contacts, describe_matches, preselect
 from exports.admin.views import Breadcrumbs, ConsoleFormView
+from exports.contacts.search import find_by_name
 from exports.ids import validate_request_id
 from exports.models import PrivacyRequest, RequestKind
-from exports.privacy.requests import RequestIdReusedError, record_request
-from exports.privacy.suppressions import Subject, SubjectError, find_matches, find_requests
+from exports.privacy.disclosures import find_disclosures
+from exports.privacy.requests import Decisions, RequestIdReusedError, record_request
+from exports.privacy.subjects import SharedValueError, Subject, SubjectError, search_person
 
+MAX_CANDIDATES: Final = 50
 BUSY = _("The contacts are locked, probably by an import. Try again when it has finished.")
 
 
 class SearchForm(forms.Form):
-    """The search form that identifies the person in a privacy request."""
+    """What a letter or a call tells about a person. The fields are named like those of `Subject`."""
 
-    email = forms.CharField(label=_("Email address"), required=False, max_length=320)
-    external_id = forms.CharField(label=_("Contact ID"), required=False, max_length=255)
+    name = forms.CharField(label="Name", required=False, max_length=255, help_text="Given name first.")
+    postal_code = forms.CharField(label="Postal code", required=False, max_length=20)
+    street = forms.CharField(label="Street and number", required=False, max_length=255)
+    email = forms.CharField(label="Email address", required=False, max_length=320)
+    phone = forms.CharField(label="Phone number", required=False, max_length=50)
+    external_id = forms.CharField(label="Contact ID", required=False, max_length=255)
+    allow_shared = forms.BooleanField(label="Include everyone who has this value", required=False)
 
+    def get_subject(self) -> Subject | None:
+        """Return the subject of a request, or None if the values are only enough to browse by name or postal code."""
+        subject = Subject(**self.cleaned_data)
+        if not (subject.street and subject.postal_code):
+            subject = replace(subject, street="", postal_code="")
+        is_enough = subject.external_id or subject.email or subject.phone or (subject.name and subject.street)
+        return subject if is_enough else None
 
-class ContactNumbersField(forms.TypedMultipleChoiceField):
-    """A form field for a list of contact numbers (primary keys), which `record_request()` validates later.
-
-    The field accepts a number even if no such contact exists. This lets a user resubmit an erasure form
-    after the contacts have been erased.
-    """
-
-    def validate(self, value: list[str]) -> None:
-        """Require each value to consist only of digits."""
-        for number in value:
-            if not number.isdecimal():
-                raise forms.ValidationError(self.error_messages["invalid_choice"], "invalid_choice", {"value": number})
+    def clean(self) -> None:
+        if not self.errors and not (
+            self.get_subject() or self.cleaned_data["name"] or self.cleaned_data["postal_code"]
+        ):
+            raise forms.ValidationError("Enter a name, postal code, email address, phone number or contact ID.")
 
 
 class ConfirmationForm(forms.Form):
@@ -54,7 +64,7 @@ class ConfirmationForm(forms.Form):
     """
 
     request_id = forms.UUIDField(widget=forms.HiddenInput, initial=uuid.uuid4, validators=[validate_request_id])
-    contacts = ContactNumbersField(coerce=int, required=False)
+    contacts = ContactNumbersField()
     kind = forms.ChoiceField(choices=RequestKind.choices, required=False)
     reference = forms.CharField(
         label=_("Reference"),
@@ -92,19 +102,22 @@ class SearchView(ConsoleFormView):
 
     def form_valid(self, form: SearchForm) -> HttpResponse:
         """Show the contacts that match the search, or process the confirmation form if it was submitted."""
-        subject = Subject(**form.cleaned_data)
+        subject = form.get_subject()
+        if subject is None:
+            return self.render_to_response(self.get_context_data(form=form, **self._list_candidates(form)))
         try:
-            matches = find_matches(self.tenant.id, subject)
+            matches, earlier = search_person(self.tenant.id, subject)
         except SubjectError as error:
             form.add_error(None, str(error))
-            return self.form_invalid(form)
+            context = self.get_context_data(form=form, asks_about_shared=isinstance(error, SharedValueError))
+            return self.render_to_response(context, status=400)
         confirmation = ConfirmationForm(self.request.POST if "request_id" in self.request.POST else None)
         contact_ids = [each.contact.id for each in matches]
         if confirmation.is_valid():
             if not confirmation.cleaned_data["kind"]:
                 selected = [each for each in contact_ids if each in confirmation.cleaned_data["contacts"]]
                 self._audit("Downloaded disclosure records", selected)
-                return download_disclosures(self.tenant.id, selected)
+                return download_disclosures(self.tenant.id, find_disclosures(self.tenant.id, selected))
             try:
                 return self._record(subject, **confirmation.cleaned_data)
             except (SubjectError, RequestIdReusedError) as error:
@@ -112,19 +125,30 @@ class SearchView(ConsoleFormView):
             except OperationalError:
                 confirmation.add_error(None, BUSY)
         self._audit("Viewed disclosure records", contact_ids)
-        hashes = [*subject.hash(self.tenant.id), *(each.contact.id_hash for each in matches)]
-        likely = [
-            each.contact.id for each in matches if each.has_address or (len(matches) == 1 and each.contact.deleted_at)
-        ]
+        candidates = {} if matches or not subject.name else self._list_candidates(form)
         context = self.get_context_data(
             form=form,
             confirmation=confirmation,
-            matches=matches,
-            checked=confirmation.cleaned_data.get("contacts", []) if confirmation.is_bound else likely,
-            privacy_requests=find_requests(self.tenant.id, hashes),
-            **get_disclosure_context(self.tenant.id, contact_ids),
+            asks_about_shared=subject.allow_shared,
+            matches=describe_matches(self.tenant.id, matches),
+            checked=confirmation.cleaned_data.get("contacts", []) if confirmation.is_bound else preselect(matches),
+            privacy_requests=earlier.select_related("tenant").prefetch_related("notices", "links"),
+            **(candidates if candidates.get("candidates") else {}),
+            **get_disclosure_context(self.tenant.id, find_disclosures(self.tenant.id, contact_ids)),
         )
         return self.render_to_response(context, status=400 if confirmation.errors else 200)
+
+    def _list_candidates(self, form: SearchForm) -> dict[str, Any]:
+        """Return the context for choosing among the contacts with the entered name or postal code."""
+        data = form.cleaned_data
+        found = find_by_name(self.tenant.id, data["name"], data["postal_code"], MAX_CANDIDATES + 1)
+        self._audit("Searched for a person", [each.id for each in found[:MAX_CANDIDATES]])
+        return {
+            "candidates": describe_contacts(self.tenant.id, found[:MAX_CANDIDATES]),
+            "has_more": len(found) > MAX_CANDIDATES,
+            # The chosen contact supplies the name, which the person may have spelled differently.
+            "kept": {name: data[name] for name in ("postal_code", "street", "email", "phone")},
+        }
 
     def _record(
         self, subject: Subject, request_id: uuid.UUID, contacts: list[int], kind: str, reference: str
@@ -132,7 +156,7 @@ class SearchView(ConsoleFormView):
         require_permission(self.request, "exports.add_privacyrequest")
         actor = actor_name(self.request.user)
         request = PrivacyRequest(id=request_id, tenant=self.tenant, kind=kind, reference=reference, created_by=actor)
-        record_request(request, subject, contacts)
+        record_request(request, subject, Decisions(contacts))
         return redirect("admin:privacy_request", request.id)
 
     def _audit(self, action: str, contact_ids: list[int]) -> None:

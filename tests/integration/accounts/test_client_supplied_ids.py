@@ -56,7 +56,7 @@ def test_client_cannot_reuse_a_request_id_generated_by_a_bulk_action(destination
 
 
 def test_privacy_request_cannot_use_a_reserved_id(tenant: Tenant) -> None:
-    ContactFactory.create(tenant=tenant, external_id="C-1")
+    contact = ContactFactory.create(tenant=tenant, external_id="C-1")
     objection = suppress(tenant, external_id="C-1")
     erasure_id = str(get_erasure_id(objection))
     other = TenantFactory.create()
@@ -67,7 +67,9 @@ def test_privacy_request_cannot_use_a_reserved_id(tenant: Tenant) -> None:
         "/api/v1/privacy-requests/", body | {"id": erasure_id}, "application/json", headers=headers
     )
     page = sign_in_as("Privacy officers", other).post(SEARCH, body | {"request_id": erasure_id})
-    submit_form(sign_in_as("Privacy officers", tenant), f"/admin/privacy-requests/{objection.id}/erase/")
+    sign_in_as("Privacy officers", tenant).post(
+        f"/admin/privacy-requests/{objection.id}/erase/", {"contacts": contact.id}
+    )
 
     assert (response.status_code, page.status_code) == (400, 400)
     assert not Contact.objects.exists()
@@ -82,7 +84,7 @@ def test_privacy_request_form_rejects_ids_from_another_tenant(tenant: Tenant) ->
     by_contact = web_client.post(SEARCH, {**form, "request_id": uuid4(), "contacts": contact.id})
     by_request = web_client.post(SEARCH, {**form, "request_id": objection.id})
 
-    assert "A confirmed contact does not match" in text_of(by_contact)
+    assert "A selected contact does not match" in text_of(by_contact)
     assert by_request.status_code == 400
     assert PrivacyRequest.objects.get().kind == "Objection"
     assert Contact.objects.get() == contact

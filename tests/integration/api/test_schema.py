@@ -96,8 +96,10 @@ def known_ids(destination: Destination, tenant: Tenant) -> dict[str, list[str]]:
         DestinationFactory.create(tenant=tenant),
         DestinationFactory.create(tenant=tenant, is_enabled=False),
     ]
+    match = ContactFactory.create(tenant=tenant)
     return {
-        "request_id": [str(suppress(tenant, external_id="C-1").id)],
+        "request_id": [str(suppress(tenant, external_id=str(match)).id)],
+        "match": [str(match.id)],
         "import_id": [str(ImportFactory.create(tenant=tenant).id)],
         "external_id": [str(ContactFactory.create(tenant=tenant))],
         "job_id": [str(job.id) for job in jobs],
@@ -180,9 +182,12 @@ def _use_existing_ids(case: Any, known_ids: dict[str, list[str]], data: st.DataO
 def _make_body_valid(case: Any, known_ids: dict[str, list[str]], data: st.DataObject) -> None:
     if "destination_id" in case.body:
         case.body["destination_id"] = data.draw(st.sampled_from(known_ids["destination"]))
-    if "privacy-requests" in case.path:
+    if "privacy-requests" in case.path and "decisions" not in case.path:
         case.body["email"] = "zoe@example.org"
-        case.body.pop("contacts", None)
+        for name in ("contacts", "rejected_contacts", "phone", "street", "postal_code"):
+            case.body.pop(name, None)
+    if "is_same_person" in case.body:
+        case.body["contact"] = int(known_ids["match"][0])
     if "values" in case.body:
         case.body["values"] = dict(zip(("email", "phone", "birthday"), case.body["values"].values(), strict=False))
     if "expected_version" in case.body:

@@ -75,17 +75,25 @@ def claimed_under(terms: str) -> str:
 SECOND_REQUEST = "(SELECT id FROM cancellation_requests WHERE job_id = %(job)s AND outcome = 'StopAlreadyRequested')"
 
 
-def privacy_request(kind: str) -> str:
+CONFIRMED_LINK = """INSERT INTO privacy_links (request_id, contact_id, state, first_revision, excluded_at, confirmed_at)
+    VALUES (%(job)s, 1 << 30, 'Confirmed', 0, '2000-01-01', '2000-01-01')"""
+KNOWN_ADDRESS = "INSERT INTO privacy_identifiers (hash, request_id, source, kind) VALUES (2, %(job)s, 0, 'email')"
+NOTICE = """INSERT INTO privacy_notices (id, request_id, destination_id, export_ids, contact_ids, account, problem,
+                                         sent_to, dismissed_by, dismissed_reason)
+    SELECT id, id, destination_id, ARRAY[id], ARRAY[1 << 30], '', '', '', '', '' FROM export_jobs WHERE id = %(job)s"""
+
+
+def privacy_request(kind: str, related: str = CONFIRMED_LINK) -> str:
     """Return SQL that records a contact as exported despite an earlier privacy request of the given kind."""
     return f"""
     WITH contact AS (
-        INSERT INTO contacts (id, tenant_id, external_id, id_hash)
-        SELECT 1 << 30, tenant_id, 'planted', 1 FROM export_jobs WHERE id = %(job)s RETURNING *),
+        INSERT INTO contacts (id, tenant_id, external_id, id_hash, email_hashes)
+        SELECT 1 << 30, tenant_id, 'planted', 1, '{{2}}' FROM export_jobs WHERE id = %(job)s RETURNING *),
+    related AS ({related}),
     file AS (INSERT INTO exported_contacts (part, attempt_id, members) VALUES (1 << 14, %(attempt)s, '\\x01'))
-    INSERT INTO privacy_requests (id, tenant_id, kind, contact_ids, created_at, process_at, mentioned_in,
-                                  reference, subject_hash, created_by, dismissed_removals, lifted_by, lifted_reason)
-    SELECT %(job)s, tenant_id, '{kind}', ARRAY[id], '2000-01-01', NULL, '{{}}',
-           '', '', '', '{{}}', '', '' FROM contact"""
+    INSERT INTO privacy_requests (id, tenant_id, kind, process_at, mentioned_in, reference, created_by,
+                                  dismissed_removals, lifted_by, lifted_reason)
+    SELECT %(job)s, tenant_id, '{kind}', NULL, '{{}}', '', '', '{{}}', '', '' FROM contact"""
 
 
 VIOLATIONS: dict[str, list[tuple[History, str]]] = {
@@ -107,6 +115,8 @@ VIOLATIONS: dict[str, list[tuple[History, str]]] = {
     ],
     "suppressed_contact_sent": [(valid_histories.delivering, privacy_request("Objection"))],
     "notice_missing": [(valid_histories.delivering, privacy_request("Objection"))],
+    "person_not_followed": [(valid_histories.delivering, privacy_request("Objection", KNOWN_ADDRESS))],
+    "unconfirmed_contact_named": [(valid_histories.delivering, privacy_request("Objection", NOTICE))],
     "erased_values_kept": [(valid_histories.delivering, privacy_request("Erasure"))],
     "disclosures_miscounted": [
         (valid_histories.delivering, "UPDATE authorized_files SET revision = 1, rows = 7 WHERE job_id = %(job)s")
@@ -437,7 +447,7 @@ def test_valid_export_histories_pass_the_audit(exports: dict[str, ExportJob]) ->
 
 def test_every_audit_rule_has_a_test() -> None:
     assert VIOLATIONS.keys() | SCHEMA_VIOLATIONS.keys() == {rule.name for rule in RULES if rule.is_violation}
-    assert {rule.invariant for rule in RULES} >= {f"I{number}" for number in (*range(1, 13), 14)}
+    assert {rule.invariant for rule in RULES} >= {f"I{number}" for number in (*range(1, 13), 14, 15, 16)}
 
 
 @pytest.mark.parametrize(

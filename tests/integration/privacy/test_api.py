@@ -78,7 +78,10 @@ def test_invalid_privacy_requests_are_not_recorded(crm: ApiTestClient) -> None:
         {},
         {"email": "n/a"},
         {"email": ADDRESS, "contacts": [other.id]},
-        {"email": ADDRESS, "name": "x"},
+        {"email": ADDRESS, "surname": "x"},
+        {"name": "Ann Lee"},
+        {"email": ADDRESS, "street": "1 High St"},
+        {"phone": "020 7946 0958"},
     ]
     assert {post(crm, kind="Erasure", **body).status_code for body in bodies} == {400}
     assert not PrivacyRequest.objects.exists()

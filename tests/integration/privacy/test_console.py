@@ -63,7 +63,8 @@ def test_erasure_removes_the_selected_contacts_and_no_others(recipient: Recipien
     duplicate = ContactFactory.create(tenant=recipient.tenant, external_id="duplicate", email=ADDRESS)
     page = text_of(officer.post(SEARCH, {"external_id": ID}))
     assert all(name in page for name in (ID, "spouse", "duplicate"))
-    form = {"external_id": ID, "request_id": uuid.uuid4(), "contacts": duplicate.id, "kind": "Erasure"}
+    selected = [Contact.objects.get(external_id=ID).id, duplicate.id]
+    form = {"external_id": ID, "request_id": uuid.uuid4(), "contacts": selected, "kind": "Erasure"}
     assert "confirm that it cannot be undone" in text_of(officer.post(SEARCH, form))
     assert Contact.objects.filter(external_id=ID).exists()
     form["confirms_erasure"] = "on"
@@ -80,8 +81,9 @@ def test_privacy_objection_can_be_converted_to_an_erasure_request(
     deliver(recipient, local_worker)
     objection = f"{LIST}{suppress(recipient.tenant, external_id=ID).id}/"
     assert ID in text_of(officer.get(f"{objection}erase/"))
-    erasure = officer.post(f"{objection}erase/")["Location"]
-    assert officer.post(f"{objection}erase/")["Location"] == erasure
+    form = {"contacts": Contact.objects.get(external_id=ID).id}
+    erasure = officer.post(f"{objection}erase/", form)["Location"]
+    assert officer.post(f"{objection}erase/", form)["Location"] == erasure
     process_requests()
     assert "no address for notices" in text_of(officer.get("/admin/attention/"))
     page = text_of(officer.get(erasure))
@@ -120,7 +122,7 @@ def test_privacy_pages_enforce_permissions_and_tenant_isolation(recipient: Recip
     erasure = {"external_id": ID, "request_id": uuid.uuid4(), "kind": "Erasure", "confirms_erasure": "on"}
     assert reader.post(SEARCH, erasure).status_code == 403
     dismiss = f"partners/{recipient.destination.id}/dismiss"
-    for action in ("", "lift/", "erase/", f"{dismiss}-notice/", f"{dismiss}-removal/"):
+    for action in ("", "decide/", "lift/", "erase/", f"{dismiss}-notice/", f"{dismiss}-removal/"):
         assert reader.post(page + action, {"reason": "x"}).status_code == 403
         assert outsider.post(page + action, {"reason": "x"}).status_code == 404
     assert (

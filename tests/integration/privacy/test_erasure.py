@@ -24,6 +24,7 @@ from exports.contacts.imports import import_file
 from exports.contacts.lifecycle import submit_import
 from exports.files.deltas import compose_comparison
 from exports.models import (
+    Contact,
     ContactImport,
     ContactImportChunk,
     ContractDraft,
@@ -132,6 +133,7 @@ def test_database_dump_contains_no_personal_data_after_erasure(
     officer = signed_in(UserFactory.create(tenants=[full.tenant], role="Privacy officers"))
     form = {
         "email": FORMER_ADDRESS,
+        "contacts": Contact.objects.get(external_id=PERSON["external_id"]).id,
         "external_id": PERSON["external_id"],
         "kind": "Erasure",
         "confirms_erasure": "on",
@@ -178,6 +180,7 @@ def test_erasure_removes_personal_values_from_contract_drafts(recipient: Recipie
     officer = signed_in(UserFactory.create(tenants=[recipient.tenant], role="Privacy officers"))
     form = {
         "external_id": PERSON["external_id"],
+        "contacts": Contact.objects.get(external_id=PERSON["external_id"]).id,
         "kind": "Erasure",
         "confirms_erasure": "on",
         "request_id": uuid.uuid4(),

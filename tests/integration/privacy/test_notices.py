@@ -19,12 +19,12 @@ from config.dev.demo.receivers import MailServer, WebhookReceiver
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
 from config.service_urls import mail_options
+from exports.contacts.matching import MIN_SHARING_NAMES
 from exports.contacts.store import save_contacts
 from exports.models import PrivacyNotice, PrivacyRequest
 from exports.models.base import ClockTimestamp
 from exports.notifications.subscribe import issue_secret
 from exports.privacy.requests import dismiss_notices, lift_request
-from exports.privacy.suppressions import MAX_MATCHES
 from exports.states import Status
 from tests.support import decisions
 from tests.support.factories import ContractFactory, RecipientFactory, SubscriptionFactory
@@ -266,7 +266,7 @@ def test_privacy_notice_omits_an_email_address_that_many_contacts_share(
 ) -> None:
     terms = {"columns": ["external_id", "email", HASHED], "notices_to": "/privacy"}
     recipient = RecipientFactory.create(account=partner, terms=terms)
-    save_contacts(recipient.tenant.id, {f"P{n}": {"email": "none@example.org"} for n in range(MAX_MATCHES + 1)})
+    save_contacts(recipient.tenant.id, {f"P{n}": {"email": "none@example.org"} for n in range(MIN_SHARING_NAMES)})
     deliver(recipient, local_worker)
 
     erase(recipient.tenant, external_id="P0")

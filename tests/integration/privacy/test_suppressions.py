@@ -19,7 +19,7 @@ from exports.contacts.store import save_contacts
 from exports.credentials import new_key
 from exports.models import Contact, PrivacyRequest, Tenant
 from exports.privacy.requests import lift_request, record_request
-from exports.privacy.suppressions import MAX_MATCHES, Subject, SubjectError, find_suppressing_requests
+from exports.privacy.subjects import Subject, SubjectError, find_suppressing_requests
 from reconciliation.recovery import recover
 from tests.support.factories import ContactFactory, ExportFactory, Recipient, RecipientFactory, TenantFactory
 from tests.support.privacy import (
@@ -60,7 +60,7 @@ def test_suppression_covers_both_old_and_new_email_addresses(recipient: Recipien
     save_contacts(recipient.tenant.id, {ID: moved, "old": {"email": ADDRESS.upper()}, "new": moved, "none": {}})
     assert get_left_out(recipient, local_worker) == {ID, "old", "new"}
     save_contacts(recipient.tenant.id, {ID: {"email": ""}})
-    assert get_left_out(recipient, local_worker) == {ID, "old"}
+    assert get_left_out(recipient, local_worker) == {ID, "old", "new"}
     lift_request(request, OFFICER, "Consented again")
     assert get_left_out(recipient, local_worker) == set()
 
@@ -80,7 +80,7 @@ def test_suppressions_still_apply_after_secrets_are_rotated(
     assert get_left_out(recipient, local_worker) == {"later", "upper"}
 
 
-@pytest.mark.parametrize(("placeholder", "count"), [("n/a", 2), ("none@example.org", MAX_MATCHES + 1)])
+@pytest.mark.parametrize(("placeholder", "count"), [("n/a", 2), ("none@example.org", 10)])
 def test_placeholder_email_address_matches_no_contact(
     recipient: Recipient, local_worker: LocalWorker, placeholder: str, count: int
 ) -> None:
@@ -109,7 +109,7 @@ def gain_suppressed_address(tenant: Tenant) -> None:
 
 def lose_address_before_it_is_suppressed(tenant: Tenant) -> None:
     save_contacts(tenant.id, {ID: {"email": "moved@example.org"}})
-    record_request(PrivacyRequest(tenant=tenant, kind="Objection"), Subject(email=ADDRESS), confirmed=())
+    record_request(PrivacyRequest(tenant=tenant, kind="Objection"), Subject(email=ADDRESS))
 
 
 @pytest.mark.parametrize(

@@ -6,9 +6,9 @@ An edit must not undo a privacy request or change the meaning of a selection.
 import pytest
 
 from exports.contacts.fields import get_fields
+from exports.contacts.matching import MIN_SHARING_NAMES
 from exports.contacts.store import save_contacts
 from exports.models import ContactImport, ContractDraft, ImportStatus, Selection
-from exports.privacy.suppressions import MAX_MATCHES
 from tests.support.console.pages import EXPORTS, sign_in_as, submit_form
 from tests.support.constants import ALIASES
 from tests.support.contacts import delete, import_text, read_values, run_imports
@@ -48,7 +48,8 @@ def test_email_field_cannot_change_while_a_suppression_depends_on_it(
     german_partner: GermanPartner, manager: RoleClient, page: str
 ) -> None:
     suppress(german_partner.tenant, email="eve@example.org")
-    save_contacts(german_partner.tenant.id, {"eve": {"email": "eve@example.org", "country": "DE"}})
+    save_contacts(german_partner.tenant.id, {"eve": {"country": "DE"}})
+    save_contacts(german_partner.tenant.id, {"eve": {"email": "eve@example.org"}})  # only a possible match
     url = get_field_url(german_partner, "email", page)
 
     refused = confirm_change(manager, submit_form(manager, url, type="text").url)
@@ -124,7 +125,7 @@ def test_erasure_does_not_remove_a_placeholder_email_from_filters(
     german_partner: GermanPartner,
 ) -> None:
     placeholder = {"email": "none@example.org", "country": "DE"}
-    save_contacts(german_partner.tenant.id, {f"P{number}": placeholder for number in range(MAX_MATCHES + 1)})
+    save_contacts(german_partner.tenant.id, {f"P{number}": placeholder for number in range(MIN_SHARING_NAMES)})
     condition = {"field": "email", "operator": "is_not", "values": ["none@example.org"]}
     job = german_partner.create(selection={"conditions": [condition]})
 

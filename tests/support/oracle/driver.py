@@ -42,7 +42,7 @@ from exports.models import (
 )
 from exports.privacy import requests
 from exports.privacy.disclosures import find_disclosures
-from exports.privacy.suppressions import Subject, SubjectError, find_matches
+from exports.privacy.subjects import Subject, SubjectError, search_person
 from exports.states import BaselineChoice, Status
 from reconciliation.actions import DecisionResult
 from reconciliation.polling import poll_destination
@@ -158,7 +158,7 @@ class ApplicationDriver:
         """Return the contacts that a privacy request for this ID or email address would match."""
         found = set()
         with role("api"), contextlib.suppress(SubjectError):
-            found = {each.contact.id for each in find_matches(self.tenant.id, _make_subject(text))}
+            found = {each.contact.id for each in search_person(self.tenant.id, _make_subject(text))[0]}
         return {person for person, number in self.numbers.items() if number in found}
 
     def suppress(self, text: str, confirmed: set[str], *, is_erasure: bool) -> UUID:
@@ -166,7 +166,9 @@ class ApplicationDriver:
         kind = RequestKind.ERASURE if is_erasure else RequestKind.OBJECTION
         request = PrivacyRequest(id=uuid.uuid4(), tenant=self.tenant, kind=kind, created_by=USER)
         with role("api"):
-            requests.record_request(request, _make_subject(text), [self.numbers[person] for person in confirmed])
+            requests.record_request(
+                request, _make_subject(text), requests.Decisions([self.numbers[person] for person in confirmed])
+            )
         return request.id
 
     def lift(self, request_id: UUID) -> None:
@@ -189,7 +191,7 @@ class ApplicationDriver:
 
     def has_notice(self, job_id: UUID, person: str) -> bool:
         """Return whether a privacy notice exists for this person and export. Unsent notices also count."""
-        notices = PrivacyNotice.objects.filter(request__contact_ids__contains=[self.numbers[person]])
+        notices = PrivacyNotice.objects.filter(contact_ids__contains=[self.numbers[person]])
         return notices.filter(export_ids__contains=[job_id]).exists()
 
     def get_disclosures(self) -> dict[int, dict[tuple[str, UUID], list[str]]]:

@@ -1,0 +1,225 @@
+"""The rules that decide which contacts belong to the person in a privacy request (invariants I15, I16).
+
+Leaving someone out is automatic, generous and reversible. Erasing someone, or naming them to a partner, needs a
+confirmed link. `docs/privacy.md` numbers the rules. This module does no I/O; `links` loads and saves its objects.
+"""
+
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Set as AbstractSet
+from dataclasses import dataclass, field
+from typing import Final, NamedTuple
+
+from exports.states import IdentifierKind, LinkState
+
+MIN_SHARING_NAMES: Final = 10
+"""An email address or phone number is shared if contacts with this many names hold it."""
+MAX_AUTOMATIC_LINKS: Final = 20
+"""The maximum number of unconfirmed links per request. Without it, a "referred by" column could chain everyone."""
+ENTERED: Final = 0
+"""The source of the identifiers that a user entered. Any other source is the ID hash of a record."""
+SHAREABLE: Final = frozenset({IdentifierKind.EMAIL, IdentifierKind.PHONE})
+
+Identifier = tuple[IdentifierKind, int]
+
+
+class Lookup(NamedTuple):
+    """A hash to look up. An entered value also finds the contacts that share it or once had it."""
+
+    hash: int
+    is_entered: bool = False
+
+
+class Record(NamedTuple):
+    """A contact, live or deleted, as the rules see it."""
+
+    number: int
+    id_hash: int
+    identifiers: AbstractSet[Identifier]
+    former_emails: AbstractSet[Identifier]
+    first_revision: int
+    is_live: bool
+
+
+class Link(NamedTuple):
+    """How a contact relates to a request. See `PrivacyLink`."""
+
+    state: LinkState
+    first_revision: int
+    last_revision: int | None = None
+    was_confirmed: bool = False
+
+
+@dataclass
+class Directory:
+    """The part of a tenant's contacts that has been looked up so far, at one revision."""
+
+    revision: int
+    records: dict[int, Record] = field(default_factory=dict)
+    """By contact number."""
+    numbers: dict[int, int | None] = field(default_factory=dict)
+    """The contact number for each ID hash, or None if no contact has had the ID."""
+    holders: dict[Lookup, list[int]] = field(default_factory=dict)
+    shared: set[int] = field(default_factory=set)
+
+
+def get_kinds(identifiers: Iterable[Identifier]) -> set[IdentifierKind]:
+    return {kind for kind, _ in identifiers}
+
+
+def count_names(records: Mapping[int, AbstractSet[Identifier]]) -> int:
+    """Count the different names of records, which are given by ID hash. Each nameless record counts as a name."""
+    return len({dict(identifiers).get(IdentifierKind.NAME, id_hash) for id_hash, identifiers in records.items()})
+
+
+def is_linked(known: AbstractSet[Identifier], other: AbstractSet[Identifier], *, is_new: bool) -> bool:
+    """Return whether a record with the identifiers `other` is taken for the person who has those in `known` (rule 2).
+
+    `is_new` is true at the moment when the request is recorded or the record is created.
+    """
+    common = get_kinds(known & other)
+    are_named = IdentifierKind.NAME in get_kinds(known) & get_kinds(other)
+    if IdentifierKind.ID in common:
+        return len(common) > 1 or not are_named
+    if IdentifierKind.NAME in common:
+        return len(common) > 1
+    return is_new and not are_named and IdentifierKind.EMAIL in common
+
+
+@dataclass
+class Person:
+    """What one privacy request knows about its subject."""
+
+    sources: dict[int, set[Identifier]]
+    """The identifiers, by where they came from, so that rejecting a contact can drop what was learned from it."""
+    links: dict[int, Link] = field(default_factory=dict)
+    """By contact number."""
+
+    def copy(self) -> "Person":
+        return Person({source: set(each) for source, each in self.sources.items()}, dict(self.links))
+
+    def get_known(self, shared: AbstractSet[int], sources: Iterable[int] | None = None) -> set[Identifier]:
+        """Return the identifiers that can match: those that were entered, and the learned ones that are not shared."""
+        learned = (each for source in (self.sources if sources is None else sources) for each in self.sources[source])
+        return self.sources[ENTERED] | {each for each in learned if each[1] not in shared}
+
+    def get_hashes(self, kind: IdentifierKind) -> set[int]:
+        return {value for identifiers in self.sources.values() for each, value in identifiers if each is kind}
+
+    def list_lookups(self) -> Iterator[Lookup]:
+        """Yield what must be in `Directory.holders` before the rules are applied."""
+        for kind in SHAREABLE:
+            for value in self.get_hashes(kind):
+                yield Lookup(value, (kind, value) in self.sources[ENTERED])
+        for name in self.get_hashes(IdentifierKind.NAME):
+            for postal in self.get_hashes(IdentifierKind.POSTAL):
+                yield Lookup(name ^ postal)
+
+    def learn(self, source: int, identifiers: AbstractSet[Identifier]) -> bool:
+        """Add a record's identifiers (rule 1), and return whether any of them is new for that record."""
+        learned = self.sources.setdefault(source, set())
+        is_new = not identifiers <= learned
+        learned |= identifiers
+        return is_new
+
+    def advance(self, directory: Directory, is_new: Callable[[Record], bool]) -> bool:
+        """Apply the rules once. Return True if something was learned; then look it up and call this again.
+
+        The links are updated by the call that returns False.
+        """
+        known = self.get_known(directory.shared)
+        candidates = self._list_candidates(directory)
+        # A linked contact's ID is learned, so this finds all earlier links. Their names tell later matches apart.
+        linked = {
+            each.number: each
+            for each in candidates
+            if (IdentifierKind.ID, each.id_hash) in known and is_linked(known, each.identifiers, is_new=False)
+        }
+        if sum(self.learn(each.id_hash, each.identifiers) for each in linked.values()):
+            return True
+        room = MAX_AUTOMATIC_LINKS - sum(not self._is(number, LinkState.CONFIRMED) for number in linked)
+        others = (each for each in candidates if each.number not in linked)
+        found = [each for each in others if is_linked(known, each.identifiers, is_new=is_new(each))]
+        if sum(self.learn(each.id_hash, each.identifiers) for each in found[: max(room, 0)]):
+            return True
+        for each in candidates:
+            state = LinkState.LINKED if each.number in linked else self._classify_unlinked(each, known)
+            self._set_state(each, state, directory.revision)
+        return False
+
+    def would_link(self, identifiers: AbstractSet[Identifier], id_hash: int, directory: Directory) -> bool:
+        """Return whether a record that is about to be created would be linked (rule 8)."""
+        if self._is(directory.numbers[id_hash], LinkState.REJECTED):
+            return False
+        known = self.get_known(directory.shared)
+        unconfirmed = len(self.sources) - 1 - sum(link.was_confirmed for link in self.links.values())
+        may_link = (IdentifierKind.ID, id_hash) in known or unconfirmed < MAX_AUTOMATIC_LINKS
+        return may_link and is_linked(known, identifiers, is_new=True)
+
+    def confirm(self, record: Record) -> None:
+        """Record that a listed contact is the person (rule 4)."""
+        link = self.links[record.number]
+        has_returned = link.last_revision is not None and link.state is not LinkState.FORMER
+        first_revision = record.first_revision if has_returned else link.first_revision
+        self.links[record.number] = Link(LinkState.CONFIRMED, first_revision, was_confirmed=True)
+        self.learn(record.id_hash, record.identifiers)
+
+    def reject(self, record: Record, directory: Directory) -> None:
+        """Record that a listed contact is someone else, and forget what is known only through it (rule 6).
+
+        If the contact's ID was reused, the decision is about its new holder. What the earlier holder taught stays.
+        """
+        self.links[record.number] = self.links[record.number]._replace(state=LinkState.REJECTED)
+        links = {directory.records[number].id_hash: link for number, link in self.links.items()}
+        confirmed = {source for source, link in links.items() if link.was_confirmed}
+        rejected = {
+            source for source, link in links.items() if link.state is LinkState.REJECTED and link.last_revision is None
+        }
+        kept: set[int] = set()
+        added = {ENTERED}
+        while added:
+            kept |= added
+            known = self.get_known(directory.shared, kept)
+            added = {
+                source
+                for source in self.sources.keys() - kept
+                if source in confirmed
+                or (source not in rejected and is_linked(known, self.sources[source], is_new=True))
+            }
+        self.sources = {source: self.sources[source] for source in kept}
+
+    def compare(self, record: Record, directory: Directory) -> list[IdentifierKind]:
+        """Return the kinds of identifier that a contact has in common with what is known from other sources."""
+        known = self.get_known(directory.shared, self.sources.keys() - {record.id_hash})
+        common = get_kinds(known & record.identifiers)
+        return [kind for kind in IdentifierKind if kind in common]
+
+    def _list_candidates(self, directory: Directory) -> list[Record]:
+        numbers = {number for lookup in self.list_lookups() for number in directory.holders[lookup]}
+        numbers |= {number for each in self.get_hashes(IdentifierKind.ID) if (number := directory.numbers[each])}
+        numbers |= self.links.keys()
+        return [directory.records[number] for number in sorted(numbers) if not self._is(number, LinkState.REJECTED)]
+
+    def _classify_unlinked(self, record: Record, known: AbstractSet[Identifier]) -> LinkState | None:
+        """Return the state of a contact that is not linked (rule 3), or None if it does not match."""
+        entered = self.sources[ENTERED]
+        common = get_kinds(known & record.identifiers)
+        if IdentifierKind.EMAIL in common or IdentifierKind.PHONE in get_kinds(entered & record.identifiers):
+            return LinkState.POSSIBLE
+        if IdentifierKind.ID in common or entered & record.former_emails:
+            return LinkState.FORMER
+        return None
+
+    def _set_state(self, record: Record, state: LinkState | None, revision: int) -> None:
+        link = self.links.get(record.number)
+        if state is None:
+            self.links.pop(record.number, None)
+        elif link is None or (state is not LinkState.FORMER and not link.was_confirmed):
+            self.links[record.number] = Link(state, record.first_revision)
+        elif link.state not in {LinkState.CONFIRMED, LinkState.LINKED}:
+            self.links[record.number] = link._replace(state=state)
+        elif state is not LinkState.LINKED:
+            last_revision = revision if link.last_revision is None else link.last_revision
+            self.links[record.number] = link._replace(state=state, last_revision=last_revision)
+
+    def _is(self, number: int | None, state: LinkState) -> bool:
+        return number in self.links and self.links[number].state is state

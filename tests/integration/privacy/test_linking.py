@@ -1,0 +1,339 @@
+"""A privacy request follows the person through the CRM's changes, and harms no one else (invariants I15, I16).
+
+The CRM uploads full files and calls the REST API. The results are read from the partner's files and notices.
+"""
+
+import csv
+import io
+from dataclasses import dataclass
+from typing import Any
+
+import pytest
+
+from config.dev.partner import PartnerAccount
+from exports.contacts.field_changes import rename_field
+from exports.contacts.fields import get_fields
+from exports.contacts.imports import import_file
+from exports.contacts.normalization import DEFAULT_OPTIONS
+from exports.contacts.store import Change, ContactWriter, changing_contacts, save_contacts
+from exports.models import Contact, ContactImport, ImportMode, PrivacyRequest
+from exports.privacy.requests import record_objections
+from exports.privacy.subjects import Subject
+from tests.support.console.pages import signed_in, text_of
+from tests.support.factories import (
+    ApiTestClient,
+    ApiTestClientFactory,
+    ContractFactory,
+    Recipient,
+    RecipientFactory,
+    TenantFactory,
+    UserFactory,
+)
+from tests.support.privacy import ALIASES, OFFICER, collect_notices, deliver
+from tests.support.roles import RoleClient, role, run_as
+from tests.support.worker import LocalWorker
+
+pytestmark = [pytest.mark.django_db(transaction=True, databases=ALIASES), pytest.mark.usefixtures("check_invariants")]
+
+HEADER = "id,given_name,family_name,email,email_other,phone,street,postal_code"
+TERMS = {
+    "columns": ["external_id", "email"],
+    "notices_to": "/privacy",
+    "max_invalid_percent": 100,
+    "check_size_change": False,
+}
+BYSTANDER = "B,Bo,Berg,bo@example.org"
+PAT = "Pat,Lee,p@example.org"
+PAGES = "/admin/privacy-requests/"
+
+
+@dataclass
+class Crm:
+    recipient: Recipient
+    worker: LocalWorker
+    client: ApiTestClient
+
+    def upload(self, *rows: str) -> ContactImport:
+        """Replace all contacts with `rows` and a bystander. Missing cells are empty."""
+        lines = [row + "," * (HEADER.count(",") - row.count(",")) for row in (BYSTANDER, *rows)]
+        file = io.BytesIO("\n".join([HEADER, *lines, ""]).encode())
+        with role("api"):
+            record = import_file(
+                self.recipient.tenant.id, file, mode=ImportMode.FULL, created_by=OFFICER, allow_deletions=True
+            )
+        assert record.status == "Completed", record.detail
+        return record
+
+    def post(self, path: str = "", status: int = 201, **body: Any) -> Any:
+        url = f"/api/v1/privacy-requests/{path}"
+        response = RoleClient().post(url, body, content_type="application/json", headers=self.client.headers)
+        assert response.status_code == status, response.json()
+        return response.json()
+
+    def object(self, **body: Any) -> Any:
+        return self.post(kind="Objection", **body)
+
+    def read(self, request: Any) -> Any:
+        return RoleClient().get(f"/api/v1/privacy-requests/{request['id']}/", headers=self.client.headers).json()
+
+    def decide(self, request: Any, external_id: str | None, *, is_same_person: bool, status: int = 200) -> Any:
+        (number,) = (each["number"] for each in self.read(request)["matches"] if each["external_id"] == external_id)
+        return self.post(f"{request['id']}/decisions/", status, contact=number, is_same_person=is_same_person)
+
+    def send(self) -> set[str]:
+        """Deliver a file, and return the IDs in it, besides the bystander's."""
+        lines = self.recipient.file_path(deliver(self.recipient, self.worker)).read_text().splitlines()
+        sent = {row["external_id"] for row in csv.DictReader(lines)}
+        assert "B" in sent
+        return sent - {"B"}
+
+    def named(self) -> list[dict[str, str]]:
+        """Return the rows that new notices name."""
+        return [row for notice in collect_notices(self.recipient) for row in notice["identifiers"]]
+
+    def sign_in(self) -> RoleClient:
+        return signed_in(UserFactory.create(tenants=[self.recipient.tenant], role="Privacy officers"))
+
+
+@pytest.fixture
+def crm(partner: PartnerAccount, local_worker: LocalWorker) -> Crm:
+    recipient = RecipientFactory.create(tenant=TenantFactory.create(), account=partner, terms=TERMS)
+    return Crm(recipient, local_worker, ApiTestClientFactory.create(tenants=[recipient.tenant], scopes=["privacy"]))
+
+
+def list_stored() -> set[str]:
+    return {str(each) for each in Contact.objects.exclude(external_id="B")}
+
+
+def test_objection_matches_any_spelling_and_a_second_address(crm: Crm) -> None:
+    crm.upload(
+        "A,Pat,Lee,p@example.org\u200b",
+        "C,Cy,Cox,'c@example.org'",
+        "D,Di,Day,d@example.org,d@work.example",
+        "E,Ed,Eck,e@müller.example",
+        "F,Flo,Fox,,,+49 30 1234567",
+        "G,Gül,Gray,,,,Große Str. 4,SW1A 1AA",
+        "H,Hal,Gray,,,,Große Str. 4,SW1A 1AA",
+    )
+    subjects = [{"email": each} for each in ("p@example.org", "c@example.org", "D@work.example")]
+    subjects += [{"email": "e@xn--mller-kva.example"}, {"phone": "(030) 123 45 67"}]
+    subjects += [{"name": "gul gray", "street": "Grosse Str 4", "postal_code": "sw1a1aa"}]
+
+    assert [len(crm.object(**each)["contacts"]) for each in subjects] == [1] * 6
+    assert crm.send() == {"H"}
+
+
+def test_second_address_survives_an_update_of_other_fields(crm: Crm) -> None:
+    crm.upload("D,Di,Day,d@example.org,d@work.example")
+    save_contacts(crm.recipient.tenant.id, {"D": {"city": "Bonn"}})
+    crm.object(email="d@work.example")
+    assert crm.send() == set()
+
+
+def test_objection_follows_a_merge_and_then_a_new_address(crm: Crm) -> None:
+    crm.upload(f"A,{PAT}")
+    crm.object(external_id="A")
+    crm.upload(f"Z,{PAT}")
+    crm.upload("Z,Pat,Lee,new@example.org")
+    assert crm.send() == set()
+    crm.upload("Y,Pat,Lee,new@example.org", "N,Pat,Lee,namesake@example.org")
+    assert crm.send() == {"N"}
+
+
+@pytest.mark.parametrize("kept", ["+49301234567,2 Low Rd,999", ",1 High St,12345"])
+def test_objection_follows_a_name_with_a_phone_number_or_postal_address(crm: Crm, kept: str) -> None:
+    crm.upload("A,Pat,Lee,,,+49301234567,1 High St,12345")
+    crm.object(external_id="A")
+    crm.upload(f"Z,PAT,Lée,,,{kept}", f"S,Sam,Lee,,,{kept}")
+    assert crm.send() == {"S"}
+
+
+def test_erasing_an_objector_after_a_merge_asks_again_and_erases_the_new_contact(crm: Crm) -> None:
+    crm.upload(f"A,{PAT}")
+    objection = crm.object(external_id="A")
+    crm.upload(f"Z,{PAT}")
+    officer = crm.sign_in()
+    url = f"{PAGES}{objection['id']}/erase/"
+
+    checked = officer.get(url).context["checked"]
+    page = officer.post(url, {"contacts": checked})["Location"]
+    crm.named()
+
+    assert len(checked) == 2
+    assert list_stored() == set()
+    assert "All values and identifiers were deleted." in text_of(officer.get(page))
+
+
+def test_erasure_after_a_merge_notifies_the_partner_of_the_deleted_contact(crm: Crm) -> None:
+    crm.upload(f"A,{PAT}")
+    crm.send()
+    crm.upload(f"Z,{PAT}")
+
+    refused = crm.post(status=409, kind="Erasure", external_id="Z")
+    assert list_stored() == {"Z"}
+    crm.post(kind="Erasure", external_id="Z", contacts=[each["number"] for each in refused["matches"]])
+
+    assert crm.named() == [{"external_id": "A", "email": "p@example.org"}]
+
+
+def test_import_skips_a_person_who_was_erased_after_the_crm_deleted_them(crm: Crm) -> None:
+    crm.upload(f"A,{PAT}")
+    crm.upload()
+    crm.post(kind="Erasure", external_id="A")
+
+    assert crm.upload(f"Z,{PAT},,+49301234567").skipped == 1
+    assert crm.upload("Y,Pat,Lee,,,+49301234567", "N,Pat,Lee").skipped == 1
+    assert crm.send() == list_stored() == {"N"}
+
+
+@pytest.mark.parametrize("name", ["Person,{}", ","])
+def test_placeholder_address_links_and_names_no_one(crm: Crm, name: str) -> None:
+    ids = {f"P{number}" for number in range(40)}
+    crm.upload(*(f"{each},{name.format(each)},noemail@example.com" for each in ids))
+    crm.send()
+
+    assert crm.post(status=409, kind="Objection", email="noemail@example.com")["code"] == "SharedValue"
+    crm.object(external_id="P0")
+
+    assert crm.send() == ids - {"P0"}
+    assert crm.named() == [{"external_id": "P0"}]
+    crm.object(email="noemail@example.com", allow_shared=True)
+    assert crm.send() == set()
+
+
+def test_possible_matches_are_released_while_their_address_is_shared(crm: Crm) -> None:
+    rows = [f"P{number},Person,{number},office@example.org" for number in range(10)]
+    crm.upload(*rows[:9])
+    crm.object(external_id="P0")
+    assert crm.send() == set()
+    crm.upload(*rows)
+    assert len(crm.send()) == 9
+    crm.upload(*rows[:9])
+    assert crm.send() == set()
+
+
+def test_erasure_does_not_skip_a_file_full_of_its_placeholder(crm: Crm) -> None:
+    crm.upload("A,,,none@example.org")
+    crm.post(kind="Erasure", external_id="A")
+    crm.upload(*(f"P{number},,,none@example.org" for number in range(10)))
+    assert len(crm.send()) == 10
+
+
+def test_postal_notice_does_not_depend_on_field_keys(crm: Crm, partner: PartnerAccount) -> None:
+    crm.upload("A,Pat,Lee,,,,1 High St,12345")
+    run_as("api", rename_field, get_fields(crm.recipient.tenant.id)["family_name"], "surname")
+    terms = TERMS | {"columns": ["surname", "street"]}
+    ContractFactory.create(destination=crm.recipient.destination, account=partner, active=True, terms=terms)
+    deliver(crm.recipient, crm.worker)
+
+    crm.post(kind="Erasure", external_id="A")
+
+    assert crm.named() == [{"surname": "Lee", "street": "1 High St"}]
+
+
+def test_reused_id_releases_the_stranger_and_never_names_them(crm: Crm) -> None:
+    crm.upload(f"A,{PAT}")
+    crm.send()
+    request = crm.object(external_id="A")
+    crm.upload("A,Sam,Roe,sam@example.org")
+    assert crm.send() == {"A"}
+    assert crm.named() == [{"external_id": "A", "email": "p@example.org"}]
+
+    crm.decide(request, "A", is_same_person=False)
+    crm.upload("A,Sam,Roe,sam@example.org", f"Z,{PAT}")
+    assert crm.send() == {"A"}
+
+    crm.object(external_id="A")
+    assert crm.named() == [{"external_id": "A", "email": "sam@example.org"}]
+
+
+def test_contact_that_once_had_the_address_is_listed_but_neither_left_out_nor_erased(crm: Crm) -> None:
+    crm.upload(f"A,{PAT}")
+    crm.upload("A,Pat,Lee,new@example.org")
+    crm.post(status=409, kind="Erasure", email="p@example.org")
+    request = crm.object(email="p@example.org")
+    assert crm.send() == {"A"}
+    crm.decide(request, "A", is_same_person=True)
+    assert crm.send() == set()
+
+
+def test_erasure_waits_for_decisions_and_acts_on_them(crm: Crm) -> None:
+    crm.upload(f"A,{PAT}", f"D,{PAT}", "S,Sam,Lee,p@example.org")
+    crm.send()
+    request = crm.post(kind="Erasure", external_id="A", contacts=[])
+    officer = crm.sign_in()
+    page = f"{PAGES}{request['id']}/"
+    assert [each["external_id"] for each in crm.named()] == ["A"]
+    assert (crm.send(), list_stored()) == (set(), {"D", "S"})
+    assert "2 contacts may be the person" in text_of(officer.get("/admin/attention/"))
+    assert "were deleted, but 2 possible matches need your decision." in text_of(officer.get(page))
+
+    for external_id, decision in (("D", "same"), ("S", "other")):
+        assert crm.read(request)["status"] == "NeedsAttention"
+        officer.post(
+            f"{page}decide/", {"contact": Contact.objects.get(external_id=external_id).id, "decision": decision}
+        )
+
+    assert [each["external_id"] for each in crm.named()] == ["D"]
+    assert crm.send() == list_stored() == {"S"}
+    assert crm.read(request)["status"] == "Completed"
+    assert crm.decide(request, "S", is_same_person=True, status=409)["code"] == "AlreadyDecided"
+
+
+def test_rejection_drops_what_was_linked_only_through_the_contact(crm: Crm) -> None:
+    crm.upload(f"A,{PAT}", "S,Sam,Lee,p@example.org,,+49301234567", "T,Sam,Lee,,,+49301234567", f"U,{PAT}")
+    request = crm.object(email="p@example.org")
+    assert (crm.send(), crm.named()) == (set(), [])
+
+    crm.decide(request, "S", is_same_person=False)
+    crm.upload(f"A,{PAT}", f"S,{PAT}", "T,Sam,Lee,,,+49301234567", f"U,{PAT}")
+
+    assert crm.send() == {"S", "T"}
+
+
+def test_chain_of_referrals_ends_after_twenty_links(crm: Crm) -> None:
+    crm.upload(*(f"P{number},,,{number}@example.org,{number + 1}@example.org" for number in range(30)))
+    request = crm.object(external_id="P0")
+    # The objector, twenty links, and a possible match that holds the last learned address.
+    assert crm.send() == {f"P{number}" for number in range(22, 30)}
+    assert "no more contacts are linked" in text_of(crm.sign_in().get(f"{PAGES}{request['id']}/"))
+
+
+def test_objection_that_races_an_import_neither_waits_nor_misses_a_contact(crm: Crm) -> None:
+    crm.upload(f"A,{PAT}")
+    tenant_id = crm.recipient.tenant.id
+    pat = {"given_name": "Pat", "family_name": "Lee", "email": "p@example.org"}
+
+    with changing_contacts(tenant_id) as linker:  # on another connection than the API's
+        ContactWriter(tenant_id, DEFAULT_OPTIONS, linker).save([Change("Z", pat)])
+        assert len(crm.object(external_id="A")["matches"]) == 1
+
+    assert crm.send() == set()
+
+
+def test_batch_of_objections_records_the_valid_ones_once(crm: Crm) -> None:
+    crm.upload(f"A,{PAT}", "C,Cy,Cox,,,+49301234567", "D,Di,Day")
+    crm.send()
+    subjects = Subject(email="p@example.org"), Subject(email="n/a"), Subject(phone="030 1234567", country="DE")
+    batch = [(PrivacyRequest(tenant=crm.recipient.tenant, kind="Objection"), each) for each in subjects]
+
+    for _ in range(2):
+        errors = run_as("api", record_objections, crm.recipient.tenant.id, batch)
+        assert [error and str(error) for error in errors] == [None, "Enter a valid email address.", None]
+
+    assert crm.send() == {"D"}
+    assert sorted(each["external_id"] for each in crm.named()) == ["A", "C"]
+
+
+def test_search_by_name_tells_namesakes_apart(crm: Crm) -> None:
+    crm.upload("A,Pat,Lee,,,,1 High St,SW1A 1AA", "N,Pat,Lee,n@example.org,,,2 Low Rd,12345")
+    officer = crm.sign_in()
+
+    def search(**form: str) -> str:
+        return text_of(officer.post(f"{PAGES}search/", form))
+
+    assert all(each in search(name="lee pat") for each in ("1 High St", "2 Low Rd", "n@example.org"))
+    for page in (search(name="Pat Lee", postal_code="sw1a1aa"), search(postal_code="SW1A 1AA")):
+        assert ("1 High St" in page, "2 Low Rd" in page, "Record objection" in page) == (True, False, False)
+    assert "Record objection" in search(external_id="A", postal_code="sw1a1aa")
+    assert "Enter a name, postal code" in search(street="1 High St")
