@@ -56,18 +56,18 @@ def get_jobs(settings: ExportSettings) -> list[Job]:
         ),
         Job(
             "exports.schedule_imports",
-            "exports.contacts.background.schedule_imports",
+            "exports.imports.background.schedule_imports",
             "bulk",
             60,
-            due="exports.contacts.background.get_time_until_scheduling",
+            due="exports.imports.background.get_time_until_scheduling",
         ),
         # An import can take minutes, and must not delay scheduled exports.
         Job(
             "exports.run_imports",
-            "exports.contacts.background.run_queued_imports",
+            "exports.imports.background.run_queued_imports",
             "imports",
             60,
-            due="exports.contacts.background.get_time_until_due",
+            due="exports.imports.background.get_time_until_due",
             may_overlap=True,
         ),
         # No Celery worker has the database role that may delete history.

@@ -58,6 +58,12 @@ phase_seconds = Histogram(
     buckets=DURATION_BUCKETS,
     registry=REGISTRY,
 )
+import_wait_seconds = Histogram(
+    "exports_import_wait_seconds",
+    "Time from queueing an import to starting it.",
+    buckets=DURATION_BUCKETS,
+    registry=REGISTRY,
+)
 last_task = Gauge(
     "exports_last_task_timestamp_seconds",
     "When this worker last received a task from a queue, or was fully busy with its tasks.",

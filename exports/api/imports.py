@@ -25,9 +25,10 @@ from exports.api.strict import PageQuery, StrictSerializer
 from exports.contacts.charsets import ENCODINGS, find_encoding
 from exports.contacts.import_settings import DELIMITERS, ImportSettings, UnknownColumns
 from exports.contacts.lifecycle import cancel_import, confirm_import, submit_import
-from exports.contacts.pipeline import COUNTS
 from exports.contacts.uploads import CHUNK_BYTES
 from exports.contacts.values import MAX_FILE_BYTES, TOO_LARGE
+from exports.imports.background import describe_wait
+from exports.imports.report import COUNTS
 from exports.models import ClientScope, ContactImport, ImportMode, ImportSource, ImportStatus
 from exports.queries.exports import as_uuid
 
@@ -97,10 +98,21 @@ class ImportConfirmation(StrictSerializer):
 
 
 class ImportProblemSerializer(serializers.Serializer[Any]):
-    """A problem with one row of an imported file: the row was skipped or has an invalid value."""
+    """A row of an imported file that was skipped, or of which something was not imported."""
 
     line = serializers.IntegerField()
     message = serializers.CharField()
+
+
+class ImportColumnSerializer(serializers.Serializer[Any]):
+    """What an import does to one field."""
+
+    headers = serializers.ListField(child=serializers.CharField(), help_text="The columns that fill the field.")
+    field = serializers.CharField()
+    changed = serializers.IntegerField(help_text="Existing contacts that get another value, or their first.")
+    emptied = serializers.IntegerField(help_text="Existing contacts that lose their value.")
+    invalid = serializers.IntegerField(help_text="Rows whose value cannot be parsed, changed or not.")
+    invalid_lines = serializers.ListField(child=serializers.IntegerField(), help_text="Up to 100 of those rows.")
 
 
 class ImportSerializer(serializers.ModelSerializer[ContactImport]):
@@ -111,6 +123,8 @@ class ImportSerializer(serializers.ModelSerializer[ContactImport]):
 
     tenant = serializers.SlugField(source="tenant.slug")
     status = serializers.CharField(help_text=f"One of {', '.join(ImportStatus.values)}.")
+    detail = serializers.SerializerMethodField(help_text="Why the import is queued, is waiting, or has ended early.")
+    columns = ImportColumnSerializer(many=True)
     problems = ImportProblemSerializer(many=True, help_text="The first 100 rows of each kind.")
     notes = serializers.ListField(child=serializers.CharField(), help_text="How the whole file was read.")
     ignored_columns = serializers.ListField(child=serializers.CharField())
@@ -127,6 +141,7 @@ class ImportSerializer(serializers.ModelSerializer[ContactImport]):
             "rows_read",
             "percent",
             *COUNTS,
+            "columns",
             "problems",
             "notes",
             "ignored_columns",
@@ -136,6 +151,9 @@ class ImportSerializer(serializers.ModelSerializer[ContactImport]):
             "confirmed_by",
             "finished_at",
         )
+
+    def get_detail(self, record: ContactImport) -> str:
+        return describe_wait(record) if record.status == ImportStatus.QUEUED else record.detail
 
 
 IMPORT_ID: Final = OpenApiParameter("import_id", uuid.UUID, OpenApiParameter.PATH)

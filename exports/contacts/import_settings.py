@@ -1,5 +1,6 @@
 """The settings that determine how one import reads its data."""
 
+from collections.abc import Iterable
 from enum import StrEnum
 from typing import Any, Final, Self
 
@@ -45,6 +46,8 @@ class ImportSettings(BaseModel):
     id_column: str | None = None
     columns: dict[str, str] = {}
     """Maps each column header to a field key. A column that maps to an empty key is ignored."""
+    column_order: list[str] = []
+    """The headers of the columns that share a field with another, in order of preference."""
     field_types: dict[str, FieldType] = {}
     """The type of each contact field that the import creates or converts, by field key."""
     currency: str = ""
@@ -55,6 +58,8 @@ class ImportSettings(BaseModel):
     Such an import first clears the field's values and then deletes the field.
     """
     unknown_columns: UnknownColumns = UnknownColumns.IGNORE
+    allows_deletions: bool = False
+    """Whether a full import may delete any number of contacts without confirmation."""
 
     date_order: DateOrder | None = None
     default_country: str | None = None
@@ -65,6 +70,17 @@ class ImportSettings(BaseModel):
     def parse_options(self) -> ParseOptions:
         """The options for parsing imported values. Defaults are used for any options that are not set."""
         return ParseOptions(**self.model_dump(include=set(PARSE_SETTINGS), exclude_none=True))
+
+    def sort_columns(self, headers: Iterable[str]) -> list[str]:
+        """Sort mapped columns by field, and those of one field by preference.
+
+        Beyond `column_order`, a column that is named like its field comes first, and the others keep their order.
+        """
+        ranks = {name: rank for rank, name in enumerate(self.column_order)}
+        return sorted(
+            headers,
+            key=lambda name: (self.columns[name], ranks.get(name, len(ranks)), name.lower() != self.columns[name]),
+        )
 
     def replace(self, **changes: Any) -> Self:
         """Return a validated copy with some settings changed."""

@@ -7,17 +7,28 @@ that needs user input pauses with the status `Mapping` or `Waiting` until a user
 unfinished import can become `Canceled`.
 """
 
-from typing import IO, Any
+from typing import IO, Any, Final
 from uuid import UUID
 
 from django.db import transaction
-from django.db.models import QuerySet
+from django.db.models import Q, QuerySet
 
 from exports.contacts.import_settings import ImportSettings
 from exports.contacts.uploads import store_upload
-from exports.models import AuditEntry, ContactImport, ContactImportChunk, DatabaseSync, ImportSource, ImportStatus
+from exports.models import (
+    AuditEntry,
+    ContactImport,
+    ContactImportChunk,
+    DatabaseSync,
+    ImportMode,
+    ImportSource,
+    ImportStatus,
+)
 from exports.models.base import ClockTimestamp
 from exports.models.imports import PAUSED_STATUSES
+
+_IS_UNCONFIRMED: Final = Q(status=ImportStatus.WAITING, needs_review=False)
+"""Matches waiting imports, except those that a user is in the middle of reviewing."""
 
 
 def submit_import(record: ContactImport, file: IO[bytes]) -> None:
@@ -40,15 +51,15 @@ def start_sync(sync: DatabaseSync, created_by: str, *, needs_review: bool = Fals
     with transaction.atomic():
         DatabaseSync.objects.select_for_update(no_key=True).get(id=sync.id)
         unfinished = sync.imports.filter(finished_at=None)
-        # An unconfirmed run is out of date now, unless a user is in the middle of reviewing it.
-        outdated = unfinished if needs_review else unfinished.filter(status=ImportStatus.WAITING, needs_review=False)
-        finish_imports(outdated, ImportStatus.CANCELED, detail="Superseded by a later run.")
+        if needs_review:
+            finish_imports(unfinished, ImportStatus.CANCELED, detail="Superseded by a later run.")
         needs_review = needs_review or not sync.imports.filter(status=ImportStatus.COMPLETED).exists()
         # A changed sync must not run unattended until its preview has been confirmed.
         last_review = sync.imports.filter(needs_review=True).order_by("-created_at").first()
         if last_review is not None and last_review.status != ImportStatus.COMPLETED:
             needs_review = True
-        return unfinished.first() or ContactImport.objects.create(
+        # An unconfirmed run keeps holding exports until the new one has a result.
+        return unfinished.exclude(_IS_UNCONFIRMED).first() or ContactImport.objects.create(
             tenant_id=sync.tenant_id,
             source=ImportSource.SYNC,
             sync=sync,
@@ -93,12 +104,37 @@ def cancel_import(record: ContactImport, canceled_by: str) -> bool:
 
 
 def dismiss_import(record: ContactImport, dismissed_by: str) -> bool:
-    """Hide a failed import from the overview page. Return False if the import has not failed or is already hidden."""
+    """Stop a failed import from needing attention and holding exports. Return False if it already does neither."""
     failed = ContactImport.objects.filter(id=record.id, status=ImportStatus.FAILED, is_dismissed=False)
     with transaction.atomic():
         if is_dismissed := bool(failed.update(is_dismissed=True)):
             AuditEntry.objects.record(dismissed_by, "Dismissed import", record)
     return is_dismissed
+
+
+def supersede_previews(record: ContactImport) -> None:
+    """Cancel the unconfirmed imports that are out of date now that `record` has read all of the same source."""
+    if record.mode == ImportMode.FULL or record.sync_id:
+        outdated = _find_earlier(record).filter(_IS_UNCONFIRMED)
+        finish_imports(outdated, ImportStatus.CANCELED, detail="Superseded by a later import.")
+
+
+def supersede_imports(record: ContactImport) -> None:
+    """End the problems of earlier imports that the completed `record` makes up for.
+
+    A merge of a file counts only as its sender's retry of a failed merge.
+    """
+    supersede_previews(record)
+    failed = _find_earlier(record).filter(status=ImportStatus.FAILED, is_dismissed=False)
+    if record.mode == ImportMode.MERGE and not record.sync_id:
+        failed = failed.filter(mode=ImportMode.MERGE, created_by=record.created_by)
+    failed.update(is_dismissed=True)
+
+
+def _find_earlier(record: ContactImport) -> QuerySet[ContactImport]:
+    return ContactImport.objects.filter(
+        tenant_id=record.tenant_id, source=record.source, sync=record.sync, created_at__lt=record.created_at
+    )
 
 
 def fail_open_imports(tenant_id: UUID, reason: str) -> None:
@@ -125,4 +161,8 @@ def finish_imports(imports: QuerySet[ContactImport], status: ImportStatus, **val
 
 
 def _queue(imports: QuerySet[ContactImport], **values: Any) -> bool:
-    return bool(imports.update(status=ImportStatus.QUEUED, detail="", rows_read=0, percent=0, **values))
+    return bool(
+        imports.update(
+            status=ImportStatus.QUEUED, queued_at=ClockTimestamp(), detail="", rows_read=0, percent=0, **values
+        )
+    )

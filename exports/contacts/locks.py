@@ -17,6 +17,7 @@ from psycopg.errors import LockNotAvailable
 from exports.sql import execute
 
 _STORE: Final = "exports.contacts:{}"
+MAX_IMPORT_WAIT_SECONDS: Final = 3_600
 
 
 def lock_fields(tenant_id: UUID) -> None:

@@ -63,7 +63,8 @@ def suggest_settings(record: ContactImport, header: Sequence[str]) -> ImportSett
     inherited = {name: getattr(remembered, name) for name in REMEMBERED_SETTINGS if getattr(given, name) is None}
     if given.is_json_lines:
         inherited["decimal_separator"] = "."
-    return given.replace(id_column=id_column, columns=columns, **inherited)
+    column_order = given.column_order or remembered.column_order
+    return given.replace(id_column=id_column, columns=columns, column_order=column_order, **inherited)
 
 
 def resolve_settings(record: ContactImport, table: Table) -> ImportSettings:
@@ -92,7 +93,31 @@ def resolve_settings(record: ContactImport, table: Table) -> ImportSettings:
     is_unattended = not record.needs_review and not record.preview_digest
     if is_unattended and (missing := describe_missing_columns(record, settings, table.header)):
         raise ContactDataError(f"{missing} Restore them, or change the mapping to ignore them.")
-    return settings
+    uses = Counter(filter(None, settings.columns.values()))
+    shared = [name for name in table.header if uses[settings.columns.get(name, "")] > 1]
+    return settings.replace(column_order=settings.sort_columns(shared))
+
+
+def find_guessed_columns(record: ContactImport, settings: ImportSettings) -> dict[str, str]:
+    """Return the field key of each column that an unattended import maps although nobody has chosen that.
+
+    `settings` are the resolved ones. The first import of a source has no mapping to change, so it guesses freely.
+    """
+    stored = _get_earlier_imports(record).values_list("settings", flat=True)[:MAX_EARLIER_IMPORTS]
+    if record.needs_review or not (earlier := list(map(ImportSettings.model_validate, stored))):
+        return {}
+    given = ImportSettings.model_validate(record.settings)
+    chosen = set(map(simplify, given.columns))
+    known = set(_find_earlier_settings(record, [*settings.columns, str(settings.id_column)]).columns.items())
+    known.update((name, key) for each in earlier for name, key in each.columns.items() if name == key)
+    guessed = {
+        name: key
+        for name, key in settings.columns.items()
+        if key and key not in settings.field_types and simplify(name) not in chosen and (name, key) not in known
+    }
+    if not given.id_column and settings.id_column not in {"id", EXTERNAL_ID, *(each.id_column for each in earlier)}:
+        guessed[str(settings.id_column)] = EXTERNAL_ID
+    return guessed
 
 
 def validate_columns(settings: ImportSettings, fields: Mapping[str, ContactField]) -> None:

@@ -41,6 +41,7 @@ Unicode reserves U+FFFF for internal use, so it can serve as a sentinel.
 _MAX_RATED_LENGTH: Final = 64 * 1024
 """The number of characters that are examined to detect the delimiter."""
 _DELIMITER_HINT: Final = re.compile(r"sep=([,;\t|])\s*")
+_DELIMITER_NAMES: Final = dict(zip(DELIMITERS, ("comma", "semicolon", "tab", "vertical bar"), strict=True))
 _SIGNATURE_BYTES: Final = 512
 _BINARY_FORMATS: Final = {
     rb"\xd0\xcf\x11\xe0": "This workbook is in the old XLS format or has a password. Save it as XLSX or CSV.",
@@ -102,12 +103,14 @@ class Reader:
     """Reads the rows of a file in one format. The attributes grow as the rows are read.
 
     Attributes:
+        layout: Words for the user on the file's format, such as its encoding and delimiter.
         notes: Remarks for the user about the whole file.
         hidden_lines: The rows that were left out because the file's author cannot see them.
         ends_mid_line: Whether the file's last line has no line break.
     """
 
     def __init__(self, file: IO[bytes], settings: ImportSettings) -> None:
+        self.layout: list[str] = []
         self.notes: list[str] = []
         self.hidden_lines: list[int] = []
         self.ends_mid_line = False
@@ -176,7 +179,9 @@ class CsvReader(Reader):
             self.notes.append(doubt)
         with closing(_read_blocks(self._file, encoding)) as blocks:
             if first := next(blocks, None):
-                yield from self._parse(chain([first], blocks), self._find_delimiter(first))
+                delimiter = self._find_delimiter(first)
+                self.layout += [encoding.removesuffix("-sig").upper(), _DELIMITER_NAMES[delimiter]]
+                yield from self._parse(chain([first], blocks), delimiter)
 
     def _find_delimiter(self, lines: list[str]) -> str:
         """Return the delimiter, and blank out the line in which Excel may have declared it."""

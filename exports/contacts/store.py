@@ -44,7 +44,8 @@ _REPETITIVE_TYPES: Final = (FieldType.BOOLEAN, FieldType.COUNTRY, FieldType.DATE
 Values = list[str | None]
 
 _SELECT: Final = """
-SELECT id, external_id IS NOT NULL, originals, normalized, id_hash, email_hashes, phone_hashes, postal_hash, name_hash
+SELECT id, external_id IS NOT NULL, originals, normalized, row_hash,
+       id_hash, email_hashes, phone_hashes, postal_hash, name_hash
 FROM contacts WHERE id_hash = ANY (%(hashes)b::bigint[]) AND tenant_id = %(tenant_id)s
 """
 _INPUT_ROWS: Final = """
@@ -104,21 +105,30 @@ class Change(NamedTuple):
     unstored: Sequence[tuple[FieldType, str]] = ()
 
 
+class Stored(NamedTuple):
+    """A contact or tombstone as it is in the database. The lists have one element for each field position.
+
+    A contact that has never existed has the number 0 and no identifiers.
+    """
+
+    number: int
+    is_live: bool
+    originals: Values
+    normalized: Values
+    row_hash: bytes | None
+    identifiers: Identifiers | None
+
+
 @dataclass(slots=True)
 class Saved:
-    """The result of saving one contact: the outcome, the contact's number, and the fields with invalid values."""
+    """The result of saving one contact. `invalid` has the keys of the fields whose values could not be parsed."""
 
     outcome: Outcome
     number: int | None
     invalid: list[str]
-
-
-class _Stored(NamedTuple):
-    number: int | None = None
-    is_live: bool = False
-    originals: Sequence[str | None] = ()
-    normalized: Sequence[str | None] = ()
-    identifiers: Identifiers | None = None
+    before: Stored
+    originals: Values
+    normalized: Values
 
 
 class _ContactRow(TypedDict):
@@ -139,8 +149,21 @@ class _ContactRow(TypedDict):
     is_changed: bool
 
 
+class Prepared(NamedTuple):
+    """A parsed batch that has not been written. `results` is keyed by external ID."""
+
+    results: dict[str, Saved]
+    rows: list[_ContactRow]
+    identifiers: list[tuple[Identifiers | None, Identifiers]]
+    """Each contact's identifiers before the change, unless it was not live, and after it."""
+
+
 class ContactWriter:
-    """Parses and writes a tenant's contacts. Use it inside `changing_contacts`."""
+    """Parses and writes a tenant's contacts. Use it inside `changing_contacts`.
+
+    A batch passes through `load()`, `prepare()` and `write()`. `prepare()` does not use the database, so it can run
+    in another thread while the previous batch is written.
+    """
 
     def __init__(self, tenant_id: UUID, options: ParseOptions, linker: Linker) -> None:
         self._linker = linker
@@ -151,6 +174,9 @@ class ContactWriter:
         self._reader = IdentifierReader(self._hasher, all_fields)
         fields = {each.position - 1: each for each in all_fields.values() if each.key != EXTERNAL_ID}
         self._width = max(fields, default=-1) + 1
+        self._absent = Stored(
+            0, is_live=False, originals=self._pad([]), normalized=self._pad([]), row_hash=None, identifiers=None
+        )
         self._fields = {
             each.key: (index, _make_parser(each.type, replace(options, currency=each.currency)))
             for index, each in fields.items()
@@ -162,29 +188,40 @@ class ContactWriter:
         self._searchable = [index for index, each in fields.items() if is_searchable(each)]
 
     def save(self, changes: Sequence[Change]) -> list[Saved]:
-        """Save a batch of contact changes, and return the results in the same order.
+        return self.write(self.prepare(changes, self.load([change.external_id for change in changes])))
 
-        Each change must have a different external ID.
+    def load(self, external_ids: Sequence[str]) -> dict[str, Stored]:
+        """Return the contacts and tombstones that have these IDs."""
+        ids = {self._hasher.hash_id(external_id): external_id for external_id in external_ids}
+        found = {}
+        for number, is_live, originals, normalized, row_hash, *hashes in self._execute(_SELECT, hashes=list(ids)):
+            values = self._pad(originals), self._pad(normalized)
+            found[ids[hashes[0]]] = Stored(number, is_live, *values, row_hash, Identifiers(*hashes))
+        return found
+
+    def prepare(self, changes: Sequence[Change], stored: Mapping[str, Stored]) -> Prepared:
+        """Parse changes, each of which must have a different external ID.
 
         Raises:
             ContactDataError: A change contains an unknown field.
         """
-        hashes = [self._hasher.hash_id(change.external_id) for change in changes]
-        known = {
-            row[4]: _Stored(row[0], row[1], row[2], row[3], Identifiers(*row[4:]))
-            for row in self._execute(_SELECT, hashes=hashes)
-        }
-        results: dict[str, Saved] = {}
-        prepared = []
-        for change, id_hash in zip(changes, hashes, strict=True):
-            stored = known.get(id_hash, _Stored())
-            results[change.external_id], row, after = self._prepare(change, stored)
-            prepared.append((row, stored.identifiers if stored.is_live else None, after))
-        erased = self._linker.screen([(before, after) for _, before, after in prepared])
-        rows = [row for row, _, _ in prepared if row["id_hash"] not in erased]
-        results |= {
-            row["external_id"]: Saved(Outcome.ERASED, None, []) for row, _, _ in prepared if row["id_hash"] in erased
-        }
+        results, rows, identifiers = prepared = Prepared({}, [], [])
+        for change in changes:
+            before = stored.get(change.external_id, self._absent)
+            results[change.external_id], row, after = self._prepare(change, before)
+            rows.append(row)
+            identifiers.append((before.identifiers if before.is_live else None, after))
+        return prepared
+
+    def write(self, prepared: Prepared) -> list[Saved]:
+        """Save a batch, except erased people, and return the results in the order of its changes."""
+        results, rows, identifiers = prepared
+        if erased := self._linker.screen(identifiers):
+            for row in rows:
+                if row["id_hash"] in erased:
+                    results[row["external_id"]].outcome = Outcome.ERASED
+                    results[row["external_id"]].number = None
+            rows = [row for row in rows if row["id_hash"] not in erased]
         if updates := [row for row in rows if row["id"] is not None]:
             self._execute(_UPDATE, rows=to_json(updates).decode())
         if inserts := [row for row in rows if row["id"] is None]:
@@ -198,7 +235,7 @@ class ContactWriter:
         self._linker.note_deletions(deleted)
         return len(deleted)
 
-    def _prepare(self, change: Change, stored: _Stored) -> tuple[Saved, _ContactRow, Identifiers]:
+    def _prepare(self, change: Change, stored: Stored) -> tuple[Saved, _ContactRow, Identifiers]:
         """Compute a contact's new values from `change`, without saving them.
 
         Return the outcome (a `Saved` object), the database row to write, and its identifiers.
@@ -206,14 +243,14 @@ class ContactWriter:
         originals, normalized = self._parse(change.values, stored)
         if not stored.is_live:
             outcome = Outcome.ADDED
-        elif originals == self._pad(stored.originals) and normalized == self._pad(stored.normalized):
+        elif originals == stored.originals and normalized == stored.normalized:
             outcome = Outcome.UNCHANGED
         else:
             outcome = Outcome.CHANGED
         invalid = [key for index, key in self._typed.items() if originals[index] and not normalized[index]]
         identifiers = self._identify(change, stored, originals, normalized)
         row: _ContactRow = {
-            "id": stored.number,
+            "id": stored.number or None,
             "external_id": change.external_id,
             "id_hash": identifiers.id_hash,
             "originals": originals,
@@ -227,9 +264,9 @@ class ContactWriter:
             "row_hash": _bytea(change.row_hash) if change.row_hash else None,
             "is_changed": outcome is not Outcome.UNCHANGED,
         }
-        return Saved(outcome, stored.number, invalid), row, identifiers
+        return Saved(outcome, row["id"], invalid, stored, originals, normalized), row, identifiers
 
-    def _identify(self, change: Change, stored: _Stored, originals: Values, normalized: Values) -> Identifiers:
+    def _identify(self, change: Change, stored: Stored, originals: Values, normalized: Values) -> Identifiers:
         """Return a contact's new identifiers. Those of unstored values stay if `change` omits a field of their type."""
         country = self._get_own_country(originals, normalized) or self._options.default_country
         new = self._reader.read(change.external_id, originals, normalized, country, change.unstored)
@@ -237,19 +274,17 @@ class ContactWriter:
             return new
         for name, keys in (("email_hashes", self._emails), ("phone_hashes", self._phones)):
             if any(originals[index] and key not in change.values for index, key in keys.items()):
-                old = self._reader.read(
-                    change.external_id, self._pad(stored.originals), self._pad(stored.normalized), country
-                )
+                old = self._reader.read(change.external_id, stored.originals, stored.normalized, country)
                 unstored = set(getattr(stored.identifiers, name)) - set(getattr(old, name))
                 getattr(new, name)[:] = sorted({*getattr(new, name), *unstored})
         return new
 
-    def _parse(self, values: Mapping[str, str], stored: _Stored) -> tuple[Values, Values]:
+    def _parse(self, values: Mapping[str, str], stored: Stored) -> tuple[Values, Values]:
         """Merge `values` into a contact's stored values, and return the original and normalized results."""
         if unknown := values.keys() - self._fields.keys():
             raise ContactDataError(f"Unknown fields: {', '.join(sorted(unknown))}.")
-        originals = self._pad(stored.originals)
-        normalized = self._pad(stored.normalized)
+        originals = stored.originals.copy()
+        normalized = stored.normalized.copy()
         old_country = self._get_own_country(originals, normalized)
         for key, text in values.items():
             index, parse = self._fields[key]
@@ -316,7 +351,7 @@ def changing_contacts(tenant_id: UUID) -> Iterator[Linker]:
 def save_contacts(
     tenant_id: UUID, contacts: Mapping[str, Mapping[str, str]], options: ParseOptions = DEFAULT_OPTIONS
 ) -> list[Saved]:
-    """Add or update contacts, given as `{external ID: {field key: text}}`. See `ContactWriter.save`."""
+    """Add or update contacts, given as `{external ID: {field key: text}}`."""
     changes = [Change(external_id, values) for external_id, values in contacts.items()]
     results = []
     with changing_contacts(tenant_id) as linker:

@@ -38,6 +38,7 @@ class Table:
 
     Attributes:
         sample: The first rows, shortened for display.
+        layout: Words for the user on the file's format.
         notes: Remarks for the user about the whole table. The list is complete after `read()`.
     """
 
@@ -46,6 +47,7 @@ class Table:
     get_percent: Callable[[], int]
     sample: Sequence[list[str]] = ()
     notes: list[str] = field(default_factory=list)
+    layout: Sequence[str] = ()
 
     def read(self, settings: ImportSettings, log: RowLog, tag_columns: Collection[str] = ()) -> Iterator[Batch]:
         """Yield the data rows in non-empty batches. Each row has one cell per column.
@@ -195,6 +197,7 @@ def open_table(file: IO[bytes], settings: ImportSettings, *, needs_header: bool 
             reader.get_percent,
             _make_sample(body.rows, header),
             reader.notes,
+            reader.layout,
             reader=reader,
             lines_above=above.lines,
             first_rows=body.rows[:MAX_SAMPLE_ROWS],

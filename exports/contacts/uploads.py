@@ -1,6 +1,8 @@
 """Stores an import's file in the database, and reads it back one chunk at a time."""
 
 import io
+import json
+from collections.abc import Mapping
 from functools import partial
 from typing import IO, Any, Final
 from uuid import UUID
@@ -10,6 +12,7 @@ from exports.models import ContactImportChunk
 from exports.sql import execute
 
 CHUNK_BYTES: Final = 1024 * 1024
+_EXCERPT_INDEX: Final = -1
 
 _INSERT: Final = """
 INSERT INTO contact_import_chunks (contact_import_id, index, data) VALUES (%(id)s, %(index)s, %(data)b) RETURNING index
@@ -30,6 +33,20 @@ def store_upload(import_id: UUID, file: IO[bytes]) -> int:
 def open_upload(import_id: UUID, size: int) -> IO[bytes]:
     """Return a stored file as a seekable binary stream."""
     return io.BufferedReader(_ChunkReader(import_id, size), CHUNK_BYTES)
+
+
+def store_excerpt(import_id: UUID, cells: Mapping[str, object]) -> None:
+    """Keep the cells that a preview shows as an extra chunk of the upload, which is deleted with the others.
+
+    The web process could not find them itself: it neither parses workbooks nor has time to read a large file.
+    """
+    ContactImportChunk.objects.filter(contact_import_id=import_id, index=_EXCERPT_INDEX).delete()
+    execute(_INSERT, {"id": import_id, "index": _EXCERPT_INDEX, "data": json.dumps(cells).encode()})
+
+
+def read_excerpt(import_id: UUID) -> dict[str, Any]:
+    chunk = ContactImportChunk.objects.filter(contact_import_id=import_id, index=_EXCERPT_INDEX).first()
+    return dict(json.loads(bytes(chunk.data))) if chunk else {}
 
 
 class _ChunkReader(io.RawIOBase):

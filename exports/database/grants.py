@@ -38,7 +38,7 @@ FILE_NAME = "destination_id job_id location pattern name file_time period number
 IMPORT_STATE = (
     "sync_id status settings size sample needs_review added changed unchanged deleted invalid skipped unreadable"
     " problems ignored_columns preview_digest detail attempt_id lease_expires_at interruptions rows_read percent"
-    " confirmed_by finished_at is_dismissed notes"
+    " notes columns risks layout is_long queued_at started_at confirmed_by finished_at is_dismissed"
 )
 HOLD_REASON = "reason has_new_host_key"
 HOLD_END = "until retry_at ended_at ended_by ended_reason released_at"
@@ -218,6 +218,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "contacts": READ,
         "contact_fields": READ,
         "contact_stores": READ,
+        "contact_imports": {"SELECT": "tenant_id status holds_exports"},
         "privacy_requests": update("process_at planned_at"),
         "privacy_identifiers": READ,
         "privacy_links": READ,

@@ -37,6 +37,8 @@ class Check(StrEnum):
     INVALID_VALUES = "invalid_values"  # invalid values in `field`; selected contacts
     STALE_IMPORT = "stale_import"  # hours since the last import; the contract's limit
     NO_IMPORT = "no_import"
+    IMPORT_WAITING = "import_waiting"
+    IMPORT_FAILED = "import_failed"
 
 
 class Finding(BaseModel):
@@ -82,6 +84,10 @@ class Finding(BaseModel):
                 return f"The last import was over {value} h ago; the contract allows {reference} h."
             case Check.NO_IMPORT:
                 return "The contract requires a recent import, but no import has completed."
+            case Check.IMPORT_WAITING:
+                return "An import needed confirmation and has not completed, so the contacts may be out of date."
+            case Check.IMPORT_FAILED:
+                return "An unattended import failed, so the contacts may be out of date."
             case never:
                 assert_never(never)
 

@@ -657,19 +657,40 @@ class Migration(migrations.Migration):
                 ("unreadable", models.IntegerField(default=0)),
                 ("problems", models.JSONField(default=list)),
                 ("notes", models.JSONField(default=list)),
+                ("columns", models.JSONField(default=list)),
+                ("risks", models.JSONField(default=list)),
+                ("layout", models.TextField(default="")),
                 ("ignored_columns", models.JSONField(default=list)),
                 ("preview_digest", models.TextField(default="")),
                 ("detail", models.TextField(default="")),
                 ("attempt_id", models.UUIDField(null=True)),
                 ("lease_expires_at", models.DateTimeField(null=True)),
                 ("interruptions", models.SmallIntegerField(default=0)),
+                ("is_long", models.BooleanField(default=False)),
                 ("rows_read", models.IntegerField(default=0)),
                 ("percent", models.SmallIntegerField(default=0)),
                 ("created_by", models.TextField()),
                 ("created_at", models.DateTimeField(db_default=NOW)),
+                ("queued_at", models.DateTimeField(db_default=NOW)),
+                ("started_at", models.DateTimeField(null=True)),
                 ("confirmed_by", models.TextField(default="")),
                 ("finished_at", models.DateTimeField(null=True)),
                 ("is_dismissed", models.BooleanField(default=False)),
+                (
+                    "holds_exports",
+                    models.GeneratedField(
+                        expression=(
+                            models.Q(source__in=("api", "command")) | models.Q(created_by__startswith="schedule:")
+                        )
+                        & (
+                            models.Q(status="Failed", is_dismissed=False)
+                            | models.Q(status__in=("Mapping", "Waiting"))
+                            | (models.Q(status__in=("Queued", "Running")) & ~models.Q(risks=[]))
+                        ),
+                        output_field=models.BooleanField(),
+                        db_persist=True,
+                    ),
+                ),
                 (
                     "tenant",
                     models.ForeignKey(db_index=False, on_delete=models.PROTECT, related_name="+", to="exports.tenant"),
@@ -742,6 +763,12 @@ class Migration(migrations.Migration):
         migrations.AddIndex(
             model_name="contactimport",
             index=models.Index(fields=["status", "is_dismissed"], name="ix_x_contact_imports_status"),
+        ),
+        migrations.AddIndex(
+            model_name="contactimport",
+            index=models.Index(
+                fields=["tenant"], condition=models.Q(holds_exports=True), name="ix_x_contact_imports_holding"
+            ),
         ),
         # Compressing a file that is read once or twice would take longer than importing it.
         migrations.RunSQL("ALTER TABLE contact_import_chunks ALTER data SET STORAGE EXTERNAL"),

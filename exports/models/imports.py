@@ -1,7 +1,7 @@
 """Contact imports, their uploaded files, and database syncs."""
 
 import uuid
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import Final
 
 from django.db import models
@@ -137,12 +137,15 @@ class ContactImport(models.Model):
     """The number of rows that were not imported, including unreadable rows."""
     unreadable = models.IntegerField(default=0)
     problems = models.JSONField(default=list)
-    """A sample of the problems in the imported rows. Only the earliest problems are kept.
-
-    Each entry has the form `{"line": ..., "message": ...}`.
-    """
+    """The first rows of each kind that were skipped or need a remark, as `{"line": ..., "message": ...}`."""
     notes = models.JSONField(default=list)
     """Sentences about how the whole file was read, such as which encoding was guessed."""
+    columns = models.JSONField(default=list)
+    """For each imported field, `{"headers", "field", "changed", "emptied", "invalid", "invalid_lines"}`."""
+    risks = models.JSONField(default=list)
+    """Why the import needs, or needed, a confirmation: `exports.imports.report.Risk` objects as JSON."""
+    layout = models.TextField(default="")
+    """How the file was read, such as "UTF-8, comma"."""
     ignored_columns = models.JSONField(default=list)
     preview_digest = models.TextField(default="")
     """A digest of the contact changes shown in the import's preview.
@@ -155,14 +158,34 @@ class ContactImport(models.Model):
     attempt_id = models.UUIDField(null=True)
     lease_expires_at = models.DateTimeField(null=True)
     interruptions = models.SmallIntegerField(default=0)
+    is_long = models.BooleanField(default=False)
+    """Whether the import gave way to short ones, and therefore waits for a thread that may run long ones."""
     rows_read = models.IntegerField(default=0)
     percent = models.SmallIntegerField(default=0)
 
     created_by = models.TextField()
     created_at = models.DateTimeField(db_default=ClockTimestamp())
+    queued_at = models.DateTimeField(db_default=ClockTimestamp())
+    """When the import was last queued: on submission, or after a pause or an interruption."""
+    started_at = models.DateTimeField(null=True)
+    """When a worker last claimed the import."""
     confirmed_by = models.TextField(default="")
     finished_at = models.DateTimeField(null=True)
     is_dismissed = models.BooleanField(default=False)
+    holds_exports = models.GeneratedField(
+        expression=(models.Q(source__in=("api", "command")) | models.Q(created_by__startswith="schedule:"))  # type: ignore[arg-type]
+        & (
+            models.Q(status="Failed", is_dismissed=False)
+            | models.Q(status__in=("Mapping", "Waiting"))
+            | (models.Q(status__in=("Queued", "Running")) & ~models.Q(risks=[]))
+        ),
+        output_field=models.BooleanField(),
+        db_persist=True,
+    )
+    """Whether this is an unattended import that failed, or had to wait and has not completed since.
+
+    The contacts may then lack a withdrawal of consent, so the tenant's exports get a safety finding.
+    """
 
     class Meta:
         db_table = "contact_imports"
@@ -170,10 +193,18 @@ class ContactImport(models.Model):
         indexes = (
             models.Index(fields=("tenant", "created_at"), name="ix_x_contact_imports_tenant"),
             models.Index(fields=("status", "is_dismissed"), name="ix_x_contact_imports_status"),
+            models.Index(
+                fields=("tenant",), condition=models.Q(holds_exports=True), name="ix_x_contact_imports_holding"
+            ),
         )
 
     def __str__(self) -> str:
         return f"Import {self.id.hex[:8]}"
+
+    @property
+    def waited(self) -> timedelta | None:
+        """How long the import was in the queue before its last run. None if it is queued, or never was."""
+        return self.started_at - self.queued_at if self.started_at and self.started_at >= self.queued_at else None
 
 
 class ContactImportChunk(models.Model):

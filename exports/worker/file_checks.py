@@ -20,6 +20,11 @@ WHERE attempt_id = (SELECT attempt_id FROM export_jobs
                     ORDER BY delivery_authorized_at DESC LIMIT 1)
   AND counts ? 'selected'
 """
+_CONTEXT = f"""
+SELECT ({PREVIOUS_COUNTS}),
+       ARRAY(SELECT DISTINCT status = 'Failed' FROM contact_imports
+             WHERE tenant_id = %(tenant_id)s::uuid AND holds_exports)
+"""
 
 
 def find_unaccepted_findings(job: ExportJob, contract: Contract, file: ExportFile) -> list[Finding]:
@@ -27,9 +32,10 @@ def find_unaccepted_findings(job: ExportJob, contract: Contract, file: ExportFil
 
     If any problems are returned, the caller must put the export on hold.
     """
-    last = execute(PREVIOUS_COUNTS, {"destination_id": job.destination_id})
-    previous_size = BuildCounts.model_validate_json(last[0][0]).contract_size if last else None
+    ((last, failures),) = execute(_CONTEXT, {"destination_id": job.destination_id, "tenant_id": job.tenant_id})
+    previous_size = BuildCounts.model_validate_json(last).contract_size if last else None
     findings = list(run_checks(contract, file.counts, rows=file.rows, previous_size=previous_size, now=timezone.now()))
+    findings += [Finding(check=Check.IMPORT_FAILED if failed else Check.IMPORT_WAITING) for failed in failures]
     released = _load_accepted_findings(job) if findings else []
     return [finding for finding in findings if not any(earlier.covers(finding) for earlier in released)]
 

@@ -6,9 +6,9 @@ from tempfile import TemporaryDirectory
 
 from django.core.management import call_command
 
-from exports.contacts import background
 from exports.contacts.fields import get_fields
 from exports.contacts.store import delete_contacts
+from exports.imports import background
 from exports.models import Contact, Tenant
 from tests.support.console.pages import submit_form
 from tests.support.roles import RoleClient, role

@@ -22,10 +22,10 @@ from config.dev.demo.contacts import CONSENT_FIELDS, make_contacts
 from exports.actions.change_contract import ApprovalResult, decide_contract, propose_contract
 from exports.conf import get_settings
 from exports.contacts.fields import add_field, get_fields
-from exports.contacts.imports import import_file
 from exports.contracts.contract import Contract
 from exports.contracts.versions import find_contract, load_versions
 from exports.credentials import Secret, encrypt
+from exports.imports.runner import import_file
 from exports.models import (
     Channel,
     Client,

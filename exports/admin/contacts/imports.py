@@ -16,6 +16,7 @@ from django.utils.translation import gettext_lazy
 from exports.access import TenantScope, actor_name
 from exports.admin.access import authorize_preview, available_tenants, require_permission, selected_scope, tenant_scope
 from exports.admin.contacts.forms import MappingForm, UploadForm
+from exports.admin.contacts.preview import Preview
 from exports.admin.lists import paginate
 from exports.admin.views import (
     AttentionItem,
@@ -25,8 +26,8 @@ from exports.admin.views import (
     ConsoleView,
     reject_null_characters,
 )
-from exports.contacts.import_settings import ImportSettings
 from exports.contacts.lifecycle import cancel_import, confirm_import, dismiss_import, request_preview, submit_import
+from exports.imports.background import describe_wait
 from exports.models import ContactImport, DatabaseSync, ImportMode, ImportSource, ImportStatus
 from exports.models.imports import PAUSED_STATUSES
 from exports.queries.keyset import Keyset
@@ -185,10 +186,16 @@ class ImportView(ImportsMixin, ConsoleView):
         return ImportSummary(self.record).name
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the import and its column mapping to the context."""
-        settings = ImportSettings.model_validate(self.record.settings)
-        mapped = [(name, key, settings.field_types.get(key)) for name, key in sorted(settings.columns.items()) if key]
-        return super().get_context_data(item=ImportSummary(self.record), record=self.record, mapped=mapped, **kwargs)
+        record = self.record
+        item = ImportSummary(record)
+        if item.has_counts:
+            shows_file = self.request.user.has_perm("exports.view_contact")
+            if record.status == ImportStatus.WAITING:  # its examples are contact data
+                shows_file = authorize_preview(self.request, record.tenant_id, str(record))
+            kwargs["preview"] = Preview(record, shows_file=shows_file)
+        elif record.status == ImportStatus.QUEUED:
+            kwargs["wait"] = describe_wait(record)
+        return super().get_context_data(item=item, record=record, **kwargs)
 
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
         """Confirm, cancel or dismiss the import."""

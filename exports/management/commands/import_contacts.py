@@ -10,12 +10,13 @@ from tqdm import tqdm
 from exports.contacts.charsets import ENCODINGS, find_encoding
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError
 from exports.contacts.import_settings import DELIMITERS, REMEMBERED_SETTINGS, ImportSettings, UnknownColumns
-from exports.contacts.imports import check_file, import_file
 from exports.contacts.normalization import TAG_SEPARATORS, DateOrder, normalize_country
-from exports.contacts.pipeline import COUNTS
+from exports.imports.report import COUNTS, EFFECTS, format_lines
+from exports.imports.runner import check_file, import_file
 from exports.models import ContactImport, ImportMode, ImportStatus, Tenant
 from exports.states import FieldType
 
+ACTOR = "command:import_contacts"
 EXIT_WAITING = 3
 
 
@@ -31,6 +32,7 @@ class Command(BaseCommand):
         parser.add_argument("--tenant", required=True, metavar="SLUG")
         parser.add_argument("--full", action="store_true", help="also delete the contacts that the file lacks")
         parser.add_argument("--allow-deletions", action="store_true", help="confirm any number of deletions")
+        parser.add_argument("--confirm", action="store_true", help="import the file whatever the checks find")
         parser.add_argument("--check", action="store_true", help="show the effect without changing anything")
 
         mapping = parser.add_argument_group("mapping and parsing (remembered from earlier imports)")
@@ -71,9 +73,13 @@ class Command(BaseCommand):
             raise CommandError(str(error)) from None
         if record.status in {ImportStatus.FAILED, ImportStatus.CANCELED}:
             raise CommandError(f"{record.detail} Nothing was changed.")
-        self._print_report(record)
+        self._print_report(
+            record, "Preview" if options["check"] or record.status == ImportStatus.WAITING else "Imported"
+        )
         if record.status == ImportStatus.WAITING:
-            advice = "Nothing was changed. Confirm the import in the console, or repeat it with --allow-deletions."
+            advice = "Nothing was changed. Confirm the import in the console, or repeat it with --confirm."
+            if options["check"]:
+                advice = "This import would wait for confirmation."
             raise CommandError(advice, returncode=EXIT_WAITING)
 
     def _import(self, tenant: Tenant, path: Path, options: dict[str, Any]) -> ContactImport:
@@ -88,25 +94,32 @@ class Command(BaseCommand):
 
         with bar, path.open("rb") as file:
             if options["check"]:
-                return check_file(tenant.id, file, mode, settings, show_progress)
+                confirmed_by = ACTOR if options["confirm"] else ""
+                record = ContactImport(tenant=tenant, mode=mode, settings=settings.as_json(), confirmed_by=confirmed_by)
+                return check_file(record, file, show_progress)
             return import_file(
                 tenant.id,
                 file,
-                created_by="command:import_contacts",
+                created_by=ACTOR,
                 mode=mode,
                 name=path.name,
                 settings=settings,
-                allow_deletions=options["allow_deletions"],
+                is_confirmed=options["confirm"],
                 on_progress=show_progress,
             )
 
-    def _print_report(self, record: ContactImport) -> None:
+    def _print_report(self, record: ContactImport, label: str) -> None:
         settings = ImportSettings.model_validate(record.settings)
         self.stdout.write(f"{settings.id_column} -> {EXTERNAL_ID}")
-        for name, key in settings.columns.items():
-            if key:
-                new_type = settings.field_types.get(key)
-                self.stdout.write(f"{name} -> {key} ({new_type})" if new_type else f"{name} -> {key}")
+        for column in record.columns:
+            line = f"{', '.join(column['headers'])} -> {column['field']}"
+            if new_type := settings.field_types.get(column["field"]):
+                line += f" ({new_type})"
+            if effects := [f"{column[effect]:,} {effect}" for effect in EFFECTS if column[effect]]:
+                line += f": {', '.join(effects)}"
+            if column["invalid"]:
+                line += f" ({format_lines(column['invalid_lines'])})"
+            self.stdout.write(line)
         if record.ignored_columns:
             self.stdout.write(f"Ignored columns: {', '.join(record.ignored_columns)}. See --map and --add-fields.")
         for note in record.notes:
@@ -114,7 +127,6 @@ class Command(BaseCommand):
         for problem in record.problems:
             self.stdout.write(f"Line {problem['line']}: {problem['message']}")
         counts = ", ".join(f"{getattr(record, name):,} {name}" for name in COUNTS)
-        label = "Imported" if record.status == ImportStatus.COMPLETED else "Preview"
         self.stdout.write(f"{label}: {counts}. {record.detail}".strip())
 
 
@@ -127,6 +139,7 @@ def _read_settings(path: Path, options: dict[str, Any]) -> ImportSettings:
         columns={name: key for name, key, _ in mappings if key != EXTERNAL_ID},
         field_types={key: field_type for _, key, field_type in mappings if field_type},
         unknown_columns=UnknownColumns.ADD if options["add_fields"] else UnknownColumns.IGNORE,
+        allows_deletions=options["allow_deletions"],
         **{name: options[name] for name in ("sheet", "encoding", "header_line", *REMEMBERED_SETTINGS)},
     )
 

@@ -74,8 +74,8 @@ def test_uploaded_file_is_imported_only_after_confirmation(manager: RoleClient, 
     run_imports()
 
     preview = text_of(manager.get(url))
-    assert "3 Invalid value in: email, birthday." in preview
-    assert "Ignored columns Salary" in preview
+    assert "line 3: “n/a” is not an email address" in preview
+    assert "Salary Ignored" in preview
     assert not Contact.objects.exists()
     assert "opt_out" not in get_fields(tenant.id)
 

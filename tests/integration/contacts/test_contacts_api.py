@@ -11,8 +11,8 @@ from typing import Any
 import pytest
 
 from config.dev.processes import PROJECT
-from exports.contacts.imports import import_file
 from exports.contacts.store import changing_contacts
+from exports.imports.runner import import_file
 from exports.models import ClientScope, Contact, ContactImport, ImportMode, Tenant
 from tests.support.contacts import read_values, run_imports
 from tests.support.docs.pages import find_code_blocks

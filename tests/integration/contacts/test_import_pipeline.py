@@ -25,11 +25,11 @@ from tqdm import tqdm
 from exports.contacts import store
 from exports.contacts.fields import get_fields
 from exports.contacts.identifiers import get_hasher
-from exports.contacts.imports import import_file
 from exports.contacts.lease import Progress
 from exports.contacts.lifecycle import cancel_import, confirm_import, submit_import
-from exports.contacts.pipeline import Pipeline
 from exports.credentials import new_key
+from exports.imports.pipeline import Pipeline
+from exports.imports.runner import import_file
 from exports.management.commands import import_contacts
 from exports.models import Contact, ContactImport, ContactImportChunk, ContactStore, FeedEvent, Tenant
 from exports.notifications.messages import summarize_events
@@ -100,13 +100,13 @@ def test_import_parses_only_changed_rows(tenant: Tenant) -> None:
     with patch("exports.contacts.normalization.normalize_email", return_value="parsed") as normalize:
         assert "0 added, 1 changed, 2 unchanged" in import_text(tenant, make_csv("123"))
         assert normalize.call_count == 1
-        with patch("exports.contacts.pipeline.PARSER_VERSION", "next"):
+        with patch("exports.imports.pipeline.PARSER_VERSION", "next"):
             assert "0 added, 2 changed, 1 unchanged" in import_text(tenant, make_csv("123"))
 
 
 def test_import_reuses_the_previous_settings(tenant: Tenant) -> None:
     content = "Nr,Born\n1,05.06.2007\n"
-    assert "Line 2: Invalid value in: birthday." in import_text(
+    assert "Born -> birthday: 1 invalid (line 2)" in import_text(
         tenant, content, "--map=nr=external_id", "--map=Born=birthday"
     )
     assert read_values(tenant, "birthday") == {"1": "05.06.2007"}
@@ -133,7 +133,8 @@ def test_invalid_values_are_counted_on_every_import(tenant: Tenant) -> None:
     content = "id,email\n" + "".join(f"{number},n/a\n" for number in range(2_100))
     for _ in range(2):
         import_text(tenant, content)
-        assert (get_latest().invalid, len(get_latest().problems)) == (2_100, 100)
+        (column,) = get_latest().columns
+        assert (get_latest().invalid, column["invalid"], column["invalid_lines"]) == (2_100, 2_100, [*range(2, 102)])
 
 
 def test_deleted_contact_keeps_its_internal_id_when_it_is_imported_again(tenant: Tenant, settings: Any) -> None:
@@ -168,7 +169,7 @@ def test_import_with_risky_deletions_requires_confirmation(
 ) -> None:
     import_text(tenant, make_csv(before))
 
-    with pytest.raises(CommandError, match="--allow-deletions") as waiting:
+    with pytest.raises(CommandError, match="--confirm") as waiting:
         import_text(tenant, content, "--full")
 
     assert (waiting.value.returncode, get_ids(tenant)) == (3, before)
@@ -268,7 +269,7 @@ def test_erasing_a_contact_makes_a_running_import_fail(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12"))
     is_saving = threading.Event()
 
-    def save_until_stopped(pipeline: Pipeline) -> None:
+    def save_until_stopped(pipeline: Pipeline, _writer: object) -> None:
         is_saving.set()
         for _ in range(300):
             pipeline.report_progress()
@@ -288,8 +289,9 @@ def test_erasing_a_contact_makes_a_running_import_fail(tenant: Tenant) -> None:
 @pytest.mark.parametrize("rows", [("old", "new"), ("new", "old")])
 def test_unchanged_row_does_not_hide_a_duplicate_id(tenant: Tenant, rows: tuple[str, str]) -> None:
     import_text(tenant, "id,notes\n1,old\n")
+    message = f"Line {2 + rows.index('new')} repeats the ID"
 
-    with patch("exports.contacts.pipeline.BATCH_SIZE", 1), pytest.raises(CommandError, match="Line 3 repeats the ID"):
+    with patch("exports.imports.pipeline.BATCH_SIZE", 1), pytest.raises(CommandError, match=message):
         import_text(tenant, "id,notes\n1,{}\n1,{}\n".format(*rows))
 
     assert read_values(tenant, "notes") == {"1": "old"}
@@ -299,9 +301,9 @@ KILLED_WORKER = """
 import os, signal, sys, django
 django.setup()
 from django.db import connection
-from exports.contacts import background, imports
+from exports.imports import background, runner
 connection.settings_dict["NAME"] = sys.argv[1]
-imports._complete = lambda *_: os.kill(os.getpid(), signal.SIGKILL)
+runner._complete = lambda *_: os.kill(os.getpid(), signal.SIGKILL)
 background.run_queued_imports()
 """
 

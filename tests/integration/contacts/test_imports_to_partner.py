@@ -9,7 +9,7 @@ from django.core.management import CommandError
 from django.db import connections
 
 from config.dev.partner import PartnerAccount
-from exports.contacts.imports import import_file
+from exports.imports.runner import import_file
 from exports.models import ClientScope, Contact, ContactImport, ContactImportChunk, ImportMode
 from exports.privacy.disclosures import find_disclosures
 from tests.support.console.pages import sign_in_as, text_of
@@ -102,7 +102,9 @@ def test_erasure_deletes_uploaded_files_and_blocks_reimport(partner: PartnerAcco
 
     assert not ContactImportChunk.objects.exists()
     assert "erased@" not in str(list(ContactImport.objects.values()))
-    assert "Line 2: Skipped: this person was erased." in import_text(recipient.tenant, content)
+    assert "Line 2: Skipped: this person was erased." in import_text(
+        recipient.tenant, content + "3,c@example.org\n", "--full"
+    )
     assert export(recipient, local_worker) == ["2", "3"]
 
 
@@ -142,7 +144,7 @@ def test_export_never_contains_a_partially_applied_import(partner: PartnerAccoun
             file,
             created_by="user:ann",
             mode=ImportMode.FULL,
-            allow_deletions=True,
+            is_confirmed=True,
             on_progress=export_once_rows_are_written,
         )
 

@@ -20,9 +20,9 @@ from config.dev.partner import PartnerAccount
 from config.dev.postgres import find_postgres_programs
 from config.dev.stack import Stack
 from exports.actions.create_export import create_export
-from exports.contacts.imports import import_file
 from exports.contacts.lifecycle import submit_import
 from exports.files.deltas import compose_comparison
+from exports.imports.runner import import_file
 from exports.models import (
     Contact,
     ContactImport,

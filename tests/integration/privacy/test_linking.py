@@ -13,9 +13,9 @@ import pytest
 from config.dev.partner import PartnerAccount
 from exports.contacts.field_changes import rename_field
 from exports.contacts.fields import get_fields
-from exports.contacts.imports import import_file
 from exports.contacts.normalization import DEFAULT_OPTIONS
 from exports.contacts.store import Change, ContactWriter, changing_contacts, save_contacts
+from exports.imports.runner import import_file
 from exports.models import Contact, ContactImport, ImportMode, PrivacyRequest
 from exports.privacy.requests import record_objections
 from exports.privacy.subjects import Subject
@@ -59,7 +59,7 @@ class Crm:
         file = io.BytesIO("\n".join([HEADER, *lines, ""]).encode())
         with role("api"):
             record = import_file(
-                self.recipient.tenant.id, file, mode=ImportMode.FULL, created_by=OFFICER, allow_deletions=True
+                self.recipient.tenant.id, file, mode=ImportMode.FULL, created_by=OFFICER, is_confirmed=True
             )
         assert record.status == "Completed", record.detail
         return record

@@ -20,7 +20,6 @@ from exports import failpoints
 from exports.actions.change_contract import ApprovalResult
 from exports.actions.create_export import Created, create_export
 from exports.actions.holds import EndHoldRequest, end_hold
-from exports.contacts.imports import import_file
 from exports.contacts.store import delete_contacts
 from exports.contracts.contract import Contract
 from exports.credentials import Secret
@@ -28,6 +27,7 @@ from exports.delivery.delivery_connection import DeliveryAbortedError
 from exports.delivery.verdicts.evidence import NotPublishedReason
 from exports.files.baseline import list_choices, resend_all
 from exports.files.selections import build_selection
+from exports.imports.runner import import_file
 from exports.models import (
     AuthorizedFile,
     ConnectionTest,
@@ -143,7 +143,7 @@ class ApplicationDriver:
         file = io.BytesIO(text.getvalue().encode())
         mode = ImportMode.FULL if is_full else ImportMode.MERGE
         with role("api"):
-            done = import_file(self.tenant.id, file, mode=mode, created_by=USER, allow_deletions=True)
+            done = import_file(self.tenant.id, file, mode=mode, created_by=USER, is_confirmed=True)
         if done.added:
             for person, number in Contact.objects.values_list("external_id", "id"):
                 self.numbers.setdefault(str(person), number)

@@ -1,0 +1,112 @@
+"""Presents an import's report: one line per column, and the problem rows grouped by their reason."""
+
+from collections import defaultdict
+from dataclasses import dataclass
+from typing import Any, Final, NamedTuple
+
+from exports.contacts.fields import get_fields
+from exports.contacts.uploads import read_excerpt
+from exports.imports.report import EFFECTS, MAX_EXAMPLE_LENGTH, SKIPPED, UNREADABLE, Example, format_lines
+from exports.models import Contact, ContactField, ContactImport
+from exports.states import FieldType
+
+_EXPECTED: Final[dict[str, str]] = {
+    FieldType.EMAIL: "an email address",
+    FieldType.PHONE: "a phone number",
+    FieldType.COUNTRY: "a known country",
+    FieldType.DATE: "a date in the import’s format",  # noqa: RUF001
+    FieldType.NUMBER: "a number",
+    FieldType.BOOLEAN: "yes or no",
+}
+
+
+@dataclass(slots=True)
+class ColumnLine:
+    """One line of the table of columns. `flagged` is the count that makes the import wait, if any."""
+
+    header: str
+    key: str
+    label: str
+    is_new: bool
+    counts: dict[str, int]
+    flagged: str
+    example_line: int = 0
+    example: str = ""
+
+
+class LineGroup(NamedTuple):
+    reason: str
+    lines: str
+    anchor: str = ""
+
+
+class Preview:
+    """The report of a waiting or completed import.
+
+    Args:
+        shows_file: Whether the user may view contacts. Without that, the page has no examples, and no headers either:
+            if a missing header went undetected, the column names are a contact's values.
+    """
+
+    def __init__(self, record: ContactImport, *, shows_file: bool) -> None:
+        self._record = record
+        self._fields = get_fields(record.tenant_id)
+        self._types = record.settings.get("field_types", {})
+        self._examples = read_excerpt(record.id) if shows_file else {}
+        self.shows_file = shows_file
+        self.has_examples = bool(self._examples)
+        self.ignored = record.ignored_columns if shows_file else []
+        self.notable: list[ColumnLine] = []
+        self.unchanged: list[str] = []
+        self.skipped: list[LineGroup] = []
+        self.doubtful: list[LineGroup] = []
+        for column in record.columns:
+            self._add_column(column)
+        self.notable.sort(key=lambda line: not line.flagged)
+        self._group_problems()
+
+    def _add_column(self, column: dict[str, Any]) -> None:
+        key = column["field"]
+        field = self._fields.get(key)
+        header = ", ".join(column["headers"])
+        line = ColumnLine(
+            header=header,
+            key=key,
+            label=field.label if field else key.replace("_", " ").capitalize(),
+            is_new=field is None and key in self._types,
+            counts={effect: column[effect] for effect in EFFECTS},
+            flagged=next((risk["effect"] for risk in self._record.risks if risk["field"] == key), ""),
+        )
+        if key in self._examples:
+            example = Example(*self._examples[key])
+            line.example_line, line.example = example.line, self._describe(example, key, field)
+        if line.is_new or any(line.counts.values()):
+            self.notable.append(line)
+        else:
+            self.unchanged.append(
+                f"{header} → {line.label}" if self.shows_file and header != line.label else line.label
+            )
+        if column["invalid"]:
+            lines = format_lines(column["invalid_lines"])
+            self.doubtful.append(LineGroup(f"Invalid in {line.label}", lines, f"invalid-{key}"))
+
+    def _describe(self, example: Example, key: str, field: ContactField | None) -> str:
+        if example.effect == "invalid":
+            expected = _EXPECTED.get(self._types.get(key) or (field.type if field else ""), "valid")
+            return (
+                f"“{example.text}” is not {f'an amount in {field.currency}' if field and field.currency else expected}"
+            )
+        contact = Contact.objects.filter(tenant_id=self._record.tenant_id, id=example.number).first()
+        old = (contact.get_original(field) if contact and field else None) or ""
+        if old and old[:MAX_EXAMPLE_LENGTH] == example.text:
+            return f"“{example.text}” is read differently now"
+        return f"{old[:MAX_EXAMPLE_LENGTH] or 'empty'} → {example.text or 'empty'}"
+
+    def _group_problems(self) -> None:
+        lines = defaultdict(list)
+        for problem in self._record.problems:
+            lines[problem["message"]].append(problem["line"])
+        for message, numbers in lines.items():
+            reason = message.removeprefix(SKIPPED).removesuffix(".")
+            group = LineGroup(reason[0].upper() + reason[1:], format_lines(numbers))
+            (self.skipped if message.startswith((SKIPPED, UNREADABLE)) else self.doubtful).append(group)

@@ -1,0 +1,144 @@
+"""The jobs that run queued imports. Imports are queued in the database, so they survive a lost broker message.
+
+A process runs THREADS imports at a time, and keeps one thread for short ones. Nothing tells in advance how long an
+import takes: a small file can delete a million contacts, and a sync depends on its server. So every import starts as
+a short one. If it turns out long while the other threads run long ones, it is rolled back and waits for them.
+"""
+
+import threading
+import time
+import uuid
+from datetime import timedelta
+from typing import Final
+
+from django.db import transaction
+from django.db.models import Exists, F, OuterRef, Q, QuerySet
+from django.utils import timezone
+
+from exports import metrics
+from exports.contacts.lease import ImportStoppedError, lease_expiry
+from exports.contacts.lifecycle import finish_imports, start_sync
+from exports.imports.runner import run_import
+from exports.leases import claim_next, earliest, time_until
+from exports.models import ContactImport, DatabaseSync, ImportSource, ImportStatus
+from exports.models.base import ClockTimestamp
+from exports.models.imports import PAUSED_STATUSES
+
+THREADS: Final = 3
+MAX_SHORT_SECONDS: Final = 10
+MAX_INTERRUPTIONS: Final = 2
+MAX_PAUSE: Final = timedelta(days=7)
+"""How long an uploaded file is kept while its import is waiting for a user's confirmation."""
+
+_long_slots = threading.BoundedSemaphore(THREADS - 1)
+
+
+class _Turn:
+    """One thread's run of one import, which needs one of `_long_slots` to go on after MAX_SHORT_SECONDS."""
+
+    def __init__(self) -> None:
+        self.has_slot = _long_slots.acquire(blocking=False)
+        self.is_deferred = False
+        self._deadline = time.monotonic() + MAX_SHORT_SECONDS
+
+    def release_slot(self) -> None:
+        if self.has_slot:
+            self.has_slot = False
+            _long_slots.release()
+
+    def checkpoint(self, _rows_read: int, _percent: int) -> None:
+        if not self.has_slot and time.monotonic() > self._deadline:
+            self.has_slot = _long_slots.acquire(blocking=False)
+            if not self.has_slot:
+                self.is_deferred = True
+                raise ImportStoppedError
+
+
+def run_queued_imports() -> None:
+    """Run queued imports until none is left for this thread. Each tenant's imports run one at a time, oldest first."""
+    while _run_next():
+        pass
+
+
+def describe_wait(record: ContactImport) -> str:
+    """Say why a queued import has not started."""
+    if _find_ahead(record.tenant_id, record.created_at).exists():
+        return "An earlier import of this tenant must finish first."
+    running = ContactImport.objects.filter(status=ImportStatus.RUNNING, lease_expires_at__gt=ClockTimestamp())
+    busy = running.exclude(source=ImportSource.COMMAND, size=None).count()  # the command is its own process
+    if record.is_long and busy >= THREADS - 1:
+        return "This is a long import. It starts when a long import of another tenant ends."
+    if busy >= THREADS:
+        return "The import worker is busy with the imports of other tenants."
+    return "No import worker has picked it up yet."
+
+
+def schedule_imports() -> None:
+    """Recover interrupted imports, expire abandoned imports, and queue each `DatabaseSync` that is due."""
+    _recover_interrupted()
+    abandoned = ContactImport.objects.filter(status__in=PAUSED_STATUSES, created_at__lt=ClockTimestamp() - MAX_PAUSE)
+    finish_imports(abandoned, ImportStatus.FAILED, detail=f"The import was not confirmed within {MAX_PAUSE.days} days.")
+    now = timezone.now()
+    with transaction.atomic():
+        due = DatabaseSync.objects.filter(next_run_at__lte=now, tenant__is_active=True)
+        for sync in due.select_for_update(skip_locked=True, no_key=True, of=("self",)):
+            start_sync(sync, f"schedule:{sync.id}")
+            sync.next_run_at = sync.get_next_run(now)
+            sync.save(update_fields=["next_run_at"])
+
+
+def get_time_until_due() -> timedelta | None:
+    return time_until(ContactImport.objects.filter(status=ImportStatus.QUEUED), "queued_at")
+
+
+def get_time_until_scheduling() -> timedelta | None:
+    return earliest(
+        time_until(ContactImport.objects.filter(status=ImportStatus.RUNNING), "lease_expires_at"),
+        time_until(DatabaseSync.objects.filter(tenant__is_active=True), "next_run_at"),
+    )
+
+
+def _run_next() -> bool:
+    turn = _Turn()
+    try:
+        if (record := _claim(may_be_long=turn.has_slot)) is None:
+            return False
+        if not record.is_long:
+            turn.release_slot()
+        run_import(record, on_progress=turn.checkpoint)
+    finally:
+        turn.release_slot()
+    if turn.is_deferred:
+        owned = ContactImport.objects.filter(id=record.id, status=ImportStatus.RUNNING, attempt_id=record.attempt_id)
+        owned.update(status=ImportStatus.QUEUED, is_long=True, rows_read=0, percent=0)
+    return True
+
+
+def _find_ahead(tenant_id: object, created_at: object) -> QuerySet[ContactImport]:
+    is_ahead = Q(status=ImportStatus.RUNNING) | Q(status=ImportStatus.QUEUED, created_at__lt=created_at)
+    return ContactImport.objects.filter(is_ahead, Q(tenant_id=tenant_id))
+
+
+def _claim(*, may_be_long: bool) -> ContactImport | None:
+    ahead = _find_ahead(OuterRef("tenant_id"), OuterRef("created_at"))
+    queued = ContactImport.objects.filter(~Exists(ahead), status=ImportStatus.QUEUED)
+    record = claim_next(
+        queued.order_by("created_at") if may_be_long else queued.filter(is_long=False).order_by("size", "created_at"),
+        status=ImportStatus.RUNNING,
+        attempt_id=uuid.uuid4(),
+        lease_expires_at=lease_expiry(),
+        started_at=ClockTimestamp(),
+    )
+    if record and record.waited:
+        metrics.import_wait_seconds.observe(record.waited.total_seconds())
+    return record
+
+
+def _recover_interrupted() -> None:
+    expired = ContactImport.objects.filter(status=ImportStatus.RUNNING, lease_expires_at__lt=ClockTimestamp())
+    # The file of a command-line import was only on the machine that ran the command.
+    is_final = Q(interruptions__gte=MAX_INTERRUPTIONS) | Q(source=ImportSource.COMMAND, size=None)
+    finish_imports(expired.filter(is_final), ImportStatus.FAILED, detail="The importing process stopped unexpectedly.")
+    expired.exclude(is_final).update(
+        status=ImportStatus.QUEUED, queued_at=ClockTimestamp(), interruptions=F("interruptions") + 1
+    )

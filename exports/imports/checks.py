@@ -1,0 +1,272 @@
+"""Notices a file that is probably wrong, from what it does to the stored contacts.
+
+The limits are far above a day's changes in a CRM. They are shares, with a minimum count, so that they also suit a
+tenant with ten contacts.
+"""
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, field
+from itertools import islice
+from typing import Final, NamedTuple
+from uuid import UUID
+
+from django.db.models import Max
+from psycopg import sql
+
+from exports.contacts.conditions import walk
+from exports.contacts.fields import get_fields, normalized_sql
+from exports.contacts.store import BATCH_SIZE, Saved
+from exports.contracts.versions import find_contract
+from exports.files.conditions import compose_condition
+from exports.imports.report import ColumnReport, Report, Risk
+from exports.models import Contact, ContactField, Destination
+from exports.sql import execute
+from exports.states import FieldRole, FieldType
+
+MIN_AFFECTED: Final = 5
+"""Fewer contacts than this are never many, unless the change affects all that it could."""
+MIN_AFFECTED_IF_ALL: Final = 3
+MIN_ADDED: Final = 50
+
+MAX_DELETED_PERCENT: Final = 20
+MAX_ADDED_PERCENT: Final = 50
+MAX_REIDENTIFIED_PERCENT: Final = 10
+MAX_EMPTIED_PERCENT: Final = 40
+MAX_FLIPPED_PERCENT: Final = 20
+"""Also the limit for emptying a field that a condition uses."""
+
+_NAME_ROLES: Final = (FieldRole.GIVEN_NAME, FieldRole.FAMILY_NAME)
+_COUNT: Final = sql.SQL("""
+SELECT count(*) FROM (SELECT FROM contacts contact
+                      WHERE tenant_id = {tenant} AND external_id IS NOT NULL AND {predicate} LIMIT {limit}) matching""")
+# Each value becomes a contact that has only this field, so that the contract's own SQL judges it.
+_EVALUATE: Final = sql.SQL("""
+SELECT {predicate} IS TRUE
+FROM (SELECT {tenant}::uuid AS tenant_id, number, array_fill(original, ARRAY[1], ARRAY[{position}::int]) AS originals,
+             array_fill(normalized, ARRAY[1], ARRAY[{position}::int]) AS normalized
+      FROM unnest({originals}::text[], {normalized}::text[])
+           WITH ORDINALITY value (original, normalized, number)) contact
+ORDER BY number""")
+
+
+class _Value(NamedTuple):
+    original: str | None
+    normalized: str | None
+
+
+@dataclass(slots=True)
+class _Shift:
+    """How many existing contacts began, and how many ceased, to satisfy an SQL predicate."""
+
+    predicate: sql.Composable
+    began: int = 0
+    ceased: int = 0
+
+    def count(self, *, before: bool, after: bool, contacts: int) -> None:
+        self.began += contacts * (after and not before)
+        self.ceased += contacts * (before and not after)
+
+    def invert(self) -> "_Shift":
+        return _Shift(sql.SQL("{} IS NOT TRUE").format(self.predicate), began=self.ceased, ceased=self.began)
+
+
+@dataclass(slots=True)
+class _Watch:
+    """The changes to one field. `conditions` are those of active contracts, keyed by their SQL."""
+
+    contact_field: ContactField
+    has_value: _Shift
+    replaced: int = 0
+    conditions: dict[str, _Shift] = field(default_factory=dict)
+    partners: set[str] = field(default_factory=set)
+
+
+class Checks:
+    """Observes what an import changes in the fields `keys`. Create it before the import writes anything."""
+
+    def __init__(self, tenant_id: UUID, keys: Iterable[str]) -> None:
+        self._tenant_id = tenant_id
+        fields = get_fields(tenant_id)
+        self._watches = {
+            key: _Watch(fields[key], _Shift(sql.SQL("{} IS NOT NULL").format(normalized_sql(fields[key]))))
+            for key in keys
+        }
+        self._identity = [each.position - 1 for each in fields.values() if _is_identity(each)]
+        self._strangers = 0
+        last_number = Contact.all_objects.aggregate(last=Max("id", default=0))["last"]
+        self._existed = sql.SQL("contact.id <= {}").format(last_number)
+        for partner, version_id in Destination.objects.filter(tenant_id=tenant_id).values_list(
+            "name", "active_contract"
+        ):
+            if contract := version_id and find_contract(version_id):
+                for condition in walk(contract.filters):
+                    if watch := self._watches.get(condition.field):
+                        predicate = compose_condition(condition, fields, contract.time_zone)
+                        watch.conditions[predicate.as_string()] = _Shift(predicate)
+                        watch.partners.add(partner)
+
+    def observe(self, changed: Sequence[Saved]) -> None:
+        """Count a batch of contacts that existed and have changed."""
+        self._strangers += sum(map(self._is_someone_else, changed))
+        for watch in self._watches.values():
+            index = watch.contact_field.position - 1
+            changes = Counter(
+                (
+                    _Value(old.originals[index], old.normalized[index]),
+                    _Value(new.originals[index], new.normalized[index]),
+                )
+                for old, new in ((each.before, each) for each in changed)
+                if old.originals[index] != new.originals[index] or old.normalized[index] != new.normalized[index]
+            )
+            for (before, after), contacts in changes.items():
+                watch.has_value.count(before=bool(before.normalized), after=bool(after.normalized), contacts=contacts)
+                watch.replaced += contacts * _is_replaced(before.normalized, after.normalized)
+            if watch.conditions:
+                self._observe_conditions(watch, changes)
+
+    def _is_someone_else(self, saved: Saved) -> bool:
+        """Return whether a contact keeps none of its names and addresses. A marriage keeps the given name."""
+        pairs = [(old, saved.normalized[index]) for index in self._identity if (old := saved.before.normalized[index])]
+        return sum(_is_replaced(old, new) for old, new in pairs) > 1 and all(old != new for old, new in pairs)
+
+    def _observe_conditions(self, watch: _Watch, changes: Counter[tuple[_Value, _Value]]) -> None:
+        # A date such as "last modified" or "last order" moves forward as a matter of course.
+        is_date = watch.contact_field.type == FieldType.DATE
+        pairs = [
+            (old, new) for old, new in changes if not (is_date and "" < (old.normalized or "") < (new.normalized or ""))
+        ]
+        if not (values := list({value for pair in pairs for value in pair})):
+            return
+        for shift in watch.conditions.values():
+            query = _EVALUATE.format(
+                predicate=shift.predicate,
+                tenant=self._tenant_id,
+                position=watch.contact_field.position,
+                originals=[value.original for value in values],
+                normalized=[value.normalized for value in values],
+            )
+            is_met = {
+                value: row[0] for value, row in zip(values, execute(query.as_string(), prepare=False), strict=True)
+            }
+            for old, new in pairs:
+                shift.count(before=is_met[old], after=is_met[new], contacts=changes[old, new])
+
+    def find_risks(self, report: Report, existing: int, in_file: Iterable[int]) -> Iterator[Risk]:
+        """Yield the reasons to distrust the import, after it has written everything.
+
+        `existing` is the number of contacts before the import, and `in_file` the numbers of those that the file has.
+        """
+        added = report.counts["added"]
+        matched = report.counts["changed"] + report.counts["unchanged"]
+        is_other_people = _is_many(self._strangers, matched, MAX_REIDENTIFIED_PERCENT)
+        if is_other_people:
+            share = _describe_share(self._strangers, matched)
+            yield Risk(
+                f"{share.capitalize()} known IDs in this file would become other people.", "Is it the right file?"
+            )
+        for key, watch in self._watches.items():
+            column = report.columns[key]
+            reidentified = None if is_other_people else self._check_identity(watch)
+            if risk := self._check_emptied(watch, column, in_file) or reidentified or self._check_conditions(watch):
+                yield risk
+        if existing and added >= MIN_ADDED and 100 * added > MAX_ADDED_PERCENT * existing:
+            yield Risk(
+                f"This import would add {added:,} contacts to the present {existing:,}.", "Have the IDs changed?"
+            )
+        if (deleted := report.counts["deleted"]) and not report.settings.allows_deletions:
+            summary = f"This import would delete {deleted:,} of {existing:,} contacts"
+            if report.counts["unreadable"]:
+                yield Risk(f"{summary}, which may be in its unreadable rows.")
+            elif 100 * deleted > MAX_DELETED_PERCENT * existing:
+                yield Risk(f"{summary}, more than {MAX_DELETED_PERCENT}%.")
+
+    def _check_emptied(self, watch: _Watch, column: ColumnReport, in_file: Iterable[int]) -> Risk | None:
+        lost = watch.has_value.ceased
+        percent = MAX_FLIPPED_PERCENT if watch.conditions else MAX_EMPTIED_PERCENT
+        if whole := self._count_if_many(watch.has_value, percent):
+            contacts = f"{_describe_share(lost, whole)} contacts that have a value"
+        elif watch.conditions and lost >= MIN_AFFECTED_IF_ALL and not self._has_any(watch.has_value, in_file):
+            # A file of yesterday's changes is small beside the tenant, but its opt-outs count as much.
+            contacts = f"all {lost:,} contacts in this file that have a value"
+        else:
+            return None
+        emptied = column.counts["emptied"]
+        verb = "be emptied" if emptied >= lost else "be emptied or become invalid" if emptied else "become invalid"
+        summary = f"“{watch.contact_field.label}” would {verb} for {contacts}."
+        return Risk(
+            summary, _describe_use(watch), watch.contact_field.key, "emptied" if 2 * emptied >= lost else "invalid"
+        )
+
+    def _check_identity(self, watch: _Watch) -> Risk | None:
+        if not _is_identity(watch.contact_field):
+            return None
+        # Contacts with a replaced value still have one, so they must not be counted twice.
+        kept = watch.has_value
+        shift = _Shift(kept.predicate, began=kept.began + watch.replaced, ceased=watch.replaced)
+        if not (whole := self._count_if_many(shift, MAX_REIDENTIFIED_PERCENT)):
+            return None
+        summary = f"“{watch.contact_field.label}” would change for {_describe_share(watch.replaced, whole)} contacts."
+        return Risk(summary, "The IDs or the columns may be mixed up.", watch.contact_field.key, "changed")
+
+    def _check_conditions(self, watch: _Watch) -> Risk | None:
+        for shift in watch.conditions.values():
+            if whole := self._count_if_many(shift.invert(), MAX_FLIPPED_PERCENT):
+                effect = f"{_describe_share(shift.began, whole)} contacts that fail a condition on it would meet it"
+            # Few contacts may be in a passing state such as "new lead", so those who leave are compared with everyone.
+            elif self._count_if_many(_Shift(sql.SQL("true"), shift.ceased, shift.ceased), MAX_FLIPPED_PERCENT):
+                effect = f"{shift.ceased:,} contacts would no longer meet a condition on it"
+            else:
+                continue
+            summary = f"“{watch.contact_field.label}” would change so that {effect}."
+            return Risk(summary, _describe_use(watch), watch.contact_field.key, "changed")
+        return None
+
+    def _count_if_many(self, shift: _Shift, percent: int) -> int | None:
+        """Return how many contacts satisfied the predicate before the import, if many of them have ceased to.
+
+        Counting stops once the share is known to be small, so an ordinary import reads few contacts.
+        """
+        if shift.ceased < MIN_AFFECTED_IF_ALL:
+            return None
+        predicate = sql.SQL("{} AND {}").format(self._existed, shift.predicate)
+        whole = self._count(predicate, shift.ceased * 100 // percent + shift.began) - shift.began + shift.ceased
+        return whole if _is_many(shift.ceased, whole, percent) else None
+
+    def _has_any(self, shift: _Shift, numbers: Iterable[int]) -> bool:
+        remaining = iter(numbers)
+        while batch := list(islice(remaining, BATCH_SIZE)):
+            if self._count(sql.SQL("contact.id = ANY ({}::bigint[]) AND {}").format(batch, shift.predicate), 1):
+                return True
+        return False
+
+    def _count(self, predicate: sql.Composable, limit: int) -> int:
+        query = _COUNT.format(tenant=self._tenant_id, predicate=predicate, limit=limit)
+        ((count,),) = execute(query.as_string(), prepare=False)
+        return int(count)
+
+
+def _is_identity(contact_field: ContactField) -> bool:
+    return contact_field.type == FieldType.EMAIL or contact_field.role in _NAME_ROLES
+
+
+def _is_replaced(old: str | None, new: str | None) -> bool:
+    return bool(old and new and old != new)
+
+
+def _is_many(part: int, whole: int, percent: int) -> bool:
+    return part >= (MIN_AFFECTED_IF_ALL if part == whole else MIN_AFFECTED) and 100 * part > percent * whole
+
+
+def _describe_share(part: int, whole: int) -> str:
+    return f"all {whole:,}" if part == whole else f"{part:,} of the {whole:,}"
+
+
+def _describe_use(watch: _Watch) -> str:
+    match sorted(watch.partners):
+        case []:
+            return ""
+        case [partner]:
+            return f"{partner}’s contract depends on this field."  # noqa: RUF001
+        case partners:
+            return f"The contracts with {', '.join(partners)} depend on this field."

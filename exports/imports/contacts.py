@@ -1,0 +1,106 @@
+"""The importers that change contacts: from a file or a sync, and by converting or deleting a field."""
+
+from contextlib import AbstractContextManager, nullcontext
+from tempfile import TemporaryFile
+from typing import IO
+
+from exports.contacts.currencies import suggest_currency
+from exports.contacts.field_changes import changing_field, read_field
+from exports.contacts.fields import ContactDataError, add_field, get_fields
+from exports.contacts.lifecycle import supersede_imports
+from exports.contacts.locks import MAX_IMPORT_WAIT_SECONDS, lock_store, wait_for_lock
+from exports.contacts.mapping import describe_missing_columns, find_guessed_columns, resolve_settings
+from exports.contacts.store import ContactWriter, changing_contacts
+from exports.contacts.tables import Table, open_table
+from exports.imports.importer import Importer
+from exports.imports.pipeline import Pipeline
+from exports.imports.report import Report, Risk
+from exports.models import ContactField, ContactStore, ImportMode
+from exports.models.base import ClockTimestamp
+from exports.states import FieldType
+
+
+class ContactImporter(Importer):
+    """Adds, updates and deletes contacts."""
+
+    def open(self, file: IO[bytes] | None) -> AbstractContextManager[Table]:
+        if file is None:
+            raise ContactDataError("The database sync has been deleted.")
+        return open_table(file, self.settings)
+
+    def needs_mapping(self) -> bool:
+        return self.record.needs_review and self.settings.id_column is None
+
+    def apply(self, table: Table) -> Report:
+        report = Report(resolve_settings(self.record, table))
+        self._add_fields(table, report)
+        _save_rows(self, table, report)
+        report.risks[:0] = self._check_mapping(report)
+        # `resolve_settings()` has refused an unattended import without these columns.
+        if missing := describe_missing_columns(self.record, report.settings, table.header):
+            report.risks.append(Risk(missing, "Their fields will keep their old values."))
+        return report
+
+    def on_completed(self, report: Report) -> None:
+        # A merge of no rows is what a broken export job produces, and says nothing about the contacts' age.
+        if report.imported or self.record.mode == ImportMode.FULL:
+            ContactStore.objects.filter(tenant_id=self.record.tenant_id).update(imported_at=ClockTimestamp())
+            supersede_imports(self.record)
+
+    def _add_fields(self, table: Table, report: Report) -> None:
+        fields = get_fields(self.record.tenant_id)
+        for name in table.header:
+            key = report.settings.columns.get(name, "")
+            field_type = report.settings.field_types.get(key)
+            if field_type and not (key in fields and fields[key].type == field_type):
+                label = name.replace("_", " ").capitalize() if name == key else name[:100]
+                fields[key] = add_field(self.record.tenant_id, key, label, field_type)
+
+    def _check_mapping(self, report: Report) -> list[Risk]:
+        """Return a risk for each column whose field neither a user nor an earlier import has chosen.
+
+        A header that is exactly a field's key is the sender's own choice, and suffices to fill empty values.
+        """
+        fields = get_fields(self.record.tenant_id)
+        return [
+            Risk(f"The new column “{name}” would be imported into “{fields[key].label}”.", "Is that the right field?")
+            for name, key in find_guessed_columns(self.record, report.settings).items()
+            if name != key or report.columns[key].overwritten
+        ]
+
+
+class FieldImporter(Importer):
+    """Converts or deletes a field, by importing its stored values again."""
+
+    def open(self, _file: IO[bytes] | None) -> AbstractContextManager[Table]:
+        return nullcontext(read_field(self.record.tenant_id, self.settings))
+
+    def apply(self, table: Table) -> Report:
+        report = Report(self.settings)
+        # The table is read from the store, so a write during the scan would be lost.
+        wait_for_lock(lock_store, self.record.tenant_id, MAX_IMPORT_WAIT_SECONDS, lambda: self.checkpoint(0, 0))
+        with changing_field(self.record.tenant_id, self.settings):
+            _save_rows(self, table, report)
+        report.risks.clear()  # the user asked for this change, and always sees its preview
+        return report
+
+
+def _save_rows(importer: Importer, table: Table, report: Report) -> None:
+    tenant_id = importer.record.tenant_id
+    _detect_currencies(importer, table, report)
+    is_full = importer.record.mode == ImportMode.FULL
+    pipeline = Pipeline(tenant_id, table, report, is_full=is_full, checkpoint=importer.checkpoint)
+    with TemporaryFile() as spool:
+        pipeline.scan(spool)
+        wait_for_lock(lock_store, tenant_id, MAX_IMPORT_WAIT_SECONDS, pipeline.report_progress)
+        with changing_contacts(tenant_id) as linker:
+            pipeline.apply(spool, ContactWriter(tenant_id, report.settings.parse_options, linker))
+
+
+def _detect_currencies(importer: Importer, table: Table, report: Report) -> None:
+    """Give each number field without a currency the one that most of its first values name."""
+    undecided = ContactField.objects.filter(tenant_id=importer.record.tenant_id, type=FieldType.NUMBER, currency="")
+    for index, name in enumerate(table.header):
+        key = report.settings.columns.get(name)
+        if key and (currency := suggest_currency(row[index] for row in table.sample)):
+            undecided.filter(key=key).update(currency=currency)

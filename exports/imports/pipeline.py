@@ -1,0 +1,303 @@
+"""Imports the rows of a table into a tenant's contacts, in two steps.
+
+Each contact stores a hash of the row that it was imported from. The first step finds the rows with unknown hashes, and
+writes them to a temporary file. The second step parses and saves those rows. A daily import therefore takes little
+longer than reading the file, and contacts are locked only briefly.
+"""
+
+import pickle
+from collections.abc import Callable, Iterator, Sequence
+from concurrent.futures import Future, ThreadPoolExecutor
+from hashlib import blake2b
+from itertools import islice
+from operator import itemgetter
+from typing import IO, Final, NamedTuple
+from uuid import UUID
+
+from pyroaring import BitMap64
+
+from exports.contacts.fields import ContactDataError, get_fields
+from exports.contacts.lease import Progress
+from exports.contacts.mapping import FALLBACK_TYPES
+from exports.contacts.normalization import PARSER_VERSION, normalize_email, normalize_id
+from exports.contacts.readers import ABSENT, Batch
+from exports.contacts.store import (
+    BATCH_SIZE,
+    Change,
+    ContactWriter,
+    Outcome,
+    Prepared,
+    Saved,
+    Stored,
+    is_valid_id,
+)
+from exports.contacts.tables import Table
+from exports.contacts.values import UNREADABLE, describe_unreadable
+from exports.imports.checks import Checks
+from exports.imports.report import ColumnReport, Report
+from exports.imports.row_hashes import HASH_BYTES, RowHashes
+from exports.sql import execute
+from exports.states import FieldType
+
+MAX_BATCH_BYTES: Final = 4 * 1024 * 1024
+
+_SCAN_PERCENT: Final = 50
+"""The part of the progress bar that is allotted to the first step."""
+_VALUE_SEPARATOR: Final = " ::: "  # Google Contacts puts several addresses or numbers in one cell
+_CELL_SEPARATOR: Final = UNREADABLE  # no storable value contains this character
+_FIND_INVALID: Final = """
+SELECT id, position, originals[position] FROM contacts, unnest(%(positions)s::int[]) position
+WHERE id = ANY (%(numbers)s::bigint[]) AND originals[position] IS NOT NULL AND coalesce(normalized[position], '') = ''
+"""
+
+_Row = tuple[int, bytes, str]
+"""A row whose hash is unknown, as (line number, hash, its ID and mapped cells joined by `_CELL_SEPARATOR`)."""
+
+
+class _Parsing(NamedTuple):
+    """A batch that is being parsed, and is therefore not in the database yet. The dictionaries are keyed by ID."""
+
+    lines: dict[str, int]
+    changes: dict[str, Change]
+    result: Future[Prepared]
+    percent: int
+
+
+class Pipeline:
+    """Imports one `Table`. Call `scan()` under the lock from `lock_fields()`, then `apply()` in `changing_contacts()`.
+
+    Another process can change a contact between the two steps. The import preserves the change, unless `scan()` has
+    already marked the contact to be updated or deleted.
+
+    Args:
+        report: Receives the results. Its settings must be complete, and their fields must exist.
+        is_full: Whether to delete the contacts that the table lacks.
+        checkpoint: Called after each batch. It may raise an exception to abort the import.
+    """
+
+    def __init__(self, tenant_id: UUID, table: Table, report: Report, *, is_full: bool, checkpoint: Progress) -> None:
+        self._tenant_id = tenant_id
+        self._table = table
+        self._report = report
+        self._is_full = is_full
+        self._checkpoint = checkpoint
+        self._rows_read = 0
+        self._percent = 0
+        self._existing = BitMap64()  # the contacts that were live before the scan
+        self._imported = BitMap64()  # the contacts that are saved or known to be unchanged
+        self._unreadable = BitMap64()  # the contacts whose rows have a readable ID and an unreadable value
+
+        settings = report.settings
+        fields = get_fields(tenant_id)
+        # Not in the file's order, on which neither a row's hash nor the choice between two addresses may depend.
+        headers = settings.sort_columns(name for name in table.header if settings.columns.get(name))
+        self._fields = [fields[settings.columns[name]] for name in headers]
+        self._keys = [field.key for field in self._fields]
+        self._indexes = {field.key: field.position - 1 for field in self._fields}
+        self._tag_columns = [name for name in headers if fields[settings.columns[name]].type == FieldType.TAGS]
+        self._alternatives = [
+            (index, field.key, FieldType(field.type))
+            for index, field in enumerate(self._fields)
+            if field.type in FALLBACK_TYPES
+        ]
+        for name in filter(headers.__contains__, table.header):
+            report.columns.setdefault(settings.columns[name], ColumnReport([])).headers.append(name)
+        id_column = str(settings.id_column)
+        self._id_is_email = id_column in headers and fields[settings.columns[id_column]].type == FieldType.EMAIL
+        id_index, *indexes = map(table.header.index, [id_column, *headers])
+        self._get_cells: Callable[[list[str]], Sequence[str]] = (
+            itemgetter(id_index, *indexes) if indexes else lambda cells: [cells[id_index]]
+        )
+        # Everything that affects parsing is part of each row's hash.
+        targets = [(each.key, each.position, each.type, each.currency, each.role) for each in self._fields]
+        clears_absent = is_full and settings.is_json_lines
+        configuration = repr((PARSER_VERSION, settings.parse_options, targets, clears_absent, self._id_is_email))
+        self._row_hash = blake2b(salt=blake2b(configuration.encode(), digest_size=16).digest(), digest_size=HASH_BYTES)
+
+    def scan(self, spool: IO[bytes]) -> None:
+        """Read the table, and write its new and changed rows to `spool`, a private temporary file.
+
+        Raises:
+            ContactDataError: The file is malformed.
+        """
+        stored = RowHashes(self._tenant_id, self.report_progress)
+        self._existing = stored.numbers
+        # Changed rows are collected across batches: each write statement has a fixed cost, and usually few rows change.
+        pending: list[_Row] = []
+        pending_size = 0
+        for batch in self._table.read(self._report.settings, self._report, self._tag_columns):
+            for row in self._find_changed(batch, stored):
+                pending.append(row)
+                pending_size += len(row[2])
+                if len(pending) == BATCH_SIZE or pending_size > MAX_BATCH_BYTES:
+                    pickle.dump(pending, spool)
+                    pending = []
+                    pending_size = 0
+            self._rows_read += len(batch.rows)
+            self._percent = self._table.get_percent() * _SCAN_PERCENT // 100
+            self.report_progress()
+        pickle.dump(pending, spool)
+
+    def apply(self, spool: IO[bytes], writer: ContactWriter) -> None:
+        """Save the rows that `scan()` wrote to `spool`, delete what a full import lacks, and run the checks.
+
+        Raises:
+            ContactDataError: Two different rows have the same ID.
+        """
+        checks = Checks(self._tenant_id, self._indexes)
+        # A thread parses each batch while PostgreSQL writes the previous one.
+        with ThreadPoolExecutor(1, "import-parser") as parser:
+            previous = None
+            for rows, percent in _read_spool(spool):
+                lines, changes, stored = self._load(rows, writer, previous.changes if previous else {})
+                result = parser.submit(writer.prepare, list(changes.values()), stored)
+                if previous:
+                    self._write(previous, writer, checks)
+                previous = _Parsing(lines, changes, result, percent)
+            if previous:
+                self._write(previous, writer, checks)
+        self._delete_missing(writer)
+        self._report.risks += checks.find_risks(self._report, len(self._existing), self._imported)
+
+    def report_progress(self) -> None:
+        self._checkpoint(self._rows_read, self._percent)
+
+    def _find_changed(self, batch: Batch, stored: RowHashes) -> list[_Row]:
+        """Return the rows with unknown hashes, and count the others. This loop is most of a daily import's work."""
+        changed = []
+        unchanged = {}
+        start_hash, find, imported = self._row_hash.copy, stored.find, self._imported
+        texts = map(_CELL_SEPARATOR.join, map(self._get_cells, batch.rows))
+        for line, text in zip(batch.lines, texts, strict=True):
+            state = start_hash()
+            state.update(text.encode("utf-8", "surrogatepass"))
+            number = find(row_hash := state.digest())
+            if number is None:
+                changed.append((line, row_hash, text))
+            elif number in imported:
+                self._skip_duplicate(line, is_identical=True)
+            else:
+                imported.add(number)
+                unchanged[number] = line
+        self._report.counts["unchanged"] += len(unchanged)
+        if stored.invalid and (invalid := BitMap64(unchanged) & stored.invalid):
+            self._count_stored_invalid({number: unchanged[number] for number in invalid})
+        return changed
+
+    def _count_stored_invalid(self, lines: dict[int, int]) -> None:
+        """Count the invalid values in unchanged rows. `lines` maps contact numbers to line numbers."""
+        keys = {index + 1: key for key, index in self._indexes.items()}
+        found = execute(_FIND_INVALID, {"numbers": list(lines), "positions": list(keys)}, prepare=False)
+        for number, position, text in sorted(found, key=lambda row: lines[row[0]]):
+            self._report.columns[keys[position]].count("invalid", lines[number], text, number)
+        self._report.counts["invalid"] += len({number for number, _, _ in found})
+
+    def _load(
+        self, rows: list[_Row], writer: ContactWriter, unwritten: dict[str, Change]
+    ) -> tuple[dict[str, int], dict[str, Change], dict[str, Stored]]:
+        """Return the line, the change and the stored contact of each usable row whose ID is new in this file."""
+        lines: dict[str, int] = {}
+        changes: dict[str, Change] = {}
+        unreadable = []
+        for line, row_hash, text in rows:
+            id_cell, *cells = text.split(_CELL_SEPARATOR)
+            if (external_id := self._read_id(id_cell)) is None:
+                self._report.reject(line, "the ID is missing or malformed")
+            elif len(cells) != len(self._keys) or not _is_unicode(text):
+                self._report.reject(line, describe_unreadable(cells if len(cells) == len(self._keys) else [text]))
+                unreadable.append(external_id)
+            elif earlier := changes.get(external_id) or unwritten.get(external_id):
+                self._skip_duplicate(line, is_identical=earlier.row_hash == row_hash)
+            else:
+                lines[external_id] = line
+                changes[external_id] = self._read_change(line, external_id, cells, row_hash, is_sparse=ABSENT in text)
+        stored = writer.load([*changes, *unreadable])
+        self._unreadable.update(stored[each].number for each in unreadable if each in stored)
+        for external_id, contact in stored.items():
+            if contact.number in self._imported and (change := changes.pop(external_id, None)):
+                self._skip_duplicate(lines.pop(external_id), is_identical=change.row_hash == contact.row_hash)
+        return lines, changes, stored
+
+    def _read_id(self, cell: str) -> str | None:
+        text = normalize_email(cell.partition(_VALUE_SEPARATOR)[0]) if self._id_is_email else cell.strip()
+        return normalize_id(text) if text and is_valid_id(text) else None
+
+    def _read_change(
+        self, line: int, external_id: str, cells: list[str], row_hash: bytes, *, is_sparse: bool
+    ) -> Change:
+        values = dict(zip(self._keys, cells, strict=True))
+        if is_sparse:
+            values = {key: text.replace(ABSENT, "") for key, text in values.items() if self._is_full or text != ABSENT}
+        chosen: dict[str, str] = {}
+        unstored = []
+        for index, key, field_type in self._alternatives:
+            if (text := cells[index]) != ABSENT:
+                first, _, more = text.strip().partition(_VALUE_SEPARATOR)
+                chosen[key] = chosen.get(key) or first
+                if more or first not in {"", chosen[key]}:
+                    unstored += [(field_type, each) for each in text.split(_VALUE_SEPARATOR)]
+                    self._report.remark(line, f"Several values for {key}. The first was imported.")
+        values.update(chosen)
+        return Change(external_id, values, row_hash, unstored)
+
+    def _skip_duplicate(self, line: int, *, is_identical: bool) -> None:
+        if not is_identical:
+            raise ContactDataError(f"Line {line} repeats the ID of another row with different values.")
+        self._report.skip(line, "exact duplicate of an earlier row")
+
+    def _write(self, batch: _Parsing, writer: ContactWriter, checks: Checks) -> None:
+        report = self._report
+        changed = []
+        for line, saved in zip(batch.lines.values(), writer.write(batch.result.result()), strict=True):
+            if saved.outcome is Outcome.ERASED or saved.number is None:
+                report.skip(line, "this person was erased")
+                continue
+            self._imported.add(saved.number)
+            report.counts[saved.outcome] += 1
+            if saved.outcome is Outcome.ADDED:
+                report.record_replaced(line)
+            elif saved.outcome is Outcome.CHANGED:
+                changed.append(saved)
+                self._count_changes(line, saved)
+            if saved.invalid and (keys := self._indexes.keys() & saved.invalid):
+                report.counts["invalid"] += 1
+                for key in keys:
+                    report.columns[key].count("invalid", line, saved.originals[self._indexes[key]] or "", saved.number)
+        checks.observe(changed)
+        self._percent = batch.percent
+        self.report_progress()
+
+    def _count_changes(self, line: int, saved: Saved) -> None:
+        before = saved.before
+        for key, index in self._indexes.items():
+            text = saved.originals[index]
+            if text != before.originals[index] or saved.normalized[index] != before.normalized[index]:
+                column = self._report.columns[key]
+                column.count("changed" if text else "emptied", line, text or "", before.number)
+                column.overwritten += before.originals[index] is not None
+                self._report.record_replaced((line, key, before.originals[index]))
+
+    def _delete_missing(self, writer: ContactWriter) -> None:
+        missing = iter(self._existing - self._imported - self._unreadable if self._is_full else ())
+        while numbers := list(islice(missing, BATCH_SIZE)):
+            self._report.counts["deleted"] += writer.delete(numbers)
+            self._report.record_replaced(numbers)
+            self.report_progress()
+
+
+def _read_spool(spool: IO[bytes]) -> Iterator[tuple[list[_Row], int]]:
+    """Yield each batch, with the import's percentage once the batch is saved."""
+    size = spool.tell()
+    spool.seek(0)
+    while spool.tell() < size:
+        rows = pickle.load(spool)  # noqa: S301 - written by this process to an unnamed file
+        yield rows, _SCAN_PERCENT + (100 - _SCAN_PERCENT) * spool.tell() // size
+
+
+def _is_unicode(text: str) -> bool:
+    """Return whether `text` is free of the surrogates that stand for undecodable bytes."""
+    try:
+        text.encode()
+    except UnicodeEncodeError:
+        return False
+    return True

@@ -1,0 +1,159 @@
+"""What an import did or would do. A saved report has counts and line numbers, but no values (invariant I13)."""
+
+import json
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import asdict, dataclass, field
+from hashlib import blake2b
+from itertools import groupby
+from operator import itemgetter
+from typing import Any, Final, Literal, NamedTuple
+
+from exports.contacts.identifiers import Hasher
+from exports.contacts.import_settings import ImportSettings
+from exports.contacts.normalization import DateOrder
+from exports.contacts.tables import Table
+
+COUNTS: Final = ("added", "changed", "unchanged", "deleted", "invalid", "skipped", "unreadable")
+MAX_LISTED_LINES: Final = 100
+"""How many lines are listed for each kind of problem, and for the invalid values of each column."""
+MAX_EXAMPLE_LENGTH: Final = 80
+
+SKIPPED: Final = "Skipped: "
+UNREADABLE: Final = "Unreadable: "
+
+Effect = Literal["changed", "emptied", "invalid"]
+EFFECTS: Final[tuple[Effect, ...]] = ("changed", "emptied", "invalid")
+
+_DATE_ORDERS: Final = {DateOrder.DMY: "day/month/year", DateOrder.MDY: "month/day/year"}
+
+
+class Example(NamedTuple):
+    """One cell of the file, and the number of the contact whose value it replaces."""
+
+    effect: Effect
+    line: int
+    text: str
+    number: int
+
+
+@dataclass(frozen=True, slots=True)
+class Risk:
+    """A reason for a user to confirm an import. `field` and `effect` name the count that it refers to, if any."""
+
+    summary: str
+    note: str = ""
+    field: str = ""
+    effect: Effect | Literal[""] = ""
+
+    def __str__(self) -> str:
+        return f"{self.summary} {self.note}".strip()
+
+    def as_json(self) -> dict[str, str]:
+        return asdict(self)
+
+
+@dataclass(slots=True)
+class ColumnReport:
+    """The effect of the column, or of the alternative columns, that fill one field.
+
+    `changed` and `emptied` count existing contacts, and `overwritten` those of them that had a value. `invalid` counts
+    all rows, whether or not they changed.
+    """
+
+    headers: list[str]
+    counts: Counter[Effect] = field(default_factory=Counter)
+    overwritten: int = 0
+    invalid_lines: list[int] = field(default_factory=list)
+    examples: dict[Effect, Example] = field(default_factory=dict)
+
+    def count(self, effect: Effect, line: int, text: str, number: int) -> None:
+        self.counts[effect] += 1
+        if effect == "invalid" and len(self.invalid_lines) < MAX_LISTED_LINES:
+            self.invalid_lines.append(line)
+        if effect not in self.examples:
+            self.examples[effect] = Example(effect, line, text[:MAX_EXAMPLE_LENGTH], number)
+
+
+@dataclass(slots=True)
+class Report:
+    """Collects the result of an import while it runs. `columns` is keyed by field key."""
+
+    settings: ImportSettings
+    counts: Counter[str] = field(default_factory=Counter)
+    columns: dict[str, ColumnReport] = field(default_factory=dict)
+    problems: list[dict[str, int | str]] = field(default_factory=list)
+    risks: list[Risk] = field(default_factory=list)
+    _listed: Counter[str] = field(default_factory=Counter)
+    _replaced: blake2b = field(default_factory=lambda: blake2b(digest_size=16))
+
+    @property
+    def imported(self) -> int:
+        """The number of rows that were neither skipped nor unreadable."""
+        return self.counts["added"] + self.counts["changed"] + self.counts["unchanged"]
+
+    def skip(self, line: int, reason: str) -> None:
+        """Record a row that is skipped on purpose, such as a footer or an exact duplicate."""
+        self.counts["skipped"] += 1
+        self.remark(line, f"{SKIPPED}{reason}.")
+
+    def reject(self, line: int, reason: str) -> None:
+        """Record a row that is skipped because it is unreadable. A full import may then delete its contact."""
+        self.counts.update(("skipped", "unreadable"))
+        self.remark(line, f"{UNREADABLE}{reason}.")
+
+    def remark(self, line: int, message: str) -> None:
+        """Record something that the user should know about a row."""
+        self._listed[message] += 1
+        if self._listed[message] <= MAX_LISTED_LINES:
+            self.problems.append({"line": line, "message": message})
+
+    def record_replaced(self, data: object) -> None:
+        """Include stored data that the import overwrites or deletes in the preview's digest.
+
+        A confirmation then applies only while that data is as it was in the preview.
+        """
+        self._replaced.update(repr(data).encode())
+
+    def choose_examples(self) -> dict[str, Example]:
+        """Return the most telling example for each field. Unlike the rest of the report, examples contain values."""
+        chosen = {}
+        for key, column in self.columns.items():
+            effects = [*(risk.effect for risk in self.risks if risk.field == key), *reversed(EFFECTS)]
+            if examples := [each for effect in effects for each in column.examples.values() if each.effect == effect]:
+                chosen[key] = examples[0]
+        return chosen
+
+    def as_fields(self, table: Table, hasher: Hasher) -> dict[str, Any]:
+        """Return the values to save on the `ContactImport`. The digest is keyed, so it reveals no replaced value."""
+        counts = {name: self.counts[name] for name in COUNTS}
+        settings = self.settings
+        flagged = [(risk.field, risk.effect) for risk in self.risks if risk.field]
+        previewed = json.dumps([settings.as_json(), counts, flagged, self._replaced.hexdigest()], sort_keys=True)
+        date_order = _DATE_ORDERS.get(settings.parse_options.date_order)
+        return {
+            **counts,
+            "settings": settings.as_json(),
+            "layout": ", ".join([*table.layout, date_order] if date_order else table.layout),
+            "notes": table.notes,
+            "columns": [
+                {"headers": column.headers, "field": key, "invalid_lines": sorted(column.invalid_lines)}
+                | {effect: column.counts[effect] for effect in EFFECTS}
+                for key, column in self.columns.items()
+            ],
+            "ignored_columns": [
+                name for name in table.header if name != settings.id_column and not settings.columns.get(name)
+            ],
+            "problems": sorted(self.problems, key=itemgetter("line")),
+            "risks": [risk.as_json() for risk in self.risks],
+            "preview_digest": hasher.hash_id(previewed).to_bytes(8, signed=True).hex(),
+        }
+
+
+def format_lines(numbers: Sequence[int]) -> str:
+    """Format the sorted line numbers that a report lists, with consecutive ones as a range."""
+    runs = [[number for _, number in run] for _, run in groupby(enumerate(numbers), lambda pair: pair[1] - pair[0])]
+    ranges = ", ".join(f"{run[0]:,}" if len(run) == 1 else f"{run[0]:,}\N{EN DASH}{run[-1]:,}" for run in runs)
+    if len(numbers) == MAX_LISTED_LINES:
+        return f"the first {MAX_LISTED_LINES} are on lines {ranges}"
+    return f"line {ranges}" if len(numbers) == 1 else f"lines {ranges}"

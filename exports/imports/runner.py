@@ -1,0 +1,197 @@
+"""Runs an import in one transaction, so that an interrupted import changes nothing.
+
+The same transaction marks the import as completed. A preview runs the same code and then rolls back, so it shows
+exactly what the import would do. What an import changes is up to its `Importer`.
+"""
+
+import logging
+import traceback
+import uuid
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+from tempfile import TemporaryFile
+from typing import IO, Any, Final
+from uuid import UUID
+
+from django.db import Error, close_old_connections, transaction
+
+from exports.contacts.fields import ContactDataError
+from exports.contacts.identifiers import get_hasher, get_store
+from exports.contacts.import_settings import AUTOMATIC, ImportSettings
+from exports.contacts.lease import ImportLease, ImportStoppedError, Progress, lease_expiry
+from exports.contacts.lifecycle import finish_imports, supersede_previews
+from exports.contacts.locks import MAX_IMPORT_WAIT_SECONDS, is_lock_timeout, lock_fields, wait_for_lock
+from exports.contacts.sync import download
+from exports.contacts.tables import Table
+from exports.contacts.uploads import open_upload, store_excerpt, store_upload
+from exports.credentials import SecretError
+from exports.imports.contacts import ContactImporter, FieldImporter
+from exports.imports.importer import Importer
+from exports.imports.report import Report, Risk
+from exports.models import ContactImport, ImportMode, ImportSource, ImportStatus
+from exports.sql import execute
+
+# Statistics lag behind a table that grows inside this transaction, and would make every batch scan all of it.
+_CONFIGURE: Final = """
+SELECT set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true),
+       set_config('statement_timeout', '60s', true), set_config('idle_in_transaction_session_timeout', '60s', true)
+"""
+_OUTDATED: Final = Risk("The data changed after the preview, so it was computed again.")
+
+logger = logging.getLogger(__name__)
+
+
+def import_file(
+    tenant_id: UUID,
+    file: IO[bytes],
+    *,
+    created_by: str,
+    mode: ImportMode = ImportMode.MERGE,
+    name: str = "",
+    settings: ImportSettings = AUTOMATIC,
+    is_confirmed: bool = False,
+    on_progress: Progress | None = None,
+) -> ContactImport:
+    """Import a seekable file in the current process. An error in the file gives the status `Failed`, and is not raised.
+
+    Args:
+        created_by: The actor to show in the import history.
+        name: The file name to show in the import history.
+        settings: What is not given is detected, or taken from an earlier import.
+        is_confirmed: Whether to complete the import whatever the checks find.
+        on_progress: Called after each batch.
+    """
+    record = ContactImport.objects.create(
+        tenant_id=tenant_id,
+        source=ImportSource.COMMAND,
+        name=name,
+        mode=mode,
+        settings=settings.as_json(),
+        status=ImportStatus.RUNNING,
+        attempt_id=uuid.uuid4(),
+        lease_expires_at=lease_expiry(),
+        created_by=created_by,
+        confirmed_by=created_by if is_confirmed else "",
+    )
+    run_import(record, file, on_progress)
+    record.refresh_from_db()
+    return record
+
+
+def check_file(record: ContactImport, file: IO[bytes], on_progress: Progress) -> ContactImport:
+    """Run an unsaved import without changing anything, and return a copy with the status and report it would get.
+
+    Raises:
+        ContactDataError: The import would fail.
+    """
+    importer = _get_importer(record, on_progress)
+    with importer.open(file) as table, _import_transaction(importer):
+        report, values = _apply(importer, table)
+        transaction.set_rollback(True)
+    if _may_complete(record, report, values):
+        return ContactImport(status=ImportStatus.COMPLETED, **values)
+    return ContactImport(status=ImportStatus.WAITING, detail=" ".join(map(str, report.risks)), **values)
+
+
+def run_import(record: ContactImport, file: IO[bytes] | None = None, on_progress: Progress | None = None) -> None:
+    """Run an import that this process has claimed, and record the result.
+
+    Omit `file` if the data comes from a stored upload, a database sync or a contact field.
+    """
+    with ImportLease(record, on_progress) as lease, ExitStack() as files:
+        try:
+            if record.size is not None:
+                file = files.enter_context(open_upload(record.id, record.size))
+            elif record.sync is not None:
+                # Download first, so that a slow server does not keep the tenant's contacts locked.
+                file = files.enter_context(TemporaryFile())
+                download(record.sync, file, lease.checkpoint)
+            _run(_get_importer(record, lease.checkpoint), file, lease)
+        except ImportStoppedError:
+            logger.info("import_stopped", extra={"import_id": str(record.id)})
+        except KeyboardInterrupt:
+            finish_imports(lease.owned, ImportStatus.CANCELED, detail=f"Cancelled by {record.created_by}.")
+            raise
+        except Exception as error:  # noqa: BLE001 - recorded without its message, which may quote a contact
+            if isinstance(error, Error):
+                close_old_connections()
+            finish_imports(lease.owned, ImportStatus.FAILED, detail=_describe_failure(record, error))
+
+
+def _get_importer(record: ContactImport, checkpoint: Progress) -> Importer:
+    return (FieldImporter if record.source == ImportSource.FIELD else ContactImporter)(record, checkpoint)
+
+
+def _run(importer: Importer, file: IO[bytes] | None, lease: ImportLease) -> None:
+    record = importer.record
+    with importer.open(file) as table:
+        if importer.needs_mapping():
+            _pause(record, file, table, lease, status=ImportStatus.MAPPING, notes=table.notes)
+            return
+        with _import_transaction(importer):
+            report, values = _apply(importer, table)
+            if _may_complete(record, report, values):
+                _complete(importer, report, lease, values)
+                return
+            transaction.set_rollback(True)
+        risks = [_OUTDATED, *report.risks] if record.confirmed_by else report.risks
+        values |= {"risks": [risk.as_json() for risk in risks], "detail": " ".join(map(str, risks))}
+        with transaction.atomic():
+            _pause(record, file, table, lease, status=ImportStatus.WAITING, confirmed_by="", **values)
+            store_excerpt(record.id, report.choose_examples())
+            supersede_previews(record)
+
+
+@contextmanager
+def _import_transaction(importer: Importer) -> Iterator[None]:
+    """Open a transaction and lock the tenant's field definitions."""
+    tenant_id = importer.record.tenant_id
+    get_store(tenant_id)  # created outside the transaction, because other writers would wait for an uncommitted row
+    with transaction.atomic():
+        wait_for_lock(lock_fields, tenant_id, MAX_IMPORT_WAIT_SECONDS, lambda: importer.checkpoint(0, 0))
+        execute(_CONFIGURE, {})
+        yield
+
+
+def _apply(importer: Importer, table: Table) -> tuple[Report, dict[str, Any]]:
+    """Make the import's changes. Return its report, and the values to save on the `ContactImport`."""
+    report = importer.apply(table)
+    values = report.as_fields(table, get_hasher(importer.record.tenant_id))
+    if report.counts["unreadable"] and not report.imported:
+        first = next(each for each in values["problems"] if each["message"].startswith("Unreadable"))
+        raise ContactDataError(f"No row could be read. Line {first['line']}: {first['message']}")
+    return report, values
+
+
+def _may_complete(record: ContactImport, report: Report, values: dict[str, Any]) -> bool:
+    if record.confirmed_by:
+        return record.preview_digest in {"", values["preview_digest"]}  # empty if the import was confirmed in advance
+    return not (record.needs_review or report.risks)
+
+
+def _complete(importer: Importer, report: Report, lease: ImportLease, values: dict[str, Any]) -> None:
+    if not finish_imports(lease.owned, ImportStatus.COMPLETED, percent=100, **values):
+        raise ImportStoppedError
+    importer.on_completed(report)
+
+
+def _pause(record: ContactImport, file: IO[bytes] | None, table: Table, lease: ImportLease, **values: Any) -> None:
+    """Wait for a user's input. The file is stored in the database, so that any worker can resume the import."""
+    with transaction.atomic():
+        if file is not None and record.size is None:
+            values["size"] = store_upload(record.id, file)
+        if not lease.owned.update(sample=[table.header, *table.sample], **values):
+            raise ImportStoppedError
+
+
+def _describe_failure(record: ContactImport, error: Exception) -> str:
+    if isinstance(error, ContactDataError):
+        return str(error)
+    if is_lock_timeout(error):
+        return "The contacts stayed locked by another operation. Try again later."
+    if isinstance(error, SecretError):
+        return "A stored secret cannot be decrypted. Check CREDENTIAL_KEYS."
+    kind = type(error.__cause__ or error).__name__
+    frames = "".join(traceback.format_tb(error.__traceback__))
+    logger.error("import_failed", extra={"import_id": str(record.id), "error": kind, "frames": frames})
+    return f"An unexpected error ended the import ({kind}). Try again, or check the server log."
