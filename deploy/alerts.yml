@@ -22,20 +22,26 @@ groups:
         labels: {severity: page}
         annotations: {summary: "The broker is unreachable or rejects the credentials.", runbook: docs/runbook.md#exportsbrokerdown}
       - alert: ExportsComponentDown
-        expr: exports_heartbeat_age_seconds{component=~"worker|dispatcher|beat|exports|maintenance|bulk|imports"} > 45 unless on() exports_broker_up == 0
+        expr: exports_component_down > 0
         for: 30s
         labels: {severity: page}
-        annotations: {summary: "No recent heartbeat from {{ $labels.component }}.", runbook: docs/runbook.md#exportscomponentdown}
+        annotations: {summary: "The component {{ $labels.component }} is down.", runbook: docs/runbook.md#exportscomponentdown}
+      - alert: ExportsWorkStalled
+        expr: exports_stalled_seconds{cause!~"hold|busy|partner|failed|missed"} > 120
+        for: 15s
+        labels: {severity: page}
+        annotations: {summary: "Due {{ $labels.work }} have not moved for two minutes. Cause: {{ $labels.cause }}.", runbook: docs/runbook.md#exportsworkstalled}
+      - alert: ExportsWorkDelayed
+        # The installation itself works, so nobody needs to be woken. Work on hold was stopped on purpose.
+        expr: exports_stalled_seconds{cause=~"busy|partner|failed|missed"} > 120
+        for: 15s
+        labels: {severity: ticket}
+        annotations: {summary: "Due {{ $labels.work }} have not moved for two minutes. Cause: {{ $labels.cause }}.", runbook: docs/runbook.md#exportsworkdelayed}
       - alert: ExportsWorkerIdle
         # Even with a hundred workers, each receives a task from beat within an hour.
         expr: time() - exports_last_task_timestamp_seconds > 3600 unless on() exports_heartbeat_age_seconds{component="beat"} > 45 unless on() exports_broker_up == 0
         labels: {severity: ticket}
         annotations: {summary: "{{ $labels.instance }} receives no tasks from {{ $labels.queue }}.", runbook: docs/runbook.md#exportsworkeridle}
-      - alert: ExportsPartnerPollStopped
-        expr: exports_heartbeat_age_seconds{component="worker"} < 60 unless on() exports_heartbeat_age_seconds{component="partner_poll"} < 60
-        for: 3m
-        labels: {severity: ticket}
-        annotations: {summary: "Partners are not being polled.", runbook: docs/runbook.md#exportspartnerpollstopped}
       - alert: ExportsQueuedTooLong
         expr: exports_oldest_age_seconds{status="Queued"} > 3600
         labels: {severity: ticket}
@@ -44,11 +50,6 @@ groups:
         expr: increase(exports_swept_repeatedly_total[30m]) > 0
         labels: {severity: page}
         annotations: {summary: "Wake-ups of queued exports are being lost.", runbook: docs/runbook.md#exportswakeupslost}
-      - alert: ExportsExpiredLeases
-        expr: exports_expired_leases > 0
-        for: 20m
-        labels: {severity: page}
-        annotations: {summary: "Recovery is not taking over expired attempts.", runbook: docs/runbook.md#exportsexpiredleases}
       - alert: ExportsNeedReview
         expr: exports_jobs{status="OutcomeUnknown"} > 0 or exports_holds{cause=~"Guard|Frozen"} > 0
         for: 15m
@@ -69,10 +70,6 @@ groups:
         expr: increase(exports_renewals_failed_total{reason="lost"}[30m]) > 0 or increase(exports_renewals_failed_total[10m]) > 5
         labels: {severity: ticket}
         annotations: {summary: "Lease renewals are failing.", runbook: docs/runbook.md#exportsleaserenewalsfailing}
-      - alert: ExportsSpoolUnavailable
-        expr: increase(exports_spool_unavailable_total[10m]) > 0
-        labels: {severity: page}
-        annotations: {summary: "A worker cannot write to its spool and is not claiming exports.", runbook: docs/runbook.md#exportsspoolunavailable}
       - alert: ExportsBuildsFailing
         expr: sum(increase(exports_terminal_writes_total{status="Failed",reason="BuildFailed"}[30m])) > 0
         labels: {severity: ticket}

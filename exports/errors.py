@@ -40,3 +40,17 @@ class BuildStoppedError(ExportError):
 
 class DirectWriteError(ExportError):
     """This table cannot be written with save() or delete(). Use the statement methods of its manager."""
+
+
+class RedactedError(Exception):
+    """Stands in for an exception in the log, with its type and traceback but without its message."""
+
+
+def redact(error: Exception) -> RedactedError:
+    """Return a stand-in to log as `exc_info`, for an exception whose message may quote a contact."""
+    return RedactedError(type(error).__name__).with_traceback(error.__traceback__)
+
+
+def describe_internal_error(error: Exception) -> str:
+    """Return the text to record on the item of background work that raised `error`."""
+    return f"An internal error occurred ({type(error).__name__}). It is retried; see the log."

@@ -9,8 +9,10 @@ from celery import shared_task, signals
 from exports.compat.celery_requests import ManualAckTask
 from exports.conf import get_settings
 from exports.database import rewinds
+from exports.files import spool
 from exports.periodic import PeriodicThread
 from exports.queue import broker
+from exports.queue.heartbeats import worker_activity
 from exports.worker import spool_clean_up
 from exports.worker.process import get_worker_process
 from exports.worker.runner import run_wake_up
@@ -29,8 +31,9 @@ def run_export(job_id: str) -> None:
 
 @signals.worker_ready.connect
 def start_housekeeping(sender: Any, **_: object) -> None:
-    """Keep the high-water mark current and this host's spool clean, whichever other processes are running."""
+    """Keep the high-water mark current, and clean and watch this host's spool, whichever other processes run."""
     if broker.EXPORTS_QUEUE in sender.app.amqp.queues.consume_from:
+        worker_activity.find_problem = spool.find_problem
         PeriodicThread("check_for_rewind", rewinds.check_for_rewind, rewinds.CHECK_EVERY_SECONDS).start()
         PeriodicThread("clean_up", spool_clean_up.run, get_settings().clean_up_every_seconds).start()
 

@@ -11,6 +11,7 @@ import logging
 import uuid
 from contextlib import closing
 from datetime import datetime, timedelta
+from functools import partial
 from typing import Final
 from uuid import UUID
 
@@ -27,9 +28,8 @@ from exports.leases import earliest, get_retry_delay, time_until
 from exports.models import ConnectionTest, Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
 from exports.queries.delivery_case import load_cases
-from exports.queue.heartbeats import record_heartbeats
 from exports.queue.holds import is_destination_held, record_connection_error
-from exports.queue.jobs import try_lock
+from exports.queue.jobs import run_and_record, try_lock
 from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.states import AUTOMATIC_HOLDS, HoldCause, Status
 from reconciliation.acknowledgments import (
@@ -93,7 +93,6 @@ def start_poll_cycle() -> list[UUID]:
     - Marks interrupted connection tests as failed.
     - Schedules any scans of partner servers that are needed after a database restore or failover.
     """
-    record_heartbeats({"partner_poll"})
     end_interrupted_tests()
     create_scans()
     return find_due_destinations()
@@ -124,21 +123,25 @@ def poll_destination(destination_id: UUID) -> None:
 
     Do nothing if the partner is already being polled. Failed work is retried by a later poll.
     """
-    with try_lock(f"poll:{destination_id}") as is_locked:
-        if not is_locked:
-            return
-        run_connection_tests(destination_id)
-        run_scans(destination_id)
-        destination = Destination.objects.filter(_is_due(), id=destination_id).annotate(now=ClockTimestamp()).first()
-        if destination is None:
-            return
-        outage = _find_outages().filter(destination_id=destination_id).first()
-        if outage:
-            _plan_retry(outage, destination.now)
-        else:
-            Destination.objects.filter(id=destination_id).update(polled_at=destination.now)
-        if contract := find_contract(destination.active_contract_id):
-            _poll(destination, contract, outage, destination.now)
+    name = f"poll:{destination_id}"
+    with try_lock(name) as is_locked:
+        if is_locked:
+            run_and_record(name, partial(_run_pending_work, destination_id))
+
+
+def _run_pending_work(destination_id: UUID) -> None:
+    run_connection_tests(destination_id)
+    run_scans(destination_id)
+    destination = Destination.objects.filter(_is_due(), id=destination_id).annotate(now=ClockTimestamp()).first()
+    if destination is None:
+        return
+    outage = _find_outages().filter(destination_id=destination_id).first()
+    if outage:
+        _plan_retry(outage, destination.now)
+    else:
+        Destination.objects.filter(id=destination_id).update(polled_at=destination.now)
+    if contract := find_contract(destination.active_contract_id):
+        _poll(destination, contract, outage, destination.now)
 
 
 def _poll(destination: Destination, contract: Contract, outage: Hold | None, now: datetime) -> None:

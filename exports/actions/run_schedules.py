@@ -8,6 +8,7 @@ from uuid import UUID
 from django.db import transaction
 
 from exports.actions.create_export import get_cancellation_window
+from exports.errors import describe_internal_error
 from exports.leases import time_until
 from exports.models import ExportJob, RunOutcome, Schedule, ScheduleRun
 from exports.models.base import ClockTimestamp
@@ -31,8 +32,9 @@ def run() -> None:
         try:
             while time.monotonic() < deadline and run_next(schedule_id):
                 pass
-        except Exception:
+        except Exception as error:
             logger.exception("schedule_run_failed", extra={"schedule_id": str(schedule_id)})
+            Schedule.objects.filter(id=schedule_id).update(problem=describe_internal_error(error))
 
 
 def get_time_until_due() -> timedelta | None:
@@ -71,7 +73,7 @@ def run_next(schedule_id: UUID) -> bool:
             if outcome is None:
                 return False
             record_run(schedule, due_at, outcome)
-        Schedule.objects.filter(id=schedule.id).update(next_run_at=following)
+        Schedule.objects.filter(id=schedule.id).update(next_run_at=following, problem="")
     return True
 
 

@@ -4,14 +4,12 @@ They appear in the sidebar, in the overview and on the "Needs attention" page.
 """
 
 from collections.abc import Callable, Iterable, Iterator
-from datetime import timedelta
 from typing import Any, Final
 from uuid import UUID
 
 from django.core.cache import cache
 from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
-from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 from django.views.decorators.http import require_safe
@@ -22,33 +20,26 @@ from exports.admin.contacts.imports import list_import_problems
 from exports.admin.exports.action_page import export_url
 from exports.admin.exports.summaries import build_rows
 from exports.admin.formats import format_count
-from exports.admin.privacy.requests import list_failed_notices, list_undecided_matches
+from exports.admin.privacy.requests import list_undecided_matches
 from exports.admin.status_text import label_hold
-from exports.admin.system.health import find_outages
+from exports.admin.system.health import get_stalls, list_outages, list_stalls
 from exports.admin.system.rewinds import list_open_rewind
 from exports.admin.views import AttentionItem, ConsoleView
 from exports.contracts.pgp import find_expiry
-from exports.models import Destination, ExportJob, Hold
+from exports.health import OUTAGES, Stall, Work
+from exports.models import Destination, ExportJob
 from exports.queries.attention import (
     MAX_WAITING,
     Waiting,
     find_proposals,
-    find_stuck_uploads,
     find_undecided_exports,
-    find_waiting,
 )
-from exports.queries.exports import any_of, visible_exports
+from exports.queries.exports import any_of
 from exports.queries.holds import ActiveHold, Scope
-from exports.states import HoldCause, Status
 
 COUNT_CACHE_SECONDS: Final = 30
 MAX_UNDECIDED: Final = 1_000
 MAX_LISTED_EXPORTS: Final = 25
-MAX_NORMAL_WAIT: Final = timedelta(minutes=5)
-"""The longest normal wait in the queue for an export that is not on hold.
-
-A longer wait means that there are too few workers or that something is broken.
-"""
 
 
 def _list_blocked_partners(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
@@ -58,18 +49,16 @@ def _list_blocked_partners(request: HttpRequest, scope: TenantScope) -> Iterator
     """
     if not request.user.has_perms(["exports.view_exportjob", "exports.view_destinationcontract"]):
         return
-    queues = {each.destination.id: each for each in find_waiting(scope)}
+    queues = {each.item.destination.id: each for each in get_stalls(request) if each.work is Work.EXPORTS}
     action = _("Review") if request.user.has_perm("exports.confirm_destinationcontract") else _("Open")
     for version in find_proposals(scope):
         partner = version.destination
         summary = _("Contract version {} needs approval.").format(version.version)
         if partner.active_contract_id is None and partner.id in queues:
-            summary += f" {_count_waiting(queues.pop(partner.id))}"
+            summary += f" {_count_waiting(queues.pop(partner.id).item)}"
         url = reverse("admin:exports_destinationcontract_change", args=[version.id])
         yield AttentionItem("blue", _("Approval"), partner.name, summary, version.created_at, action, url)
-    for waiting in queues.values():
-        if (waiting.held and not waiting.held.is_full) or waiting.since < timezone.now() - MAX_NORMAL_WAIT:
-            yield _describe_waiting(request, waiting)
+    yield from (_describe_waiting(request, stall) for stall in queues.values())
 
 
 def _count_waiting(waiting: Waiting) -> str:
@@ -77,19 +66,14 @@ def _count_waiting(waiting: Waiting) -> str:
     return template.format(format_count(waiting.count, MAX_WAITING))
 
 
-def _describe_waiting(request: HttpRequest, waiting: Waiting) -> AttentionItem:
-    held = waiting.held
-    label = _("Delayed")
-    if held is None:
-        reason = _("The workers are busy or unavailable.")
-    elif held.is_full:
-        reason = _("The partner's limit of concurrent exports is reached.")
-    else:
-        label = label_hold(held)
-        reason = held.reason
-    summary = f"{_count_waiting(waiting)} {reason}"
+def _describe_waiting(request: HttpRequest, stall: Stall) -> AttentionItem:
+    waiting: Waiting = stall.item
+    held = None if stall.cause in OUTAGES else waiting.held
+    label = label_hold(held) if held and not held.is_full else stall.work.label
     action, url = _choose_waiting_action(request, waiting.destination, held)
-    return AttentionItem("amber", label, waiting.destination.name, summary, waiting.since, action, url)
+    return AttentionItem(
+        "amber", label, stall.subject, f"{_count_waiting(waiting)} {stall.reason}", stall.since, action, url
+    )
 
 
 def _choose_waiting_action(request: HttpRequest, partner: Destination, held: ActiveHold | None) -> tuple[str, str]:
@@ -103,30 +87,6 @@ def _choose_waiting_action(request: HttpRequest, partner: Destination, held: Act
     if held.scope is Scope.DESTINATION:
         return _("Open partner"), reverse("admin:exports_destination_change", args=[partner.id])
     return _("Open hold"), reverse("admin:exports_hold_change", args=[held.id])
-
-
-def _list_stuck_uploads(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
-    if not request.user.has_perm("exports.view_exportjob"):
-        return
-    for job, error in find_stuck_uploads(scope):
-        summary = error or _("The upload is not making progress.")
-        url = export_url(job.id)
-        since = job.delivery_authorized_at
-        yield AttentionItem("amber", _("Upload stuck"), job.destination.name, summary, since, _("Open"), url)
-
-
-def _list_uncollected_files(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
-    if not request.user.has_perm("exports.view_exportjob"):
-        return
-    holds = Hold.objects.filter(
-        cause=HoldCause.UNCOLLECTED, ended_at=None, created_at__lt=timezone.now() - MAX_NORMAL_WAIT
-    )
-    waiting = visible_exports(scope).filter(id__in=holds.values("job_id"), status=Status.QUEUED)
-    summary = _("The partner has not collected the previous file.")
-    for job in waiting.order_by("destination_id", "created_at").distinct("destination_id"):
-        yield AttentionItem(
-            "amber", _("On hold"), job.destination.name, summary, job.created_at, _("Open"), export_url(job.id)
-        )
 
 
 def _list_expiring_keys(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
@@ -146,12 +106,10 @@ Provider = Callable[[HttpRequest, TenantScope], Iterable[AttentionItem]]
 
 PROVIDERS: Final[list[Provider]] = [
     list_open_rewind,
-    find_outages,
-    _list_stuck_uploads,
+    list_outages,
+    list_stalls,
     _list_blocked_partners,
-    _list_uncollected_files,
     _list_expiring_keys,
-    list_failed_notices,
     list_undecided_matches,
     list_import_problems,
 ]

@@ -13,6 +13,7 @@ from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from exports import health
 from exports.admin.formats import moment_tag, render_component
 from exports.admin.views import Notice
 from exports.models import (
@@ -206,7 +207,7 @@ def describe_next(job: ExportJob, held: ActiveHold | None, rejections: tuple[str
         case Status.QUEUED if rejections:
             return _("It will not be allowed: {}").format(" ".join(rejections))
         case Status.QUEUED:
-            return _describe_hold_end(held) if held else _("It starts as soon as a worker is free.")
+            return _describe_hold_end(held) if held else _describe_start()
         case Status.RUNNING if job.stop_request_id is None:
             return _("It can be cancelled until the file is ready.")
         case Status.DELIVERING:
@@ -217,6 +218,11 @@ def describe_next(job: ExportJob, held: ActiveHold | None, rejections: tuple[str
             return _("It will not be resent automatically.")
         case _:
             return ""
+
+
+def _describe_start() -> str:
+    outage = health.find_obstacle(health.Work.EXPORTS, health.find_outages(health.check_components()))
+    return outage.reason if outage else _("It starts as soon as a worker is free.")
 
 
 def _describe_hold_end(held: ActiveHold) -> str:

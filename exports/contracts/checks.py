@@ -9,6 +9,9 @@ import zoneinfo
 from functools import cache
 from typing import Final
 
+from django.core.exceptions import ValidationError
+from django.core.validators import validate_email
+
 from exports.contracts import name_patterns
 from exports.printable import CONTROL_CHARACTER
 
@@ -16,7 +19,7 @@ HOST_KEY_TYPES: Final = ("ssh-ed25519", "ecdsa-sha2-nistp256", "ecdsa-sha2-nistp
 """The accepted host key types. RSA keys must use SHA-2 signatures."""
 
 _LABEL: Final = re.compile(r"(?!-)[A-Za-z0-9_-]{1,63}(?<!-)", re.ASCII)
-_URL_OR_EMAIL: Final = re.compile(r"https?://\S+|[^@\s:,;<>]+@[^@\s:,;<>]+")
+_URL: Final = re.compile(r"https?://\S+")
 _URL_WITH_CREDENTIALS: Final = re.compile(r"https?://[^/?#]*@")
 _NAME_CHARACTERS: Final = re.compile(r"[A-Za-z0-9._-]*", re.ASCII)
 _MAX_HOST_LENGTH: Final = 253  # RFC 1035
@@ -52,6 +55,14 @@ def check_folder(value: str) -> str:
     return value
 
 
+def _is_email(value: str) -> bool:
+    try:
+        validate_email(value)
+    except ValidationError:
+        return False
+    return "://" not in value  # A quoted local part may contain it, and it would then be taken for a URL.
+
+
 def check_notices_to(value: str) -> str:
     """Validate the address to which privacy notices are sent.
 
@@ -59,7 +70,7 @@ def check_notices_to(value: str) -> str:
     """
     if value.startswith("/"):
         return check_folder(value)
-    if value and not _URL_OR_EMAIL.fullmatch(value):
+    if value and not (_URL.fullmatch(value) or _is_email(value)):
         raise ValueError("Enter an email address, an https:// URL, or a folder such as /privacy.")
     if _URL_WITH_CREDENTIALS.match(value):
         raise ValueError("Remove the user name and password. Every user can read a contract, and it is kept forever.")

@@ -43,7 +43,7 @@ IMPORT_STATE = (
 HOLD_REASON = "reason has_new_host_key"
 HOLD_END = "until retry_at ended_at ended_by ended_reason released_at"
 HOLD = f"id tenant_id destination_id job_id version cause findings created_by created_at {HOLD_REASON} {HOLD_END}"
-SCHEDULE = "selection_id cron_line time_zone window_hours waits next_run_at"
+SCHEDULE = "selection_id cron_line time_zone window_hours waits next_run_at problem"
 PRIVACY_PROGRESS = (
     "is_stale mentioned_in process_at planned_at erased_at dismissed_removals lifted_by lifted_reason lifted_at"
 )
@@ -53,7 +53,7 @@ NOTICE = (
 )
 TEST_RESULT = "started_at finished_at report"
 USER = "password last_login is_superuser username first_name last_name email is_staff is_active date_joined"
-HEARTBEAT = insert("process_id role started_at seen_at") | {"UPDATE": "role started_at seen_at"}
+HEARTBEAT = insert("process_id role started_at seen_at problem") | {"UPDATE": "role started_at seen_at problem"}
 JOB_STATE = "running_in started_at succeeded_at problem"
 BACKGROUND_JOB = insert(f"name {JOB_STATE}") | update(JOB_STATE)
 
@@ -164,7 +164,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         # Imports run under this role, so unlike a partner's credential, it can read a sync's encrypted password.
         "database_syncs": EDIT,
         "contact_stores": insert("tenant_id ciphertext revision imported_at") | update("revision imported_at"),
-        "privacy_requests": insert(f"id tenant_id kind reference created_by created_at {PRIVACY_PROGRESS}")
+        "privacy_requests": insert(f"id tenant_id kind reference created_by created_at problem {PRIVACY_PROGRESS}")
         | update(PRIVACY_PROGRESS),
         "privacy_identifiers": insert(ALL) | {"DELETE": ALL},
         "privacy_links": insert(ALL)
@@ -219,7 +219,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "contact_fields": READ,
         "contact_stores": READ,
         "contact_imports": {"SELECT": "tenant_id status holds_exports"},
-        "privacy_requests": update("process_at planned_at"),
+        "privacy_requests": update("process_at problem planned_at"),
         "privacy_identifiers": READ,
         "privacy_links": READ,
         "former_identifiers": READ,

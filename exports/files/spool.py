@@ -115,6 +115,15 @@ def require_space() -> None:
         raise SpoolError(f"The disk of the spool directory has less than {min_free} bytes free.")
 
 
+def find_problem() -> str:
+    """Return why the spool cannot take another file, or an empty string if it can."""
+    try:
+        require_space()
+    except SpoolError as error:
+        return str(error)
+    return ""
+
+
 @contextmanager
 def create_file(job_id: UUID, attempt_id: UUID) -> Iterator[BinaryIO]:
     """Create the spool file for an export attempt, and yield it for writing.

@@ -784,6 +784,7 @@ class Migration(migrations.Migration):
                 ("created_by", models.TextField()),
                 ("created_at", models.DateTimeField(db_default=NOW)),
                 ("process_at", models.DateTimeField(db_default=NOW, null=True)),
+                ("problem", models.TextField(db_default="", default="")),
                 ("planned_at", models.DateTimeField(null=True)),
                 ("mentioned_in", ArrayField(models.UUIDField(), default=list)),
                 ("dismissed_removals", ArrayField(models.UUIDField(), default=list)),
@@ -1407,6 +1408,7 @@ class Migration(migrations.Migration):
                 ("role", models.TextField()),
                 ("started_at", models.DateTimeField(db_default=NOW)),
                 ("seen_at", models.DateTimeField(db_default=NOW)),
+                ("problem", models.TextField(db_default="", default="")),
             ],
             options={
                 "db_table": "process_heartbeats",
@@ -1520,6 +1522,7 @@ class Migration(migrations.Migration):
                 ("cron_line", models.TextField()),
                 ("time_zone", models.TextField()),
                 ("window_hours", models.PositiveIntegerField(default=12)),
+                ("problem", models.TextField(db_default="", default="")),
                 ("waits", models.BooleanField(default=False)),
                 ("next_run_at", models.DateTimeField(null=True, db_index=True)),
             ],

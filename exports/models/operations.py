@@ -102,6 +102,8 @@ class ProcessHeartbeat(models.Model):
     role = models.TextField()
     started_at = models.DateTimeField(db_default=ClockTimestamp())
     seen_at = models.DateTimeField(db_default=ClockTimestamp())
+    problem = models.TextField(default="", db_default="")
+    """Why the process cannot take work, such as a full disk."""
 
     class Meta:
         db_table = "process_heartbeats"

@@ -34,6 +34,8 @@ class PrivacyRequest(models.Model):
     created_at = models.DateTimeField(db_default=ClockTimestamp())
     process_at = models.DateTimeField(db_default=ClockTimestamp(), null=True)
     """The time at which this privacy request is next due for processing, or None if it is fully processed."""
+    problem = models.TextField(default="", db_default="")
+    """The internal error that ended the last try to process this request, if any."""
     planned_at = models.DateTimeField(null=True)
     """The time at which a worker finished creating the partner notices for this privacy request.
 

@@ -52,6 +52,8 @@ class Schedule(models.Model):
     window_hours = models.PositiveIntegerField(default=12)
     waits = models.BooleanField(default=False)
     next_run_at = models.DateTimeField(null=True, db_index=True)
+    problem = models.TextField(default="", db_default="")
+    """The internal error that keeps the due run from starting, if any."""
 
     class Meta:
         db_table = "schedules"

@@ -22,6 +22,7 @@ from standardwebhooks import Webhook
 
 from exports.conf import get_settings
 from exports.credentials import SecretError, decrypt
+from exports.errors import describe_internal_error, redact
 from exports.failpoints import failpoint
 from exports.leases import earliest, lease_next, run_until_idle, time_until
 from exports.models import Channel, Destination, FeedEvent, RefusedEvent, Subscription
@@ -61,7 +62,7 @@ def run() -> None:
 
 
 def get_time_until_due() -> timedelta | None:
-    active = _find_active()
+    active = find_active_subscriptions()
     refused = RefusedEvent.objects.filter(subscription__in=active, due_at__isnull=False)
     return earliest(
         time_until(FeedEvent.objects.filter(number=None), "recorded_at"),
@@ -89,12 +90,15 @@ def send_next() -> bool:
     except (NotificationError, SecretError, OSError) as error:  # smtplib's errors are OSErrors
         problem = make_printable(str(error))
         logger.info("notification_failed", extra={"subscription_id": subscription.id, "detail": problem})
+    except Exception as error:  # one subscription must not block the others
+        problem = describe_internal_error(error)
+        logger.exception("notification_failed", exc_info=redact(error), extra={"subscription_id": subscription.id})
     _record(subscription, events, problem, timedelta(seconds=time.monotonic() - started_at))
     failpoint("notification.after")
     return True
 
 
-def _find_active() -> QuerySet[Subscription]:
+def find_active_subscriptions() -> QuerySet[Subscription]:
     """Return the active subscriptions, except those of users who may no longer view the tenant's exports."""
     viewers = User.objects.with_perm("exports.view_exportjob", backend=AUTH_BACKEND)
     members = viewers.filter(Q(is_superuser=True) | Q(memberships__tenant=OuterRef("tenant")), id=OuterRef("user"))
@@ -104,7 +108,7 @@ def _find_active() -> QuerySet[Subscription]:
 def _lease_subscription() -> Subscription | None:
     """Take a lease on the subscription whose next notification is the most overdue."""
     refused = RefusedEvent.objects.filter(subscription=OuterRef("id"), due_at__lte=ClockTimestamp())
-    due = _find_active().filter(Q(newest__gt=F("cursor")) | Exists(refused), due_at__lte=ClockTimestamp())
+    due = find_active_subscriptions().filter(Q(newest__gt=F("cursor")) | Exists(refused), due_at__lte=ClockTimestamp())
     return lease_next(due.order_by("due_at"), LEASE)
 
 

@@ -3,22 +3,17 @@
 import logging
 from typing import Any
 
-from celery import current_app
-from django.conf import settings
 from django.db import DatabaseError, InterfaceError, connection
 from django.http import HttpRequest, JsonResponse
 from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_safe
-from kombu.exceptions import KombuError
-from redis.exceptions import RedisError
 
-from exports.compat.kombu_redis import get_redis_client
+from exports.health import check_components
 from exports.queries.rewinds import find_open_rewind
-from exports.queue.heartbeats import MAX_AGE_SECONDS, ComponentStatus, read_heartbeats
+from exports.queue.broker import is_broker_ready
+from exports.queue.heartbeats import MAX_AGE_SECONDS, ComponentStatus
 
 logger = logging.getLogger(__name__)
-
-BROKER_TIMEOUT_SECONDS = 1.0
 
 
 @never_cache
@@ -34,7 +29,7 @@ def ready(_request: HttpRequest) -> JsonResponse:
     """Return 200 if the database, the broker and all background components are healthy.
 
     Return 503 otherwise, or if a database restore or failover is waiting for review. Both responses include
-    the result of each check.
+    the result of each check. Stalled work does not count, because one tenant or partner can cause it.
     """
     has_database, is_rewound, components = _check_database()
     checks = {"database": has_database, "database_history": not is_rewound, "broker": is_broker_ready()}
@@ -58,7 +53,7 @@ def _check_database() -> tuple[bool, bool, list[ComponentStatus]]:
         - the status of each component
     """
     try:
-        return True, find_open_rewind() is not None, read_heartbeats()[0]
+        return True, find_open_rewind() is not None, check_components()
     except (DatabaseError, InterfaceError) as error:
         logger.warning("database_unavailable", extra={"error": type(error).__name__})
         connection.close()
@@ -72,18 +67,3 @@ def _format_status(is_healthy: bool) -> str:  # noqa: FBT001 - the boolean is th
 def _format_age(component: ComponentStatus) -> dict[str, Any]:
     seconds = None if component.age_seconds is None else round(component.age_seconds, 1)
     return {"age_seconds": seconds, "max_age_seconds": component.max_age_seconds}
-
-
-def is_broker_ready() -> bool:
-    """Return whether the broker accepts this process's credentials and responds to a ping."""
-    options = {
-        "socket_timeout": BROKER_TIMEOUT_SECONDS,
-        "socket_connect_timeout": BROKER_TIMEOUT_SECONDS,
-        "max_retries": 0,
-    }
-    try:
-        with current_app.connection_for_write(settings.CELERY_BROKER_URL, transport_options=options) as broker:
-            return bool(get_redis_client(broker.default_channel).ping())
-    except (KombuError, RedisError, OSError) as error:
-        logger.warning("broker_unavailable", extra={"error": type(error).__name__})
-        return False

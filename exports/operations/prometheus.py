@@ -11,18 +11,21 @@ exports, whose number grows without limit. To see how fast exports finish, use t
 import hmac
 import logging
 from collections.abc import Iterator
+from operator import attrgetter
 
 from django.db import InterfaceError, OperationalError, connection, transaction
 from django.http import HttpRequest, HttpResponse
+from django.utils import timezone
 from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_safe
 from prometheus_client import CONTENT_TYPE_LATEST, CollectorRegistry, generate_latest, start_http_server
 from prometheus_client.core import GaugeMetricFamily
 from prometheus_client.registry import Collector
 
-from exports import metrics, sql
+from exports import health, metrics, sql
+from exports.access import TenantScope
 from exports.conf import get_settings
-from exports.operations.health import is_broker_ready
+from exports.queue.broker import is_broker_ready
 from exports.queue.heartbeats import MAX_AGE_SECONDS
 
 logger = logging.getLogger(__name__)
@@ -121,6 +124,23 @@ def _query_gauges() -> Iterator[GaugeMetricFamily]:
             for *labels, value in sql.execute(query, prepare=False):
                 family.add_metric(labels, value)
             yield family
+        yield from _describe_health()
+
+
+def _describe_health() -> Iterator[GaugeMetricFamily]:
+    components = health.check_components()
+    outages = health.find_outages(components)
+    down = {outage.component for outage in outages}
+    is_down = GaugeMetricFamily("exports_component_down", "Whether a component is down.", labels=["component"])
+    for component in components:
+        is_down.add_metric([component.name], component.name in down)
+    yield is_down
+
+    stalled = GaugeMetricFamily("exports_stalled_seconds", "Age of the oldest stalled work.", labels=["work", "cause"])
+    newest_first = sorted(health.find_stalls(TenantScope(None), outages), key=attrgetter("since"), reverse=True)
+    for labels, since in {(each.work.name.lower(), str(each.cause)): each.since for each in newest_first}.items():
+        stalled.add_metric(labels, (timezone.now() - since).total_seconds())
+    yield stalled
 
 
 REGISTRY = CollectorRegistry()

@@ -15,6 +15,7 @@ from typing import Any, Final
 from uuid import UUID, uuid4
 
 from django.core.mail import EmailMessage
+from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
 from exports.contracts.contract import Contract
@@ -25,7 +26,7 @@ from exports.delivery.connections import open_session
 from exports.delivery.session import SftpSession
 from exports.delivery.temporary_files import make_temporary_name
 from exports.delivery.verdicts.evidence import Reply, ServerResponse
-from exports.errors import ExportError
+from exports.errors import ExportError, describe_internal_error, redact
 from exports.files.baseline import resend_keys
 from exports.files.packing import pack
 from exports.leases import claim_next
@@ -112,6 +113,15 @@ def send_next_notice() -> bool:
     notice = claim_next(due.order_by("due_at"), due_at=ClockTimestamp() + LEASE)
     if notice is None:
         return False
+    try:
+        _send_and_record(notice, due)
+    except Exception as error:  # one notice must not block the others
+        logger.exception("privacy_notice_failed", exc_info=redact(error), extra={"notice_id": str(notice.id)})
+        unsent.filter(id=notice.id).update(problem=describe_internal_error(error))  # Retried when its lease ends.
+    return True
+
+
+def _send_and_record(notice: PrivacyNotice, due: QuerySet[PrivacyNotice]) -> None:
     content = get_content(notice)
     try:
         sent_to = _send(notice, content)
@@ -121,13 +131,12 @@ def send_next_notice() -> bool:
             # Postpone the account's other notices too, or its timeouts would delay every other partner. They are due
             # first next time, in case the fault is in this notice.
             due.filter(destination=notice.destination_id, account=notice.account).update(**failure)
-        unsent.filter(id=notice.id).update(**failure)
+        PrivacyNotice.objects.filter(id=notice.id, closed_at=None).update(**failure)
         logger.warning("privacy_notice_failed", extra={"notice_id": str(notice.id)})
     else:
         close_notice(notice, content, problem="", sent_to=sent_to)
         PrivacyRequest.objects.filter(id=notice.request_id, lifted_at=None).update(process_at=ClockTimestamp())
         logger.info("privacy_notice_sent", extra={"notice_id": str(notice.id)})
-    return True
 
 
 def _redact(message: str, content: Content) -> str:

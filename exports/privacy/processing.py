@@ -12,6 +12,7 @@ from django.db import transaction
 from django.db.models import F
 from django.utils import timezone
 
+from exports.errors import describe_internal_error, redact
 from exports.leases import earliest, get_retry_delay, lock_next, run_until_idle, time_until
 from exports.models import ExportAttemptEvent, PrivacyNotice, PrivacyRequest, RequestKind
 from exports.models.base import ClockTimestamp
@@ -60,15 +61,19 @@ def _process_next_request() -> bool:
         if request is None:
             return False
         age = timezone.now() - request.confirmed_at
+        problem = ""
         try:
             with transaction.atomic():
                 is_under_review = find_open_rewind() is not None  # The review may find more delivered files.
                 is_finished = _process(request) and age > COMMIT_MARGIN and not is_under_review
-        except Exception:  # one request must not block the others
-            logger.exception("privacy_request_failed", extra={"privacy_request_id": str(request.id)})
+        except Exception as error:  # one request must not block the others
+            logger.exception(
+                "privacy_request_failed", exc_info=redact(error), extra={"privacy_request_id": str(request.id)}
+            )
+            problem = describe_internal_error(error)
             is_finished = False
         again_at = None if is_finished else ClockTimestamp() + get_retry_delay(age, MIN_DELAY, MAX_DELAY)
-        PrivacyRequest.objects.filter(id=request.id).update(process_at=again_at)
+        PrivacyRequest.objects.filter(id=request.id).update(process_at=again_at, problem=problem)
     return True
 
 

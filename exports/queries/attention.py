@@ -43,7 +43,8 @@ MAX_WAITING = 50
 MAX_STUCK = 50
 MIN_WAIT = timedelta(seconds=30)
 """A queued export is reported as delayed only after it has waited this long. Exports normally start in seconds."""
-STUCK_AFTER = timedelta(minutes=2)
+STALLED_AFTER = timedelta(minutes=2)
+"""How long work that is due may stand still before it is reported; see `exports.health`."""
 
 
 def find_undecided_exports(scope: TenantScope, limit: int = MAX_EXPORTS) -> list[UUID]:
@@ -139,6 +140,7 @@ def find_waiting(scope: TenantScope) -> list[Waiting]:
     whole destination.
     """
     own_hold = Hold.objects.filter(job_id=OuterRef("id"), version=OuterRef("version"), ended_at=None)
+    own_hold = own_hold.exclude(until__lte=Now())  # An expired hold stays open while no process ends it.
     delay = Hold.objects.filter(job_id=OuterRef("id"), cause=HoldCause.DELAYED)
     start = Coalesce(delay.values(end=Coalesce("ended_at", "until")).order_by("-end")[:1], "created_at")
     queued = ExportJob.objects.annotate(start=start).filter(
@@ -166,12 +168,13 @@ def find_proposals(scope: TenantScope) -> QuerySet[DestinationContract]:
 
 def find_stuck_uploads(scope: TenantScope) -> list[tuple[ExportJob, str | None]]:
     """Return failing or stalled deliveries, each with the server's error if there is one."""
-    threshold = Now() - STUCK_AFTER
+    threshold = Now() - STALLED_AFTER
     progress = AttemptProgress.objects.filter(attempt_id=OuterRef("attempt_id"), updated_at__gt=threshold)
     errors = Hold.objects.filter(
         destination_id=OuterRef("destination_id"), ended_at=None, cause__in=(HoldCause.REFUSED, HoldCause.UNREACHABLE)
     )
-    delivering = visible_exports(scope).filter(status=Status.DELIVERING)
+    # An upload whose worker has stopped is reported as not recovered.
+    delivering = visible_exports(scope).filter(status=Status.DELIVERING, lease_expires_at__gt=Now())
     # Scalar subqueries use the indexes; an EXISTS under OR is planned as a scan of the whole table.
     stuck = delivering.annotate(
         error=Subquery(errors.values("reason")[:1]), progressed_at=Subquery(progress.values("updated_at"))

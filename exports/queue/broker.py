@@ -8,10 +8,11 @@ import logging
 import random
 from collections.abc import Callable, Sequence
 from contextlib import AbstractContextManager
-from typing import Any
+from typing import Any, Final
 
 from celery import current_app
 from celery.exceptions import Reject
+from django.conf import settings
 from django.db import DatabaseError, InterfaceError
 from kombu import Producer
 from kombu.exceptions import KombuError, OperationalError
@@ -26,6 +27,7 @@ from exports.periodic import Job
 
 logger = logging.getLogger(__name__)
 
+PING_TIMEOUT_SECONDS: Final = 1.0
 EXPORTS_QUEUE = "exports"
 RUN_EXPORT = "exports.run_export"
 """The name of the Celery task that runs an export.
@@ -107,3 +109,18 @@ def close_connections() -> None:
     for pool in pools:
         pool.force_close_all(close_pool=False)
         pool.setup()  # Acquiring from an empty pool would block forever.
+
+
+def is_broker_ready() -> bool:
+    """Return whether the broker accepts this process's credentials and responds to a ping."""
+    options = {
+        "socket_timeout": PING_TIMEOUT_SECONDS,
+        "socket_connect_timeout": PING_TIMEOUT_SECONDS,
+        "max_retries": 0,
+    }
+    try:
+        with current_app.connection_for_write(settings.CELERY_BROKER_URL, transport_options=options) as broker:
+            return bool(get_redis_client(broker.default_channel).ping())
+    except (KombuError, RedisError, OSError) as error:
+        logger.warning("broker_unavailable", extra={"error": type(error).__name__})
+        return False

@@ -10,7 +10,7 @@ import os
 import secrets
 import socket
 import threading
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from functools import cache, partial
@@ -18,6 +18,7 @@ from functools import cache, partial
 from celery import Task, signals
 from django.conf import settings
 from django.db import connection
+from django.utils import timezone
 
 from exports import metrics
 from exports.compat.connection_params import get_role_name
@@ -38,7 +39,7 @@ RETENTION = timedelta(hours=1)
 """How long the heartbeat row of a stopped process is kept for incident analysis."""
 
 BEAT = "beat"
-QUEUES = ("exports", "maintenance", "bulk", "imports")
+QUEUES = ("exports", "maintenance", "acknowledgments", "bulk", "imports")
 MAX_AGE_SECONDS = {
     "worker": MAX_PROCESS_AGE_SECONDS,
     "dispatcher": MAX_PROCESS_AGE_SECONDS,
@@ -53,12 +54,12 @@ def get_process_name(kind: str) -> str:
     return f"{kind}:{socket.gethostname()}:{os.getpid()}:{secrets.token_hex(3)}"
 
 
-def record_heartbeats(names: Iterable[str]) -> None:
+def record_heartbeats(names: Iterable[str], problem: str = "") -> None:
     """Record that the named processes or queues are alive. Rows are written in sorted order to avoid deadlocks."""
     role = get_role_name(connection)
-    rows = [ProcessHeartbeat(process_id=name, role=role) for name in sorted(set(names))]
+    rows = [ProcessHeartbeat(process_id=name, role=role, problem=problem) for name in sorted(set(names))]
     ProcessHeartbeat.objects.bulk_create(
-        rows, update_conflicts=True, unique_fields=["process_id"], update_fields=["seen_at"]
+        rows, update_conflicts=True, unique_fields=["process_id"], update_fields=["seen_at", "problem"]
     )
 
 
@@ -70,6 +71,8 @@ class WorkerActivity:
         self._concurrency = 1
         self._seen: set[str] = set()
         self._queue_by_thread: dict[int, str] = {}
+        self.find_problem: Callable[[], str] = str
+        """Returns why this worker cannot take work although it is running, or an empty string."""
 
     def start(self, queues: Iterable[str], concurrency: int) -> None:
         """Start tracking a worker that consumes `queues` with `concurrency` threads."""
@@ -133,7 +136,8 @@ def record_worker_heartbeat() -> None:
     active = worker_activity.collect()
     for queue in active - {BEAT}:
         metrics.last_task.labels(queue).set_to_current_time()
-    record_heartbeats([get_process_name(settings.EXPORT_ROLE), *active.intersection(MAX_AGE_SECONDS)])
+    names = [get_process_name(settings.EXPORT_ROLE), *active.intersection(MAX_AGE_SECONDS)]
+    record_heartbeats(names, worker_activity.find_problem())
 
 
 def start_worker_heartbeat() -> None:
@@ -160,11 +164,16 @@ class ComponentStatus:
     name: str
     age_seconds: float | None
     max_age_seconds: float
+    problem: str = ""
 
     @property
     def is_healthy(self) -> bool:
-        """Whether the last heartbeat is recent enough."""
-        return self.age_seconds is not None and self.age_seconds <= self.max_age_seconds
+        """Whether the last heartbeat is recent enough, and reports no problem."""
+        return self.age_seconds is not None and self.age_seconds <= self.max_age_seconds and not self.problem
+
+    @property
+    def seen_at(self) -> datetime | None:
+        return None if self.age_seconds is None else timezone.now() - timedelta(seconds=self.age_seconds)
 
 
 @dataclass(frozen=True, slots=True)
@@ -176,6 +185,7 @@ class ProcessStatus:
     pid: str
     seen_at: datetime
     is_alive: bool
+    problem: str
 
 
 def read_heartbeats() -> tuple[list[ComponentStatus], list[ProcessStatus]]:
@@ -186,10 +196,12 @@ def read_heartbeats() -> tuple[list[ComponentStatus], list[ProcessStatus]]:
     rows = ProcessHeartbeat.objects.annotate(now=ClockTimestamp()).order_by("-seen_at", "process_id")
     ages: dict[str, float] = {}
     processes = []
-    for name, seen_at, now in rows.values_list("process_id", "seen_at", "now"):
+    for name, seen_at, problem, now in rows.values_list("process_id", "seen_at", "problem", "now"):
         kind, *address = name.split(":")
         age = (now - seen_at).total_seconds()
         ages.setdefault(kind, age)  # The first row of each kind is the newest.
         if address:
-            processes.append(ProcessStatus(kind, address[0], address[1], seen_at, age <= MAX_PROCESS_AGE_SECONDS))
+            processes.append(
+                ProcessStatus(kind, address[0], address[1], seen_at, age <= MAX_PROCESS_AGE_SECONDS, problem)
+            )
     return [ComponentStatus(name, ages.get(name), max_age) for name, max_age in MAX_AGE_SECONDS.items()], processes

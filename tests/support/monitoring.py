@@ -1,15 +1,30 @@
 """Test helpers for recording heartbeats and measuring changes in Prometheus counters."""
 
 from exports.metrics import REGISTRY
-from tests.support.factories import HeartbeatFactory
+from exports.models import BackgroundJob
+from tests.support.factories import BackgroundJobFactory, HeartbeatFactory
 
-ALL_COMPONENTS = ("worker:host:1:aa", "dispatcher:host:2:bb", "beat", "exports", "maintenance", "bulk", "imports")
+ALL_COMPONENTS = (
+    "worker:host:1:aa",
+    "dispatcher:host:2:bb",
+    "beat",
+    "exports",
+    "maintenance",
+    "acknowledgments",
+    "bulk",
+    "imports",
+    "retention",
+)
 
 
 def set_heartbeats(*names: str, seconds_ago: float = 0.0) -> None:
-    """Record a heartbeat for each named process or queue, dated `seconds_ago`."""
+    """Record a heartbeat for each named process or queue, or a run of retention, dated `seconds_ago`."""
     for name in names:
-        HeartbeatFactory.create(process_id=name, seconds_ago=seconds_ago)
+        if name == "retention":
+            BackgroundJob.objects.filter(name=name).delete()
+            BackgroundJobFactory.create(name=name, role="exports_retention", seconds_ago=seconds_ago)
+        else:
+            HeartbeatFactory.create(process_id=name, seconds_ago=seconds_ago)
 
 
 class CounterSnapshot:

@@ -65,6 +65,7 @@ def list_import_problems(request: HttpRequest, scope: TenantScope) -> Iterator[A
     if not request.user.has_perm("exports.view_contactimport"):
         return
     records = ContactImport.objects.filter(status__in=(ImportStatus.FAILED, *PAUSED_STATUSES), is_dismissed=False)
+    records = records.exclude(source=ImportSource.SYNC, status=ImportStatus.FAILED)  # listed as stalled work
     for record in scope.narrow(records).defer("sample", "problems").order_by("-created_at")[:MAX_ATTENTION_ITEMS]:
         item = ImportSummary(record)
         label = _("Import failed") if record.status == ImportStatus.FAILED else _("Import waiting")

@@ -29,7 +29,6 @@ from exports.models import (
     Destination,
     DestinationContract,
     PrivacyLink,
-    PrivacyNotice,
     PrivacyRequest,
     RequestKind,
 )
@@ -43,23 +42,6 @@ from exports.queries.keyset import Keyset
 from exports.states import LinkState
 
 MAX_ATTENTION_ITEMS: Final = 20
-
-
-def list_failed_notices(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
-    """Yield a "Needs attention" item for each failed privacy notice, up to `MAX_ATTENTION_ITEMS`."""
-    if not request.user.has_perm("exports.view_privacyrequest"):
-        return
-    failed = scope.narrow(PrivacyNotice.objects.filter(closed_at=None).exclude(problem=""), "destination__tenant_id")
-    for notice in failed.select_related("destination").order_by("due_at")[:MAX_ATTENTION_ITEMS]:
-        yield AttentionItem(
-            tone="amber",
-            label=_("Notice not sent"),
-            subject=notice.destination.name,
-            summary=notice.problem,
-            since=notice.created_at,
-            action=_("Review"),
-            url=reverse("admin:privacy_request", args=[notice.request_id]),
-        )
 
 
 def list_undecided_matches(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:

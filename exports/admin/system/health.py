@@ -1,60 +1,79 @@
-"""The Health page, and the "Needs attention" items that report system outages."""
+"""The Health page, and the "Needs attention" items for outages and stalled work."""
 
-from collections.abc import Iterator, Mapping
-from datetime import datetime, timedelta
+from collections.abc import Iterator
 from typing import Any, Final
 
 from django.http import HttpRequest
 from django.urls import reverse
-from django.utils import timezone
-from django.utils.functional import Promise
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
+from exports import health, models
 from exports.access import TenantScope
+from exports.admin.access import per_request, selected_scope
 from exports.admin.navigation import Entry
 from exports.admin.views import AttentionItem, ConsoleView
 from exports.queue.heartbeats import ComponentStatus, read_heartbeats
 
-COMPONENTS: Final[Mapping[str, tuple[Promise, Promise]]] = {
-    "worker": (_("Workers"), _("No worker is running. Exports do not start.")),
-    "dispatcher": (_("Dispatcher"), _("The dispatcher is not running. Exports do not start.")),
-    "beat": (_("Scheduler"), _("The scheduler is not running. Schedules and recovery do not run.")),
-    "exports": (_("Export queue"), _("No worker consumes the export queue. Check the message broker.")),
-    "maintenance": (_("Maintenance queue"), _("No maintenance worker is running. Holds and leases do not expire.")),
-    "bulk": (_("Bulk queue"), _("No bulk worker is running. Schedules and bulk actions do not run.")),
-    "imports": (_("Import queue"), _("No import worker is running. Uploads and database syncs are not imported.")),
-}
-"""Maps each monitored component to its display name and a description of what fails while it is down."""
-PROCESSES: Final = {"worker", "dispatcher", "beat"}
 RAW_RECORDS: Final = (
     Entry(_("Attempt events"), "exports_exportattemptevent_changelist", "exports.view_exportattemptevent"),
     Entry(_("Outbox"), "exports_outboxmessage_changelist", "exports.view_outboxmessage"),
     Entry(_("Cancellation requests"), "exports_cancellationrequest_changelist", "exports.view_cancellationrequest"),
     Entry(_("Delivery keys"), "exports_delivery_changelist", "exports.view_delivery"),
 )
+PAGES: Final[dict[type, tuple[str, str, str | None]]] = {
+    models.ExportJob: ("exports.view_exportjob", "exports_exportjob_change", "id"),
+    models.Schedule: ("exports.view_schedule", "exports_schedule_change", "id"),
+    models.DestinationContract: ("exports.view_destinationcontract", "exports_destinationcontract_change", "id"),
+    models.ContactImport: ("exports.view_contactimport", "import", "id"),
+    models.DatabaseSync: ("exports.view_contactimport", "imports", None),
+    models.PrivacyRequest: ("exports.view_privacyrequest", "privacy_request", "id"),
+    models.PrivacyNotice: ("exports.view_privacyrequest", "privacy_request", "request_id"),
+    models.Subscription: ("exports.change_client", "exports_subscription_changelist", None),
+}
+"""Maps a stalled item's model to the permission for its details, its page, and the attribute in that page's URL."""
 
 
-def find_outages(request: HttpRequest, _scope: TenantScope) -> Iterator[AttentionItem]:
-    """Yield a "Needs attention" item for each process or queue that is down.
+@per_request
+def _get_components(_request: HttpRequest) -> list[ComponentStatus]:
+    return health.check_components()
 
-    If any process is down, queues are omitted, because a stopped process also makes its queues appear
-    to be down.
-    """
+
+@per_request
+def _get_outages(request: HttpRequest) -> list[health.Outage]:
+    return health.find_outages(_get_components(request))
+
+
+@per_request
+def get_stalls(request: HttpRequest) -> list[health.Stall]:
+    """Return the stalled work of the selected tenants."""
+    return health.find_stalls(selected_scope(request), _get_outages(request))
+
+
+def list_outages(request: HttpRequest, _scope: TenantScope) -> Iterator[AttentionItem]:
     if not request.user.has_perm("exports.view_exportjob"):
         return
-    components, _processes = read_heartbeats()
-    down = [component for component in components if not component.is_healthy]
-    for component in [each for each in down if each.name in PROCESSES] or down:
-        name, impact = map(str, COMPONENTS[component.name])
+    for outage in _get_outages(request):
+        name = health.OUTAGES[outage.component][0]
         url = reverse("admin:health")
-        yield AttentionItem(
-            "red", gettext("Down"), name, impact, _get_last_seen(component), gettext("Check health"), url
-        )
+        yield AttentionItem("red", gettext("Down"), name, outage.reason, outage.since, gettext("Check health"), url)
 
 
-def _get_last_seen(component: ComponentStatus) -> datetime | None:
-    return None if component.age_seconds is None else timezone.now() - timedelta(seconds=component.age_seconds)
+def list_stalls(request: HttpRequest, _scope: TenantScope) -> Iterator[AttentionItem]:
+    """Yield an item for all stalled work except queued exports, which are listed with their partner's other needs."""
+    if request.user.has_perm("exports.view_exportjob"):
+        yield from (_describe(request, each) for each in get_stalls(request) if each.work is not health.Work.EXPORTS)
+
+
+def _describe(request: HttpRequest, stall: health.Stall) -> AttentionItem:
+    reason, action, url = stall.reason, "Check health", reverse("admin:health")
+    if page := PAGES.get(type(stall.item)):
+        permission, name, key = page
+        if request.user.has_perm(permission):
+            action, url = "Open", reverse(f"admin:{name}", args=[getattr(stall.item, key)] if key else [])
+        elif stall.cause == health.Cause.FAILED:
+            reason = "The last try failed. Your roles do not show the details."
+    return AttentionItem("amber", stall.work.label, stall.subject, reason, stall.since, action, url)
 
 
 class HealthView(ConsoleView):
@@ -69,13 +88,17 @@ class HealthView(ConsoleView):
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add the component statuses, the process list and the debugging links to the context."""
-        components, processes = read_heartbeats()
+        outages = {outage.component: outage for outage in _get_outages(self.request)}
+        components = {component.name: component for component in _get_components(self.request)}
         return super().get_context_data(
             components=[
-                (*COMPONENTS[component.name], component.is_healthy, _get_last_seen(component))
-                for component in components
+                (label, components.get(name), outages.get(name))
+                for name, (label, _reason) in health.OUTAGES.items()
+                if name in components or name in outages
             ],
-            processes=sorted(processes, key=lambda each: (not each.is_alive, each.kind, each.host, each.pid)),
+            processes=sorted(
+                read_heartbeats()[1], key=lambda each: (not each.is_alive, each.kind, each.host, each.pid)
+            ),
             records=[entry for entry in RAW_RECORDS if self.request.user.has_perm(entry.permission)],
             **kwargs,
         )

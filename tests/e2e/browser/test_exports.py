@@ -167,7 +167,7 @@ def test_user_can_start_an_export_and_run_it_again(
         expect(page.get_by_role("timer")).not_to_have_text(seconds)
     olga.check_accessibility("countdown")
     page.get_by_role("button", name="Send now").click()
-    page.get_by_text("It starts as soon as a worker is free.").wait_for()
+    page.get_by_text("No worker is running. Exports do not start.").wait_for()
     job = ExportJob.objects.get()
 
     cancel(job)

@@ -100,7 +100,7 @@ def test_new_partner_receives_an_export_after_setup_and_approval(
     bob.check_accessibility("export-start")
     page.get_by_role("button", name="Start the export").click()
     page.get_by_role("button", name="Send now").click()
-    page.get_by_text("It starts as soon as a worker is free.").wait_for()
+    page.get_by_text("No worker is running. Exports do not start.").wait_for()
     job = ExportJob.objects.get()
     run_in_thread(lambda: run_as("worker", run_wake_up, job.id, lambda: None, WorkerProcess()))
     page.get_by_text("Delivered.").first.wait_for()

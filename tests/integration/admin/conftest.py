@@ -35,4 +35,4 @@ def staff(tenant: Tenant) -> RoleClient:
 @pytest.fixture
 def healthy_processes() -> None:
     """Record a current heartbeat for every kind of background process."""
-    set_heartbeats(*MAX_AGE_SECONDS)
+    set_heartbeats(*MAX_AGE_SECONDS, "retention")

@@ -59,7 +59,7 @@ def test_overview_reports_failed_exports_but_not_healthy_ones(
         ({"reason": "The partner moves."}, "The partner moves. 2 h ago Open partner"),
         ({"cause": HoldCause.UNREACHABLE, "reason": "No route to host."}, "No route to host. 2 h ago Open partner"),
         ({"cause": HoldCause.FULL, "reason": "Full."}, "The partner's limit of concurrent exports is reached."),
-        (None, "The workers are busy or unavailable. 2 h ago Check health"),
+        (None, "No process has picked it up. Check the logs. 2 h ago Check health"),
     ],
 )
 def test_overview_shows_why_exports_to_a_partner_are_delayed(
@@ -94,8 +94,8 @@ def test_overview_warns_about_exports_that_have_no_approved_contract(
     [
         (["worker"], "No worker is running. Exports do not start."),
         (["dispatcher"], "The dispatcher is not running. Exports do not start."),
-        (["beat", "exports", "maintenance"], "The scheduler is not running. Schedules and recovery do not run."),
-        (["exports"], "No worker consumes the export queue. Check the message broker."),
+        (["beat", "exports", "maintenance"], "The scheduler is not running. Recovery and the sweeper do not run."),
+        (["exports"], "No export worker is running, or it receives no messages."),
     ],
 )
 def test_component_outage_is_shown_with_its_impact(missing: list[str], message: str, viewer: RoleClient) -> None:

@@ -20,7 +20,7 @@ from config.dev.processes import PROJECT
 from config.dev.stack import Stack
 from config.env import read_environment
 from config.service_urls import mail_options
-from exports.operations.health import is_broker_ready
+from exports.queue.broker import is_broker_ready
 from tests.support.installation import manage, run_python
 from tests.support.servers.tls import make_certificate, terminate_tls
 

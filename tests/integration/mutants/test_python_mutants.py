@@ -23,7 +23,21 @@ RULES = {
 _CORRECTIONS = "reconciliation/test_corrections.py"
 _APPROVAL = "contracts/test_approval_risks.py"
 _ISOLATION = "database/test_isolation_level.py"
+_LOST_ACCESS = "accounts/test_lost_access.py"
+_RECOVERY = "accounts/test_account_recovery.py"
+_STALLS = "operations/test_stalls.py"
 GUARDS = [
+    ("actions.team", "        check_actors_finally()\n", "", _LOST_ACCESS),
+    ("actions.team", "not user.has_perm(permission)", "False", _LOST_ACCESS),
+    ("actors", "set(connections.all())", "[connections['default']]", _LOST_ACCESS),
+    ("api.clients", "token.approver_id is not None", "False", _LOST_ACCESS),
+    ("actions.bulk_action", "scope.covers(item.job.tenant_id)", "True", "admin/test_bulk.py"),
+    ("actions.team", "Credential.PASSWORD in credentials", "False", _RECOVERY),
+    ("actions.team", ", password=user.password", "", _RECOVERY),
+    ("access", "while name in inviters", "if name in inviters", "accounts/test_invitations.py"),
+    ("health", "BEAT in down and not is_broker_ready()", "False", _STALLS),
+    ("health", "~Exists(later), ", "", _STALLS),
+    ("queries.attention", "own_hold.exclude(until__lte=Now())", "own_hold", _STALLS),
     ("delivery.publishing", "reason is NotPublishedReason.ORIGINAL_DELIVERED", "False", _CORRECTIONS),
     ("delivery.verdicts.proof_rules", "_INCOMPLETE if case.is_incomplete", "_INCOMPLETE if False", _CORRECTIONS),
     ("queue.replacements", "overwrites and contract.control_files", "False", _CORRECTIONS),

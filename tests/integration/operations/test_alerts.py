@@ -3,106 +3,40 @@
 Each fault must trigger only the expected alerts.
 """
 
-import json
-import shutil
-import subprocess
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from datetime import timedelta
 from pathlib import Path
 from typing import Any
 
 import pytest
-from prometheus_client import Counter, generate_latest
-from prometheus_client.parser import text_string_to_metric_families
+from prometheus_client import Counter
 
-from config.dev.processes import PROJECT
 from exports import metrics
 from exports.models import ExportJob, OutboxMessage
 from exports.models.base import ClockTimestamp
+from exports.queue.heartbeats import BEAT, QUEUES
 from exports.queue.holds import hold_destination
 from exports.states import FailureReason, HoldCause, Status
 from exports.worker.lease_renewer import RenewalFailure
 from exports.worker.writes import FinalWriteResult
-from reconciliation.polling import poll_due_destinations
 from reconciliation.recovery import Result
+from tests.support.alerts import check_firing, scrape_metrics
 from tests.support.database.outage import database_unavailable
-from tests.support.dependencies import skip_or_fail
 from tests.support.factories import DestinationFactory, ExportFactory, HoldFactory, TenantFactory
 from tests.support.monitoring import ALL_COMPONENTS, set_heartbeats
 from tests.support.rewinds import rewind_database
-from tests.support.roles import RoleClient, run_as
+from tests.support.roles import run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "acknowledger"])
 
-SCRAPES_PER_MINUTE = 4
 Scrape = Callable[[], str]
 
 
 @pytest.fixture
-def scrape(web_client: RoleClient) -> Scrape:
+def scrape() -> Scrape:
     """Record a current heartbeat for each component, and return a function that scrapes all metrics."""
-    set_heartbeats(*ALL_COMPONENTS, "partner_poll")
-
-    def scraped() -> str:
-        response: Any = web_client.get("/metrics", headers={"Authorization": "Bearer scraper"})
-        return str(response.content.decode()) + generate_latest(metrics.REGISTRY).decode()
-
-    return scraped
-
-
-def find_promtool() -> str:
-    """Return the path of promtool, or skip the test if promtool is missing.
-
-    If `REQUIRE_SERVERS=1` is set, the test fails instead of being skipped.
-    """
-    program = shutil.which("promtool")
-    if program is None:
-        skip_or_fail("promtool is not installed here")
-    return program
-
-
-def check_firing(directory: Path, scrapes: Iterable[tuple[str, int]], expected: set[str]) -> None:
-    """Assert that exactly the `expected` Prometheus alerts fire after a series of scrapes.
-
-    Each item of `scrapes` is a pair `(text, minutes)`. It means that the metrics endpoint returns `text` for
-    that many minutes.
-    """
-    phases = [(_samples(text), minutes * SCRAPES_PER_MINUTE) for text, minutes in scrapes]
-    interval = f"{60 // SCRAPES_PER_MINUTE}s"
-    series = [
-        {"series": name, "values": " ".join(_constant(samples.get(name), times) for samples, times in phases)}
-        for name in sorted({name for samples, _ in phases for name in samples})
-    ]
-    query = {
-        "expr": 'group by (alertname) (ALERTS{alertstate="firing"})',
-        "eval_time": f"{sum(times for _, times in phases) * 60 // SCRAPES_PER_MINUTE}s",
-        "exp_samples": [{"labels": f'{{alertname="{name}"}}', "value": 1} for name in sorted(expected)],
-    }
-    case = {"interval": interval, "input_series": series, "promql_expr_test": [query]}
-    rules = {"rule_files": [str(PROJECT / "deploy/alerts.yml")], "evaluation_interval": interval, "tests": [case]}
-    file = directory / "alerts-test.yml"
-    file.write_text(json.dumps(rules))  # JSON is YAML
-    result = subprocess.run(
-        [find_promtool(), "test", "rules", file], capture_output=True, text=True, check=False, timeout=120
-    )
-    assert result.returncode == 0, result.stdout + result.stderr
-
-
-def _samples(text: str) -> dict[str, float]:
-    return {
-        f"{each.name}{{{','.join(f'{name}={json.dumps(value)}' for name, value in each.labels.items())}}}": each.value
-        for family in text_string_to_metric_families(text)
-        for each in family.samples
-        if each.name.startswith(("exports_", "up"))
-    }
-
-
-def _constant(value: float | None, times: int) -> str:
-    """Return a time series in promtool's notation that repeats `value`.
-
-    `times` is the number of samples. If `value` is None, the samples are marked as missing.
-    """
-    return f"_x{times}" if value is None else f"{value}+0x{times - 1}"
+    set_heartbeats(*ALL_COMPONENTS)
+    return scrape_metrics
 
 
 def test_healthy_system_fires_no_alert(scrape: Scrape, tmp_path: Path) -> None:
@@ -117,7 +51,7 @@ def test_database_outage_fires_only_the_database_alert(scrape: Scrape, tmp_path:
 
 def test_broker_outage_suppresses_dependent_alerts(scrape: Scrape, tmp_path: Path, settings: Any) -> None:
     settings.CELERY_BROKER_URL = "redis://127.0.0.1:1/0"
-    set_heartbeats(*ALL_COMPONENTS, seconds_ago=200)
+    set_heartbeats(BEAT, *QUEUES, seconds_ago=200)
     check_firing(tmp_path, [(scrape(), 5)], {"ExportsBrokerDown"})
 
 
@@ -129,7 +63,7 @@ def test_alert_fires_if_prometheus_cannot_scrape_the_metrics(scrape: Scrape, tmp
 
 @pytest.mark.parametrize("row", ALL_COMPONENTS)
 def test_alert_fires_if_a_heartbeat_is_stale(row: str, scrape: Scrape, tmp_path: Path) -> None:
-    set_heartbeats(row, seconds_ago=200)
+    set_heartbeats(row, seconds_ago=100_000)
     check_firing(tmp_path, [(scrape(), 5)], {"ExportsComponentDown"})
 
 
@@ -139,13 +73,6 @@ def test_idle_worker_alert_is_suppressed_while_celery_beat_is_down(scrape: Scrap
     check_firing(tmp_path, [(idle + scrape(), 70)], {"ExportsWorkerIdle"})
     set_heartbeats("beat", seconds_ago=200)
     check_firing(tmp_path, [(idle + scrape(), 70)], {"ExportsComponentDown"})
-
-
-def test_alert_fires_when_partner_polling_stops(scrape: Scrape, tmp_path: Path) -> None:
-    set_heartbeats("partner_poll", seconds_ago=100)
-    check_firing(tmp_path, [(scrape(), 10)], {"ExportsPartnerPollStopped"})
-    poll_due_destinations()
-    check_firing(tmp_path, [(scrape(), 10)], set())
 
 
 def test_alert_fires_if_a_partner_is_intermittently_unreachable(scrape: Scrape, tmp_path: Path) -> None:
@@ -161,7 +88,6 @@ def test_alert_fires_if_a_partner_is_intermittently_unreachable(scrape: Scrape, 
     ("counter", "increase", "alerts"),
     [
         (metrics.swept_repeatedly, 1, {"ExportsWakeUpsLost"}),
-        (metrics.spool_unavailable, 1, {"ExportsSpoolUnavailable"}),
         (
             metrics.terminal_writes.labels(Status.FAILED, FailureReason.BUILD_FAILED, FinalWriteResult.APPLIED),
             1,
@@ -188,11 +114,11 @@ def create_unknown_outcome() -> None:
 
 def create_expired_lease() -> None:
     ExportFactory.create(status=Status.RUNNING)
-    ExportJob.objects.update(lease_expires_at=ClockTimestamp())
+    ExportJob.objects.update(lease_expires_at=ClockTimestamp() - timedelta(minutes=3))
 
 
 def create_old_queued_export() -> None:
-    ExportFactory.create(status=Status.QUEUED)
+    HoldFactory.create(destination=ExportFactory.create(status=Status.QUEUED).destination)
     ExportJob.objects.update(created_at=ClockTimestamp() - timedelta(hours=2))
 
 
@@ -223,7 +149,7 @@ def test_partner_error_gauge_includes_the_server_message(scrape: Scrape) -> None
         (create_refused_hold, "ExportsPartnerRefusesFiles"),
         (create_unknown_outcome, "ExportsNeedReview"),
         (create_safety_hold, "ExportsNeedReview"),
-        (create_expired_lease, "ExportsExpiredLeases"),
+        (create_expired_lease, "ExportsWorkStalled"),
         (create_old_queued_export, "ExportsQueuedTooLong"),
     ],
 )

@@ -27,14 +27,14 @@ def test_readiness_reports_heartbeat_ages(web_client: RoleClient) -> None:
     ages = web_client.get("/healthz/ready").json()["ages"]
 
     assert check_readiness(web_client) == (200, set())
-    assert {name: age["max_age_seconds"] for name, age in ages.items()} == MAX_AGE_SECONDS
-    assert all(7 <= age["age_seconds"] <= age["max_age_seconds"] for age in ages.values())
+    assert {name: ages[name]["max_age_seconds"] for name in MAX_AGE_SECONDS} == MAX_AGE_SECONDS
+    assert all(7 <= ages[name]["age_seconds"] <= ages[name]["max_age_seconds"] for name in MAX_AGE_SECONDS)
 
 
-@pytest.mark.parametrize(("component", "row"), list(zip(MAX_AGE_SECONDS, ALL_COMPONENTS, strict=True)))
+@pytest.mark.parametrize(("component", "row"), list(zip([*MAX_AGE_SECONDS, "retention"], ALL_COMPONENTS, strict=True)))
 def test_stale_heartbeat_fails_readiness(web_client: RoleClient, component: str, row: str) -> None:
     set_heartbeats(*ALL_COMPONENTS)
-    set_heartbeats(row, seconds_ago=46)
+    set_heartbeats(row, seconds_ago=26 * 3600 if row == "retention" else 46)
     assert check_readiness(web_client) == (503, {component})
 
     set_heartbeats(f"{row}:another" if ":" in row else row)

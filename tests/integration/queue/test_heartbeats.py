@@ -32,7 +32,7 @@ WORKER_NAME = "monitored@test"
 @pytest.fixture
 def _running_processes(stack: Stack, spool: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     """Run Celery beat, the dispatcher and a single-threaded worker, with frequent heartbeats."""
-    monitored = heartbeats.MAX_AGE_SECONDS.keys() - {"bulk", "imports"}  # These queues need a worker with another role.
+    monitored = heartbeats.MAX_AGE_SECONDS.keys() - {"acknowledgments", "bulk", "imports"}  # These need other roles.
     monkeypatch.setattr(heartbeats, "MAX_AGE_SECONDS", dict.fromkeys(monitored, 2.0))
     timings = {"EXPORT_HEARTBEAT_SECONDS": "0.3", "EXPORT_LEASE_SECONDS": "60"}
     environment = worker_environment(stack.broker.url(), spool) | timings

@@ -28,7 +28,7 @@ from tests.support.factories.destinations import (
     ScheduleFactory,
 )
 from tests.support.factories.exports import AttemptProgressFactory, ExportedContactsFactory, ExportFactory
-from tests.support.factories.heartbeats import HeartbeatFactory
+from tests.support.factories.heartbeats import BackgroundJobFactory, HeartbeatFactory
 from tests.support.factories.holds import HoldFactory
 from tests.support.factories.notifications import (
     FeedEventFactory,
@@ -42,6 +42,7 @@ __all__ = [
     "ApiTestClientFactory",
     "AttemptProgressFactory",
     "AuthenticatorFactory",
+    "BackgroundJobFactory",
     "BatchState",
     "ClientFactory",
     "ConnectionTestFactory",

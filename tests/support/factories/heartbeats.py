@@ -1,4 +1,4 @@
-"""The factory for process heartbeats."""
+"""The factories for process heartbeats and background jobs."""
 
 from datetime import timedelta
 from typing import Any
@@ -6,9 +6,21 @@ from typing import Any
 import factory
 from factory.django import DjangoModelFactory
 
-from exports.models import ProcessHeartbeat
+from exports.models import BackgroundJob, ProcessHeartbeat
 from exports.models.base import ClockTimestamp
 from tests.support.factories.accounts import unique_name
+
+
+class BackgroundJobFactory(DjangoModelFactory[BackgroundJob]):
+    """Records that the job called `name` succeeded `seconds_ago`."""
+
+    class Meta:
+        model = BackgroundJob
+
+    class Params:
+        seconds_ago = 0.0
+
+    succeeded_at = factory.LazyAttribute(lambda row: ClockTimestamp() - timedelta(seconds=row.seconds_ago))
 
 
 class HeartbeatFactory(DjangoModelFactory[ProcessHeartbeat]):

@@ -48,6 +48,8 @@ def test_every_contract_field_has_a_description() -> None:
     [
         ("host", ""),
         ("host", "-oProxyCommand=x"),
+        ("notices_to", "dpo@example.com."),
+        ("notices_to", "dpo@example..com"),
         ("host", "a b"),
         ("host", "a..b"),
         ("host", "127.1"),

@@ -69,7 +69,7 @@ def test_deployment_gives_workers_enough_time_to_drain() -> None:
 
 def test_alerts_use_only_existing_metrics() -> None:
     families = list(metrics.REGISTRY.collect())
-    known = {f"exports_{name}" for name in (*GAUGES, "database_up", "broker_up")}
+    known = {f"exports_{name}" for name in (*GAUGES, "database_up", "broker_up", "component_down", "stalled_seconds")}
     known |= {sample.name for family in families for sample in family.samples}
     known |= {name for family in families for name in (family.name, f"{family.name}_total")}
     assert {name for rule in RULES for name in re.findall(r"exports_\w+", rule["expr"])} <= known

@@ -1,0 +1,370 @@
+"""What is down, what is stalled, and why. The overview, readiness and the metrics all report from here.
+
+There is one rule: work is stalled if it is due and has not moved for `STALLED_AFTER`, or if its last try failed. Stalls
+are computed from the work's own rows when somebody asks, so a stopped process cannot hide one and nothing runs when the
+installation is idle. To cover a new kind of work, add it to `Work` and its query to `_FINDERS`.
+"""
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime, timedelta
+from enum import Enum, StrEnum, auto
+from typing import Any, Final
+from uuid import UUID
+
+from django.conf import settings
+from django.db.models import Exists, F, OuterRef, Q, QuerySet, Subquery
+from django.db.models.functions import Coalesce, Greatest, Now
+from django.utils import timezone
+
+from exports.access import TenantScope
+from exports.imports.background import describe_wait
+from exports.models import (
+    BackgroundJob,
+    BulkAction,
+    BulkActionItem,
+    ConnectionTest,
+    ContactImport,
+    DatabaseSync,
+    Destination,
+    ExportJob,
+    FeedEvent,
+    Hold,
+    ImportSource,
+    ImportStatus,
+    PrivacyNotice,
+    PrivacyRequest,
+    RunOutcome,
+    Schedule,
+    ScheduleRun,
+)
+from exports.notifications.sending import find_active_subscriptions
+from exports.queries.attention import STALLED_AFTER, find_stuck_uploads, find_waiting
+from exports.queries.exports import visible_exports
+from exports.queries.rewinds import find_open_rewind
+from exports.queue.broker import is_broker_ready
+from exports.queue.heartbeats import BEAT, MAX_PROCESS_AGE_SECONDS, QUEUES, ComponentStatus, read_heartbeats
+from exports.states import TERMINAL, HoldCause, Status
+
+MAX_STALLS: Final = 25
+"""The maximum number of items that one query reports."""
+MAX_RETENTION_AGE_SECONDS: Final = 25 * 3600.0
+"""Retention runs once a day, and a run may take an hour."""
+
+OUTAGES: Final = {
+    "broker": ("Message broker", "The message broker is unreachable. No background work starts."),
+    "worker": ("Workers", "No worker is running. Exports do not start."),
+    "dispatcher": ("Dispatcher", "The dispatcher is not running. Exports do not start."),
+    BEAT: ("Scheduler", "The scheduler is not running. Recovery and the sweeper do not run."),
+    "exports": ("Export queue", "No export worker is running, or it receives no messages. Exports do not start."),
+    "maintenance": (
+        "Maintenance queue",
+        "No maintenance worker is running. Holds and leases do not expire, and no notices or notifications are sent.",
+    ),
+    "acknowledgments": (
+        "Partner queue",
+        "The partners process is not running. Connections are not tested, and acknowledgments are not collected.",
+    ),
+    "bulk": ("Bulk queue", "No bulk worker is running. Schedules and bulk actions do not run."),
+    "imports": ("Import queue", "No import worker is running. Uploads and database syncs are not imported."),
+    "spool": ("Disk space", "A worker cannot write files, so it starts no exports."),
+    "retention": ("Retention", "Expired data has not been deleted in the last day."),
+}
+"""Maps each component to its display name, and to what users should know while it is down."""
+
+
+class Work(Enum):
+    """A kind of background work. Its value is its label and the components that it needs, the most direct first."""
+
+    EXPORTS = ("Delayed", ("worker", "exports", "dispatcher", "spool", "maintenance", BEAT))
+    UPLOADS = ("Upload stuck", ())
+    COLLECTION = ("On hold", ("acknowledgments",))
+    RECOVERY = ("Not recovered", ("maintenance", BEAT))
+    SCHEDULES = ("Schedule late", ("bulk", BEAT))
+    BULK_ACTIONS = ("Bulk action late", ("bulk", BEAT))
+    CONNECTION_TESTS = ("Test late", ("acknowledgments", BEAT))
+    IMPORTS = ("Import late", ("imports", "bulk", BEAT))
+    SYNCS = ("Sync late", ("bulk", BEAT))
+    PRIVACY_REQUESTS = ("Request late", ("maintenance", BEAT))
+    NOTICES = ("Notice not sent", ("maintenance", BEAT))
+    NOTIFICATIONS = ("Notification not sent", ("maintenance", BEAT))
+    JOBS = ("Job failing", ())
+
+    def __init__(self, label: str, needs: tuple[str, ...]) -> None:
+        self.label = label
+        self.needs = needs
+
+
+class Cause(StrEnum):
+    """Why work is stalled, unless a component is down. The component's name is then the cause."""
+
+    HOLD = auto()
+    """A user, the policy or the review of a database rewind holds it back."""
+    BUSY = auto()
+    """It waits for other work."""
+    PARTNER = auto()
+    FAILED = auto()
+    MISSED = auto()
+    UNKNOWN = auto()
+
+
+@dataclass(frozen=True, slots=True)
+class Stall:
+    """An item of work that is not moving.
+
+    Attributes:
+        item: The item's row, or a `Waiting` for a partner's queued exports.
+        subject: The name under which users know the item.
+        since: When the item became due.
+        cause: A `Cause`, or the name of a component that is down.
+        reason: The cause in words. It may quote a partner's server.
+    """
+
+    work: Work
+    item: Any
+    subject: str
+    since: datetime
+    cause: str = Cause.UNKNOWN
+    reason: str = "No process has picked it up. Check the logs."
+
+
+@dataclass(frozen=True, slots=True)
+class Outage:
+    """A component that is down, and not merely silent because another one is."""
+
+    component: str
+    reason: str
+    since: datetime | None
+
+
+def check_components() -> list[ComponentStatus]:
+    """Return the status of every component except the database and the broker."""
+    components, processes = read_heartbeats()
+    problems = [f"On {each.host}: {each.problem}" for each in processes if each.is_alive and each.problem]
+    spool = ComponentStatus("spool", 0.0, MAX_PROCESS_AGE_SECONDS, " ".join(problems))
+    runs = BackgroundJob.objects.filter(name="retention", succeeded_at__isnull=False)
+    age = runs.values_list(Now() - F("succeeded_at"), flat=True).first()
+    retention = ComponentStatus("retention", None if age is None else age.total_seconds(), MAX_RETENTION_AGE_SECONDS)
+    return [*components, spool, retention]
+
+
+def find_outages(components: Sequence[ComponentStatus]) -> list[Outage]:
+    """Return the components that are down.
+
+    The heartbeats of the queues follow from beat's pings, which cross the broker, and beat's own is recorded by a
+    worker. When one of these fails, the components that are observed through it are not blamed.
+    """
+    down = {each.name: each for each in components if not each.is_healthy}
+    if BEAT in down and not is_broker_ready():
+        down["broker"] = replace(down[BEAT], name="broker")
+        unobserved = {BEAT, *QUEUES}
+    elif "worker" in down:
+        unobserved = {BEAT, "exports"}
+    else:
+        unobserved = set(QUEUES) if BEAT in down else set()
+    return [
+        Outage(name, f"{OUTAGES[name][1]} {each.problem}".strip(), None if each.problem else each.seen_at)
+        for name, each in down.items()
+        if name not in unobserved
+    ]
+
+
+def find_obstacle(work: Work, outages: Sequence[Outage]) -> Outage | None:
+    """Return the outage that best explains why `work` does not move, if any."""
+    by_component = {outage.component: outage for outage in outages}
+    return next((by_component[name] for name in ("broker", *work.needs) if name in by_component), None)
+
+
+def find_stalls(scope: TenantScope, outages: Sequence[Outage]) -> list[Stall]:
+    """Return the stalled work of the tenants in `scope`, and that of the installation itself."""
+    stalls = []
+    for stall in (stall for find in _FINDERS for stall in find(scope)):
+        if stall.cause in {Cause.UNKNOWN, Cause.BUSY} and (outage := find_obstacle(stall.work, outages)):
+            stalls.append(replace(stall, cause=outage.component, reason=outage.reason))
+        else:
+            stalls.append(stall)
+    return [*stalls, *_find_jobs(scope, is_up=not outages)]
+
+
+def _list_overdue(rows: QuerySet[Any], due: Any, *, or_failed: Q | None = None) -> list[Any]:
+    """Return the rows that have been due for `STALLED_AFTER`, oldest first. Each has its due time as `due`."""
+    is_stalled = Q(due__lt=Now() - STALLED_AFTER) | (or_failed or Q())
+    return list(rows.annotate(due=due).filter(is_stalled).order_by("due")[:MAX_STALLS])
+
+
+def _blame(stall: Stall, problem: str) -> Stall:
+    return replace(stall, cause=Cause.FAILED, reason=problem) if problem else stall
+
+
+def _blame_rewind(stall: Stall) -> Stall:
+    if stall.cause is Cause.UNKNOWN and find_open_rewind():
+        return replace(stall, cause=Cause.HOLD, reason="It waits for the review of a database rewind.")
+    return stall
+
+
+def _find_exports(scope: TenantScope) -> Iterator[Stall]:
+    is_busy = None
+    for waiting in find_waiting(scope):
+        stall = Stall(Work.EXPORTS, waiting, waiting.destination.name, waiting.since)
+        held = waiting.held
+        if held and not held.is_full:
+            is_partner = held.cause in {HoldCause.UNREACHABLE, HoldCause.REFUSED}
+            yield replace(stall, cause=Cause.PARTNER if is_partner else Cause.HOLD, reason=held.reason)
+        elif waiting.since < timezone.now() - STALLED_AFTER:
+            if is_busy is None:
+                is_busy = _find_attempts(TenantScope(None)).filter(lease_expires_at__gt=Now()).exists()
+            reason = "The partner's limit of concurrent exports is reached." if held else "The workers are busy."
+            yield replace(stall, cause=Cause.BUSY, reason=reason) if held or is_busy else stall
+
+
+def _find_attempts(scope: TenantScope) -> QuerySet[ExportJob]:
+    return visible_exports(scope).filter(status__in=(Status.RUNNING, Status.DELIVERING))
+
+
+def _find_uploads(scope: TenantScope) -> Iterator[Stall]:
+    for job, error in find_stuck_uploads(scope):
+        since = job.delivery_authorized_at or job.created_at
+        reason = error or "The upload is not making progress."
+        yield Stall(Work.UPLOADS, job, job.destination.name, since, Cause.PARTNER, reason)
+
+
+def _find_uncollected(scope: TenantScope) -> Iterator[Stall]:
+    holds = Hold.objects.filter(cause=HoldCause.UNCOLLECTED, ended_at=None, created_at__lt=Now() - STALLED_AFTER)
+    waiting = visible_exports(scope).filter(id__in=holds.values("job_id"), status=Status.QUEUED)
+    reason = "The partner has not collected the previous file."
+    for job in waiting.order_by("destination_id", "created_at").distinct("destination_id"):
+        yield Stall(Work.COLLECTION, job, job.destination.name, job.created_at, Cause.PARTNER, reason)
+
+
+def _find_expired_attempts(scope: TenantScope) -> Iterator[Stall]:
+    for job in _list_overdue(_find_attempts(scope), F("lease_expires_at")):
+        reason = "Its worker stopped, and recovery has not taken it over."
+        if job.status == Status.DELIVERING:
+            reason += " Recovery may be waiting for the partner's server."
+        yield Stall(Work.RECOVERY, job, job.destination.name, job.due, reason=reason)
+
+
+def _find_schedules(scope: TenantScope) -> Iterator[Stall]:
+    enabled = Schedule.objects.filter(next_run_at__isnull=False).select_related("destination")
+    enabled = scope.narrow(enabled, "destination__tenant_id")
+    runs = ScheduleRun.objects.filter(schedule=OuterRef("id")).order_by("-due_at")
+    previous = Subquery(runs.filter(outcome=RunOutcome.STARTED).values("job__status")[:1])
+    for schedule in _list_overdue(enabled.annotate(previous=previous), F("next_run_at"), or_failed=~Q(problem="")):
+        stall = Stall(Work.SCHEDULES, schedule, schedule.destination.name, schedule.due)
+        if schedule.waits and schedule.previous not in {None, *TERMINAL}:
+            stall = replace(stall, cause=Cause.BUSY, reason="It waits until its previous export has ended.")
+        yield _blame_rewind(_blame(stall, schedule.problem))
+
+    # A missed run is reported until the partner's next export, whoever starts it.
+    latest = enabled.annotate(outcome=Subquery(runs.values("outcome")[:1]), due=Subquery(runs.values("due_at")[:1]))
+    later = ExportJob.objects.filter(destination=OuterRef("destination"), created_at__gt=OuterRef("due"))
+    reason = "A run was missed, because it could not start within its maximum delay. Start an export to catch up."
+    for schedule in latest.filter(~Exists(later), outcome=RunOutcome.MISSED)[:MAX_STALLS]:
+        yield Stall(Work.SCHEDULES, schedule, schedule.destination.name, schedule.due, Cause.MISSED, reason)
+
+
+def _find_bulk_actions(scope: TenantScope) -> Iterator[Stall]:
+    pending = BulkAction.objects.filter(confirmed_at__isnull=False, finished_at=None)
+    items = scope.narrow(BulkActionItem.objects.filter(action=OuterRef("id")), "job__tenant_id")
+    visible = pending.annotate(item=Subquery(items.values("id")[:1])).filter(item__isnull=False)
+    for action in _list_overdue(visible, Greatest("confirmed_at", "lease_expires_at")):
+        stall = Stall(Work.BULK_ACTIONS, action, f"{action.kind.capitalize()} exports", action.due)
+        is_busy = pending.filter(lease_expires_at__gt=Now()).exists()
+        yield replace(stall, cause=Cause.BUSY, reason="It waits for an earlier bulk action.") if is_busy else stall
+
+
+def _find_connection_tests(scope: TenantScope) -> Iterator[Stall]:
+    tests = ConnectionTest.objects.filter(finished_at=None, started_at=None).select_related("contract__destination")
+    for test in _list_overdue(scope.narrow(tests, "contract__destination__tenant_id"), F("requested_at")):
+        yield Stall(Work.CONNECTION_TESTS, test.contract, test.contract.destination.name, test.due)
+
+
+def _find_imports(scope: TenantScope) -> Iterator[Stall]:
+    records = scope.narrow(ContactImport.objects.defer("sample", "problems", "settings"))
+    for record in _list_overdue(records.filter(status=ImportStatus.QUEUED), F("queued_at")):
+        stall = Stall(Work.IMPORTS, record, record.name or str(record), record.due)
+        is_busy = ContactImport.objects.filter(status=ImportStatus.RUNNING, lease_expires_at__gt=Now()).exists()
+        yield replace(stall, cause=Cause.BUSY, reason=describe_wait(record)) if is_busy else stall
+    for record in _list_overdue(records.filter(status=ImportStatus.RUNNING), F("lease_expires_at")):
+        reason = "Its process stopped, and it has not been restarted."
+        yield Stall(Work.IMPORTS, record, record.name or str(record), record.due, reason=reason)
+    failed = records.filter(source=ImportSource.SYNC, status=ImportStatus.FAILED, is_dismissed=False)
+    for record in failed.order_by("created_at")[:MAX_STALLS]:
+        yield Stall(Work.SYNCS, record, record.name, record.created_at, Cause.FAILED, record.detail)
+
+
+def _find_syncs(scope: TenantScope) -> Iterator[Stall]:
+    for sync in _list_overdue(scope.narrow(DatabaseSync.objects.filter(tenant__is_active=True)), F("next_run_at")):
+        yield Stall(Work.SYNCS, sync, sync.name, sync.due)
+
+
+def _find_privacy_requests(scope: TenantScope) -> Iterator[Stall]:
+    unfinished = scope.narrow(PrivacyRequest.objects.filter(process_at__isnull=False))
+    for request in _list_overdue(unfinished, F("process_at"), or_failed=~Q(problem="")):
+        since = request.created_at if request.problem else request.due  # Each failure postpones the next try.
+        yield _blame(Stall(Work.PRIVACY_REQUESTS, request, "Privacy request", since), request.problem)
+
+
+def _find_notices(scope: TenantScope) -> Iterator[Stall]:
+    unsent = PrivacyNotice.objects.filter(closed_at=None).select_related("destination")
+    # Not `due_at`, which each try postpones.
+    for notice in _list_overdue(
+        scope.narrow(unsent, "destination__tenant_id"), F("created_at"), or_failed=~Q(problem="")
+    ):
+        yield _blame_rewind(_blame(Stall(Work.NOTICES, notice, notice.destination.name, notice.due), notice.problem))
+
+
+def _find_notifications(scope: TenantScope) -> Iterator[Stall]:
+    # A failing webhook's cursor may have moved on, because its rejected events are retried separately.
+    pending = scope.narrow(find_active_subscriptions()).filter(Q(newest__gt=F("cursor")) | ~Q(failing_since=None))
+    events = FeedEvent.objects.filter(tenant=OuterRef("tenant"), number__gt=OuterRef("cursor")).order_by("number")
+    next_try = Greatest("due_at", "lease_expires_at", Subquery(events.values("recorded_at")[:1]))
+    for subscription in _list_overdue(pending, Coalesce("failing_since", next_try)):
+        problem = (
+            next((each["problem"] for each in subscription.recent_attempts), "") if subscription.failing_since else ""
+        )
+        yield _blame(Stall(Work.NOTIFICATIONS, subscription, subscription.host or "Email", subscription.due), problem)
+    for event in _list_overdue(scope.narrow(FeedEvent.objects.filter(number=None)), F("recorded_at"))[:1]:
+        yield Stall(Work.NOTIFICATIONS, event, "Event feed", event.due)
+
+
+def _find_jobs(scope: TenantScope, *, is_up: bool) -> Iterator[Stall]:
+    """Yield the background jobs and partner polls that keep raising, and the jobs that no longer finish.
+
+    The latter are omitted unless all components are up, because an outage already explains them.
+    """
+    jobs = {job.name: job for job in settings.BACKGROUND_JOBS}
+    rows = BackgroundJob.objects.filter(Q(name__in=jobs) | ~Q(problem="")).annotate(now=Now())
+    for row in rows.order_by("name"):
+        since = row.succeeded_at or (row.now - STALLED_AFTER if row.problem else row.started_at or row.now)
+        job = jobs.get(row.name)
+        if row.problem and since <= row.now - STALLED_AFTER:
+            if subject := row.name if job else _find_polled_partner(scope, row.name):
+                reason = f"Its last run ended with an internal error ({row.problem}). See the log."
+                yield Stall(Work.JOBS, row, subject, since, Cause.FAILED, reason)
+        elif is_up and job and job.queue and not job.may_overlap:
+            due = since + timedelta(seconds=job.seconds)
+            if due < row.now - STALLED_AFTER:
+                yield Stall(Work.JOBS, row, row.name, due, reason="No run has finished since it became due.")
+
+
+def _find_polled_partner(scope: TenantScope, job_name: str) -> str | None:
+    kind, _, destination_id = job_name.partition(":")
+    partners = scope.narrow(Destination.objects.filter(id__in=[UUID(destination_id)] if kind == "poll" else []))
+    return partners.values_list("name", flat=True).first()
+
+
+_FINDERS: Final[tuple[Callable[[TenantScope], Iterator[Stall]], ...]] = (
+    _find_uploads,
+    _find_exports,
+    _find_uncollected,
+    _find_expired_attempts,
+    _find_schedules,
+    _find_bulk_actions,
+    _find_connection_tests,
+    _find_imports,
+    _find_syncs,
+    _find_privacy_requests,
+    _find_notices,
+    _find_notifications,
+)

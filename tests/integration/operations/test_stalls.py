@@ -1,0 +1,239 @@
+"""Tests that the overview, the metric and an alert all report work that is due and does not move, with the cause."""
+
+from pathlib import Path
+from typing import Any
+from unittest.mock import patch
+
+import pytest
+from django.contrib.auth.models import Group
+from django.core.mail import EmailMessage
+
+from exports.actions import run_schedules
+from exports.management.job_command import find_job
+from exports.models import BackgroundJob, ContactImport, Destination, Hold, PrivacyNotice, Subscription, Tenant
+from exports.notifications import sending
+from exports.privacy import processing
+from exports.queue import jobs
+from exports.states import HoldCause
+from reconciliation import polling
+from tests.support.alerts import check_firing, read_labels, scrape_metrics
+from tests.support.console.pages import EXPORTS, sign_in_as, signed_in, text_of
+from tests.support.constants import ALIASES
+from tests.support.factories import (
+    BackgroundJobFactory,
+    ExportFactory,
+    HoldFactory,
+    ImportFactory,
+    RecipientFactory,
+    ScheduleFactory,
+    SyncFactory,
+    TenantFactory,
+    UserFactory,
+)
+from tests.support.monitoring import ALL_COMPONENTS, set_heartbeats
+from tests.support.privacy import deliver, suppress
+from tests.support.roles import RoleClient, run_as
+from tests.support.stalls import CREATE_WORK, STOPPED_PROCESSES, ago
+from tests.support.transitions import backdate_creation
+from tests.support.worker import LocalWorker
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+INTERNAL_ERROR = "An internal error occurred (ValueError)."
+SECRET = "zoe@example.org"
+
+
+@pytest.fixture(autouse=True)
+def _healthy_processes() -> None:
+    set_heartbeats(*ALL_COMPONENTS)
+
+
+def sign_in_with_all_roles(tenant: Tenant) -> RoleClient:
+    user = UserFactory.create(tenants=[tenant])
+    user.groups.set(Group.objects.all())
+    return signed_in(user)
+
+
+def read_overview(tenant: Tenant) -> str:
+    return text_of(sign_in_with_all_roles(tenant).get("/admin/"))
+
+
+def is_all_clear(tenant: Tenant) -> bool:
+    return not sign_in_with_all_roles(tenant).get("/admin/attention/count/").content
+
+
+def read_stalls() -> set[tuple[str, ...]]:
+    """Return the (cause, work) labels of the metric."""
+    return read_labels(scrape_metrics(), "exports_stalled_seconds")
+
+
+def read_tracebacks(caplog: pytest.LogCaptureFixture) -> str:
+    """Return the log's text, and check that it has a traceback."""
+    assert "Traceback (most recent call last)" in caplog.text
+    return caplog.text
+
+
+@pytest.mark.parametrize("work", CREATE_WORK)
+def test_work_is_reported_after_two_minutes_and_only_to_its_tenant(
+    work: str, approved_destination: Destination
+) -> None:
+    tenant = approved_destination.tenant
+    CREATE_WORK[work](approved_destination, 100)
+    assert (read_stalls(), is_all_clear(tenant)) == (set(), True)
+
+    CREATE_WORK[work](approved_destination, 125)
+
+    assert (read_stalls(), is_all_clear(tenant)) == ({("unknown", work)}, False)
+    assert is_all_clear(TenantFactory.create())
+
+
+@pytest.mark.parametrize("process", STOPPED_PROCESSES)
+def test_stopped_process_is_named_as_the_cause(process: str, approved_destination: Destination, tmp_path: Path) -> None:
+    component, work, reason = STOPPED_PROCESSES[process]
+    set_heartbeats(next(row for row in ALL_COMPONENTS if row.startswith(component)), seconds_ago=125)
+    CREATE_WORK[work](approved_destination, 125)
+
+    assert read_overview(approved_destination.tenant).count(reason) == 2  # the outage, and the work
+    assert read_stalls() == {(component, work)}
+    check_firing(tmp_path, [(scrape_metrics(), 1)], {"ExportsComponentDown", "ExportsWorkStalled"})
+
+
+def test_broker_outage_is_not_blamed_on_the_processes(approved_destination: Destination, settings: Any) -> None:
+    settings.CELERY_BROKER_URL = "redis://127.0.0.1:1/0"
+    set_heartbeats("beat", "exports", "maintenance", "acknowledgments", "bulk", "imports", seconds_ago=125)
+    job = ExportFactory.create(destination=approved_destination)
+    backdate_creation(job, 125)
+
+    assert read_stalls() == {("broker", "exports")}
+    assert "is not running" not in read_overview(job.tenant)
+    assert "broker is unreachable" in text_of(sign_in_with_all_roles(job.tenant).get(f"{EXPORTS}{job.id}/change/"))
+
+
+def test_export_whose_start_time_has_passed_is_reported_though_its_hold_is_open() -> None:
+    ExportFactory.create(window_seconds=600)
+    assert read_stalls() == set()
+    set_heartbeats("maintenance", seconds_ago=125)
+
+    Hold.objects.update(until=ago(125))
+
+    assert read_stalls() == {("maintenance", "exports")}
+
+
+@pytest.mark.parametrize(
+    ("hold", "cause", "alerts"),
+    [
+        (HoldCause.PAUSED, "hold", set()),
+        (HoldCause.UNREACHABLE, "partner", {"ExportsWorkDelayed"}),
+        (HoldCause.FULL, "busy", {"ExportsWorkDelayed"}),
+    ],
+)
+def test_held_export_pages_nobody(
+    hold: HoldCause, cause: str, alerts: set[str], approved_destination: Destination, tmp_path: Path
+) -> None:
+    HoldFactory.create(destination=approved_destination, cause=hold)
+    CREATE_WORK["exports"](approved_destination, 125)
+
+    assert read_stalls() == {(cause, "exports")}
+    check_firing(tmp_path, [(scrape_metrics(), 1)], alerts)
+
+
+def test_missed_run_is_reported_until_the_partners_next_export(
+    approved_destination: Destination, tmp_path: Path
+) -> None:
+    ScheduleFactory.create(destination=approved_destination, next_run_at=ago(7_200), window_hours=1)
+
+    run_as("api", run_schedules.run)
+
+    assert "A run was missed" in read_overview(approved_destination.tenant)
+    assert read_stalls() == {("missed", "schedules")}
+    check_firing(tmp_path, [(scrape_metrics(), 1)], {"ExportsWorkDelayed"})
+    ExportFactory.create(destination=approved_destination)
+    assert read_stalls() == set()
+
+
+def test_failed_sync_is_reported_once_until_it_is_dismissed(tenant: Tenant, tmp_path: Path) -> None:
+    sync = SyncFactory.create(tenant=tenant)
+    failure = {"source": "sync", "status": "Failed", "detail": "No route to host.", "created_at": ago(125)}
+    ImportFactory.create(tenant=tenant, sync=sync, name=sync.name, **failure)
+
+    assert read_overview(tenant).count("No route to host.") == 1
+    assert read_stalls() == {("failed", "syncs")}
+    check_firing(tmp_path, [(scrape_metrics(), 1)], {"ExportsWorkDelayed"})
+    ContactImport.objects.update(is_dismissed=True)
+    assert read_stalls() == set()
+
+
+def test_exception_of_a_notice_is_recorded_on_it_without_its_message(
+    partner: Any, local_worker: LocalWorker, caplog: pytest.LogCaptureFixture, tmp_path: Path
+) -> None:
+    recipient = RecipientFactory.create(account=partner, terms={"notices_to": "dpo@example.com"})
+    deliver(recipient, local_worker)
+    suppress(recipient.tenant, external_id="000003")
+
+    with patch.object(EmailMessage, "send", side_effect=ValueError(SECRET)):
+        run_as("worker", processing.run)
+
+    assert PrivacyNotice.objects.get().status == "NeedsAttention"
+    assert INTERNAL_ERROR in read_overview(recipient.tenant)
+    assert "Notice not sent" in text_of(sign_in_as("Export viewers", recipient.tenant).get("/admin/"))
+    assert SECRET not in read_tracebacks(caplog)
+    assert read_stalls() == {("failed", "notices")}
+    check_firing(tmp_path, [(scrape_metrics(), 1)], set())
+    PrivacyNotice.objects.update(created_at=ago(125))
+    check_firing(tmp_path, [(scrape_metrics(), 1)], {"ExportsWorkDelayed"})
+
+
+@pytest.mark.parametrize(
+    ("work", "role", "module", "function"),
+    [
+        ("schedules", "api", run_schedules, "record_run"),
+        ("privacy_requests", "worker", processing, "_process"),
+        ("notifications", "worker", sending, "_send"),
+    ],
+)
+def test_exception_is_recorded_on_its_item_and_logged(
+    *,
+    work: str,
+    role: str,
+    module: Any,
+    function: str,
+    approved_destination: Destination,
+    caplog: pytest.LogCaptureFixture,
+) -> None:
+    CREATE_WORK[work](approved_destination, 1)
+
+    with patch.object(module, function, side_effect=ValueError):
+        run_as(role, module.run)
+
+    Subscription.objects.exclude(failing_since=None).update(failing_since=ago(125))
+    assert INTERNAL_ERROR in read_overview(approved_destination.tenant)
+    assert read_stalls() == {("failed", work)}
+    assert module.__file__ in read_tracebacks(caplog)
+
+
+def test_job_that_keeps_raising_is_reported_until_it_succeeds(tenant: Tenant) -> None:
+    with patch("exports.queue.sweeper.run", side_effect=ValueError):
+        run_as("worker", jobs.run, find_job("exports.sweep"))
+
+    assert "exports.sweep Its last run ended with an internal error (ValueError)." in read_overview(tenant)
+    assert read_stalls() == {("failed", "jobs")}
+    run_as("worker", jobs.run, find_job("exports.sweep"))
+    assert read_stalls() == set()
+
+
+def test_job_that_no_longer_finishes_is_reported() -> None:
+    job = find_job("reconciliation.recover")
+    BackgroundJobFactory.create(name=job.name, seconds_ago=job.seconds + 100)
+    assert read_stalls() == set()
+
+    BackgroundJob.objects.filter(name=job.name).update(succeeded_at=ago(job.seconds + 125))
+
+    assert read_stalls() == {("unknown", "jobs")}
+
+
+def test_exception_of_a_poll_is_reported_only_to_the_partners_tenant(approved_destination: Destination) -> None:
+    with patch.object(polling, "run_scans", side_effect=KeyError), pytest.raises(KeyError):
+        run_as("acknowledger", polling.poll_destination, approved_destination.id)
+
+    assert f"{approved_destination.name} Its last run ended" in read_overview(approved_destination.tenant)
+    assert is_all_clear(TenantFactory.create())
