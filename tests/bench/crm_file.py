@@ -68,6 +68,8 @@ def _make_rows(count: int, day: int) -> Iterator[tuple[object, ...]]:
     for n in range(count):
         user, given_name, family_name, company, street, city, job = map(generator.choice, pools)
         notes = "called, will call back" if n % 100 < day else ""
+        if n % 1000 < 100 and n % 100 < day:  # A tenth of the changes are to identifiers.
+            street += "a"
         birthday = f"{1940 + n % 65}-{1 + n % 12:02}-{1 + n % 28:02}"
         yield (
             f"C-{n:08}",

@@ -1,9 +1,9 @@
 """The benchmark's parts. Each is a module with a function `run(bench: Bench) -> Iterator[Figure]`."""
 
-DEFAULT = ("end_to_end", "latency", "cancel", "idle", "isolation", "imports", "build", "delta", "packing", "upload")
+DEFAULT = ("end_to_end", "latency", "cancel", "idle", "isolation", "imports", "build", "people", "delta", "packing", "upload")
 """The benchmark parts that run by default.
 
-The `build` and `delta` parts reuse the contacts created by the `imports` part.
+The `build`, `people` and `delta` parts reuse the contacts created by the `imports` part.
 """
 CONSOLE = "console"
 """The name of the console benchmark. It runs only on request, because it takes longer than all others together."""

@@ -1,0 +1,110 @@
+"""Benchmarks what privacy requests cost: builds and daily imports with and without them, and recording one.
+
+A tenth of the contacts object. Afterwards the requests are removed, so that other parts can reuse the contacts.
+"""
+
+import time
+from collections.abc import Iterator
+from concurrent.futures import Executor
+from uuid import UUID, uuid4
+
+from exports.contacts.links import BATCH_SIZE
+from exports.files.builder import build
+from exports.models import Contact, ContactImport, PrivacyRequest, RequestKind, Tenant
+from exports.privacy.requests import record_objections, record_request
+from exports.privacy.subjects import Subject
+from exports.stop_signal import StopSignal
+from tests.bench.bench import Bench
+from tests.bench.contacts import load_contacts, time_import, upload, vacuum
+from tests.bench.crm_file import EXPORTED, get_crm_file
+from tests.bench.results import Figure, compare, measure_seconds
+from tests.support.contracts import make_contract
+from tests.support.roles import run_as
+
+OBJECTOR_STEP = 10
+SAMPLED_CONTACTS = 5
+MAX_BUILD_RATIO = 2
+MAX_IMPORT_RATIO = 1.3
+MAX_RECORDING_SECONDS = 2
+
+
+def run(bench: Bench) -> Iterator[Figure]:
+    count = bench.sizes.contacts
+    tenant = load_contacts(bench, count)
+    _remove_requests(bench)
+    with bench.start_child() as worker:
+        upload(tenant, get_crm_file(bench.directory, count, day=0))  # an earlier part may have imported the other day
+        worker.submit(time_import).result()
+        plain_builds, plain_imports = _time_daily_work(bench, tenant, worker, rows=count)
+        try:
+            objectors = range(0, count, OBJECTOR_STEP)
+            seconds = measure_seconds(_record_objections, tenant, objectors)
+            with bench.session() as admin:
+                admin.execute("VACUUM ANALYZE privacy_requests, privacy_identifiers, privacy_links")
+            builds, imports = _time_daily_work(bench, tenant, worker, rows=count - len(objectors))
+            recordings = list(_time_recordings(tenant, count))
+        finally:
+            _remove_requests(bench)
+    with_requests = f"with {len(objectors):,} requests"
+    rounds = list(zip(builds, plain_builds, strict=True))
+    yield compare(f"build {with_requests}", "times as long", rounds, at_most=MAX_BUILD_RATIO)
+    rounds = list(zip(imports, plain_imports, strict=True))
+    yield compare(f"daily import {with_requests}", "times as long", rounds, at_most=MAX_IMPORT_RATIO)
+    yield Figure("recording a request, slowest", max(recordings), "s", at_most=MAX_RECORDING_SECONDS)
+    yield Figure("recording objections in batches", len(objectors) / seconds, "per second", detail=f"{seconds:.1f} s")
+
+
+def _time_daily_work(bench: Bench, tenant: Tenant, worker: Executor, rows: int) -> tuple[list[float], list[float]]:
+    """Return the seconds that each round's build took, and the mean of its two imports, to day 1 and back."""
+    builds = []
+    imports = []
+    for _ in range(bench.rounds):
+        vacuum(bench)
+        builds.append(worker.submit(_time_build, tenant.id, rows).result())
+        seconds = 0.0
+        for day in (1, 0):
+            upload(tenant, get_crm_file(bench.directory, bench.sizes.contacts, day))
+            seconds += worker.submit(time_import).result()
+            assert ContactImport.objects.latest("created_at").changed == bench.sizes.contacts // 100
+        imports.append(seconds / 2)
+    return builds, imports
+
+
+def _time_build(tenant_id: UUID, rows: int) -> float:
+    start = time.monotonic()
+    file = run_as("worker", build, uuid4(), uuid4(), tenant_id, make_contract(columns=EXPORTED), StopSignal())
+    seconds = time.monotonic() - start
+    file.delete()
+    assert file.rows == rows, f"The file has {file.rows:,} rows instead of {rows:,}."
+    return seconds
+
+
+def _record_objections(tenant: Tenant, objectors: range) -> None:
+    for start in range(0, len(objectors), BATCH_SIZE):
+        batch = [
+            (PrivacyRequest(tenant=tenant, kind=RequestKind.OBJECTION), Subject(external_id=f"C-{number:08}"))
+            for number in objectors[start : start + BATCH_SIZE]
+        ]
+        assert not any(run_as("api", record_objections, tenant.id, batch))
+
+
+def _time_recordings(tenant: Tenant, count: int) -> Iterator[float]:
+    """Record an objection by each kind of identifier, for several contacts."""
+    ids = [f"C-{number:08}" for number in range(1, count, count // SAMPLED_CONTACTS)]
+    for contact in Contact.objects.filter(tenant=tenant, external_id__in=ids):
+        values = contact.values
+        name = f"{values['given_name']} {values['family_name']}"
+        for subject in (
+            Subject(external_id=str(contact)),
+            Subject(email=values["email"]),
+            Subject(phone=values["phone"]),
+            Subject(name=name, street=values["street"], postal_code=values["postal_code"]),
+        ):
+            request = PrivacyRequest(tenant=tenant, kind=RequestKind.OBJECTION)
+            yield measure_seconds(run_as, "api", record_request, request, subject)
+            assert request.contact_ids == [contact.id]
+
+
+def _remove_requests(bench: Bench) -> None:
+    with bench.session() as admin:
+        admin.execute("TRUNCATE privacy_requests CASCADE")
