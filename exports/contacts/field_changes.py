@@ -36,7 +36,7 @@ from exports.models import (
     Selection,
 )
 from exports.sql import execute
-from exports.states import FieldType, Operator, Status
+from exports.states import FieldRole, FieldType, Operator, Status
 
 _OUTDATED: Final = "The field has been renamed or deleted since this change was requested."
 
@@ -91,6 +91,12 @@ def request_conversion(
     return _queue_preview(field, f"Change {field.label} to {field_type}", settings, created_by)
 
 
+def request_role(field: ContactField, role: FieldRole | None, created_by: str) -> ContactImport:
+    """Queue a preview of giving a field `role`, which another field may lose. It changes all contacts' identifiers."""
+    name = f"Give {field.label} the role {role.label}" if role else f"Remove the role of {field.label}"
+    return _queue_preview(field, name, ImportSettings(field_role=role or ""), created_by)
+
+
 def request_deletion(field: ContactField, created_by: str) -> ContactImport:
     """Queue a `ContactImport` that previews the deletion of a contact field, and return it.
 
@@ -104,9 +110,10 @@ def read_field(tenant_id: UUID, settings: ImportSettings) -> Table:
     """Return the stored values of a contact field as a `Table`, as if they came from an imported file.
 
     The import pipeline uses this table to convert or delete the field. There is one row for each contact
-    that has a value. If the field is being deleted, the values are replaced with empty strings.
+    that has a value, or for every contact if the field's role changes.
+    If the field is being deleted, the values are replaced with empty strings.
     """
-    field = _get_unused_field(tenant_id, settings)
+    field = _get_changeable_field(tenant_id, settings)
     contacts = Contact.objects.filter(tenant_id=tenant_id).order_by("external_id")
     values = contacts.values_list("external_id", f"originals__{field.position - 1}")
     total = contacts.count()
@@ -118,8 +125,8 @@ def read_field(tenant_id: UUID, settings: ImportSettings) -> Table:
         while page := list(values.filter(external_id__gt=after)[:BATCH_SIZE]):
             for external_id, value in page:
                 line += 1
-                if value:
-                    yield line, [external_id, "" if settings.deletes_field else value]
+                if value or settings.field_role is not None:
+                    yield line, [external_id, "" if settings.deletes_field else value or ""]
             after = page[-1][0]
 
     filled = values.filter(**{f"originals__{field.position - 1}__isnull": False})
@@ -131,7 +138,7 @@ def read_field(tenant_id: UUID, settings: ImportSettings) -> Table:
 
 @contextmanager
 def changing_field(tenant_id: UUID, settings: ImportSettings) -> Iterator[None]:
-    """Return a context manager that changes a contact field's type or deletes the field.
+    """Return a context manager that changes a contact field's type or role, or deletes the field.
 
     Call `lock_fields` and `lock_store` before the `with` block. Rewrite the field's stored values inside
     the block.
@@ -140,19 +147,23 @@ def changing_field(tenant_id: UUID, settings: ImportSettings) -> Iterator[None]:
         ContactDataError: The field is in use, or the change would allow a suppressed contact to be
             exported.
     """
-    field = _get_unused_field(tenant_id, settings)
+    field = _get_changeable_field(tenant_id, settings)
     suppressed = _find_suppressed(tenant_id)
-    if not settings.deletes_field:
+    if settings.field_role is not None:
+        ContactField.objects.filter(tenant_id=tenant_id, role=settings.field_role).update(role="")
+        field.role = settings.field_role
+        field.save(update_fields=["role"])
+    elif not settings.deletes_field:
         field.type = settings.field_types[field.key]
         field.currency = settings.currency if field.type == FieldType.NUMBER else ""
         field.save(update_fields=["type", "currency"])
 
     yield
 
-    _require_unused(field)
+    _get_changeable_field(tenant_id, settings)
     if released := sorted(suppressed - _find_suppressed(tenant_id)):
         raise ContactDataError(
-            f"Some contacts are suppressed only through an address in this field ({len(released):,}, such as contact "
+            f"Some contacts are suppressed only through a value in this field ({len(released):,}, such as contact "
             f"number {released[0]}). Record an objection for the ID of each first."
         )
     if settings.deletes_field:
@@ -208,11 +219,12 @@ def _remap_columns(field: ContactField, key: str) -> None:
             record.save(update_fields=["settings"])
 
 
-def _get_unused_field(tenant_id: UUID, settings: ImportSettings) -> ContactField:
+def _get_changeable_field(tenant_id: UUID, settings: ImportSettings) -> ContactField:
     field = ContactField.objects.filter(tenant_id=tenant_id, key__in=settings.columns).first()
     if field is None:
         raise ContactDataError(_OUTDATED)
-    _require_unused(field)
+    if settings.field_role is None:  # A role changes nothing in files.
+        _require_unused(field)
     return field
 
 

@@ -2,12 +2,12 @@
 
 from collections.abc import Iterable
 from enum import StrEnum
-from typing import Any, Final, Self
+from typing import Any, Final, Literal, Self
 
 from pydantic import BaseModel, ConfigDict
 
 from exports.contacts.normalization import DateOrder, ParseOptions
-from exports.states import FieldType
+from exports.states import FieldRole, FieldType
 
 DELIMITERS: Final = (",", ";", "\t", "|")
 PARSE_SETTINGS: Final = ("date_order", "default_country", "decimal_separator", "tag_separator")
@@ -52,6 +52,8 @@ class ImportSettings(BaseModel):
     """The type of each contact field that the import creates or converts, by field key."""
     currency: str = ""
     """The currency of the field that the import converts. If empty, it is detected from the values."""
+    field_role: FieldRole | Literal[""] | None = None
+    """The new role of the field that this import exists to change. Empty removes the role, and None keeps it."""
     deletes_field: bool = False
     """Whether this import exists only to delete a contact field.
 

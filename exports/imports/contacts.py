@@ -70,7 +70,7 @@ class ContactImporter(Importer):
 
 
 class FieldImporter(Importer):
-    """Converts or deletes a field, by importing its stored values again."""
+    """Converts or deletes a field, or changes its role, by importing its stored values again."""
 
     def open(self, _file: IO[bytes] | None) -> AbstractContextManager[Table]:
         return nullcontext(read_field(self.record.tenant_id, self.settings))

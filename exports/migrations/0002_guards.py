@@ -1047,8 +1047,9 @@ CREATE FUNCTION contacts_follow_person() RETURNS trigger LANGUAGE plpgsql AS $pe
 BEGIN
     NEW.former_email_hashes := ARRAY(
         SELECT unnest(OLD.former_email_hashes || OLD.email_hashes) EXCEPT SELECT unnest(NEW.email_hashes) ORDER BY 1);
-    IF OLD.name_hash <> NEW.name_hash AND NOT (OLD.email_hashes || OLD.phone_hashes || OLD.postal_hash)
-                                           && (NEW.email_hashes || NEW.phone_hashes || NEW.postal_hash) THEN
+    -- A field's new role changes the hashes, but no value.
+    IF OLD.name_hash <> NEW.name_hash AND OLD.updated_at <> NEW.updated_at
+       AND NOT (OLD.email_hashes || OLD.phone_hashes || OLD.postal_hash) && (NEW.email_hashes || NEW.phone_hashes || NEW.postal_hash) THEN
         SELECT revision + 1 INTO STRICT NEW.first_revision FROM public.contact_stores WHERE tenant_id = NEW.tenant_id;
     END IF;
     RETURN NEW;

@@ -12,7 +12,7 @@ from django.db import IntegrityError, transaction
 
 from exports.contacts.identifiers import get_hasher
 from exports.contacts.links import StoredDirectory, changing_requests, load_people, save_people
-from exports.contacts.matching import ENTERED, Person
+from exports.contacts.matching import ENTERED, Person, get_kinds
 from exports.errors import ExportError
 from exports.ids import derive_id
 from exports.models import AuditEntry, Destination, PrivacyRequest, RequestKind
@@ -135,6 +135,7 @@ def escalate_to_erasure(objection: PrivacyRequest, actor: str, decisions: Decisi
 
     Raises:
         SubjectError: A decision names a contact that is no longer listed on the objection.
+        DecidedError: A confirmed contact has been rejected meanwhile.
     """
     erasure = PrivacyRequest(
         id=get_erasure_id(objection),
@@ -154,6 +155,8 @@ def escalate_to_erasure(objection: PrivacyRequest, actor: str, decisions: Decisi
         return person
 
     if not PrivacyRequest.objects.filter(id=erasure.id).exists():
+        for number in decisions.confirmed:  # Once the contact is erased, no one could answer this for the objection.
+            decide_match(objection, number, actor, is_same_person=True)
         with suppress(IntegrityError):  # a double click
             _save(erasure, prepare)
     return erasure
@@ -234,8 +237,10 @@ def _link(directory: StoredDirectory, people: Iterable[Person]) -> None:
 
 
 def _decide_automatically(request: PrivacyRequest, person: Person, directory: StoredDirectory) -> Decisions:
-    """Apply rule 4. A contact that merely once had the address is too uncertain, even as the only match."""
-    if [link.state for link in person.links.values()] in ([], [LinkState.LINKED], [LinkState.POSSIBLE]):
+    """Apply rule 4. An only match is uncertain if it merely once had the address, or lacks an entered name."""
+    has_name = IdentifierKind.NAME in get_kinds(person.sources[ENTERED])
+    states = [link.state for link in person.links.values()]
+    if states in ([], [LinkState.LINKED]) or (states == [LinkState.POSSIBLE] and not has_name):
         return Decisions(confirmed=list(person.links))
     if request.kind == RequestKind.ERASURE:
         raise ConfirmationRequiredError(list_matches(person, directory))

@@ -67,9 +67,7 @@ def _make_rows(count: int, day: int) -> Iterator[tuple[object, ...]]:
     pools = [[make() for _ in range(POOL_SIZE)] for make in makers]
     for n in range(count):
         user, given_name, family_name, company, street, city, job = map(generator.choice, pools)
-        notes = "called, will call back" if n % 100 < day else ""
-        if n % 1000 < 100 and n % 100 < day:  # A tenth of the changes are to identifiers.
-            street += "a"
+        notes = "" if n % 100 else f"called on day {day}, will call back"
         birthday = f"{1940 + n % 65}-{1 + n % 12:02}-{1 + n % 28:02}"
         yield (
             f"C-{n:08}",
@@ -80,7 +78,7 @@ def _make_rows(count: int, day: int) -> Iterator[tuple[object, ...]]:
             company,
             "DE",
             notes,
-            street,
+            street if n % 1000 else street + "a" * day,  # a tenth of the changes are to identifiers
             f"{n % 99_999:05}",
             city,
             "Berlin",

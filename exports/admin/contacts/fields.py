@@ -16,12 +16,18 @@ from exports.admin.access import audit, tenant_scope
 from exports.admin.contacts.forms import ParseForm
 from exports.admin.views import Breadcrumbs, ConsoleFormView, ConsoleView
 from exports.contacts.currencies import list_currencies
-from exports.contacts.field_changes import find_partners_using, rename_field, request_conversion, request_deletion
+from exports.contacts.field_changes import (
+    find_partners_using,
+    rename_field,
+    request_conversion,
+    request_deletion,
+    request_role,
+)
 from exports.contacts.fields import ContactDataError, add_field
 from exports.contacts.import_settings import ImportSettings
 from exports.contacts.locks import is_lock_timeout
 from exports.models import ContactField
-from exports.states import FieldType
+from exports.states import FieldRole, FieldType
 
 
 class FieldForm(forms.Form):
@@ -34,8 +40,22 @@ class FieldForm(forms.Form):
     type = forms.ChoiceField(label=gettext_lazy("Type"), choices=[(each, each.capitalize()) for each in FieldType])
 
 
-class ConvertibleFieldForm(ParseForm, FieldForm):
-    """The form for editing a contact field.
+class ExistingFieldForm(FieldForm):
+    """The form for editing a contact field."""
+
+    role = forms.ChoiceField(
+        choices=[("", "None"), *((each, each.label) for each in FieldRole)],
+        required=False,
+        help_text="Names and postal addresses recognize people who made a privacy request. One field has each role.",
+    )
+
+    def clean(self) -> None:
+        if "role" in self.changed_data and {"type", "currency"} & set(self.changed_data):
+            self.add_error("role", "Change the type first, and the role afterwards.")
+
+
+class ConvertibleFieldForm(ParseForm, ExistingFieldForm):
+    """The form for editing a contact field that no contract uses.
 
     If the user changes the field's type, the existing values must be parsed again. The form therefore includes
     parsing options.
@@ -88,10 +108,10 @@ class FieldFormView(ConsoleFormView):
 
     def get_form(self, _form_class: type[forms.BaseForm] | None = None) -> FieldForm:
         """Return the form. If a contract uses the contact field, the field's key and type are read-only."""
-        form = FieldForm(**self.get_form_kwargs())
         if self.field is None:
-            return form
+            return FieldForm(**self.get_form_kwargs())
         if find_partners_using(self.field):
+            form = ExistingFieldForm(**self.get_form_kwargs())
             for name in ("key", "type"):
                 form.fields[name].disabled = True
                 form.fields[name].help_text = _("Fixed, because a contract uses this field.")
@@ -101,7 +121,7 @@ class FieldFormView(ConsoleFormView):
         return form
 
     def form_valid(self, form: FieldForm) -> HttpResponse:
-        """Save the contact field. If the user chose a different type, redirect to a preview of the conversion."""
+        """Save the contact field. If the user chose another type or role, redirect to a preview of the change."""
         try:
             with transaction.atomic():
                 return self._change(self.field, form) if self.field else self._add(form)
@@ -136,6 +156,9 @@ class FieldFormView(ConsoleFormView):
             settings = ImportSettings(currency=data["currency"], **form.get_parse_settings())
             record = request_conversion(field, data["type"], settings, actor_name(self.request.user))
             return redirect("admin:import", record.id)
+        if "role" in form.changed_data:
+            role = FieldRole(data["role"]) if data["role"] else None
+            return redirect("admin:import", request_role(field, role, actor_name(self.request.user)).id)
         return redirect("admin:fields")
 
 

@@ -270,7 +270,7 @@ class SelectionStep(StepView):
         """
         filled: dict[str, Any] = {}
         if preset := load_presets().get(form.cleaned_data.get("preset", "")):
-            filled = preset.get_terms()
+            filled = preset.get_terms(self.contact_fields)
             messages.success(
                 self.request,
                 f"Columns and file format now follow {preset.title}. {preset.notes} Source: {preset.source}",

@@ -254,8 +254,8 @@ class EraseView(ActionView):
             erasure = requests.escalate_to_erasure(
                 self.privacy_request, actor_name(self.request.user), requests.Decisions(form.cleaned_data["contacts"])
             )
-        except (SubjectError, OperationalError) as error:
-            form.add_error(None, str(error) if isinstance(error, SubjectError) else BUSY)
+        except (SubjectError, requests.DecidedError, OperationalError) as error:
+            form.add_error(None, BUSY if isinstance(error, OperationalError) else str(error))
             return self.form_invalid(form)
         return redirect("admin:privacy_request", erasure.id)
 

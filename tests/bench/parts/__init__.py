@@ -1,6 +1,18 @@
 """The benchmark's parts. Each is a module with a function `run(bench: Bench) -> Iterator[Figure]`."""
 
-DEFAULT = ("end_to_end", "latency", "cancel", "idle", "isolation", "imports", "build", "people", "delta", "packing", "upload")
+DEFAULT = (
+    "end_to_end",
+    "latency",
+    "cancel",
+    "idle",
+    "isolation",
+    "imports",
+    "build",
+    "people",
+    "delta",
+    "packing",
+    "upload",
+)
 """The benchmark parts that run by default.
 
 The `build`, `people` and `delta` parts reuse the contacts created by the `imports` part.

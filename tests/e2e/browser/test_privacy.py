@@ -4,7 +4,8 @@ from collections.abc import Callable
 
 import pytest
 
-from exports.models import Destination, Tenant
+from exports.models import Contact, Destination, Tenant
+from exports.privacy.subjects import find_suppressing_requests
 from tests.support.browser.tab import BrowserTab
 from tests.support.constants import ALIASES
 from tests.support.factories import ContactFactory, ExportedContactsFactory, ExportFactory, UserFactory
@@ -37,3 +38,27 @@ def test_privacy_objection_can_be_recorded_and_lifted(
     page.get_by_label("Reason").fill("Consented again")
     page.get_by_role("button", name="Lift suppression").click()
     page.get_by_text("Consented again").first.wait_for()
+
+
+def test_person_is_found_by_name_and_a_spouse_is_released(open_tab: Callable[..., BrowserTab], tenant: Tenant) -> None:
+    home = {"family_name": "Lee", "email": "lee@example.org", "street": "1 High St", "postal_code": "SW1A 1AA"}
+    ContactFactory.create(tenant=tenant, external_id="C-1", given_name="Pat", city="London", **home)
+    ContactFactory.create(tenant=tenant, external_id="C-2", given_name="Sam", city="London", **home)
+    ContactFactory.create(tenant=tenant, external_id="C-3", given_name="Pat", family_name="Lee", street="2 Low Rd")
+    officer = open_tab(UserFactory.create(tenants=[tenant], role="Privacy officers"))
+
+    page = officer.open("/admin/privacy-requests/search/")
+    page.get_by_label("Name").fill("pat lee")
+    page.keyboard.press("Enter")
+    page.get_by_role("heading", name="Which contact is the person?").wait_for()
+    officer.check_accessibility("privacy-namesakes")
+    page.get_by_role("row").filter(has_text="1 High St").get_by_role("button", name="Choose").click()
+    page.get_by_role("heading", name="Record a request").wait_for()
+    officer.check_accessibility("privacy-matches")
+    page.get_by_role("button", name="Record objection").click()
+    page.get_by_text("left out of every export, but 1 possible match needs your decision.").wait_for()
+    officer.check_accessibility("privacy-undecided")
+    page.get_by_role("row").filter(has_text="Sam Lee").get_by_role("button", name="Someone else").click()
+    page.get_by_role("heading", name="Is this the same person?").wait_for(state="detached")
+
+    assert [str(each) for each in Contact.objects.all() if find_suppressing_requests(each)] == ["C-1"]

@@ -161,6 +161,7 @@ def test_erasing_an_objector_after_a_merge_asks_again_and_erases_the_new_contact
 
     assert len(checked) == 2
     assert list_stored() == set()
+    assert crm.read(objection)["status"] == "Completed"
     assert "All values and identifiers were deleted." in text_of(officer.get(page))
 
 
@@ -255,6 +256,12 @@ def test_contact_that_once_had_the_address_is_listed_but_neither_left_out_nor_er
     assert crm.send() == {"A"}
     crm.decide(request, "A", is_same_person=True)
     assert crm.send() == set()
+
+
+def test_only_match_is_not_erased_if_it_has_another_name_than_was_entered(crm: Crm) -> None:
+    crm.upload("S,Sam,Lee,p@example.org")
+    crm.post(status=409, kind="Erasure", name="Pat Lee", email="p@example.org")
+    assert crm.send() == {"S"}
 
 
 def test_erasure_waits_for_decisions_and_acts_on_them(crm: Crm) -> None:

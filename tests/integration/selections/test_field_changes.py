@@ -12,7 +12,7 @@ from exports.models import ContactImport, ContractDraft, ImportStatus, Selection
 from tests.support.console.pages import EXPORTS, sign_in_as, submit_form
 from tests.support.constants import ALIASES
 from tests.support.contacts import delete, import_text, read_values, run_imports
-from tests.support.factories import ContractDraftFactory, DestinationFactory
+from tests.support.factories import ContactFieldFactory, ContractDraftFactory, DestinationFactory
 from tests.support.privacy import erase, suppress
 from tests.support.roles import RoleClient
 from tests.support.selections import GermanPartner
@@ -55,9 +55,24 @@ def test_email_field_cannot_change_while_a_suppression_depends_on_it(
     refused = confirm_change(manager, submit_form(manager, url, type="text").url)
 
     assert german_partner.receive(german_partner.create()) == ["ann", "bob", "cy"]
-    assert "suppressed only through an address in this field" in refused.detail
+    assert "suppressed only through a value in this field" in refused.detail
     suppress(german_partner.tenant, external_id="eve")
     assert confirm_change(manager, submit_form(manager, url, type="text").url).status == ImportStatus.COMPLETED
+
+
+def test_role_moves_to_another_field_and_then_identifies_people(
+    german_partner: GermanPartner, manager: RoleClient
+) -> None:
+    tenant = german_partner.tenant
+    ContactFieldFactory.create(tenant=tenant, key="line_1")
+    eve = {"given_name": "Eve", "family_name": "Ott", "postal_code": "12345", "country": "DE"}
+    save_contacts(tenant.id, {"eve": eve | {"line_1": "1 High St"}, "other": eve | {"street": "1 High St"}})
+
+    preview = submit_form(manager, get_field_url(german_partner, "line_1"), role="street").url
+    assert confirm_change(manager, preview).status == ImportStatus.COMPLETED
+    suppress(tenant, name="Eve Ott", street="1 High St", postal_code="12345")
+
+    assert german_partner.receive(german_partner.create()) == ["ann", "bob", "cy", "other"]
 
 
 def test_suppression_applies_to_email_addresses_used_as_contact_ids(german_partner: GermanPartner) -> None:

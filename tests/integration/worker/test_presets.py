@@ -8,8 +8,10 @@ from pathlib import Path
 import pytest
 
 from config.dev.partner import PartnerAccount
+from exports.contacts.field_changes import rename_field
+from exports.contacts.fields import get_fields
 from exports.contracts.presets import load_presets
-from tests.support.factories import ContactFactory, ExportFactory, RecipientFactory
+from tests.support.factories import ContactFactory, ExportFactory, RecipientFactory, TenantFactory
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
@@ -19,14 +21,17 @@ GOLDEN = Path(__file__).with_name("presets")
 
 @pytest.mark.parametrize("name", load_presets())
 def test_each_preset_produces_its_expected_file(local_worker: LocalWorker, partner: PartnerAccount, name: str) -> None:
-    recipient = RecipientFactory.create(account=partner, contacts=0, terms=load_presets()[name].get_terms())
+    tenant = TenantFactory.create()
+    rename_field(get_fields(tenant.id)["family_name"], "surname")
+    terms = load_presets()[name].get_terms(get_fields(tenant.id))
+    recipient = RecipientFactory.create(tenant=tenant, account=partner, terms=terms)
     ContactFactory.create(
         tenant=recipient.tenant,
         external_id="1",
         email=" Zoe@Example.ORG",
         phone="030 / 123 45 67",
         given_name="Zoë",
-        family_name="ÖZ",
+        surname="ÖZ",
         company='Café "Elbe"',
         street="Lindenweg 4\nHinterhaus",
         postal_code="01067",
