@@ -8,6 +8,7 @@ from django import forms
 from django.contrib import messages
 from django.core.exceptions import BadRequest
 from django.db import OperationalError
+from django.db.models import prefetch_related_objects
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
 from django.template.defaultfilters import pluralize
@@ -15,7 +16,6 @@ from django.urls import reverse
 from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
-from django.views import View
 
 from exports.access import TenantScope, actor_name
 from exports.admin.access import audit, require_permission, selected_scope, tenant_scope
@@ -105,6 +105,11 @@ class RequestMixin(ConsoleMixin):
         return reverse("admin:privacy_request", args=[self.privacy_request.id])
 
 
+class DecisionForm(forms.Form):
+    contact = forms.IntegerField(min_value=1, max_value=2**63 - 1)
+    decision = forms.ChoiceField(choices=[("same", "Same person"), ("other", "Someone else")])
+
+
 class RequestView(RequestMixin, ConsoleView):
     """The page that shows the completed and pending steps of a privacy request."""
 
@@ -121,6 +126,8 @@ class RequestView(RequestMixin, ConsoleView):
         For an erasure, also add the partners that are still waiting for a delta file that removes the contact.
         """
         shown = self.privacy_request
+        prefetch_related_objects([shown], "links", "notices")
+        is_unplanned = not (shown.planned_at or shown.lifted_at)
         mentions = DestinationContract.objects.filter(id__in=shown.mentioned_in)
         notices = shown.notices.select_related("destination").order_by("destination__name", "created_at")
         removals = find_pending_removals(shown)
@@ -132,7 +139,7 @@ class RequestView(RequestMixin, ConsoleView):
             confirmed=[each for each in matches if each.state is LinkState.CONFIRMED],
             rejected=[each for each in matches if each.state is LinkState.REJECTED],
             has_failed_notices=any(each.status == "NeedsAttention" for each in notices),
-            is_preparing=shown.status == "InProgress" and not notices and not removals,
+            is_preparing=(is_unplanned or shown.status == "InProgress") and not notices and not removals,
             erasure=PrivacyRequest.objects.filter(id=requests.get_erasure_id(shown)).first(),
             notices=[(each, get_content(each) if each.status == "NeedsAttention" else None) for each in notices],
             mentions=mentions.select_related("destination").order_by("destination__name", "version"),
@@ -142,43 +149,31 @@ class RequestView(RequestMixin, ConsoleView):
         )
 
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
-        """Download the person's disclosure records, or requeue the privacy notices that failed."""
+        """Download the person's disclosure records, decide a match, or requeue the privacy notices that failed."""
         shown = self.privacy_request
         if "download" in request.POST:
             audit(request, "Downloaded disclosure records", shown)
             return download_disclosures(shown.tenant_id, find_confirmed_disclosures(shown))
         require_permission(request, "exports.change_privacyrequest")
-        shown.notices.filter(closed_at=None).exclude(problem="").update(problem="", due_at=ClockTimestamp())
+        if "decision" in request.POST:
+            self._decide(DecisionForm(request.POST))
+        else:
+            shown.notices.filter(closed_at=None).exclude(problem="").update(problem="", due_at=ClockTimestamp())
         return redirect(self.get_success_url())
 
-
-class DecisionForm(forms.Form):
-    contact = forms.IntegerField(min_value=1, max_value=2**63 - 1)
-    decision = forms.ChoiceField(choices=[("same", "Same person"), ("other", "Someone else")])
-
-
-class DecideView(RequestMixin, View):
-    """Confirms or rejects one of a request's undecided matches."""
-
-    permission_required = "exports.change_privacyrequest"
-
-    def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
-        shown = self.privacy_request
-        form = DecisionForm(request.POST)
+    def _decide(self, form: DecisionForm) -> None:
         if not form.is_valid():
             raise BadRequest("Invalid decision.")
         is_same_person = form.cleaned_data["decision"] == "same"
-        if is_same_person and shown.kind == RequestKind.ERASURE:
-            require_permission(request, "exports.add_privacyrequest")
+        if is_same_person and self.privacy_request.kind == RequestKind.ERASURE:
+            require_permission(self.request, "exports.add_privacyrequest")
+        actor = actor_name(self.request.user)
         try:
             requests.decide_match(
-                shown, form.cleaned_data["contact"], actor_name(request.user), is_same_person=is_same_person
+                self.privacy_request, form.cleaned_data["contact"], actor, is_same_person=is_same_person
             )
-        except (SubjectError, requests.DecidedError) as error:
-            messages.error(request, str(error))
-        except OperationalError:
-            messages.error(request, BUSY)
-        return redirect(self.get_success_url())
+        except (SubjectError, requests.DecidedError, OperationalError) as error:
+            messages.error(self.request, BUSY if isinstance(error, OperationalError) else str(error))
 
 
 class ReasonForm(forms.Form):

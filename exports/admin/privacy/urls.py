@@ -13,7 +13,6 @@ def get_privacy_urls(site: AdminSite) -> list[URLPattern]:
         ("", requests.RequestListView.as_view(), "privacy_requests"),
         ("search/", search.SearchView.as_view(), "privacy_search"),
         ("<uuid:request_id>/", requests.RequestView.as_view(), "privacy_request"),
-        ("<uuid:request_id>/decide/", requests.DecideView.as_view(), "privacy_decide"),
         ("<uuid:request_id>/erase/", requests.EraseView.as_view(), "privacy_erase"),
         ("<uuid:request_id>/lift/", requests.LiftView.as_view(), "privacy_lift"),
         (f"{partner}/dismiss-notice/", requests.DismissNoticeView.as_view(), "privacy_dismiss_notice"),

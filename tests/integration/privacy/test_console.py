@@ -122,7 +122,7 @@ def test_privacy_pages_enforce_permissions_and_tenant_isolation(recipient: Recip
     erasure = {"external_id": ID, "request_id": uuid.uuid4(), "kind": "Erasure", "confirms_erasure": "on"}
     assert reader.post(SEARCH, erasure).status_code == 403
     dismiss = f"partners/{recipient.destination.id}/dismiss"
-    for action in ("", "decide/", "lift/", "erase/", f"{dismiss}-notice/", f"{dismiss}-removal/"):
+    for action in ("", "lift/", "erase/", f"{dismiss}-notice/", f"{dismiss}-removal/"):
         assert reader.post(page + action, {"reason": "x"}).status_code == 403
         assert outsider.post(page + action, {"reason": "x"}).status_code == 404
     assert (

@@ -277,9 +277,7 @@ def test_erasure_waits_for_decisions_and_acts_on_them(crm: Crm) -> None:
 
     for external_id, decision in (("D", "same"), ("S", "other")):
         assert crm.read(request)["status"] == "NeedsAttention"
-        officer.post(
-            f"{page}decide/", {"contact": Contact.objects.get(external_id=external_id).id, "decision": decision}
-        )
+        officer.post(page, {"contact": Contact.objects.get(external_id=external_id).id, "decision": decision})
 
     assert [each["external_id"] for each in crm.named()] == ["D"]
     assert crm.send() == list_stored() == {"S"}
