@@ -27,6 +27,7 @@ nav:
       - operating.md
       - contacts.md
       - partners.md
+      - mailings.md
       - names-and-deltas.md
       - privacy.md
       - team.md

@@ -9,12 +9,13 @@ the models.
 """
 
 import json
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import NamedTuple, TypeVar
 from uuid import UUID
 
 from django.db import models
+from psycopg.types.json import Jsonb
 
 from exports.sql import STATEMENTS, Row, execute
 from exports.states import (
@@ -46,6 +47,8 @@ _DELAY = "FROM holds h WHERE h.job_id = export_jobs.id AND h.cause = 'Delayed'"
 _POLICY_ANNOTATIONS = {
     "web_request_id": "(SELECT c.web_request_id FROM creation_requests c WHERE c.job_id = export_jobs.id)",
     "selection_id": "(SELECT c.selection_id FROM creation_requests c WHERE c.job_id = export_jobs.id)",
+    "column_values": """coalesce((SELECT c.column_values::json FROM creation_requests c
+                                    WHERE c.job_id = export_jobs.id), '{}')""",
     "is_delayed": f"EXISTS (SELECT {_DELAY} AND h.ended_at IS NULL AND h.until > clock_timestamp())",
     "delayed_until": f"(SELECT max(least(h.until, h.ended_at)) {_DELAY})",
     "tenant_is_active": "(SELECT t.is_active FROM tenants t WHERE t.id = tenant_id)",
@@ -71,6 +74,8 @@ class ExportJobManager(StatementManager[Model]):
         created_by: str,
         selection_id: UUID | None = None,
         not_before: datetime | None = None,
+        name: str = "",
+        column_values: Mapping[str, str] | None = None,
         window_seconds: int = 0,
         web_request_id: str | None = None,
     ) -> WriteResult:
@@ -91,6 +96,8 @@ class ExportJobManager(StatementManager[Model]):
             created_by=created_by,
             selection_id=selection_id,
             not_before=not_before,
+            name=name,
+            column_values=Jsonb(column_values or {}),
             window_seconds=window_seconds,
             web_request_id=web_request_id,
         )

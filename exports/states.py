@@ -422,4 +422,5 @@ class ColumnFormat(StrEnum):
     SHA256 = "sha256"
     SHA256_DIGITS = "sha256_digits"
     CONSTANT = "constant"
+    PER_EXPORT = "per_export"
     CHANGE = "change"

@@ -62,6 +62,7 @@ class NotChanged:
     - The export is no longer queued.
     - The export's version differs from `expected_version`.
     - The export is a replacement for another export.
+    - The export has values that were entered for its partner's columns.
     - The export cannot use the new destination.
     """
 

@@ -25,20 +25,27 @@ from structlog.contextvars import get_contextvars
 from exports.contracts.contract import Contract
 from exports.contracts.versions import find_contract
 from exports.database.lost_response import write_or_reread
+from exports.errors import ExportError
 from exports.failpoints import failpoint
 from exports.files.selections import check_selection, save_selection
 from exports.models import CreationRequest, Destination, ExportJob, Selection
 from exports.states import derive_delivery_key
 
 if TYPE_CHECKING:
+    from collections.abc import Mapping
     from uuid import UUID
 
 
 logger = logging.getLogger(__name__)
 
 MAX_DELAY = timedelta(days=90)
+MAX_NAME_LENGTH = 100
 RETRY_TIMEOUT_SECONDS = 2.0
 """How long to keep retrying after transient database errors. The time is short because the caller is waiting."""
+
+
+class ColumnValuesError(ExportError):
+    """The values do not match the columns that the contract lets each export fill."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,6 +90,8 @@ class _Request:
     created_by: str
     selection_id: UUID | None
     not_before: datetime | None
+    name: str
+    column_values: Mapping[str, str]
     window_seconds: int
 
 
@@ -93,6 +102,8 @@ def create_export(
     *,
     selection: Selection | None = None,
     not_before: datetime | None = None,
+    name: str = "",
+    column_values: Mapping[str, str] | None = None,
     from_console: bool = False,
 ) -> CreationResult:
     """Create an export.
@@ -107,6 +118,8 @@ def create_export(
             `build_selection()`.
         not_before: The earliest start time. A time in the past is accepted, so that a delayed retry does
             not fail.
+        name: Shown in lists and found by searches.
+        column_values: The text of the contract's per-export columns, by header. Each must match `COLUMN_VALUE`.
         from_console: Whether the request came from the console. If true, users have the contract's
             `console_cancellation_seconds` to cancel the export before it starts. Otherwise,
             `cancellation_seconds` applies.
@@ -114,6 +127,7 @@ def create_export(
     Raises:
         SelectionError: The selection is not valid for the partner or the tenant's fields. Nothing was
             written.
+        ColumnValuesError: The values do not match the contract's columns. Nothing was written.
     """
     request = _Request(
         job_id=job_id or uuid.uuid4(),
@@ -122,12 +136,19 @@ def create_export(
         created_by=created_by,
         selection_id=selection.id if selection else None,
         not_before=not_before,
+        name=name,
+        column_values=column_values or {},
         window_seconds=get_cancellation_window(destination, from_console=from_console),
     )
+    contract = find_contract(destination.active_contract_id)
+    conflict = contract.find_value_conflict(request.column_values) if contract else ""
     # A retry returns its export even if the contract or the fields have changed since.
-    if selection is not None and not CreationRequest.objects.filter(job_id=request.job_id).exists():
-        check_selection(selection, find_contract(destination.active_contract_id))
-        save_selection(selection)
+    if (selection or conflict) and not CreationRequest.objects.filter(job_id=request.job_id).exists():
+        if conflict:
+            raise ColumnValuesError(conflict)
+        if selection:
+            check_selection(selection, contract)
+            save_selection(selection)
     unknown: CreationResult = ResultUnknown(request.job_id)
     result = write_or_reread(
         lambda: _write(request),
@@ -169,6 +190,8 @@ def _write(request: _Request) -> CreationResult:
             created_by=request.created_by,
             selection_id=request.selection_id,
             not_before=request.not_before,
+            name=request.name,
+            column_values=request.column_values,
             window_seconds=request.window_seconds,
             web_request_id=get_contextvars().get("request_id"),
         )
@@ -206,6 +229,8 @@ def _check_replay(request: _Request) -> CreationResult:
         replaces_job_id=None,
         selection=request.selection_id,
         not_before=request.not_before,
+        name=request.name,
+        column_values=request.column_values,
     )
     if not recorded.exists():
         return IdReused()

@@ -189,7 +189,12 @@ def find_original(tenant_id: UUID, job_id: UUID) -> ExportJob | None:
 def find_refusal(job: ExportJob, *, overwrites: bool = False) -> str:
     """Return why the partner's active contract does not allow this export to be replaced, or an empty string."""
     contract = find_contract(job.destination.active_contract_id)
-    return find_replacement_conflict(job, contract, overwrites=overwrites) if contract else ""
+    if contract is None:
+        return ""
+    values = CreationRequest.objects.filter(job_id=job.id).values_list("column_values", flat=True).first()
+    if conflict := contract.find_value_conflict(values or {}):
+        return f"{conflict} Start a new export."
+    return find_replacement_conflict(job, contract, overwrites=overwrites)
 
 
 def list_objections(original: ExportJob, answers: Answers) -> tuple[str, ...]:

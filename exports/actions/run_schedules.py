@@ -110,6 +110,8 @@ def record_run(schedule: Schedule, due_at: datetime, outcome: RunOutcome) -> Non
             delivery_key=derive_delivery_key(job_id),
             created_by=schedule.actor,
             selection_id=schedule.selection_id,
+            name=schedule.name,
+            column_values=schedule.column_values,
             window_seconds=get_cancellation_window(schedule.destination),
         )
     ScheduleRun.objects.create(schedule=schedule, due_at=due_at, outcome=outcome, job_id=job_id)

@@ -10,10 +10,11 @@ from typing import Any, Final
 from django import forms
 from django.http import QueryDict
 
-from exports.admin.contract_text import OPERATOR_LABELS, join_values
+from exports.admin.contract_text import OPERATOR_LABELS, describe_preference, join_values
 from exports.admin.rows import Row, RowForm, RowFormSet, TypedSelect, make_formset
 from exports.contacts.conditions import (
     MAX_CONDITIONS,
+    POSTAL_ADDRESS,
     WITH_DAYS,
     WITH_SEVERAL_VALUES,
     WITHOUT_VALUE,
@@ -25,6 +26,7 @@ from exports.contacts.conditions import (
     walk,
 )
 from exports.contacts.field_types import TYPES
+from exports.contacts.fields import EXTERNAL_ID
 from exports.files.conditions import Fields, compose_condition
 
 _HINTS: Final = (
@@ -135,3 +137,25 @@ def _nest(rows: Iterable[tuple[str, Row]]) -> list[Row]:
 
 
 ConditionFormSet = make_formset(ConditionForm, MAX_CONDITIONS, GroupingFormSet)
+
+
+def make_rule_inputs(fields: Fields, stored: Row | None) -> dict[str, forms.Field]:
+    """Return the inputs for a `OneRowPer`. Render them with components/one_row_per.html."""
+    rule = {"field": "", "prefer": ""} | (stored or {})
+    keys = {"": "Contact", POSTAL_ADDRESS: "Postal address"}
+    keys |= {key: each.label for key, each in fields.items() if key != EXTERNAL_ID and not TYPES[each.type].is_category}
+    ranked = ["", *(key for key, each in fields.items() if TYPES[each.type].superlative)]
+    preferences = {key: describe_preference(key, fields) for key in ranked}
+    # A rule whose field was deleted must fail validation, not disappear.
+    keys.setdefault(rule["field"], f"{rule['field']} (missing)")
+    preferences.setdefault(rule["prefer"], f"{rule['prefer']} (missing)")
+    return {
+        "merge_by": forms.ChoiceField(label="One row per", choices=keys, initial=rule["field"], required=False),
+        "prefer": forms.ChoiceField(label="preferring", choices=preferences, initial=rule["prefer"], required=False),
+    }
+
+
+def read_rule(form: forms.Form) -> Row | None:
+    """Return the rule in a validated form's inputs, as JSON."""
+    key = form.cleaned_data.get("merge_by")
+    return {"field": key, "prefer": form.cleaned_data.get("prefer", "")} if key else None

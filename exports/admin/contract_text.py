@@ -4,7 +4,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from enum import StrEnum
 from typing import Any, Final
 
-from exports.contacts.conditions import WITH_DAYS, Condition, Entry, Group, walk
+from django.template.defaultfilters import pluralize
+
+from exports.contacts.conditions import POSTAL_ADDRESS, WITH_DAYS, Condition, Entry, Group, OneRowPer, walk
+from exports.contacts.field_types import TYPES
+from exports.contacts.fields import get_fields
 from exports.contracts.checks import decode_host_key, fingerprint
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import ControlContent, ControlFile, ExistenceCheck, Publishing
@@ -12,7 +16,9 @@ from exports.contracts.file_format import Encoding, LineBreaks, LineEnd
 from exports.contracts.pgp import describe_keys
 from exports.contracts.selection import Column
 from exports.files.conditions import Fields
-from exports.files.counts import BuildCounts
+from exports.files.counts import BuildCounts, StepKind
+from exports.files.review import Explanation
+from exports.models import Contact
 from exports.states import ColumnFormat, Operator
 
 OPERATOR_LABELS: Final = {
@@ -47,6 +53,7 @@ FORMAT_LABELS: Final = {
     ColumnFormat.SHA256: "SHA-256",
     ColumnFormat.SHA256_DIGITS: "SHA-256 without the +",
     ColumnFormat.CONSTANT: "Fixed text",
+    ColumnFormat.PER_EXPORT: "Entered for each export",
     ColumnFormat.CHANGE: "Change marker",
 }
 _CHOICE_LABELS: Final[dict[StrEnum, str]] = {
@@ -64,6 +71,11 @@ _CHOICE_LABELS: Final[dict[StrEnum, str]] = {
     LineBreaks.COMMA: "Replace with a comma",
     ControlContent.CHECKSUM: "SHA-256 checksum",
     ControlContent.SUMMARY: "Name, size and checksum",
+}
+_STEP_REASONS: Final = {
+    StepKind.LISTED_IDS: "The export lists other contacts by ID.",
+    StepKind.PRIVACY_REQUESTS: "A privacy request leaves the contact out.",
+    StepKind.EMPTY_KEY: "The contact has no value in the key column.",
 }
 
 
@@ -108,6 +120,33 @@ def _describe_comparison(condition: Condition, fields: Fields) -> str:
     return f"{get_field_label(condition.field, fields)} {comparison}{or_empty}"
 
 
+def describe_rule(rule: OneRowPer, fields: Fields) -> str:
+    """Return what there is one row per, such as "Postal address, preferring the highest Total given"."""
+    key = "Postal address" if rule.field == POSTAL_ADDRESS else get_field_label(rule.field, fields)
+    return f"{key}, preferring {describe_preference(rule.prefer, fields)}"
+
+
+def describe_preference(key: str, fields: Fields) -> str:
+    if key not in fields:
+        return key or "the oldest contact"
+    return f"the {TYPES[fields[key].type].superlative} {fields[key].label}"
+
+
+def describe_explanation(explanation: Explanation, contact: Contact) -> str:
+    """Return why a contact is left out, with its values in the fields that were tested."""
+    step = explanation.step
+    if step.entry is None:
+        return _STEP_REASONS.get(step.kind, f"{step.label}.")
+    values = []
+    for field in explanation.tested:
+        original = contact.get_original(field)
+        invalid = " (invalid)" if original and not contact.get_normalized(field) else ""
+        values.append(f"{field.label} is “{original}”{invalid}." if original else f"{field.label} is empty.")
+    source = "contract" if step.kind is StepKind.CONTRACT_CONDITION else "export"
+    condition = describe_condition(step.entry, get_fields(contact.tenant_id))
+    return " ".join([f"The {source} requires “{condition}”.", *values])
+
+
 def describe_format(column: Column) -> str:
     """Return the label of a column's format, followed by `column.value` in quotes if there is a value."""
     label = FORMAT_LABELS[column.format]
@@ -118,9 +157,15 @@ def describe_column(column: Column, fields: Fields) -> str:
     """Return a column as text, such as "MAIL: Email (SHA-256)"."""
     if not column.has_contact_data:
         return f"{column.header}: {describe_format(column)}"
-    text = get_field_label(column.field, fields)
-    if column.format is not ColumnFormat.AS_STORED:
-        text += f" ({describe_format(column)})"
+    text = " + ".join(get_field_label(key, fields) for key in column.field_keys)
+    notes = {
+        describe_format(column): column.format is not ColumnFormat.AS_STORED,
+        f"separated by “{column.separator}”": column.joined_with and column.separator != " ",
+        f"line {column.line}": column.line,
+        f"at most {column.max_length} characters": column.max_length,
+    }
+    if applicable := [note for note, applies in notes.items() if applies]:
+        text += f" ({', '.join(applicable)})"
     return f"{column.header}: {text}" if column.header else text
 
 
@@ -144,6 +189,8 @@ def _describe_value(value: object, fields: Fields) -> str:
     match value:
         case Condition() | Group():
             return describe_condition(value, fields)
+        case OneRowPer():
+            return describe_rule(value, fields)
         case Column():
             return describe_column(value, fields)
         case ControlFile():
@@ -174,14 +221,13 @@ def list_changes(
 
 
 def describe_counts(counts: BuildCounts, fields: Fields) -> Iterator[str]:
-    """Yield lines of text with an export's counts of omitted contacts and invalid values (invariant I13)."""
-    reasons = (
-        (counts.suppressed, "suppressed"),
-        (counts.unmatched_invalid, "a condition tests an invalid value"),
-        (counts.empty_keys, "empty key"),
-        (counts.duplicate_keys, "duplicate key"),
-    )
-    yield from (f"{count:,} left out: {reason}" for count, reason in reasons if count)
+    """Yield what the waterfall does not show: invalid and cut values, and omitted removals (invariant I13)."""
+    if count := counts.untold:
+        yield f"The partner is not told about {count:,} contact{pluralize(count)} that left the selection"
+    for header, count in counts.cut.items():
+        yield f"{header}: {count:,} cut to the maximum length"
     for key, count in counts.invalid.items():
         treatment = "written as empty" if key in counts.blanked else "sent as imported"
         yield f"{get_field_label(key, fields)}: {count:,} invalid, {treatment}"
+    if count := counts.unmatched_invalid:
+        yield f"{count:,} left out: a condition tests an invalid value"

@@ -71,15 +71,17 @@ class RowForm(forms.Form):
         """Whether the user left the row empty."""
         return not any(self[name].data for name in self.main_inputs)
 
-    def add_field_picker(self, extra: Sequence[tuple[str, str]] = ()) -> None:
-        """Add a select input named `field`, which offers the tenant's contact fields and then the `extra` choices."""
+    def add_field_picker(
+        self, extra: Sequence[tuple[str, str]] = (), name: str = "field", label: str = "Field"
+    ) -> None:
+        """Add a select input that offers the tenant's contact fields and then the `extra` choices."""
         labels = {key: field.label for key, field in self.contact_fields.items()}
         choices = {"": "Choose a field"} | labels | dict(extra)
         # A field may be renamed while a draft uses it. Its row must fail validation, not turn blank and be skipped.
-        if key := self.initial.get("field"):
+        if key := self.initial.get(name):
             choices.setdefault(key, f"{key} (missing)")
         widget = TypedSelect({key: [field.type] for key, field in self.contact_fields.items()})
-        self.fields["field"] = forms.ChoiceField(choices=choices, required=False, widget=widget)
+        self.fields[name] = forms.ChoiceField(label=label, choices=choices, required=False, widget=widget)
 
     def from_row(self, row: Row) -> dict[str, Any]:
         """Convert one row of JSON data to values for the form's inputs."""

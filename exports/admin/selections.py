@@ -5,27 +5,38 @@ The "New export" page and the schedule pages share them.
 
 import uuid
 from typing import Any, Final
+from urllib.parse import quote
 
 from django import forms
-from django.core.exceptions import ValidationError
+from django.core.exceptions import NON_FIELD_ERRORS, BadRequest, ValidationError
 from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
+from exports.actions.create_export import MAX_NAME_LENGTH
 from exports.admin.access import tenant_scope
-from exports.admin.conditions import ConditionFormSet
-from exports.admin.contract_text import describe_condition
+from exports.admin.conditions import ConditionFormSet, make_rule_inputs, read_rule
+from exports.admin.contract_text import describe_condition, describe_rule
 from exports.admin.forms import ActionForm, DestinationField
 from exports.admin.views import ConsoleFormView
+from exports.contacts.conditions import OneRowPer
 from exports.contacts.fields import get_fields
+from exports.contracts.selection import COLUMN_VALUE, COLUMN_VALUE_RULE
 from exports.contracts.versions import find_contract
 from exports.errors import SelectionError
-from exports.files.selections import MAX_LISTED_CONTACTS, build_selection, check_selection, get_conditions
+from exports.files.selections import MAX_LISTED_CONTACTS, build_selection, check_selection, get_conditions, get_rule
 from exports.models import Contact, Destination, Selection
 from exports.queries.exports import as_uuid
 
 MAX_SHOWN_IDS: Final = 50
+
+_SELECTION_INPUTS: Final = ("destination", "external_ids", "merge_by", "prefer", NON_FIELD_ERRORS)
+
+
+def name_value_input(header: str) -> str:
+    """Return the name of the input for a per-export column."""
+    return f"value-{quote(header, safe='')}"
 
 
 def describe_selection(selection: Selection) -> list[str]:
@@ -39,6 +50,8 @@ def describe_selection(selection: Selection) -> list[str]:
         lines = [describe_condition(condition, fields) for condition in get_conditions(selection)]
     except SelectionError as error:
         lines = [str(error)]
+    if rule := get_rule(selection):
+        lines.append(f"One row per {describe_rule(rule, fields)}")
     if selection.numbers is not None:
         count = len(selection.numbers)
         lines.append(ngettext("{:,} contact listed by ID", "{:,} contacts listed by ID", count).format(count))
@@ -66,18 +79,20 @@ class PartnerField(DestinationField):
 
 
 class SelectionForm(ActionForm):
-    """The form for choosing a partner, with optional conditions and IDs to filter the contacts.
+    """The form for choosing a partner, a name, the values of its per-export columns, and a narrower selection.
 
     Render the form with components/selection_fields.html.
 
     Attributes:
         partner: The chosen partner, if it is among `partners`. The partner's tenant determines which
             contact fields are available.
+        contract: The partner's active contract, if any.
         conditions: The formset of conditions.
         selection: After validation, the unsaved selection, or None for all contacts.
-        unknown_ids: After validation, the listed IDs that match no contact.
+        unknown_ids: After validation, the listed IDs that match no contact, if the user may view contacts.
     """
 
+    name = forms.CharField(label="Name", required=False, max_length=MAX_NAME_LENGTH)
     external_ids = forms.CharField(
         label=gettext_lazy("Contact IDs"),
         required=False,
@@ -85,26 +100,69 @@ class SelectionForm(ActionForm):
         help_text=gettext_lazy("Send only these contacts. Enter one ID per line, as in your CRM."),
     )
 
-    def __init__(self, *, partners: QuerySet[Destination], previous: Selection | None, **kwargs: Any) -> None:
+    def __init__(
+        self, *, partners: QuerySet[Destination], previous: Selection | None, may_view_contacts: bool, **kwargs: Any
+    ) -> None:
         """Initialize the form with `partners` as the partner choices.
 
         If `previous` is given, that contact selection supplies the initial values.
         """
         super().__init__(**kwargs)
         self.previous = previous
+        self.may_view_contacts = may_view_contacts
         self.selection: Selection | None = None
         self.unknown_ids: list[str] = []
         self.fields["destination"] = PartnerField(queryset=partners, label=_("Partner"))
         self.partner = partners.filter(id__in=[as_uuid(str(self["destination"].value()))]).first()
+        self.contract = find_contract(self.partner.active_contract_id) if self.partner else None
+        self.contact_fields = get_fields(self.partner.tenant_id) if self.partner else {}
+        self.value_names = {
+            header: name_value_input(header) for header in (self.contract.per_export_headers if self.contract else ())
+        }
+        for header, name in self.value_names.items():
+            messages = {"invalid": f"{header}: {COLUMN_VALUE_RULE}", "required": f"Fill in “{header}”."}
+            self.fields[name] = forms.RegexField(COLUMN_VALUE, label=header, strip=True, error_messages=messages)
+        if not (self.contract and self.contract.one_row_per):
+            self.fields.update(make_rule_inputs(self.contact_fields, previous.one_row_per if previous else None))
         self.conditions = ConditionFormSet(
             kwargs.get("data"),
-            contact_fields=get_fields(self.partner.tenant_id) if self.partner else {},
+            contact_fields=self.contact_fields,
             rows=self.initial.get("conditions", previous.conditions if previous else ()),
         )
         if previous is not None and previous.numbers is not None:
             # The IDs are not shown: this user may lack the permission to view contacts.
             label = _("Keep the contacts already listed ({:,})").format(len(previous.numbers))
             self.fields["keep_list"] = forms.BooleanField(label=label, required=False, initial=True)
+
+    @property
+    def value_inputs(self) -> list[forms.BoundField]:
+        return [self[name] for name in self.value_names.values()]
+
+    @property
+    def column_values(self) -> dict[str, str]:
+        """After validation, the valid values of the contract's per-export columns, by header."""
+        return {
+            header: self.cleaned_data[name] for header, name in self.value_names.items() if name in self.cleaned_data
+        }
+
+    @property
+    def contract_terms(self) -> list[str]:
+        """The contract's conditions and rule, as text."""
+        if self.contract is None:
+            return []
+        lines = [describe_condition(each, self.contact_fields) for each in self.contract.filters] or ["All contacts"]
+        if self.contract.one_row_per:
+            lines.append(f"One row per {describe_rule(self.contract.one_row_per, self.contact_fields)}")
+        return lines
+
+    @property
+    def selection_errors(self) -> list[str]:
+        """After validation, the errors that leave it unknown which contacts are selected."""
+        own = [str(error) for name in _SELECTION_INPUTS for error in self.errors.get(name, ())]
+        rows = enumerate(self.conditions, start=1)
+        return [
+            f"Condition {number}: {text}" for number, row in rows for each in row.errors.values() for text in each
+        ] or own
 
     @property
     def unknown_ids_message(self) -> str:
@@ -115,19 +173,21 @@ class SelectionForm(ActionForm):
     def clean(self) -> None:
         """Build a selection from the entered conditions and contact IDs, and validate it against the contract."""
         super().clean()
-        if self.errors or self.partner is None:
+        if self.partner is None or self.errors.keys() & _SELECTION_INPUTS:
             return
         if not self.conditions.is_valid():
             raise ValidationError([_("Correct the conditions."), *self.conditions.non_form_errors()])
         external_ids = self._get_external_ids(self.partner)
-        if external_ids is None and not self.conditions.items:
+        rule = OneRowPer.model_validate(stored) if (stored := read_rule(self)) else None
+        if external_ids is None and not self.conditions.items and rule is None:
             return
         request_id = self.cleaned_data.get("request_id") or uuid.uuid4()
-        self.selection, self.unknown_ids = build_selection(
-            self.partner.tenant_id, request_id, self.conditions.items, external_ids
+        self.selection, unknown_ids = build_selection(
+            self.partner.tenant_id, request_id, self.conditions.items, external_ids, rule
         )
+        self.unknown_ids = unknown_ids if self.may_view_contacts else []
         try:
-            check_selection(self.selection, find_contract(self.partner.active_contract_id))
+            check_selection(self.selection, self.contract)
         except SelectionError as error:
             raise ValidationError(str(error)) from error
 
@@ -171,18 +231,23 @@ class SelectionFormView(ConsoleFormView):
 
     def get_form_kwargs(self) -> dict[str, Any]:
         """Add the available partners and any previous contact selection to the form's arguments."""
-        return super().get_form_kwargs() | {"partners": self.get_partners(), "previous": self.get_previous_selection()}
+        return super().get_form_kwargs() | {
+            "partners": self.get_partners(),
+            "previous": self.get_previous_selection(),
+            "may_view_contacts": self.request.user.has_perm("exports.view_contact"),
+        }
 
     def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        """Handle the submitted form.
-
-        If the user clicked an `edit` button, update the filter conditions and redisplay the form without
-        saving anything.
-        """
-        form = self.get_form()
-        if "edit" not in request.POST or form.partner is None:
+        if not self.is_editing():
             return super().post(request, *args, **kwargs)
+        form = self.get_form()
+        if not form.conditions.management_form.is_valid():
+            raise BadRequest("The form is incomplete.")  # A truncated request would read as "no conditions".
         initial = {field.name: field.data for field in form}
-        initial["conditions"] = form.conditions.edit(request.POST["edit"])
+        initial["conditions"] = form.conditions.edit(request.POST.get("edit", ""))
         edited = type(form)(**self.get_form_kwargs() | {"data": None, "files": None, "initial": initial})
         return self.render_to_response(self.get_context_data(form=edited))
+
+    def is_editing(self) -> bool:
+        """Return whether the POST request only asks for the form again, with the user's input."""
+        return "edit" in self.request.POST

@@ -12,6 +12,7 @@ from exports.api.clients import ClientViewSet
 from exports.api.errors import RETRY_AFTER_SECONDS, error_response
 from exports.api.strict import StrictSerializer, TenantQuery
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
+from exports.contacts.import_settings import PARSE_SETTINGS
 from exports.contacts.locks import is_lock_timeout
 from exports.contacts.normalization import TAG_SEPARATORS, DateOrder, ParseOptions, normalize_country, normalize_id
 from exports.contacts.store import (
@@ -24,6 +25,7 @@ from exports.contacts.store import (
 )
 from exports.contacts.values import UNREADABLE, to_text
 from exports.models import AuditEntry, ClientScope, Contact
+from exports.queries.explanations import Answer, explain_for_partners
 
 
 class ParseQuery(TenantQuery):
@@ -73,6 +75,33 @@ class ContactSerializer(serializers.Serializer[Any]):
     updated_at = serializers.DateTimeField()
 
 
+class AnswerSerializer(serializers.Serializer[Answer]):
+    """Whether the contact would be sent to a partner now."""
+
+    destination_id = serializers.UUIDField(source="destination.id")
+    export_id = serializers.UUIDField(
+        source="request.job_id", allow_null=True, help_text="The export whose selection was applied, if any."
+    )
+    is_selected = serializers.SerializerMethodField(help_text="Null if there is a `problem`.")
+    step = serializers.CharField(
+        source="explanation.step.kind", allow_null=True, help_text="The waterfall's step that leaves the contact out."
+    )
+    step_label = serializers.CharField(source="explanation.step.label", allow_null=True)
+    sent_instead = serializers.CharField(
+        source="explanation.sent_instead.external_id", allow_null=True, help_text="The ID of the preferred contact."
+    )
+    problem = serializers.CharField(allow_blank=True)
+
+    def get_is_selected(self, answer: Answer) -> bool | None:
+        return None if answer.problem else answer.explanation is None
+
+
+class ExplanationSerializer(serializers.Serializer[Any]):
+    """One answer for each partner's contract, and one for its latest one-off selection if that could differ."""
+
+    answers = AnswerSerializer(many=True)
+
+
 PATH_ID: Final = OpenApiParameter("external_id", str, OpenApiParameter.PATH, description="The ID in your CRM.")
 BUSY: Final = {503: schema.response("`Busy` (an import is saving its changes) or `Unavailable`. Repeat the request.")}
 PUT_RESPONSES: Final = {
@@ -89,10 +118,11 @@ class ContactViewSet(ClientViewSet):
 
     required_scopes: ClassVar = {
         "retrieve": ClientScope.READ_CONTACTS,
+        "explain": ClientScope.READ_CONTACTS,
         "update": ClientScope.WRITE_CONTACTS,
         "destroy": ClientScope.WRITE_CONTACTS,
     }
-    queries: ClassVar = {"retrieve": TenantQuery, "update": ParseQuery, "destroy": TenantQuery}
+    queries: ClassVar = {"retrieve": TenantQuery, "explain": TenantQuery, "update": ParseQuery, "destroy": TenantQuery}
 
     @schema.operation("read_contact", {200: ContactSerializer, **schema.LOOKUP_ERRORS}, PATH_ID, TenantQuery)
     def retrieve(self, _request: Request, external_id: str) -> Response:
@@ -102,6 +132,15 @@ class ContactViewSet(ClientViewSet):
             self.actor, "Viewed contact", self.tenant.id, f"Contact number: {contact.id}"
         )
         return Response(_represent(contact))
+
+    @schema.operation("explain_contact", {200: ExplanationSerializer, **schema.LOOKUP_ERRORS}, PATH_ID, TenantQuery)
+    def explain(self, _request: Request, external_id: str) -> Response:
+        """Explain which partners would receive a contact now, and which step leaves it out for the others."""
+        contact = self._find(external_id)
+        AuditEntry.objects.record_contact_access(
+            self.actor, "Viewed contact", contact.tenant_id, f"Contact number: {contact.id}"
+        )
+        return Response(ExplanationSerializer({"answers": list(explain_for_partners(contact))}).data)
 
     @schema.operation("put_contact", PUT_RESPONSES, PATH_ID, ParseQuery, request=ContactBody)
     def update(self, _request: Request, external_id: str) -> Response:
@@ -113,7 +152,7 @@ class ContactViewSet(ClientViewSet):
             message = f"Use up to {MAX_ID_LENGTH} printable characters, without surrounding spaces."
             raise exceptions.ValidationError({EXTERNAL_ID: [message]})
         given = self.read_body(ContactBody)["values"]
-        options = ParseOptions(self.query.get("date_order", DateOrder.YMD), self.query.get("default_country", ""))
+        options = ParseOptions(**{name: self.query[name] for name in PARSE_SETTINGS if name in self.query})
         with changing_contacts(self.tenant.id):
             keys = (get_fields(self.tenant.id).keys() - {EXTERNAL_ID}) | given.keys()
             try:

@@ -41,7 +41,7 @@ from exports.api.strict import PageQuery, StrictSerializer
 from exports.errors import SelectionError
 from exports.files.selections import build_selection
 from exports.models import CancellationRequest, ClientScope, Destination, ExportAttemptEvent, ExportJob
-from exports.queries.exports import as_uuid, filter_by_delivery_key, find_export, visible_exports
+from exports.queries.exports import as_uuid, filter_by_delivery_key, find_by_name, find_export, visible_exports
 from exports.queries.history import load_history
 from exports.queries.receipts import NO_RECEIPT, build_receipt
 
@@ -97,9 +97,12 @@ class ExportViewSet(ClientViewSet):
         """List exports, newest first."""
         filters = {name: value for name, value in self.query.items() if name != "cursor"}
         key = filters.pop("delivery_key", None)
+        text = filters.pop("name", None)
         rows = visible_exports(self.scope).filter(**{FILTER_LOOKUPS[name]: value for name, value in filters.items()})
         if key is not None:
             rows = filter_by_delivery_key(rows, key, self.scope)
+        if text is not None:
+            rows = rows.filter(id__in=find_by_name(text, self.scope))
         page = self.paginate(rows, "-created_at", "-id")
         return self.get_paginated_response(represent(page))
 
@@ -145,13 +148,20 @@ class ExportViewSet(ClientViewSet):
         selection = None
         report = {}
         if requested := body.get("selection"):
-            selection, report["unknown_ids"] = build_selection(
-                destination.tenant_id, job_id, requested.get("conditions", ()), requested.get("external_ids")
+            selection, unknown_ids = build_selection(
+                destination.tenant_id,
+                job_id,
+                requested.get("conditions", ()),
+                requested.get("external_ids"),
+                requested.get("one_row_per"),
             )
+            if ClientScope.READ_CONTACTS in self.client.scopes:
+                report["unknown_ids"] = unknown_ids
         try:
-            result = creation.create_export(
-                destination, self.actor, job_id, selection=selection, not_before=body.get("not_before")
-            )
+            options = {name: body[name] for name in ("not_before", "name", "column_values") if name in body}
+            result = creation.create_export(destination, self.actor, job_id, selection=selection, **options)
+        except creation.ColumnValuesError as error:
+            raise exceptions.ValidationError({"column_values": [str(error)]}) from error
         except SelectionError as error:
             raise exceptions.ValidationError({"selection": [str(error)]}) from error
         return self._respond_to_creation(result, destination, report)

@@ -1,16 +1,35 @@
 """Serializers for one-off selections. A selection limits a single export to a subset of the contacts."""
 
-from typing import Any
+from typing import Any, TypeVar
 
 import pydantic
 from drf_spectacular.utils import PolymorphicProxySerializer, extend_schema_field
 from rest_framework import serializers
 
 from exports.api.strict import StrictSerializer
-from exports.contacts.conditions import MAX_CONDITIONS, Condition, Entry, Group, is_group, walk
+from exports.contacts.conditions import (
+    MAX_CONDITIONS,
+    POSTAL_ADDRESS,
+    Condition,
+    Entry,
+    Group,
+    OneRowPer,
+    is_group,
+    walk,
+)
 from exports.contracts.contract import list_problems
 from exports.files.selections import MAX_LISTED_CONTACTS
 from exports.states import Operator
+
+_Model = TypeVar("_Model", bound=pydantic.BaseModel)
+
+
+def _parse(model: type[_Model], attrs: dict[str, Any]) -> _Model:
+    try:
+        return model.model_validate(attrs)
+    except pydantic.ValidationError as error:
+        messages = [message for messages in list_problems(error).values() for message in messages]
+        raise serializers.ValidationError(messages) from error
 
 
 class ConditionSerializer(StrictSerializer):
@@ -31,11 +50,7 @@ class ConditionSerializer(StrictSerializer):
 
     def validate(self, attrs: dict[str, Any]) -> Condition:
         """Return `attrs` as a `Condition`. Raise ValidationError if the values are invalid for the operator."""
-        try:
-            return Condition.model_validate(attrs)
-        except pydantic.ValidationError as error:
-            messages = [message for messages in list_problems(error).values() for message in messages]
-            raise serializers.ValidationError(messages) from error
+        return _parse(Condition, attrs)
 
 
 class GroupSerializer(StrictSerializer):
@@ -54,6 +69,20 @@ class EntryField(serializers.Field[Entry, Any, Any, Any]):
         return entry
 
 
+class OneRowPerSerializer(StrictSerializer):
+    """Sends only one of the contacts that share a postal address or a value."""
+
+    field = serializers.CharField(max_length=200, help_text=f"The key of a contact field, or `{POSTAL_ADDRESS}`.")
+    prefer = serializers.CharField(
+        required=False,
+        max_length=200,
+        help_text="A number or date field whose greatest value wins. Then the oldest contact wins.",
+    )
+
+    def validate(self, attrs: dict[str, Any]) -> OneRowPer:
+        return _parse(OneRowPer, attrs)
+
+
 class SelectionBody(StrictSerializer):
     """The criteria that restrict an export to certain contacts.
 
@@ -61,12 +90,13 @@ class SelectionBody(StrictSerializer):
     """
 
     conditions = serializers.ListField(child=EntryField(), required=False, max_length=MAX_CONDITIONS)
+    one_row_per = OneRowPerSerializer(required=False)
     external_ids = serializers.ListField(
         child=serializers.CharField(),
         required=False,
         min_length=1,
         max_length=MAX_LISTED_CONTACTS,
-        help_text="The CRM's contact IDs. The response lists those that match no contact in `unknown_ids`.",
+        help_text="The CRM's contact IDs. The response counts those that match no contact.",
     )
 
     def validate_conditions(self, entries: list[Entry]) -> list[Entry]:
@@ -80,5 +110,7 @@ class SelectionBody(StrictSerializer):
         Such a selection would export every contact. A client that sends a selection wants only some contacts.
         """
         if not any(attrs.values()):
-            raise serializers.ValidationError("Give `conditions` or `external_ids`, or omit `selection`.")
+            raise serializers.ValidationError(
+                "Give `conditions`, `external_ids` or `one_row_per`, or omit `selection`."
+            )
         return attrs

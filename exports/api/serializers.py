@@ -10,16 +10,17 @@ from django.utils.dateparse import parse_datetime
 from drf_spectacular.utils import OpenApiExample, extend_schema_field, extend_schema_serializer
 from rest_framework import serializers
 
-from exports.actions.create_export import validate_start_time
+from exports.actions.create_export import MAX_NAME_LENGTH, validate_start_time
 from exports.actions.create_replacement import Answer, Answers
 from exports.actions.request_cancellation import decide
 from exports.api.selections import SelectionBody
 from exports.api.strict import IdField, PageQuery, RequestIdField, StrictSerializer
+from exports.contracts.selection import COLUMN_VALUE, COLUMN_VALUE_RULE
 from exports.contracts.versions import find_contract
 from exports.models import CancellationRequest, Destination, ExportAttemptEvent, ExportJob
 from exports.queries.evidence_text import failure_detail, format_detail
 from exports.queries.holds import ActiveHold, Scope, find_hold, find_holds
-from exports.queries.summaries import SelectionSerializer, attach_summaries
+from exports.queries.summaries import SelectionSerializer, WaterfallLineSerializer, attach_summaries, list_waterfall
 from exports.states import CancellationOutcome, FeedKind, Status
 
 MAX_REASON_LENGTH = 2_000
@@ -79,7 +80,15 @@ class CreationBody(StrictSerializer):
 
     id = RequestIdField(required=False, help_text="An idempotency key, which becomes the export's ID.")
     destination_id = IdField()
+    name = serializers.CharField(
+        required=False, max_length=MAX_NAME_LENGTH, help_text="Shown in lists. It is permanent."
+    )
     selection = SelectionBody(required=False)
+    column_values = serializers.DictField(
+        child=serializers.RegexField(COLUMN_VALUE, error_messages={"invalid": COLUMN_VALUE_RULE}),
+        required=False,
+        help_text="By header, the text of each column that the contract leaves to the export, such as a campaign code.",
+    )
     not_before = AwareDateTimeField(
         required=False,
         validators=[validate_start_time],
@@ -173,6 +182,7 @@ class ListQuery(PageQuery):
     destination = serializers.UUIDField(required=False)
     delivery_key = serializers.CharField(required=False, max_length=200)
     created_by = serializers.CharField(required=False, max_length=200)
+    name = serializers.CharField(required=False, max_length=MAX_NAME_LENGTH, help_text="Part of the name, in any case.")
     since = AwareDateTimeField(required=False, help_text="Created at or after this time.")
 
 
@@ -213,7 +223,10 @@ class ExportSerializer(serializers.ModelSerializer[ExportJob]):
         allow_null=True, help_text="When processing ended. Reconciling or correcting the outcome does not change it."
     )
     not_before = serializers.DateTimeField(allow_null=True, help_text="The start time that was requested.")
+    name = serializers.CharField(allow_blank=True)
     selection = SelectionSerializer(allow_null=True)
+    column_values = serializers.DictField(child=serializers.CharField())
+    waterfall = serializers.SerializerMethodField()
     expected_file_sha256 = serializers.SerializerMethodField()
     cancellable = serializers.SerializerMethodField()
     held = serializers.SerializerMethodField()
@@ -226,6 +239,13 @@ class ExportSerializer(serializers.ModelSerializer[ExportJob]):
     def get_expected_file_sha256(self, job: ExportJob) -> str | None:
         """Return the file's SHA-256 in hexadecimal."""
         return None if job.expected_file_sha256 is None else bytes(job.expected_file_sha256).hex()
+
+    @extend_schema_field(
+        WaterfallLineSerializer(many=True, allow_null=True, help_text="Null until delivery is authorized.")
+    )
+    def get_waterfall(self, job: ExportJob) -> object:
+        lines = list_waterfall(job.counts)
+        return None if lines is None else [line._asdict() for line in lines]
 
     @extend_schema_field(_one_of(CancellationOutcome))
     def get_cancellable(self, job: ExportJob) -> str:
@@ -259,7 +279,7 @@ class CreatedExportSerializer(ExportSerializer):
     unknown_ids = serializers.ListField(
         child=serializers.CharField(),
         required=False,
-        help_text="With a selection: the requested IDs that match no contact, and are not sent.",
+        help_text="With a selection and the `read_contacts` scope: the requested IDs that match no contact.",
     )
 
 
@@ -278,10 +298,24 @@ class DestinationSerializer(serializers.ModelSerializer[Destination]):
         source="active_contract.version", allow_null=True, help_text="Null until approval; exports wait until then."
     )
     accepts_selection = serializers.SerializerMethodField(help_text="False for deltas and reusable file names.")
+    per_export_columns = serializers.SerializerMethodField(help_text="The keys that `column_values` must have.")
 
     class Meta:
         model = Destination
-        fields = ("id", "name", "tenant", "tenant_id", "is_enabled", "contract_version", "accepts_selection")
+        fields = (
+            "id",
+            "name",
+            "tenant",
+            "tenant_id",
+            "is_enabled",
+            "contract_version",
+            "accepts_selection",
+            "per_export_columns",
+        )
+
+    def get_per_export_columns(self, destination: Destination) -> list[str]:
+        contract = find_contract(destination.active_contract_id)
+        return contract.per_export_headers if contract else []
 
     def get_accepts_selection(self, destination: Destination) -> bool:
         """Return whether the destination accepts exports that are limited to a selection of contacts."""

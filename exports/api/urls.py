@@ -31,6 +31,7 @@ urlpatterns = [
     path("exports/<str:job_id>/terms/", exports({"post": "change_terms"}), name="terms"),
     path("exports/<str:job_id>/replacements/", exports({"post": "replace"}), name="replacements"),
     path("contacts/<path:external_id>/", contact, name="contact"),
+    path("explanations/<path:external_id>/", ContactViewSet.as_view({"get": "explain"}), name="explanation"),
     path("imports/", imports({"get": "list", "post": "create"}), name="imports"),
     path("imports/<str:import_id>/", imports({"get": "retrieve"}), name="import"),
     path("imports/<str:import_id>/confirmation/", imports({"post": "confirm"}), name="import-confirmation"),

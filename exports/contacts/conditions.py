@@ -19,6 +19,9 @@ WITHOUT_VALUE: Final = (Operator.EMPTY, Operator.NOT_EMPTY)
 WITH_SEVERAL_VALUES: Final = (Operator.ONE_OF, Operator.NONE_OF, Operator.HAS_ANY, Operator.HAS_ALL, Operator.HAS_NONE)
 WITH_DAYS: Final = (Operator.WITHIN_DAYS, Operator.OLDER_THAN_DAYS)
 
+POSTAL_ADDRESS: Final = "postal-address"
+"""Stands for the street and postal code together. It cannot be a field's key, because of the hyphen."""
+
 Stored = list[dict[str, Any]]
 """Entries as JSON. They may be invalid: drafts are saved unfinished, and an erasure removes values."""
 
@@ -61,6 +64,20 @@ class Group(BaseModel):
 
 
 Entry = Condition | Group
+
+
+class OneRowPer(BaseModel):
+    """The rule that sends only one of the selected contacts that share an address or a value.
+
+    Contacts whose key is empty or invalid are not merged.
+    """
+
+    model_config = ConfigDict(frozen=True, extra="forbid")
+
+    field: _Text = Field(min_length=1)
+    """A field's key, or POSTAL_ADDRESS."""
+    prefer: _Text = ""
+    """The field whose highest or latest value wins. Empty and invalid values lose. The oldest contact wins a tie."""
 
 
 def walk(entries: Iterable[Entry]) -> Iterator[Condition]:

@@ -44,8 +44,10 @@ _OUTDATED: Final = "The field has been renamed or deleted since this change was 
 def find_partners_using(field: ContactField) -> list[str]:
     """Return the names of the partners that have any contract version that uses `field`."""
     versions = DestinationContract.objects.filter(destination__tenant_id=field.tenant_id)
-    in_columns = Q(terms__columns__contains=[{"field": field.key}]) | Q(terms__columns__contains=[field.key])
-    names = set(versions.filter(in_columns).values_list("destination__name", flat=True))
+    uses = _in_rule(field, "terms__one_row_per")
+    for column in (field.key, {"field": field.key}, {"joined_with": [field.key]}):
+        uses |= Q(terms__columns__contains=[column])
+    names = set(versions.filter(uses).values_list("destination__name", flat=True))
     conditions = versions.values_list("destination__name", "terms__filters")
     return sorted(names | {name for name, stored in conditions if _is_tested(field, stored or [])})
 
@@ -54,9 +56,15 @@ def _is_tested(field: ContactField, stored: Stored) -> bool:
     return field.key in list_field_keys(read_stored(stored))
 
 
+def _in_rule(field: ContactField, path: str) -> Q:
+    """Return a filter for the records whose `OneRowPer`, stored at `path`, uses the field."""
+    return Q((f"{path}__contains", {"field": field.key})) | Q((f"{path}__contains", {"prefer": field.key}))
+
+
 def _find_selections(field: ContactField) -> list[Selection]:
     selections = Selection.objects.filter(tenant_id=field.tenant_id).defer("numbers")
-    return [selection for selection in selections if _is_tested(field, selection.conditions)]
+    with_rule = set(selections.filter(_in_rule(field, "one_row_per")))
+    return [each for each in selections if each in with_rule or _is_tested(field, each.conditions)]
 
 
 def rename_field(field: ContactField, key: str) -> None:
@@ -188,7 +196,10 @@ def _update_conditions(field: ContactField, changes: dict[str, Any]) -> None:
 
     for selection in _find_selections(field):
         selection.conditions = update(selection.conditions)
-        selection.save(update_fields=["conditions"])
+        if selection.one_row_per and "field" in changes:
+            rule = selection.one_row_per.items()
+            selection.one_row_per = {name: changes["field"] if key == field.key else key for name, key in rule}
+        selection.save(update_fields=["conditions", "one_row_per"])
     drafts = ContractDraft.objects.filter(destination__tenant_id=field.tenant_id, changes__has_key="filters")
     for draft in drafts.select_for_update(of=["self"]):
         draft.changes["filters"] = update(draft.changes["filters"])

@@ -18,6 +18,7 @@ class TypeDefinition:
         make_parser: Returns the function that normalizes non-blank values.
         example: A valid value, for hints, error messages and fictitious contacts.
         is_category: Whether the values describe groups of people, so that an erasure leaves them in conditions.
+        superlative: The word for the greatest value, if "one row per" can prefer a contact by this type.
     """
 
     make_parser: Callable[[ParseOptions], Parser]
@@ -25,6 +26,7 @@ class TypeDefinition:
     formats: tuple[ColumnFormat, ...]
     example: str
     is_category: bool = False
+    superlative: str = ""
 
 
 _EQUALITY: Final = (Operator.IS, Operator.IS_NOT, Operator.ONE_OF, Operator.NONE_OF)
@@ -74,6 +76,7 @@ TYPES: Final[dict[str, TypeDefinition]] = {
             ColumnFormat.DATE_US,
         ),
         example="2027-01-31",
+        superlative="latest",
     ),
     FieldType.NUMBER: TypeDefinition(
         make_parser=lambda options: partial(
@@ -82,6 +85,7 @@ TYPES: Final[dict[str, TypeDefinition]] = {
         operators=(*_EQUALITY, Operator.GREATER, Operator.LESS, *_PRESENCE),
         formats=_FORMATS,
         example="12.5",
+        superlative="highest",
     ),
     FieldType.BOOLEAN: TypeDefinition(
         make_parser=lambda _: normalization.normalize_boolean,

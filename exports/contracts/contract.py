@@ -50,7 +50,9 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
         """Yield a (field name, error message) pair for each conflict between the contract's terms."""
         yield from super().find_conflicts()
         yield from self._find_name_conflicts()
-        written = "".join(column.value + (column.title if self.header else "") for column in self.columns)
+        written = "".join(
+            column.value + column.separator + (column.title if self.header else "") for column in self.columns
+        )
         if missing := checks.find_missing_character(written, self.encoding):
             yield "columns", f"{self.encoding} has no {missing}. Choose another encoding or header."
         titles = "".join(column.title for column in self.columns)

@@ -4,16 +4,32 @@ These models validate only the structure of the terms. `exports.files` checks th
 tenant's contact fields and field types.
 """
 
-from collections.abc import Iterator
-from typing import Final, Self
+import re
+from collections.abc import Iterator, Mapping
+from enum import StrEnum
+from typing import Any, Final, Self
 
 from pydantic import Field, model_validator
 
-from exports.contacts.conditions import Conditions, list_field_keys
+from exports.contacts.conditions import Conditions, OneRowPer
 from exports.contracts.base import ContractPart, Line, Terms
 from exports.states import ColumnFormat
 
 MAX_COLUMNS: Final = 200
+MAX_JOINED_FIELDS: Final = 6
+MAX_LINES: Final = 6
+DEFAULT_MARKER: Final = {"header": "change", "format": ColumnFormat.CHANGE.value, "value": "added/changed/removed"}
+
+COLUMN_VALUE: Final = re.compile(r"\A[A-Za-z0-9][A-Za-z0-9_-]{0,59}\Z")
+"""What may be entered for each export. Nobody approves the text, so it must not hold a formula or an address."""
+COLUMN_VALUE_RULE: Final = "Enter up to 60 letters, digits, hyphens and underscores, starting with a letter or digit."
+
+_WITHOUT_FIELD: Final = (ColumnFormat.CONSTANT, ColumnFormat.PER_EXPORT, ColumnFormat.CHANGE)
+
+
+class TooLong(StrEnum):
+    HOLD_THE_EXPORT = "hold"
+    CUT_THEM = "cut"
 
 
 class Column(ContractPart):
@@ -26,8 +42,7 @@ class Column(ContractPart):
     field: Line = ""
     """The contact field that fills this column: a field key, or `external_id`.
 
-    This is empty for a constant column. It is also empty for a column that shows whether each row was
-    added, changed or removed.
+    This is empty for fixed text, for text that is entered for each export, and for a change marker.
     """
     header: Line = ""
     """The column's name in the file. Defaults to the field key."""
@@ -42,6 +57,19 @@ class Column(ContractPart):
     - Boolean: the text replaces `true/false`.
     - Change marker (in a delta file): the text replaces `added/changed/removed`.
     """
+    joined_with: tuple[Line, ...] = Field((), max_length=MAX_JOINED_FIELDS - 1)
+    """Further fields that follow `field` in the same cell. Empty values are skipped."""
+    separator: Line = " "
+    """The text between joined values."""
+    line: int | None = Field(None, ge=1, le=MAX_LINES)
+    """Write only this line of the field, not counting blank lines. The field's last such column takes the rest."""
+    max_length: int | None = Field(None, ge=1, le=10_000)
+    """The most characters in a cell. `SelectionTerms.too_long` decides what happens to longer values."""
+
+    @property
+    def field_keys(self) -> tuple[str, ...]:
+        """The fields that the column discloses."""
+        return (self.field, *self.joined_with) if self.has_contact_data else ()
 
     @property
     def title(self) -> str:
@@ -50,8 +78,8 @@ class Column(ContractPart):
 
     @property
     def has_contact_data(self) -> bool:
-        """Whether the column contains contact data, rather than a constant or a delta file's change marker."""
-        return self.format not in (ColumnFormat.CONSTANT, ColumnFormat.CHANGE)
+        """Whether the column contains contact data, rather than given text or a change marker."""
+        return self.format not in _WITHOUT_FIELD
 
     @property
     def words(self) -> list[str]:
@@ -78,7 +106,7 @@ class Column(ContractPart):
         if self.has_contact_data and not self.field:
             raise ValueError("Choose a field.")
         if not self.has_contact_data and (self.field or not self.header):
-            raise ValueError("A constant or change marker needs a header and no field.")
+            raise ValueError("Fixed text, entered text and a change marker need a header and no field.")
         return self
 
     @model_validator(mode="after")
@@ -97,9 +125,29 @@ class Column(ContractPart):
                 pass
             case ColumnFormat.CHANGE, _:
                 raise ValueError("Enter the words for added, changed and removed, such as added/changed/removed.")
-            case _ if self.value and self.has_contact_data:
+            case _ if self.value and self.format is not ColumnFormat.CONSTANT:
                 raise ValueError("This format takes no text. Remove the text or choose another format.")
         return self
+
+    @model_validator(mode="after")
+    def check_shape(self) -> Self:
+        if self.joined_with and self.line:
+            raise ValueError("A column can join fields or take one line of a field, but not both.")
+        if (self.joined_with or self.line) and self.format is not ColumnFormat.AS_STORED:
+            raise ValueError("Joined fields and single lines are written as imported. Choose that format.")
+        if self.max_length and self.format not in (ColumnFormat.AS_STORED, ColumnFormat.NORMALIZED):
+            raise ValueError("Values in this format are never cut. Remove the maximum length.")
+        return self
+
+
+def add_default_marker(terms: Mapping[str, Any]) -> dict[str, Any]:
+    """Return unvalidated terms, with a change marker column added if they are for deltas that need one."""
+    columns = terms.get("columns")
+    if terms.get("only_changes") is True and not terms.get("omit_removals") and isinstance(columns, list | tuple):
+        formats = [each.get("format") if isinstance(each, Mapping) else getattr(each, "format", "") for each in columns]
+        if ColumnFormat.CHANGE not in formats:
+            return {**terms, "columns": [*columns, dict(DEFAULT_MARKER)]}
+    return dict(terms)
 
 
 class SelectionTerms(Terms):
@@ -107,14 +155,20 @@ class SelectionTerms(Terms):
 
     filters: Conditions = Field((), title="Conditions")
     """Only contacts that match all conditions are sent. In a group, one matching condition is enough."""
+    one_row_per: OneRowPer | None = None
+    """Send only one of the contacts that share a postal address or a value. An export cannot change this rule."""
     columns: tuple[Column, ...] = Field(min_length=1, max_length=MAX_COLUMNS)
     """The columns of the file, in order. No other field is ever sent."""
-    only_changes: bool = Field(default=False, title="Send deltas")
-    """Send only contacts that were added, changed or removed since the last delivery. Removals need a change marker
-    column.
+    too_long: TooLong = Field(TooLong.HOLD_THE_EXPORT, title="If values exceed a maximum length")
+    """Releasing a held export cuts them too."""
+    only_changes: bool = Field(default=False, title="Send only changes")
+    """Send only contacts that were added, changed or removed since the last delivery. This adds a change marker
+    column, unless there is one.
     """
     key_column: Line = ""
     """For deltas: the header of the column by which the partner identifies a contact."""
+    omit_removals: bool = Field(default=False, title="Do not tell the partner about removals")
+    """For deltas without a change marker. The partner then keeps contacts that are no longer selected."""
 
     send_empty: bool = Field(default=False, title="Send empty files")
     """Send a file even if no contacts are selected. By default, such an export is held for review."""
@@ -129,11 +183,37 @@ class SelectionTerms(Terms):
     max_import_age_hours: int | None = Field(None, ge=1, title="Maximum age of the last import (hours)")
     """Hold an export for review if the last import is older than this. Leave empty for no limit."""
 
+    @model_validator(mode="before")
+    @classmethod
+    def add_marker(cls, terms: object) -> object:
+        return add_default_marker(terms) if isinstance(terms, Mapping) else terms
+
     @property
-    def field_keys(self) -> set[str]:
-        """The keys of all fields that the columns and conditions use."""
-        sent = {column.field for column in self.columns if column.has_contact_data}
-        return sent | list_field_keys(self.filters)
+    def per_export_headers(self) -> list[str]:
+        """The headers of the columns whose text is entered for each export."""
+        return [column.header for column in self.columns if column.format is ColumnFormat.PER_EXPORT]
+
+    def find_value_conflict(self, column_values: Mapping[str, str]) -> str:
+        """Return why an export's values, given by column header, do not fit the columns, or "" if they do."""
+        if missing := [header for header in self.per_export_headers if header not in column_values]:
+            return f"The contract needs a value for each export in: {', '.join(missing)}."
+        if extra := [header for header in column_values if header not in self.per_export_headers]:
+            return f"The contract takes no value for each export in: {', '.join(extra)}."
+        return ""
+
+    def with_values(self, column_values: Mapping[str, str]) -> Self:
+        """Return these terms as they apply to one export, whose entered values become fixed text."""
+        columns = [
+            column.model_copy(update={"format": ColumnFormat.CONSTANT, "value": column_values.get(column.header, "")})
+            if column.format is ColumnFormat.PER_EXPORT
+            else column
+            for column in self.columns
+        ]
+        return self.model_copy(update={"columns": tuple(columns)}) if column_values else self
+
+    def list_lines(self, field: str) -> list[int]:
+        """Return the numbers of the lines of a field that have a column, in ascending order."""
+        return sorted({column.line for column in self.columns if column.line and column.field == field})
 
     @property
     def key_index(self) -> int:
@@ -145,8 +225,25 @@ class SelectionTerms(Terms):
         yield from super().find_conflicts()
         if not any(column.has_contact_data for column in self.columns):
             yield "columns", "Add at least one column with a contact field."
+        if len(set(self.per_export_headers)) < len(self.per_export_headers):
+            yield "columns", "Give each column that is entered for each export its own header."
+        for column in self.columns:
+            if column.line and column.line > 1 and column.line - 1 not in self.list_lines(column.field):
+                yield "columns", f"Add a column for line {column.line - 1} of {column.field}, or that line is lost."
+        if self.only_changes:
+            yield from self._find_delta_conflicts()
+        elif self.key_column:
+            yield "key_column", "Only deltas have a key column. Leave it empty, or send only changes."
+        elif self.omit_removals:
+            yield "omit_removals", "Only deltas have removals. Clear this option, or send only changes."
+
+    def _find_delta_conflicts(self) -> Iterator[tuple[str, str]]:
         keys = [column for column in self.columns if column.title == self.key_column]
-        if self.only_changes and not (len(keys) == 1 and keys[0].has_contact_data):
+        if len(keys) != 1 or not keys[0].has_contact_data:
             yield "key_column", "Deltas need a key. Enter the header of exactly one column with a contact field."
-        if self.key_column and not self.only_changes:
-            yield "key_column", "Only deltas have a key column. Leave it empty, or send deltas."
+        elif keys[0].joined_with or keys[0].line or keys[0].max_length:
+            yield "key_column", "The key column must hold one whole field, without a maximum length."
+        if self.per_export_headers:
+            yield "only_changes", "Text that is entered for each export would change every row. Remove that column."
+        if self.omit_removals and any(column.format is ColumnFormat.CHANGE for column in self.columns):
+            yield "omit_removals", "The change marker tells the partner about removals. Remove that column first."

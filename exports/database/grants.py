@@ -43,7 +43,7 @@ IMPORT_STATE = (
 HOLD_REASON = "reason has_new_host_key"
 HOLD_END = "until retry_at ended_at ended_by ended_reason released_at"
 HOLD = f"id tenant_id destination_id job_id version cause findings created_by created_at {HOLD_REASON} {HOLD_END}"
-SCHEDULE = "selection_id cron_line time_zone window_hours waits next_run_at problem"
+SCHEDULE = "name column_values selection_id cron_line time_zone window_hours waits next_run_at problem"
 PRIVACY_PROGRESS = (
     "is_stale mentioned_in process_at planned_at erased_at dismissed_removals lifted_by lifted_reason lifted_at"
 )
@@ -100,10 +100,11 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "file_names": insert(f"{FILE_NAME} is_consumed") | {"DELETE": ALL},
         "creation_requests": insert(
             "job_id tenant_id requested_by destination_id replaces_job_id selection_id not_before web_request_id"
+            " name column_values"
         ),
-        # Only erasure updates a selection.
-        "selections": insert("id tenant_id conditions numbers unknown_count erased_count")
-        | update("conditions numbers erased_count"),
+        # Only erasures and changes to fields update a selection.
+        "selections": insert("id tenant_id conditions numbers one_row_per unknown_count erased_count")
+        | update("conditions numbers one_row_per erased_count"),
         "terms_changes": insert("job_id version from_destination_id to_destination_id changed_by reason"),
         "export_rejections": READ,
         "authorized_files": READ,
@@ -141,7 +142,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "connection_tests": insert(f"id contract_id requested_by requested_at {TEST_RESULT}"),
         "holds": insert(HOLD) | update(HOLD_END),
         "attempt_progress": READ,
-        "audit_entries": insert("tenant_id actor action target_key target_name detail counted_selection recorded_at"),
+        "audit_entries": insert("tenant_id actor action target_key target_name detail recorded_at"),
         "database_rewinds": READ,
         "rewind_scans": update("started_at finished_at"),
         "rewind_releases": insert("rewind_id job_id released_by released_at"),
@@ -257,7 +258,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "contract_decisions": READ,
         "destination_secrets": READ,
         "connection_tests": update(TEST_RESULT),
-        "creation_requests": {"SELECT": "job_id web_request_id selection_id"},
+        "creation_requests": {"SELECT": "job_id web_request_id selection_id column_values"},
         "file_names": READ,
         "schedule_runs": READ,
         "holds": update(f"{HOLD_END} {HOLD_REASON}"),

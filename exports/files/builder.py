@@ -26,7 +26,7 @@ from psycopg.pq.abc import PGconn, PGresult
 
 from exports.compat.driver_connection import open_driver_connection
 from exports.conf import get_settings
-from exports.contacts.conditions import Entry
+from exports.contacts.conditions import Entry, OneRowPer
 from exports.contracts.checks import describe_character
 from exports.contracts.contract import Contract
 from exports.contracts.file_format import LineEnd
@@ -36,7 +36,7 @@ from exports.files.contact_set import ContactSet
 from exports.files.counts import BuildCounts
 from exports.files.layout import begin_file, compose_copy, end_file
 from exports.files.packing import pack
-from exports.files.source import ContactQuery
+from exports.files.source import MERGE_SETTINGS, ContactQuery
 from exports.files.spool import ExportFile, create_file, file_name
 from exports.stop_signal import StopSignal
 
@@ -108,6 +108,7 @@ def build(
     day: date | None = None,
     conditions: Sequence[Entry] = (),
     numbers: Sequence[int] | None = None,
+    one_row_per: OneRowPer | None = None,
     progress: Callable[[int, int], None] = lambda _rows, _size: None,
 ) -> ExportFile:
     """Build the file for an export attempt from a single snapshot of the contacts.
@@ -121,11 +122,12 @@ def build(
         contract: The contract that defines the contact selection and the file format.
         stop: A signal that stops the build within 100 ms, even if the query is waiting for a lock.
         contract_id: The ID of the contract version. If given, the SQL for a full file is cached,
-            unless `conditions` or `numbers` is also given.
+            unless the export has a selection of its own.
         name: The name that the file will have on the partner's server.
         day: The date for header and trailer records. Defaults to today in the contract's time zone.
         conditions: Additional conditions that narrow the contract's selection.
         numbers: If given, the selection is limited to the contacts with these numbers.
+        one_row_per: The export's own rule for merging contacts.
         progress: A function that is called after each block is written. It receives the row count
             and the byte count so far.
 
@@ -137,14 +139,16 @@ def build(
     today = datetime.now(ZoneInfo(contract.time_zone)).date()
     copy = _CopyReader(contract, name, day or today, stop)
     try:
+        settings = SETTINGS | (MERGE_SETTINGS if contract.one_row_per or one_row_per else {})
         if contract.only_changes:
-            query = ContactQuery.load(tenant_id, contract, conditions, numbers)
+            query = ContactQuery.load(tenant_id, contract, conditions, numbers, one_row_per)
             statements = _compose_delta_build(query, job_id, attempt_id)
-        elif contract_id is None or conditions or numbers is not None:
-            query = ContactQuery.load(tenant_id, contract, conditions, numbers)
-            statements = _compose_full_build(_compose_full_queries(query), attempt_id)
+        elif contract_id is None or conditions or numbers is not None or one_row_per:
+            query = ContactQuery.load(tenant_id, contract, conditions, numbers, one_row_per)
+            statements = _compose_full_build(_compose_full_queries(query), settings, attempt_id)
         else:
-            statements = _compose_full_build(_get_cached_queries(tenant_id, contract, contract_id, today), attempt_id)
+            queries = _get_cached_queries(tenant_id, contract, contract_id, today)
+            statements = _compose_full_build(queries, settings, attempt_id)
         copy.check_stop()
         with create_file(job_id, attempt_id) as stream, _borrow_connection() as connection:
             written = _HashedFile(stream)
@@ -199,13 +203,8 @@ def _get_cached_queries(tenant_id: UUID, contract: Contract, _contract_id: UUID,
 def _compose_full_queries(query: ContactQuery) -> sql.Composed:
     """Return the SQL statements that read the statistics and rows for a full (non-delta) export file."""
     rows = query.select_ordered(sql.SQL("int8send(contact.id), {}").format(query.cells()))
-    statistics = _compose_statistics(query, count_selected=query.contract.has_count_in_header)
-    return sql.SQL("{}; {}").format(statistics, compose_copy(rows, query.contract))
-
-
-def _compose_statistics(query: ContactQuery, *, count_selected: bool) -> sql.Composed:
-    statement = sql.SQL("SELECT jsonb_strip_nulls(to_jsonb(statistics)) AS statistics FROM ({}) statistics")
-    return statement.format(query.statistics(count_selected=count_selected))
+    statistics = query.statistics(count_selected=query.contract.has_count_in_header)
+    return sql.SQL("; ").join([statistics, *query.cut_statistics(), compose_copy(rows, query.contract)])
 
 
 def _compose_delta_build(query: ContactQuery, job_id: UUID, attempt_id: UUID) -> sql.Composed:
@@ -216,7 +215,7 @@ def _compose_delta_build(query: ContactQuery, job_id: UUID, attempt_id: UUID) ->
     """
     settings = _compose_settings(SETTINGS | deltas.SETTINGS, attempt_id)
     queries = sql.SQL("{statistics}; {comparison} {copy}").format(
-        statistics=_compose_statistics(query, count_selected=False),
+        statistics=query.statistics(count_selected=False),
         comparison=deltas.compose_comparison(query, attempt_id),
         copy=compose_copy(deltas.compose_rows(query, attempt_id), query.contract),
     )
@@ -224,9 +223,9 @@ def _compose_delta_build(query: ContactQuery, job_id: UUID, attempt_id: UUID) ->
     return deltas.compose_preparation(job_id, attempt_id, settings) + transaction
 
 
-def _compose_full_build(queries: sql.Composable, attempt_id: UUID) -> sql.Composed:
-    settings = _compose_settings(SETTINGS, attempt_id)
-    return _TRANSACTION.format(access=sql.SQL("READ ONLY"), settings=settings, queries=queries)
+def _compose_full_build(queries: sql.Composable, settings: dict[str, str], attempt_id: UUID) -> sql.Composed:
+    assignments = _compose_settings(settings, attempt_id)
+    return _TRANSACTION.format(access=sql.SQL("READ ONLY"), settings=assignments, queries=queries)
 
 
 def _compose_settings(settings: dict[str, str], attempt_id: UUID) -> sql.Composed:

@@ -3,19 +3,20 @@
 Contact values were already parsed when they were imported, so formatting them needs only string operations.
 """
 
+from collections.abc import Mapping
 from typing import Final
 
 from psycopg import sql
 
 from exports.contacts.field_types import TYPES
-from exports.contacts.fields import normalized_sql, original_sql
+from exports.contacts.fields import EXTERNAL_ID, normalized_sql, original_sql
 from exports.contracts.contract import Contract
 from exports.contracts.file_format import LineBreaks
 from exports.contracts.selection import Column
 from exports.errors import SelectionError
 from exports.files.conditions import Fields, get_field
 from exports.models import ContactField
-from exports.states import ColumnFormat
+from exports.states import ColumnFormat, FieldType
 
 FORMULA_STARTS: Final = "=+-@\t\r\n\uff1d\uff0b\uff0d\uff20"
 """The characters that make a spreadsheet treat a cell as a formula if they appear at its start.
@@ -48,19 +49,25 @@ _TEMPLATES: Final = {
 If the value is NULL, every template evaluates to NULL.
 """
 
-_LINE_BREAK: Final = r"[\r\n\v\f\u0085\u2028\u2029]+"
+_BREAKS: Final = "\r\n\v\f\u0085\u2028\u2029"
+_SPACES: Final = " \t\u00a0"
+_LINE_BREAK: Final = f"[{_BREAKS}]+"
+_BETWEEN_LINES: Final = f"[{_SPACES}]*[{_BREAKS}][{_BREAKS}{_SPACES}]*"
 _LINE_BREAK_REPLACEMENTS: Final = {LineBreaks.SPACE: " ", LineBreaks.COMMA: ", "}
 
 
-def get_column_field(column: Column, fields: Fields) -> ContactField:
-    """Return the contact field that a column exports.
+def get_column_fields(column: Column, fields: Fields) -> list[ContactField]:
+    """Return the contact fields that a column discloses.
 
-    Raise SelectionError if the field is unknown or its type does not support the column's format.
+    Raise SelectionError if a field is unknown, or if its type does not support the column's format or length limit.
     """
-    field = get_field(column.field, fields)
-    if column.format not in TYPES[field.type].formats:
-        raise SelectionError(f"{field.label} has the type {field.type} and cannot be written as {column.format}.")
-    return field
+    found = [get_field(key, fields) for key in column.field_keys]
+    for field in found:
+        if column.format not in TYPES[field.type].formats:
+            raise SelectionError(f"{field.label} has the type {field.type} and cannot be written as {column.format}.")
+        if (column.max_length or column.line) and (field.type != FieldType.TEXT or field.key == EXTERNAL_ID):
+            raise SelectionError(f"{field.label} is always written whole. Only text can be cut or split into lines.")
+    return found
 
 
 def compose_cell(column: Column, fields: Fields, contract: Contract) -> sql.Composed:
@@ -79,27 +86,75 @@ def compose_cell(column: Column, fields: Fields, contract: Contract) -> sql.Comp
     if not column.has_contact_data:
         text = column.words[0] if column.format is ColumnFormat.CHANGE else column.value
         return compose_constant(text, contract)
+    value = _compose_text(column, fields, contract)
+    if column.max_length:
+        value = sql.SQL("left({}, {})").format(value, column.max_length)
+    return _finish_cell(value, contract)
 
-    field = get_column_field(column, fields)
-    if column.format is ColumnFormat.AS_STORED:
+
+def count_cut_cells(fields: Fields, contract: Contract) -> sql.Composed | None:
+    """Return an aggregate over `contact` that counts the cut values as a JSON object by header.
+
+    Return None if no column has a maximum length.
+    """
+    limited = [column for column in contract.columns if column.max_length]
+    count = sql.SQL("count(*) FILTER (WHERE length({}) > {})")
+    by_title = {
+        title: sql.SQL(" + ").join(
+            count.format(_compose_text(each, fields, contract), each.max_length)
+            for each in limited
+            if each.title == title
+        )
+        for title in dict.fromkeys(column.title for column in limited)
+    }
+    return compose_counts(by_title) if limited else None
+
+
+def compose_counts(counts: Mapping[str, sql.Composable]) -> sql.Composed:
+    """Return a JSON object of the counts that are not zero."""
+    # jsonb_build_object() takes at most 50 pairs.
+    pairs = [sql.SQL(" || jsonb_build_object({}, nullif({}, 0))").format(key, count) for key, count in counts.items()]
+    return sql.SQL("jsonb_strip_nulls(jsonb_build_object(){})").format(sql.Composed(pairs))
+
+
+def _compose_text(column: Column, fields: Fields, contract: Contract) -> sql.Composable:
+    """Return a cell's full text, which is NULL or empty if there is no value."""
+    field, *joined = get_column_fields(column, fields)
+    value: sql.Composable
+    if joined:
+        parts = sql.SQL(", ").join(_compose_trimmed(each) for each in (field, *joined))
+        value = sql.SQL("concat_ws({}, {})").format(column.separator, parts)
+    elif column.line:
+        lines = sql.SQL("(regexp_split_to_array({}, {}))").format(_compose_trimmed(field), _BETWEEN_LINES)
+        is_last = column.line == contract.list_lines(column.field)[-1]
+        value = sql.SQL("array_to_string({}[{}:], ', ')" if is_last else "{}[{}]").format(lines, column.line)
+    elif column.format is ColumnFormat.AS_STORED:
         value = original_sql(field)
     else:
         value = sql.SQL(_TEMPLATES[column.format]).format(normalized_sql(field), *column.words)
     is_free_text = column.format in (ColumnFormat.AS_STORED, ColumnFormat.NORMALIZED)
     if is_free_text and (replacement := _LINE_BREAK_REPLACEMENTS.get(contract.line_breaks)):
         value = sql.SQL("regexp_replace({}, {}, {}, 'g')").format(value, _LINE_BREAK, replacement)
-    return _finish_cell(value, contract)
+    return _escape_formula(value, contract)
+
+
+def _compose_trimmed(field: ContactField) -> sql.Composed:
+    return sql.SQL("btrim({}, {})").format(original_sql(field), _BREAKS + _SPACES)
 
 
 def compose_constant(text: str, contract: Contract) -> sql.Composed:
     """Return the SQL for a cell that contains fixed text, which may be empty."""
-    return _finish_cell(sql.Literal(text), contract)
+    return _finish_cell(_escape_formula(sql.Literal(text), contract), contract)
+
+
+def _escape_formula(value: sql.Composable, contract: Contract) -> sql.Composable:
+    if not contract.spreadsheet_safe:
+        return value
+    escaped = sql.SQL("CASE WHEN left({value}, 1) = ANY ({starts}) THEN '''' || {value} ELSE {value} END")
+    return escaped.format(value=value, starts=list(FORMULA_STARTS))
 
 
 def _finish_cell(value: sql.Composable, contract: Contract) -> sql.Composed:
-    if contract.spreadsheet_safe:
-        escaped = sql.SQL("CASE WHEN left({value}, 1) = ANY ({starts}) THEN '''' || {value} ELSE {value} END")
-        value = escaped.format(value=value, starts=list(FORMULA_STARTS))
     # COPY writes NULL as nothing and '' as "". A single column needs the quotes, because readers skip empty lines.
     quotes_empty = contract.quotes_all or len(contract.columns) == 1
     return sql.SQL("coalesce({}, '')" if quotes_empty else "nullif({}, '')").format(value)

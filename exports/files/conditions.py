@@ -11,13 +11,13 @@ from zoneinfo import ZoneInfo
 
 from psycopg import sql
 
-from exports.contacts.conditions import WITH_DAYS, Condition, Entry, walk
+from exports.contacts.conditions import POSTAL_ADDRESS, WITH_DAYS, Condition, Entry, OneRowPer, walk
 from exports.contacts.field_types import TYPES, normalize
-from exports.contacts.fields import EXTERNAL_ID, is_invalid_sql, normalized_sql, original_sql
+from exports.contacts.fields import EXTERNAL_ID, get_roles, is_invalid_sql, normalized_sql, original_sql
 from exports.contacts.normalization import ParseOptions, normalize_id
 from exports.errors import SelectionError
 from exports.models import ContactField
-from exports.states import FieldType, Operator
+from exports.states import FieldRole, FieldType, Operator
 
 Fields = Mapping[str, ContactField]
 """A tenant's contact fields, indexed by field key."""
@@ -80,21 +80,52 @@ def compose_condition(condition: Condition, fields: Fields, time_zone: str = "UT
             f"{field.label} has the type {field.type}.", f"Choose one of these comparisons: {allowed}."
         )
 
-    value = normalized_sql(field)
-    if field.type == FieldType.NUMBER:
-        # The planner may evaluate the cast before the tenant filter, and other tenants store text at this position.
-        value = sql.SQL("(CASE WHEN contact.tenant_id = {} THEN {} END)::numeric").format(field.tenant_id, value)
     today = datetime.now(ZoneInfo(time_zone)).date()
     operands = [_parse_operand(text, condition.operator, field, today) for text in condition.values]
     template = _TEMPLATES[condition.operator]
     if condition.include_empty:
         template += " OR {original} IS NULL"
     return sql.SQL(f"({template})").format(
-        value=value,
+        value=_compose_value(field),
         original=original_sql(field),
         operands=sql.SQL(", ").join(map(sql.Literal, operands)),
         today=today.isoformat(),
     )
+
+
+def label_entry(entry: Entry, fields: Fields) -> str:
+    """Name a condition or group by its fields. The label is stored permanently, so it must not contain a value."""
+    return " or ".join(dict.fromkeys(get_field(each.field, fields).label for each in walk([entry])))
+
+
+def compose_merge_key(rule: OneRowPer, fields: Fields) -> sql.Composable:
+    """Return the expression that contacts share if they are merged. It is NULL if the key is empty or invalid."""
+    if rule.field == POSTAL_ADDRESS:
+        if not get_roles(fields).keys() >= {FieldRole.STREET, FieldRole.POSTAL_CODE}:
+            raise SelectionError("One row per postal address needs fields with the roles Street and Postal code.")
+        return sql.SQL("contact.postal_hash")
+    field = get_field(rule.field, fields)
+    if TYPES[field.type].is_category:
+        raise SelectionError(f"{field.label} has the type {field.type}, which cannot identify a household or person.")
+    return sql.SQL('{} COLLATE "C"').format(normalized_sql(field))
+
+
+def compose_preference(rule: OneRowPer, fields: Fields) -> sql.Composable:
+    """Return the expression whose greatest value wins among merged contacts."""
+    if not rule.prefer:
+        return sql.SQL("NULL::int")
+    field = get_field(rule.prefer, fields)
+    if not TYPES[field.type].superlative:
+        raise SelectionError(f"{field.label} has the type {field.type}. Prefer contacts by a number or a date.")
+    return _compose_value(field)
+
+
+def _compose_value(field: ContactField) -> sql.Composable:
+    if field.type != FieldType.NUMBER:
+        return normalized_sql(field)
+    # The planner may evaluate the cast before the tenant filter, and other tenants store text at this position.
+    number = sql.SQL("(CASE WHEN contact.tenant_id = {} THEN {} END)::numeric")
+    return number.format(field.tenant_id, normalized_sql(field))
 
 
 def _parse_operand(text: str, operator: Operator, field: ContactField, today: date) -> str:

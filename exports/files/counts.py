@@ -1,8 +1,45 @@
 """Statistics about an export: selected contacts, excluded contacts and invalid values (invariant I13)."""
 
+from collections.abc import Iterator
 from datetime import datetime
+from enum import StrEnum
+from typing import NamedTuple
 
 from pydantic import BaseModel, ConfigDict
+
+
+class StepKind(StrEnum):
+    """The steps from all of a tenant's contacts to the rows of a file, in order."""
+
+    ALL_CONTACTS = "all_contacts"
+    CONTRACT_CONDITION = "contract_condition"
+    EXPORT_CONDITION = "export_condition"
+    LISTED_IDS = "listed_ids"
+    PRIVACY_REQUESTS = "privacy_requests"
+    ONE_ROW_PER = "one_row_per"
+    EMPTY_KEY = "empty_key"
+    DUPLICATE_KEY = "duplicate_key"
+    UNCHANGED = "unchanged"
+    REMOVALS = "removals"
+    ROWS = "rows"
+
+
+class Exclusion(BaseModel):
+    """The number of contacts that one step left out, of those that passed all earlier steps."""
+
+    model_config = ConfigDict(frozen=True, extra="forbid")
+
+    step: StepKind
+    label: str
+    count: int
+
+
+class WaterfallLine(NamedTuple):
+    step: StepKind
+    label: str
+    change: int | None
+    """Negative for contacts that are left out. None in the first and the last line."""
+    remaining: int
 
 
 class BuildCounts(BaseModel):
@@ -14,10 +51,12 @@ class BuildCounts(BaseModel):
     model_config = ConfigDict(frozen=True, extra="forbid")
 
     selected: int = 0
-    """The number of contacts that match all filter conditions and are not suppressed.
+    """The number of contacts that no step of `exclusions` leaves out.
 
     For a delta file, this also counts unchanged contacts, although the file omits them.
     """
+    exclusions: tuple[Exclusion, ...] = ()
+    """What each step of the selection left out, in order."""
     before_narrowing: int | None = None
     """The number of contacts that match the contract's filter, before a one-off selection is applied.
 
@@ -34,11 +73,19 @@ class BuildCounts(BaseModel):
 
     Invalid values are exported this way in formatted or hashed columns.
     """
+    cut: dict[str, int] = {}
+    """The number of values in the file that were cut to their column's maximum length, by header."""
     imported_at: datetime | None = None
     """The time of the tenant's last successful import."""
 
     baseline: int = 0
     """For a delta file, the number of contacts that the partner has before applying the file."""
+    added: int | None = None
+    """The number of rows in a delta file that add a contact. None for a full file."""
+    changed: int = 0
+    """The number of rows in a delta file that update a contact."""
+    untold: int = 0
+    """With `omit_removals`, the number of contacts that the partner has although they are no longer selected."""
     removed: int = 0
     """The number of removal rows in a delta file. Each such row removes a contact from the partner's list."""
     empty_keys: int = 0
@@ -48,5 +95,32 @@ class BuildCounts(BaseModel):
 
     @property
     def contract_size(self) -> int:
-        """The number of contacts that match the contract's filter, ignoring any one-off contact selection."""
-        return self.selected if self.before_narrowing is None else self.before_narrowing
+        """The number of contacts that the contract selects, ignoring a one-off selection and "one row per"."""
+        merged = sum(each.count for each in self.exclusions if each.step is StepKind.ONE_ROW_PER)
+        return self.selected + merged if self.before_narrowing is None else self.before_narrowing
+
+    @property
+    def rows(self) -> int:
+        return self.selected if self.added is None else self.added + self.changed + self.removed
+
+    @property
+    def waterfall(self) -> list[WaterfallLine]:
+        """The lines that lead from all contacts to the rows in the file."""
+        remaining = self.selected + sum(each.count for each in self.exclusions)
+        lines = [WaterfallLine(StepKind.ALL_CONTACTS, "All contacts", None, remaining)]
+        for step, label, change in self._list_changes():
+            remaining += change
+            lines.append(WaterfallLine(step, label, change, remaining))
+        return [*lines, WaterfallLine(StepKind.ROWS, "Rows in the file", None, self.rows)]
+
+    def _list_changes(self) -> Iterator[tuple[StepKind, str, int]]:
+        yield from ((each.step, each.label, -each.count) for each in self.exclusions)
+        if self.added is None:
+            return
+        if self.empty_keys:
+            yield StepKind.EMPTY_KEY, "Empty key", -self.empty_keys
+        if self.duplicate_keys:
+            yield StepKind.DUPLICATE_KEY, "Same key", -self.duplicate_keys
+        unchanged = self.selected - self.empty_keys - self.duplicate_keys - self.added - self.changed
+        yield StepKind.UNCHANGED, "Unchanged since the last delivery", -unchanged
+        yield StepKind.REMOVALS, "Removals", self.removed

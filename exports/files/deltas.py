@@ -15,7 +15,7 @@ from uuid import UUID
 from psycopg import sql
 
 from exports.contracts.selection import Column
-from exports.files.columns import compose_cell, compose_constant
+from exports.files.columns import compose_cell, compose_constant, count_cut_cells
 from exports.files.source import ContactQuery
 from exports.states import ColumnFormat
 
@@ -43,9 +43,7 @@ BEGIN;
 SELECT exports_compact_baseline(destination_id) FROM export_jobs WHERE id = {job_id};
 COMMIT;""")
 
-_COMPARE: Final = sql.SQL("""
-WITH file AS MATERIALIZED (
-    SELECT id, destination_id FROM delta_files WHERE attempt_id = {attempt_id} FOR KEY SHARE),
+_CHANGES: Final = sql.SQL("""
 selected AS (
     SELECT hashtextextended(key, 0) AS key_hash, key, count(*) AS contacts, min(ARRAY[number, row_hash]) AS winner
     FROM ({contacts} OFFSET 0) contact (number, key, row_hash)
@@ -54,7 +52,7 @@ baseline AS (
     SELECT DISTINCT ON (r.key_hash, r.key) r.key_hash, r.key, r.contact_id, r.row_hash,
            f.state = 'InDoubt' OR f.needs_resend AS is_in_doubt,
            r.row_hash IS NULL OR f.state = 'InDoubt' AND r.is_addition AS may_be_absent
-    FROM exports_delta_files((SELECT destination_id FROM file)) f JOIN delta_rows r ON r.file_id = f.id
+    FROM exports_delta_files({destination_id}) f JOIN delta_rows r ON r.file_id = f.id
     WHERE f.state IN ('Applied', 'InDoubt')
     ORDER BY r.key_hash, r.key, r.file_id DESC),
 compared AS MATERIALIZED (
@@ -64,30 +62,54 @@ compared AS MATERIALIZED (
            -- A key that passes to another contact is sent again, so that disclosure records name that contact.
            b.is_in_doubt OR s.winner[2] IS DISTINCT FROM b.row_hash OR s.winner[1] <> b.contact_id AS has_changed
     FROM selected s FULL JOIN baseline b USING (key_hash, key)),
-written AS (
+changes AS (
     -- Removals come first: a partner that ignores case would otherwise delete a key that was only respelled.
-    INSERT INTO delta_rows (file_id, position, key_hash, key, contact_id, row_hash, is_addition)
-    SELECT file.id, row_number() OVER (ORDER BY row_hash IS NOT NULL, contact_id, key),
+    SELECT row_number() OVER (ORDER BY row_hash IS NOT NULL, contact_id, key) AS position,
            key_hash, key, contact_id, row_hash, is_addition
-    FROM file, compared
-    WHERE has_changed AND key <> '' AND (row_hash IS NOT NULL OR {has_removal_rows})
-    RETURNING row_hash)
-SELECT jsonb_build_object(
-    'rows', (SELECT count(*) FROM written),
-    'removed', (SELECT count(*) FROM written WHERE row_hash IS NULL),
+    FROM compared
+    WHERE has_changed AND key <> '' AND (row_hash IS NOT NULL OR {has_removal_rows}))""")
+
+_COUNTS: Final = sql.SQL("""
+(SELECT jsonb_build_object(
+    'rows', count(*),
+    'added', count(*) FILTER (WHERE row_hash IS NOT NULL AND is_addition),
+    'changed', count(*) FILTER (WHERE row_hash IS NOT NULL AND NOT is_addition),
+    'removed', count(*) FILTER (WHERE row_hash IS NULL))
+ FROM changes)
+|| (SELECT jsonb_build_object(
     'selected', coalesce(sum(contacts), 0),
     'baseline', count(*) FILTER (WHERE may_be_present),
+    'untold', count(*) FILTER (WHERE may_be_present AND row_hash IS NULL AND NOT {has_removal_rows}),
     'empty_keys', coalesce(sum(contacts) FILTER (WHERE key = ''), 0),
-    'duplicate_keys', coalesce(sum(contacts - 1) FILTER (WHERE key <> ''), 0)) AS statistics
-FROM compared;""")
+    'duplicate_keys', coalesce(sum(contacts - 1) FILTER (WHERE key <> ''), 0))
+    FROM compared)
+|| jsonb_build_object('cut', {cut})""")
+
+_COMPARE: Final = sql.SQL("""
+WITH file AS MATERIALIZED (
+    SELECT id, destination_id FROM delta_files WHERE attempt_id = {attempt_id} FOR KEY SHARE),
+{changes},
+written AS (
+    INSERT INTO delta_rows (file_id, position, key_hash, key, contact_id, row_hash, is_addition)
+    SELECT file.id, position, key_hash, key, contact_id, row_hash, is_addition FROM file, changes)
+SELECT {counts} AS statistics;""")
 
 # A removal row joins no contact, so it cannot disclose anything but its stored key.
+_CONTACT: Final = sql.SQL("""
+LEFT JOIN LATERAL (SELECT * FROM contacts WHERE id = r.contact_id AND r.row_hash IS NOT NULL LIMIT 1) contact
+ON true""")
+
 _ROWS: Final = sql.SQL("""
 SELECT int8send(coalesce(contact.id, 0)), {cells}
-FROM delta_rows r
-LEFT JOIN LATERAL (SELECT * FROM contacts WHERE id = r.contact_id AND r.row_hash IS NOT NULL LIMIT 1) contact ON true
+FROM delta_rows r {contact}
 WHERE r.file_id = (SELECT id FROM delta_files WHERE attempt_id = {attempt_id})
 ORDER BY r.position""")
+
+_REVIEW: Final = sql.SQL("""
+WITH {changes}
+SELECT {counts} || jsonb_build_object('page', (
+    SELECT coalesce(jsonb_agg(ARRAY[{cells}] ORDER BY r.position), '[]')
+    FROM (SELECT * FROM changes ORDER BY position OFFSET {offset} LIMIT {limit}) r {contact})) AS statistics""")
 
 
 def compose_preparation(job_id: UUID, attempt_id: UUID, settings: sql.Composable) -> sql.Composed:
@@ -107,14 +129,45 @@ def compose_comparison(query: ContactQuery, attempt_id: UUID) -> sql.Composed:
     Contacts with an empty row key are left out. If several contacts share a row key, only the one with the
     lowest contact number (primary key) is sent.
     """
-    contract = query.contract
-    cells = [compose_cell(column, query.fields, contract) for column in contract.columns]
-    expressions = sql.SQL("""contact.id, coalesce({}, '') COLLATE "C", hash_array_extended(ARRAY[{}], 0)""")
-    return _COMPARE.format(
-        attempt_id=attempt_id,
-        contacts=query.select(expressions.format(cells[contract.key_index], sql.SQL(", ").join(cells))),
-        has_removal_rows=any(column.format is ColumnFormat.CHANGE for column in contract.columns),
+    changes = _compose_changes(query, sql.SQL("(SELECT destination_id FROM file)"))
+    return _COMPARE.format(attempt_id=attempt_id, changes=changes, counts=_compose_counts(query))
+
+
+def compose_review(query: ContactQuery, destination_id: UUID, offset: int, limit: int) -> sql.Composed:
+    """Return a read-only version of `compose_comparison()`, whose statistics also hold a `page` of rows."""
+    return _REVIEW.format(
+        changes=_compose_changes(query, sql.Literal(destination_id)),
+        counts=_compose_counts(query),
+        cells=sql.SQL(", ").join(_compose_delta_cell(column, query) for column in query.contract.columns),
+        contact=_CONTACT,
+        offset=offset,
+        limit=limit,
     )
+
+
+def compose_key(query: ContactQuery) -> sql.Composed:
+    """Return the row key of `contact`, which is an empty string if it has none."""
+    cell = compose_cell(query.contract.columns[query.contract.key_index], query.fields, query.contract)
+    return sql.SQL("coalesce({}, '') COLLATE \"C\"").format(cell)
+
+
+def _compose_changes(query: ContactQuery, destination_id: sql.Composable) -> sql.Composed:
+    cells = sql.SQL(", ").join(compose_cell(column, query.fields, query.contract) for column in query.contract.columns)
+    expressions = sql.SQL("contact.id, {}, hash_array_extended(ARRAY[{}], 0)").format(compose_key(query), cells)
+    return _CHANGES.format(
+        destination_id=destination_id,
+        contacts=query.select(expressions),
+        has_removal_rows=not query.contract.omit_removals,
+    )
+
+
+def _compose_counts(query: ContactQuery) -> sql.Composed:
+    # Unchanged rows do not count as cut, or one long value would hold every later delta.
+    counts = count_cut_cells(query.fields, query.contract)
+    cut = (
+        sql.SQL("(SELECT {} FROM changes r {})").format(counts, _CONTACT) if counts else sql.SQL("jsonb_build_object()")
+    )
+    return _COUNTS.format(has_removal_rows=not query.contract.omit_removals, cut=cut)
 
 
 def compose_rows(query: ContactQuery, attempt_id: UUID) -> sql.Composed:
@@ -124,7 +177,7 @@ def compose_rows(query: ContactQuery, attempt_id: UUID) -> sql.Composed:
     snapshot as the statement from `compose_comparison()`.
     """
     cells = [_compose_delta_cell(column, query) for column in query.contract.columns]
-    return _ROWS.format(attempt_id=attempt_id, cells=sql.SQL(", ").join(cells))
+    return _ROWS.format(attempt_id=attempt_id, contact=_CONTACT, cells=sql.SQL(", ").join(cells))
 
 
 def _compose_delta_cell(column: Column, query: ContactQuery) -> sql.Composable:

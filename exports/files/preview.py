@@ -1,6 +1,6 @@
 """Previews the first lines of an export file, using the same SQL as a real export."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Final
 from zoneinfo import ZoneInfo
@@ -11,8 +11,9 @@ from psycopg import sql
 from exports.contacts.field_types import TYPES, normalize
 from exports.contracts.file_format import Encoding
 from exports.files.conditions import Fields
+from exports.files.counts import BuildCounts
 from exports.files.layout import begin_file, compose_copy, end_file
-from exports.files.source import ContactQuery, ContactReference
+from exports.files.source import ContactQuery, ContactReference, read_statistics
 from exports.states import FieldRole, FieldType
 
 MAX_ROWS: Final = 3
@@ -72,7 +73,11 @@ def preview_file(query: ContactQuery, *, show_contacts: bool, show_count: bool =
     """
     # The preview is displayed as text, so a character outside the contract's encoding must not break it.
     contract = query.contract.model_copy(update={"encoding": Encoding.UTF_8})
-    count = query.count() if show_count else 0
+    if not show_contacts:  # The effect of "one row per" would reveal whether contacts share a value.
+        query.validate()
+        query = replace(query, contract=query.contract.model_copy(update={"one_row_per": None}))
+    counts = BuildCounts.model_validate(read_statistics([query.statistics(count_selected=True)] if show_count else []))
+    count = counts.selected
     is_sample = not (show_contacts and count)
     if is_sample:
         select = sql.SQL("SELECT {} FROM ({}) contact").format(query.cells(), _compose_sample(query.fields))
@@ -84,13 +89,13 @@ def preview_file(query: ContactQuery, *, show_contacts: bool, show_count: bool =
     now = datetime.now(ZoneInfo(contract.time_zone))
     name = contract.final_name(EXAMPLE_KEY, now)
     content = begin_file(contract, name, now.date(), count) + rows + end_file(contract, name, now.date(), count)
-    unmatched_invalid = query.count_unmatched_invalid() if show_count else None
+    unmatched_invalid = counts.unmatched_invalid if show_count else None
     invalid = query.find_unmatched_invalid(MAX_LISTED_CONTACTS) if show_contacts and unmatched_invalid else []
     unencodable = query.find_unencodable(MAX_LISTED_CONTACTS) if count else []
     return Preview(
         file_name=name,
         text=content.decode(),
-        count=count if show_count else None,
+        count=counts.contract_size if show_count else None,
         is_sample=is_sample,
         unmatched_invalid=unmatched_invalid,
         invalid_contacts=invalid,

@@ -6,11 +6,11 @@ If a check fails, the export is held until a user releases it.
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 from enum import StrEnum
-from typing import Final, Self, assert_never
+from typing import Final, Self
 
 from pydantic import BaseModel, ConfigDict
 
-from exports.contracts.selection import SelectionTerms
+from exports.contracts.selection import SelectionTerms, TooLong
 from exports.files.counts import BuildCounts
 
 TOLERANCE_PERCENT: Final = 10
@@ -35,10 +35,27 @@ class Check(StrEnum):
     SIZE_CHANGED = "size_changed"  # contacts that the contract selects; the same at the last delivery
     MANY_REMOVALS = "many_removals"  # removal rows; keys that the partner holds
     INVALID_VALUES = "invalid_values"  # invalid values in `field`; selected contacts
+    TOO_LONG = "too_long"  # values that exceed the maximum length of the column whose header is `field`
     STALE_IMPORT = "stale_import"  # hours since the last import; the contract's limit
     NO_IMPORT = "no_import"
     IMPORT_WAITING = "import_waiting"
     IMPORT_FAILED = "import_failed"
+
+
+_DESCRIPTIONS: Final = {
+    Check.NO_CONTACTS: "No contacts are selected.",
+    Check.TOO_MANY_CONTACTS: "The file has {value:,} contacts; the contract allows {reference:,}.",
+    Check.SIZE_CHANGED: (
+        "The number of selected contacts changed from {reference:,} to {value:,} since the last delivery."
+    ),
+    Check.MANY_REMOVALS: "The delta removes {value:,} of the partner's {reference:,} contacts.",
+    Check.INVALID_VALUES: "The field {field} is invalid for {value:,} of {reference:,} contacts.",
+    Check.TOO_LONG: "Values in the column {field} are too long ({value:,}). Releasing the export cuts them.",
+    Check.STALE_IMPORT: "The last import was over {value:,} h ago; the contract allows {reference:,} h.",
+    Check.NO_IMPORT: "The contract requires a recent import, but no import has completed.",
+    Check.IMPORT_WAITING: "An import needed confirmation and has not completed, so the contacts may be out of date.",
+    Check.IMPORT_FAILED: "An unattended import failed, so the contacts may be out of date.",
+}
 
 
 class Finding(BaseModel):
@@ -67,29 +84,7 @@ class Finding(BaseModel):
 
     def describe(self) -> str:
         """Describe the failed safety check in one sentence for operators."""
-        value = f"{self.value:,}"
-        reference = f"{self.reference:,}"
-        match self.check:
-            case Check.NO_CONTACTS:
-                return "No contacts are selected."
-            case Check.TOO_MANY_CONTACTS:
-                return f"The file has {value} contacts; the contract allows {reference}."
-            case Check.SIZE_CHANGED:
-                return f"The number of selected contacts changed from {reference} to {value} since the last delivery."
-            case Check.MANY_REMOVALS:
-                return f"The delta removes {value} of the partner's {reference} contacts."
-            case Check.INVALID_VALUES:
-                return f"The field {self.field} is invalid for {value} of {reference} contacts."
-            case Check.STALE_IMPORT:
-                return f"The last import was over {value} h ago; the contract allows {reference} h."
-            case Check.NO_IMPORT:
-                return "The contract requires a recent import, but no import has completed."
-            case Check.IMPORT_WAITING:
-                return "An import needed confirmation and has not completed, so the contacts may be out of date."
-            case Check.IMPORT_FAILED:
-                return "An unattended import failed, so the contacts may be out of date."
-            case never:
-                assert_never(never)
+        return _DESCRIPTIONS[self.check].format(value=self.value, reference=self.reference, field=self.field)
 
 
 def run_checks(
@@ -119,6 +114,8 @@ def run_checks(
     for field, invalid in counts.invalid.items():
         if _exceeds(invalid, counts.selected, terms.max_invalid_percent):
             yield Finding(check=Check.INVALID_VALUES, value=invalid, reference=counts.selected, field=field)
+    if terms.too_long is TooLong.HOLD_THE_EXPORT:
+        yield from (Finding(check=Check.TOO_LONG, value=count, field=header) for header, count in counts.cut.items())
     if terms.max_import_age_hours is not None:
         yield from _check_import_age(counts.imported_at, terms.max_import_age_hours, now)
 

@@ -11,13 +11,14 @@ from uuid import UUID
 
 from pydantic import TypeAdapter, ValidationError
 
-from exports.contacts.conditions import Conditions, Entry
+from exports.contacts.conditions import Conditions, Entry, OneRowPer
 from exports.contacts.fields import get_fields
 from exports.contacts.identifiers import get_hasher
 from exports.contacts.normalization import normalize_id
 from exports.contracts.contract import Contract
 from exports.errors import SelectionError
-from exports.files.conditions import compose_entry
+from exports.files.conditions import compose_entry, compose_merge_key, compose_preference
+from exports.files.source import ContactQuery
 from exports.models import Contact, Selection
 
 MAX_LISTED_CONTACTS: Final = 10_000
@@ -26,6 +27,7 @@ SEQUENTIAL: Final = (
     "This partner receives deltas or reuses a file name, so it would take a partial file for its whole list."
     " Export all contacts instead."
 )
+RULE_IS_FIXED: Final = "The contract sets its own “One row per”, which an export cannot change."
 ERASED: Final = "A condition of the selection named an erased person or a deleted field."
 
 _CONDITIONS: Final = TypeAdapter(Conditions)
@@ -39,7 +41,11 @@ class BuiltSelection(NamedTuple):
 
 
 def build_selection(
-    tenant_id: UUID, request_id: UUID, conditions: Sequence[Entry], external_ids: Collection[str] | None
+    tenant_id: UUID,
+    request_id: UUID,
+    conditions: Sequence[Entry],
+    external_ids: Collection[str] | None,
+    one_row_per: OneRowPer | None = None,
 ) -> BuiltSelection:
     """Build an unsaved `Selection`, resolving any external IDs to the tenant's current contacts.
 
@@ -50,10 +56,12 @@ def build_selection(
         conditions: Conditions that apply in addition to the contract's filter.
         external_ids: The CRM IDs of the contacts to export, in any order. If None, contacts are not
             filtered by ID.
+        one_row_per: A rule for merging contacts, for a contract that has none.
     """
     ids = None if external_ids is None else sorted(set(map(normalize_id, external_ids)))
     stored_conditions = [condition.model_dump(mode="json") for condition in conditions]
-    fingerprint = get_hasher(tenant_id).hash_id(json.dumps([stored_conditions, ids], sort_keys=True))
+    stored_rule = one_row_per.model_dump() if one_row_per else None
+    fingerprint = get_hasher(tenant_id).hash_id(json.dumps([stored_conditions, ids, stored_rule], sort_keys=True))
     contacts = Contact.objects.filter(tenant_id=tenant_id, external_id__in=ids or ())
     numbers = dict(contacts.values_list("external_id", "id"))
     unknown_ids = [external_id for external_id in ids or () if external_id not in numbers]
@@ -62,6 +70,7 @@ def build_selection(
         tenant_id=tenant_id,
         conditions=stored_conditions,
         numbers=None if ids is None else sorted(numbers.values()),
+        one_row_per=stored_rule,
         unknown_count=len(unknown_ids),
     )
     return BuiltSelection(selection, unknown_ids)
@@ -86,6 +95,17 @@ def get_conditions(selection: Selection) -> tuple[Entry, ...]:
         raise SelectionError(ERASED, "Choose the contacts again.") from None
 
 
+def get_rule(selection: Selection) -> OneRowPer | None:
+    return OneRowPer.model_validate(selection.one_row_per) if selection.one_row_per else None
+
+
+def load_query(tenant_id: UUID, contract: Contract, selection: Selection | None) -> ContactQuery:
+    """Return the query for the contacts that a contract and an optional one-off selection select."""
+    if selection is None:
+        return ContactQuery.load(tenant_id, contract)
+    return ContactQuery.load(tenant_id, contract, get_conditions(selection), selection.numbers, get_rule(selection))
+
+
 def check_selection(selection: Selection, contract: Contract | None) -> None:
     """Raise SelectionError if a one-off selection of contacts cannot be used.
 
@@ -97,3 +117,8 @@ def check_selection(selection: Selection, contract: Contract | None) -> None:
     fields = get_fields(selection.tenant_id)
     for condition in get_conditions(selection):
         compose_entry(condition, fields)
+    if rule := get_rule(selection):
+        if contract is not None and contract.one_row_per not in {None, rule}:
+            raise SelectionError(RULE_IS_FIXED)
+        compose_merge_key(rule, fields)
+        compose_preference(rule, fields)

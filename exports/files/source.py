@@ -4,40 +4,66 @@ Do not pass parameters when executing these queries. All values are already embe
 because PostgreSQL's COPY command does not accept parameters.
 """
 
+import json
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass, replace
-from typing import Final, NamedTuple, Self
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Any, Final, NamedTuple, Self
 from uuid import UUID
 
 from psycopg import sql
 
-from exports.contacts.conditions import Entry
+from exports.contacts.conditions import POSTAL_ADDRESS, Entry, OneRowPer
 from exports.contacts.fields import get_fields, is_invalid_sql
 from exports.contracts.contract import Contract
 from exports.contracts.file_format import Encoding
-from exports.contracts.selection import Column
-from exports.files.columns import compose_cell
-from exports.files.conditions import Fields, compose_entry, get_field
+from exports.files.columns import compose_cell, compose_counts, count_cut_cells
+from exports.files.conditions import (
+    Fields,
+    compose_entry,
+    compose_merge_key,
+    compose_preference,
+    get_field,
+    label_entry,
+)
+from exports.files.counts import StepKind
 from exports.sql import execute
 from exports.states import ColumnFormat, FieldType
 
 SUPPRESSED: Final = sql.SQL("SELECT exports_suppressed_contacts({tenant})")
 """An SQL query that returns the primary keys of a tenant's suppressed contacts."""
 
-# Indexes find the suppressed contacts and those with invalid values, so this does not scan the store a second time.
-_STATISTICS: Final = sql.SQL("""
-SELECT ({selected}) AS selected,
-       ({before_narrowing}) AS before_narrowing,
-       (SELECT count(*) FROM contacts contact
-        WHERE contact.id = ANY (ARRAY({suppressed})) AND {in_scope} AND {matches}) AS suppressed,
-       count(*) FILTER (WHERE ({matches}) IS NOT TRUE) AS unmatched_invalid,
-       {invalid} AS invalid,
-       {blanked} AS blanked,
-       (SELECT imported_at FROM contact_stores WHERE tenant_id = {tenant}) AS imported_at,
-       (SELECT revision FROM contact_stores WHERE tenant_id = {tenant}) AS revision
-FROM contacts contact
-WHERE contact.has_invalid AND {in_scope} AND {matches_or_invalid} AND contact.id NOT IN ({suppressed})""")
+MERGE_SETTINGS: Final = {"work_mem": "64MB"}
+"""PostgreSQL settings for a build with "one row per", which sorts all selected contacts."""
 
+# OFFSET 0 keeps the planner from repeating a subquery's expressions wherever their results are used.
+_JUDGED: Final = sql.SQL("""
+SELECT contact.id, contact.external_id, CASE {failures} END AS step{columns}
+FROM contacts contact WHERE {scope} OFFSET 0""")
+_MERGED: Final = sql.SQL("""
+SELECT id, external_id, winner, CASE WHEN winner <> id THEN {step} ELSE step END AS step{columns}
+FROM (SELECT *, CASE WHEN step IS NULL AND merge_key IS NOT NULL THEN first_value(id) OVER household END AS winner
+      FROM ({judged}) judged
+      WINDOW household AS (PARTITION BY merge_key, step ORDER BY preference DESC NULLS LAST, id
+                           ROWS UNBOUNDED PRECEDING)) ranked""")
+# The planner cannot estimate conditions on array elements, so a join could become a quadratic nested loop.
+_WINNERS: Final = sql.SQL("""
+SELECT {expressions}
+FROM (SELECT id, external_id FROM ({judged}) judged WHERE step IS NULL ORDER BY external_id OFFSET 0) winner,
+     LATERAL (SELECT * FROM contacts WHERE id = winner.id OFFSET 0) contact
+WHERE true""")
+_STATISTICS: Final = sql.SQL("""
+SELECT jsonb_strip_nulls(jsonb_build_object(
+    'selected', {selected},
+    'exclusions', jsonb_build_array({exclusions}),
+    'before_narrowing', {before_narrowing},
+    'suppressed', count(*) FILTER (WHERE step = {privacy_step}),
+    'unmatched_invalid', count(*) FILTER (WHERE is_unmatched_invalid),
+    'invalid', {invalid},
+    'blanked', {blanked},
+    'imported_at', (SELECT imported_at FROM contact_stores WHERE tenant_id = {tenant}),
+    'revision', (SELECT revision FROM contact_stores WHERE tenant_id = {tenant}))) AS statistics
+FROM ({judged}) judged""")
 
 _REFERENCE: Final = sql.SQL("contact.external_id, contact.id")
 
@@ -47,6 +73,20 @@ class ContactReference(NamedTuple):
 
     external_id: str
     number: int
+
+
+class Step(NamedTuple):
+    """One step of a selection.
+
+    Attributes:
+        passes: The predicate on `contact`. None for "one row per", which depends on other contacts.
+        entry: The condition or group, if the step is one.
+    """
+
+    kind: StepKind
+    label: str
+    passes: sql.Composable | None = None
+    entry: Entry | None = None
 
 
 @dataclass(frozen=True)
@@ -59,6 +99,7 @@ class ContactQuery:
         conditions: Conditions that a contact must meet in addition to those in the contract.
         numbers: If given, only contacts with these contact numbers (primary keys) can be selected. None
             means no restriction. An empty list selects no contacts.
+        one_row_per: The export's rule, which applies only if the contract has none.
     """
 
     tenant_id: UUID
@@ -66,6 +107,7 @@ class ContactQuery:
     fields: Fields
     conditions: Sequence[Entry] = ()
     numbers: Sequence[int] | None = None
+    one_row_per: OneRowPer | None = None
 
     @classmethod
     def load(
@@ -74,9 +116,37 @@ class ContactQuery:
         contract: Contract,
         conditions: Sequence[Entry] = (),
         numbers: Sequence[int] | None = None,
+        one_row_per: OneRowPer | None = None,
     ) -> Self:
         """Load the tenant's contact field definitions from the database, and return a new `ContactQuery`."""
-        return cls(tenant_id, contract, get_fields(tenant_id), conditions, numbers)
+        return cls(tenant_id, contract, get_fields(tenant_id), conditions, numbers, one_row_per)
+
+    @property
+    def rule(self) -> OneRowPer | None:
+        return self.contract.one_row_per or self.one_row_per
+
+    @property
+    def is_narrowed(self) -> bool:
+        return bool(self.conditions) or self.numbers is not None or self.rule != self.contract.one_row_per
+
+    @cached_property
+    def steps(self) -> list[Step]:
+        """The steps in order. The rows, the waterfall and the explanation for one contact all derive from them."""
+        entries = [(StepKind.CONTRACT_CONDITION, each) for each in self.contract.filters]
+        entries += [(StepKind.EXPORT_CONDITION, each) for each in self.conditions]
+        steps = [
+            Step(kind, label_entry(each, self.fields), compose_entry(each, self.fields, self.contract.time_zone), each)
+            for kind, each in entries
+        ]
+        if self.numbers is not None:
+            is_listed = sql.SQL("contact.id = ANY ({}::bigint[])").format(list(self.numbers))
+            steps.append(Step(StepKind.LISTED_IDS, "Not listed by ID", is_listed))
+        steps.append(Step(StepKind.PRIVACY_REQUESTS, "Privacy requests", self._is_not_suppressed()))
+        if self.rule:
+            is_postal = self.rule.field == POSTAL_ADDRESS
+            key = "postal address" if is_postal else get_field(self.rule.field, self.fields).label
+            steps.append(Step(StepKind.ONE_ROW_PER, f"Same {key}"))
+        return steps
 
     def cells(self) -> sql.Composed:
         """Return the SQL select list `cell_0, cell_1, ...`, with one expression for each column of the file."""
@@ -92,12 +162,41 @@ class ContactQuery:
 
         The contacts table has the alias `contact`. The statement has no ORDER BY clause.
         """
-        query = sql.SQL("SELECT {} FROM contacts contact WHERE {} AND {} AND contact.id NOT IN ({})")
-        return query.format(expressions, self._in_scope(), self._matches(), SUPPRESSED.format(tenant=self.tenant_id))
+        passes = sql.SQL(" AND ").join(step.passes for step in self.steps if step.passes)
+        if self.rule:
+            return _WINNERS.format(expressions=expressions, judged=self.judge(passes, is_eligible=True))
+        return sql.SQL("SELECT {} FROM contacts contact WHERE {} AND {}").format(expressions, self._is_live(), passes)
 
     def select_ordered(self, expressions: sql.Composable) -> sql.Composed:
         """Return a query that is sorted by external ID, so that the same contacts produce the same file."""
-        return sql.SQL("{} ORDER BY contact.external_id").format(self.select(expressions))
+        order = sql.Identifier("winner" if self.rule else "contact", "external_id")
+        return sql.SQL("{} ORDER BY {}").format(self.select(expressions), order)
+
+    def judge(self, scope: sql.Composable, *, is_eligible: bool = False, **columns: sql.Composable) -> sql.Composed:
+        """Return a query of each contact's `id`, `external_id` and `step`.
+
+        `step` is the index in `steps` of the first one that leaves the contact out, or NULL. With "one row per",
+        `winner` is the contact that is sent in its place.
+
+        Args:
+            scope: A predicate for the contacts to judge. It must include those that they may be merged with.
+            is_eligible: Whether `scope` already ensures that they pass all steps before "one row per".
+            columns: Further expressions on `contact` to select.
+        """
+        failure = sql.SQL("WHEN ({}) IS NOT TRUE THEN {}")
+        failures = [failure.format(step.passes, index) for index, step in enumerate(self.steps) if step.passes]
+        names = sql.Composed([sql.SQL(", {}").format(sql.Identifier(name)) for name in columns])
+        if self.rule:
+            columns["merge_key"] = compose_merge_key(self.rule, self.fields)
+            columns["preference"] = compose_preference(self.rule, self.fields)
+        judged = _JUDGED.format(
+            failures=sql.SQL("WHEN false THEN 0") if is_eligible else sql.SQL(" ").join(failures),
+            columns=sql.Composed(
+                [sql.SQL(", {} AS {}").format(each, sql.Identifier(name)) for name, each in columns.items()]
+            ),
+            scope=sql.SQL("{} AND ({})").format(self._is_live(), scope),
+        )
+        return _MERGED.format(step=len(self.steps) - 1, columns=names, judged=judged) if self.rule else judged
 
     def validate(self) -> None:
         """Raise SelectionError if a column or filter condition is invalid for the tenant's contact fields."""
@@ -108,21 +207,10 @@ class ContactQuery:
         ((count,),) = execute(self.select(sql.SQL("count(*)")).as_string(), prepare=False)
         return int(count)
 
-    def count_unmatched_invalid(self) -> int:
-        """Count the contacts that fail the contract's filters only because a field has an invalid value."""
-        # PostgreSQL does not compute the subquery's unused columns.
-        query = sql.SQL("SELECT unmatched_invalid FROM ({}) counts").format(self.statistics(count_selected=False))
-        ((count,),) = execute(query.as_string(), prepare=False)
-        return int(count)
-
     def find_unmatched_invalid(self, limit: int) -> list[ContactReference]:
         """Return up to `limit` contacts that the filters exclude only because of an invalid field value."""
-        query = sql.SQL("""
-            SELECT {} FROM contacts contact
-            WHERE contact.has_invalid AND {} AND {} AND ({}) IS NOT TRUE AND contact.id NOT IN ({})""")
-        suppressed = SUPPRESSED.format(tenant=self.tenant_id)
-        select = query.format(_REFERENCE, self._in_scope(), self._matches(or_invalid=True), self._matches(), suppressed)
-        return _find_contacts(select, limit)
+        query = sql.SQL("SELECT {} FROM contacts contact WHERE {} AND {}")
+        return _find_contacts(query.format(_REFERENCE, self._is_live(), self._is_unmatched_invalid()), limit)
 
     def find_unencodable(self, limit: int) -> list[ContactReference]:
         """Return up to `limit` selected contacts whose data cannot be written in the contract's character encoding."""
@@ -135,55 +223,82 @@ class ContactQuery:
         return _find_contacts(query.format(self.select(_REFERENCE), cells, f"[^\x01-\x7f{non_ascii}]"), limit)
 
     def statistics(self, *, count_selected: bool) -> sql.Composed:
-        """Return a SELECT statement that computes one row of statistics for an export file.
+        """Return a SELECT statement whose one column, `statistics`, is a JSON object.
 
-        The `revision` column is the revision of the tenant's contact data. The other columns are named after
-        fields of `BuildCounts`. The `selected` column requires a full scan, so it is NULL unless
-        `count_selected` is true.
+        Its `revision` is that of the tenant's contact data. The other keys are fields of `BuildCounts`.
+
+        If only privacy requests can leave a contact out, the query reads just the contacts that are suppressed or
+        have invalid values, through indexes. `selected` is then missing, unless `count_selected` is true.
         """
-        count = sql.SQL("count(*)")
-        whole = replace(self, conditions=(), numbers=None)
-        is_narrowed = bool(self.conditions) or self.numbers is not None
-        columns = [column for column in self.contract.columns if column.has_contact_data]
+        is_scan = count_selected or len(self.steps) > 1
+        exceptions = sql.SQL("contact.has_invalid OR contact.id = ANY (ARRAY({}))").format(self._suppressed())
+        columns = self.contract.columns
+        typed = {key: get_field(key, self.fields) for column in columns for key in column.field_keys}
+        typed = {key: field for key, field in typed.items() if field.type != FieldType.TEXT}
+        count = sql.SQL("count(*) FILTER (WHERE step IS NULL AND {} = ANY (invalid))")
+        invalid = {key: count.format(key) for key in typed}
+        formatted = {column.field for column in columns if column.format is not ColumnFormat.AS_STORED}
+        keys = [sql.SQL("CASE WHEN {} THEN {} END").format(is_invalid_sql(field), key) for key, field in typed.items()]
+        exclusion = sql.SQL("jsonb_build_object('step', {}, 'label', {}, 'count', count(*) FILTER (WHERE step = {}))")
+        in_contract = sql.SQL("count(*) FILTER (WHERE is_allowed AND (step IS NULL OR step >= {}))")
         return _STATISTICS.format(
             tenant=self.tenant_id,
-            selected=self.select(count) if count_selected else sql.NULL,
-            before_narrowing=whole.select(count) if is_narrowed else sql.NULL,
-            suppressed=SUPPRESSED.format(tenant=self.tenant_id),
-            in_scope=self._in_scope(),
-            matches=self._matches(),
-            matches_or_invalid=self._matches(or_invalid=True),
-            invalid=self._count_invalid(columns),
-            blanked=self._count_invalid(column for column in columns if column.format is not ColumnFormat.AS_STORED),
+            selected=sql.SQL("count(*) FILTER (WHERE step IS NULL)") if is_scan else sql.NULL,
+            exclusions=sql.SQL(", ").join(
+                exclusion.format(step.kind.value, step.label, index) for index, step in enumerate(self.steps)
+            ),
+            before_narrowing=in_contract.format(len(self.contract.filters)) if self.is_narrowed else sql.NULL,
+            privacy_step=[step.kind for step in self.steps].index(StepKind.PRIVACY_REQUESTS),
+            invalid=compose_counts(invalid),
+            blanked=compose_counts({key: each for key, each in invalid.items() if key in formatted}),
+            judged=self.judge(
+                sql.SQL("true") if is_scan else exceptions,
+                is_allowed=self._is_not_suppressed(),
+                is_unmatched_invalid=self._is_unmatched_invalid(),
+                invalid=sql.SQL("CASE WHEN contact.has_invalid THEN ARRAY[{}]::text[] END").format(
+                    sql.SQL(", ").join(keys)
+                ),
+            ),
         )
 
-    def _in_scope(self) -> sql.Composed:
-        scope = sql.SQL("contact.tenant_id = {} AND contact.external_id IS NOT NULL").format(self.tenant_id)
-        if self.numbers is not None:
-            scope += sql.SQL(" AND contact.id = ANY ({}::bigint[])").format(list(self.numbers))
-        return scope
+    def cut_statistics(self) -> list[sql.Composed]:
+        """Return the statement, if any is needed, that adds `cut` to the `statistics` of a full file."""
+        counts = count_cut_cells(self.fields, self.contract)
+        return [self.select(sql.SQL("jsonb_build_object('cut', {}) AS statistics").format(counts))] if counts else []
 
-    def _matches(self, *, or_invalid: bool = False) -> sql.Composable:
-        entries = (*self.contract.filters, *self.conditions)
-        predicates = [
-            compose_entry(each, self.fields, self.contract.time_zone, or_invalid=or_invalid) for each in entries
+    def _is_live(self) -> sql.Composed:
+        return sql.SQL("contact.tenant_id = {} AND contact.external_id IS NOT NULL").format(self.tenant_id)
+
+    def _suppressed(self) -> sql.Composed:
+        return SUPPRESSED.format(tenant=self.tenant_id)
+
+    def _is_not_suppressed(self) -> sql.Composed:
+        return sql.SQL("contact.id NOT IN ({})").format(self._suppressed())
+
+    def _is_unmatched_invalid(self) -> sql.Composable:
+        strict = [step.passes for step in self.steps if step.entry and step.passes]
+        if not strict:
+            return sql.SQL("false")
+        lenient = [
+            compose_entry(step.entry, self.fields, self.contract.time_zone, or_invalid=True)
+            if step.entry
+            else step.passes
+            for step in self.steps
+            if step.passes
         ]
-        return sql.SQL(" AND ").join(predicates) if predicates else sql.SQL("true")
+        return sql.SQL("(contact.has_invalid AND {} AND ({}) IS NOT TRUE)").format(
+            sql.SQL(" AND ").join(lenient), sql.SQL(" AND ").join(strict)
+        )
 
-    def _count_invalid(self, columns: Iterable[Column]) -> sql.Composed:
-        """Return an SQL aggregate that counts invalid values by field, as a JSON object.
 
-        Fields without invalid values are omitted.
-        """
-        fields = {column.field: get_field(column.field, self.fields) for column in columns}
-        matches = self._matches()
-        entry = sql.SQL(" || jsonb_build_object({}, nullif(count(*) FILTER (WHERE {} AND {}), 0))")
-        entries = [
-            entry.format(key, is_invalid_sql(field), matches)
-            for key, field in fields.items()
-            if field.type != FieldType.TEXT
-        ]
-        return sql.SQL("jsonb_strip_nulls(jsonb_build_object(){})").format(sql.Composed(entries))
+def read_statistics(statements: Iterable[sql.Composable]) -> dict[str, Any]:
+    """Run statements that each return a `statistics` object, and merge their results."""
+    statistics: dict[str, Any] = {}
+    for statement in statements:
+        ((text,),) = execute(statement.as_string(), prepare=False)
+        statistics |= json.loads(text)
+    statistics.pop("revision", None)
+    return statistics
 
 
 def _find_contacts(select: sql.Composable, limit: int) -> list[ContactReference]:

@@ -1057,6 +1057,7 @@ class Migration(migrations.Migration):
                 ("tenant", models.ForeignKey("exports.tenant", models.PROTECT, related_name="+")),
                 ("conditions", models.JSONField()),
                 ("numbers", ArrayField(models.BigIntegerField(), null=True)),
+                ("one_row_per", models.JSONField(null=True)),
                 ("unknown_count", models.PositiveIntegerField()),
                 ("erased_count", models.PositiveIntegerField(default=0)),
             ],
@@ -1073,11 +1074,18 @@ class Migration(migrations.Migration):
                 ("replaces_job_id", models.UUIDField(null=True)),
                 ("selection", unconstrained_foreign_key("exports.selection", null=True)),
                 ("not_before", models.DateTimeField(null=True)),
+                ("name", models.TextField(db_default="")),
+                ("column_values", models.JSONField(db_default={})),
                 ("web_request_id", models.TextField(null=True)),
                 ("recorded_at", models.DateTimeField(db_default=NOW)),
             ],
             options={
                 "db_table": "creation_requests",
+                "indexes": [
+                    models.Index(
+                        fields=("tenant", "recorded_at"), condition=~models.Q(name=""), name="ix_x_requests_named"
+                    )
+                ],
             },
         ),
         migrations.RunSQL(CREATION_REQUESTS),
@@ -1458,7 +1466,6 @@ class Migration(migrations.Migration):
                 ("target_key", models.TextField()),
                 ("target_name", models.TextField()),
                 ("detail", models.TextField()),
-                ("counted_selection", models.TextField(null=True)),
                 ("recorded_at", models.DateTimeField(db_default=NOW)),
             ],
             options={
@@ -1519,6 +1526,8 @@ class Migration(migrations.Migration):
                 ("id", models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False, serialize=False)),
                 ("destination", models.ForeignKey("exports.destination", models.PROTECT, related_name="schedules")),
                 ("selection", unconstrained_foreign_key("exports.selection", null=True)),
+                ("name", models.TextField(default="")),
+                ("column_values", models.JSONField(default=dict)),
                 ("cron_line", models.TextField()),
                 ("time_zone", models.TextField()),
                 ("window_hours", models.PositiveIntegerField(default=12)),

@@ -19,7 +19,6 @@ class AuditEntryManager(models.Manager["AuditEntry"]):
         detail: str = "",
         *,
         tenant_id: UUID | None = None,
-        counted_selection: str | None = None,
     ) -> "AuditEntry":
         """Append an entry to the audit log.
 
@@ -32,8 +31,6 @@ class AuditEntryManager(models.Manager["AuditEntry"]):
             detail: A description of the change, or the reason that the actor gave.
             tenant_id: Defaults to the target's tenant. An entry without a tenant is shown in the audit log
                 only to users who have access to every tenant.
-            counted_selection: If the actor counted the contacts in a contact selection, the fingerprint of
-                that selection.
         """
         own_tenant_id = target.pk if isinstance(target, Tenant) else getattr(target, "tenant_id", None)
         return self.create(
@@ -43,7 +40,6 @@ class AuditEntryManager(models.Manager["AuditEntry"]):
             target_key=_get_key(target),
             target_name=str(target),
             detail=detail,
-            counted_selection=counted_selection,
         )
 
     def record_contact_access(self, actor: str, action: str, tenant_id: UUID, detail: str) -> None:
@@ -79,7 +75,6 @@ class AuditEntry(models.Model):
     target_key = models.TextField()
     target_name = models.TextField()
     detail = models.TextField()
-    counted_selection = models.TextField(null=True)
     recorded_at = models.DateTimeField(db_default=ClockTimestamp())
 
     objects = AuditEntryManager()

@@ -5,7 +5,7 @@ statements in exports/sql and reconciliation/sql write to them.
 """
 
 from datetime import datetime
-from typing import ClassVar, Self
+from typing import Any, ClassVar, Self
 from uuid import UUID
 
 from django.contrib.postgres.fields import ArrayField
@@ -55,6 +55,7 @@ class ExportJob(StatementOwned):
     # Policy annotations. Only `objects.find_for_policy()` sets them. None means that the related row does not exist.
     web_request_id: str | None
     selection_id: UUID | None
+    column_values: dict[str, str]
     is_delayed: bool
     delayed_until: datetime | None
     tenant_is_active: bool | None
@@ -62,9 +63,11 @@ class ExportJob(StatementOwned):
     contract_id: UUID | None
     hold_reason: str | None
 
-    # Summary attributes. Only `exports.queries.summaries.attach_summaries()` sets them.
+    # Summary attributes. `exports.queries.summaries.attach_summaries()` sets them, and `column_values` too.
     not_before: datetime | None
     selection: Selection | None
+    name: str
+    counts: dict[str, Any] | None
     contact_count: int | None
     ended_at: datetime | None
 
@@ -245,11 +248,17 @@ class CreationRequest(StatementOwned):
     replaces_job_id = models.UUIDField(null=True)
     selection = unconstrained_foreign_key("exports.Selection", null=True)
     not_before = models.DateTimeField(null=True)
+    name = models.TextField(db_default="")
+    column_values = models.JSONField(db_default={})
+    """The text of the contract's per-export columns, by header."""
     web_request_id = models.TextField(null=True)
     recorded_at = models.DateTimeField(db_default=ClockTimestamp())
 
     class Meta:
         db_table = "creation_requests"
+        indexes = (
+            models.Index(fields=("tenant", "recorded_at"), condition=~models.Q(name=""), name="ix_x_requests_named"),
+        )
 
     def __str__(self) -> str:
         return str(self.job_id)

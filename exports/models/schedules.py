@@ -38,6 +38,8 @@ class Schedule(models.Model):
     """A cron schedule of exports to a destination.
 
     Attributes:
+        name: Also the name of each export that the schedule creates.
+        column_values: The text of the contract's per-export columns, by header.
         next_run_at: When the next run is due. None while the schedule is disabled.
         window_hours: The maximum number of hours by which a run may start late.
         waits: What happens if a run is due before the previous export has finished. If true, the run
@@ -47,6 +49,8 @@ class Schedule(models.Model):
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
     destination = models.ForeignKey(Destination, on_delete=models.PROTECT, related_name="schedules")
     selection = unconstrained_foreign_key("exports.Selection", null=True)
+    name = models.TextField(default="")
+    column_values = models.JSONField(default=dict)
     cron_line = models.TextField()
     time_zone = models.TextField()
     window_hours = models.PositiveIntegerField(default=12)

@@ -9,8 +9,8 @@ from exports.models.tenants import Tenant
 class Selection(models.Model):
     """A filter that limits which contacts an export includes.
 
-    A selection consists of conditions, a list of contacts, or both. The contract's own filter still
-    applies.
+    A selection consists of conditions, a list of contacts, a "one row per" rule, or several of these.
+    The contract's own filter still applies.
 
     Exports and schedules store only the selection's ID. This keeps personal data out of the append-only
     tables.
@@ -36,6 +36,8 @@ class Selection(models.Model):
 
     None means that the selection is not limited to specific contacts. An empty list selects no contacts.
     """
+    one_row_per = models.JSONField(null=True)
+    """An `exports.contacts.conditions.OneRowPer`, as JSON."""
     unknown_count = models.PositiveIntegerField()
     """The number of submitted contact IDs that matched no contact. The unmatched IDs themselves are not stored."""
     erased_count = models.PositiveIntegerField(default=0)

@@ -63,31 +63,33 @@ def _read_identifiers(request: PrivacyRequest, contract_id: UUID, rows: list[tup
     """
     contract = find_contract(contract_id)
     fields = get_fields(request.tenant_id)
-    is_postal: dict[str, bool] = dict(
+    is_postal: dict[str, bool | None] = dict(
         execute("SELECT key, is_postal FROM exports_identifying_fields(%(id)s)", {"id": contract_id})
     )
     if contract is None or not is_postal:
         return
-    columns = [each for each in contract.columns if each.field in is_postal]
-    pair = sql.SQL("ARRAY[{}, {}]")
+    keys = [key for key, postal in is_postal.items() if postal is not None]
+    columns = [each for each in contract.columns if not set(each.field_keys).isdisjoint(keys)]
     query = _CELLS.format(
-        cells=sql.SQL(", ").join(
-            pair.format(normalized_sql(fields[each.field]), compose_cell(each, fields, contract)) for each in columns
+        cells=sql.SQL("ARRAY[{}], ARRAY[{}]").format(
+            sql.SQL(", ").join(normalized_sql(fields[key]) for key in keys),
+            sql.SQL(", ").join(compose_cell(each, fields, contract) for each in columns),
         ),
         contact_ids=[contact_id for contact_id, _ in rows],
         revisions=[revision for _, revision in rows],
     )
     hasher = get_hasher(request.tenant_id)
-    for pairs in execute(query.as_string(), prepare=False):
-        filled = {
-            column: cell
-            for column, (value, cell) in zip(columns, pairs, strict=True)
-            if cell and _is_personal(fields[column.field], value, hasher, request)
+    for values, cells in execute(query.as_string(), prepare=False):
+        personal = {
+            key for key, value in zip(keys, values, strict=True) if _is_personal(fields[key], value, hasher, request)
         }
-        if direct := {column.title: cell for column, cell in filled.items() if not is_postal[column.field]}:
-            yield direct
-        elif {fields[column.field].role for column in filled} >= MIN_POSTAL_ROLES:
-            yield {column.title: cell for column, cell in filled.items()}
+        direct = {key for key in personal if not is_postal[key]}
+        if direct or {fields[key].role for key in personal} >= MIN_POSTAL_ROLES:
+            yield {
+                column.title: cell
+                for column, cell in zip(columns, cells, strict=True)
+                if cell and (direct or personal).intersection(column.field_keys)
+            }
 
 
 def _is_personal(field: ContactField, value: str | None, hasher: Hasher, request: PrivacyRequest) -> bool:

@@ -6,7 +6,7 @@ import uuid
 from collections.abc import Iterable
 from uuid import UUID
 
-from django.db.models import BooleanField, F, Func, IntegerField, QuerySet, Value
+from django.db.models import BooleanField, F, Func, IntegerField, Q, QuerySet, Value
 from structlog.contextvars import bind_contextvars
 
 from exports.access import Rows, TenantScope
@@ -18,6 +18,8 @@ NEWEST_FIRST = Keyset(("created_at", "id"))
 """The sort order of export lists. A database index supports this order."""
 MAX_MATCHES = 100
 """The row limit for each query that looks up exports by ID, delivery key or file name."""
+MAX_NAME_MATCHES = 5_000
+"""How many of the newest exports a search by name finds. A nightly schedule takes 13 years to create them."""
 
 access_log = logging.getLogger("exports.access")
 
@@ -62,7 +64,7 @@ def search_exports(rows: QuerySet[ExportJob], text: str, scope: TenantScope) -> 
     """Filter exports by a search term.
 
     Return the exports whose ID, delivery key or file name matches, along with their replacements. If
-    there are none, search by partner name instead.
+    there are none, search by the names of exports and partners instead.
     """
     ids = _find_originals(_extract_keys(text), scope) | _find_by_file_name(text.strip().rpartition("/")[2], scope)
     found = _UUID.search(text)
@@ -70,7 +72,8 @@ def search_exports(rows: QuerySet[ExportJob], text: str, scope: TenantScope) -> 
         ids |= _find_by_id(uuid.UUID(found.group()), scope)
     if not ids:
         partners = scope.narrow(Destination.objects.filter(name__icontains=text.strip()))
-        return rows.filter(destination_id__in=list(partners.values_list("id", flat=True)))
+        named = any_of("id", ids) if (ids := find_by_name(text.strip(), scope)) else Q()
+        return rows.filter(Q(destination_id__in=list(partners.values_list("id", flat=True))) | Q(named))
     return rows.filter(id__in=ids | _find_replacements(ids))
 
 
@@ -151,6 +154,12 @@ def _find_by_file_name(name: str, scope: TenantScope) -> set[UUID]:
     )
     rows = scope.narrow(ExportJob.objects.filter(has_no_key, expected_file_name=name))
     return set(rows.values_list("id", flat=True)[:MAX_MATCHES])
+
+
+def find_by_name(text: str, scope: TenantScope) -> set[UUID]:
+    """Return the IDs of the exports whose name contains `text`."""
+    named = _filter_by_tenant(CreationRequest.objects.exclude(name=""), scope).filter(name__icontains=text)
+    return set(named.order_by("-recorded_at").values_list("job_id", flat=True)[:MAX_NAME_MATCHES])
 
 
 def _find_replacements(ids: set[UUID]) -> set[UUID]:

@@ -157,6 +157,15 @@ class History:
         return CreationRequest.objects.filter(job_id=self.job.id).first()
 
     @property
+    def name(self) -> str:
+        return self.request.name if self.request else ""
+
+    @property
+    def column_values(self) -> dict[str, str]:
+        """The text that was entered for the contract's per-export columns, by header."""
+        return self.request.column_values if self.request else {}
+
+    @property
     def selection(self) -> Selection | None:
         """The additional contact filter that was requested for this export only, or None."""
         return self.request.selection if self.request else None

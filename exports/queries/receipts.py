@@ -21,7 +21,7 @@ from exports.queries.evidence_text import (
     format_detail,
 )
 from exports.queries.history import History
-from exports.queries.summaries import SelectionSerializer
+from exports.queries.summaries import SelectionSerializer, WaterfallLineSerializer, list_waterfall
 from exports.states import TERMINAL, EventKind, HoldCause, Status
 
 if TYPE_CHECKING:
@@ -45,6 +45,7 @@ class ReceiptFileSerializer(_Serializer):
     sha256 = serializers.CharField()
     rows = serializers.IntegerField(source="file.rows", allow_null=True)
     counts = serializers.DictField(source="file.counts", allow_null=True, help_text="Selected, left out and invalid.")
+    waterfall = WaterfallLineSerializer(many=True, allow_null=True)
 
 
 class ReceiptServerSerializer(_Serializer):
@@ -66,6 +67,7 @@ class ReceiptContractSerializer(_Serializer):
     version = serializers.IntegerField()
     columns = serializers.ListField(source="terms.columns", child=serializers.DictField())
     filters = serializers.ListField(source="terms.filters", child=serializers.DictField())
+    one_row_per = serializers.DictField(source="terms.one_row_per", child=serializers.CharField(), allow_null=True)
     proposed_by = serializers.CharField(source="created_by")
     proposed_at = serializers.DateTimeField(source="created_at", format=None)
     approved_by = serializers.CharField(source="decision.decided_by", allow_null=True)
@@ -89,6 +91,7 @@ class ReceiptSerializer(_Serializer):
     """
 
     export_id = serializers.UUIDField(source="job.id")
+    export_name = serializers.CharField()
     delivery_key = serializers.CharField(source="job.delivery_key")
     tenant = serializers.CharField(source="job.tenant.name")
     partner = serializers.CharField(source="job.destination.name")
@@ -106,6 +109,7 @@ class ReceiptSerializer(_Serializer):
     server = ReceiptServerSerializer(allow_null=True)
     contract = ReceiptContractSerializer(allow_null=True)
     selection = SelectionSerializer(allow_null=True)
+    column_values = serializers.DictField(child=serializers.CharField())
     evidence = ReceiptRecordSerializer(many=True)
     decisions = ReceiptRecordSerializer(many=True, help_text="Replaced, Released, Reconciled and Corrected.")
 
@@ -136,6 +140,9 @@ def build_receipt(history: History, format_outcome: EventFormatter = format_deta
         "contract": history.contract_version,
         "server": _describe_server(history),
         "selection": history.selection,
+        "export_name": history.name,
+        "column_values": history.column_values,
+        "waterfall": list_waterfall(history.file.counts if history.file else None),
         "explanation": describe_proof(history) if job.status == Status.COMPLETED else failure_detail(job, history),
         "contradiction": describe_contradiction(history) or None,
         "outcome_recorded_at": history.since if job.status in TERMINAL else None,

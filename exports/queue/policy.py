@@ -154,6 +154,8 @@ def decide(job: ExportJob, selection: Selection | None) -> Decision:
 
 def _find_conflict(job: ExportJob, selection: Selection | None, contract: Contract) -> str:
     """Return the reason why the export cannot be sent safely under `contract`, or an empty string."""
+    if conflict := contract.find_value_conflict(job.column_values):
+        return conflict
     if selection is not None:
         try:
             check_selection(selection, contract)

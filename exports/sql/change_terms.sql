@@ -1,7 +1,7 @@
 -- Transition: none; changes a queued export's destination, increments its version, and writes a record and a wake-up.
 -- The new destination's cancellation window adds a hold, whose end wakes the export again.
--- Guard: the tenant's job is Queued at the expected version and is not a replacement; the new destination is enabled
--- and belongs to the tenant.
+-- Guard: the tenant's job is Queued at the expected version and is not a replacement; it has no values that were
+-- entered for its partner's columns; the new destination is enabled and belongs to the tenant.
 -- Locks: the job's row.
 -- Role: exports_api
 -- Returns: one row: the new version; no row if the guard fails.
@@ -19,6 +19,7 @@ changed AS (
     FROM target, before
     WHERE j.id = before.id AND before.status = 'Queued' AND before.version = %(expected_version)s::int
       AND before.replaces_job_id IS NULL
+      AND NOT EXISTS (SELECT FROM creation_requests c WHERE c.job_id = before.id AND c.column_values <> '{}')
     RETURNING j.id, j.tenant_id, j.version, j.destination_id, before.destination_id AS from_destination_id),
 delay AS (
     INSERT INTO holds (id, tenant_id, job_id, cause, reason, created_by, until)

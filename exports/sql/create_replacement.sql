@@ -1,4 +1,5 @@
--- Transition: (new) → Queued as the replacement of an original, carrying its delivery key (I8) and selection (I11).
+-- Transition: (new) → Queued as the replacement of an original, carrying its delivery key (I8), selection (I11),
+-- name and column values.
 -- A cancellation window adds a hold, whose end wakes the export again.
 -- Guard: the replaced job belongs to the tenant, is not itself a replacement, and is OutcomeUnknown or Failed without
 -- having published a file.
@@ -15,10 +16,10 @@ WITH original AS (
     FOR NO KEY UPDATE),
 request AS (
     INSERT INTO creation_requests (job_id, tenant_id, requested_by, destination_id, replaces_job_id, web_request_id,
-                                   selection_id)
-    SELECT %(job_id)s::uuid, tenant_id, %(created_by)s::text, destination_id, id, %(web_request_id)s::text,
-           (SELECT c.selection_id FROM creation_requests c WHERE c.job_id = original.id)
-    FROM original),
+                                   selection_id, name, column_values)
+    SELECT %(job_id)s::uuid, original.tenant_id, %(created_by)s::text, original.destination_id, id, %(web_request_id)s::text,
+           c.selection_id, coalesce(c.name, ''), coalesce(c.column_values, jsonb_build_object())
+    FROM original LEFT JOIN creation_requests c ON c.job_id = original.id),
 delay AS (
     INSERT INTO holds (id, tenant_id, job_id, cause, reason, created_by, until)
     SELECT gen_random_uuid(), tenant_id, %(job_id)s::uuid, 'Delayed', 'Waiting for its start time.',

@@ -54,6 +54,14 @@ def number(value: float | str | None) -> str:
     return f"{value:,}" if isinstance(value, int | float) else value or NO_VALUE
 
 
+@register.filter
+def signed(value: int | None) -> str:
+    """Format a change in a number with its sign. Return an empty string if the value is missing."""
+    if not value:
+        return "" if value is None else "0"
+    return f"{value:+,}".replace("-", "\N{MINUS SIGN}")
+
+
 @register.simple_block_tag
 def card(content: str, title: str = "", *, note: str = "", flush: bool = False) -> str:
     """Render a card.

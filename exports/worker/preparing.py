@@ -21,7 +21,7 @@ from exports.delivery.verdicts.facts import ExpectedFile
 from exports.errors import BuildInterruptedError, BuildStoppedError, ExportBuildError
 from exports.failpoints import failpoint
 from exports.files.builder import build
-from exports.files.selections import get_conditions
+from exports.files.selections import get_conditions, get_rule
 from exports.files.spool import ExportFile
 from exports.queries.delivery_case import build_case
 from exports.queue.holds import hold_for_review, hold_uncollected
@@ -132,13 +132,14 @@ def _build(attempt: Attempt) -> ExportFile:
             attempt.job.id,
             attempt.writes.attempt_id,
             attempt.job.tenant_id,
-            attempt.contract,
+            attempt.contract.with_values(attempt.job.column_values),
             attempt.stop,
             contract_id=attempt.contract_id,
             name=attempt.final_name,
             day=attempt.file_time.date(),
             conditions=get_conditions(attempt.selection) if attempt.selection else (),
             numbers=attempt.selection.numbers if attempt.selection else None,
+            one_row_per=get_rule(attempt.selection) if attempt.selection else None,
             progress=attempt.progress_tracker.built,
         )
     attempt.progress_tracker.built(file.rows, file.bytes)

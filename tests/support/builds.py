@@ -27,7 +27,7 @@ def build_file(tenant: Tenant, *, stop: StopSignal | None = None, **changes: Any
     """
     build_arguments = {
         name: changes.pop(name)
-        for name in ("job_id", "attempt_id", "contract_id", "name", "progress", "conditions", "numbers")
+        for name in ("job_id", "attempt_id", "contract_id", "name", "progress", "conditions", "numbers", "one_row_per")
         if name in changes
     }
     ids: dict[str, Any] = {"job_id": uuid.uuid4(), "attempt_id": uuid.uuid4(), "tenant_id": tenant.id}

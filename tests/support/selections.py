@@ -8,6 +8,7 @@ from exports.contacts.store import save_contacts
 from exports.models import ClientScope, ExportJob
 from tests.support.export_series import ExportSeries
 from tests.support.factories import ApiTestClientFactory
+from tests.support.roles import RoleClient
 from tests.support.worker import LocalWorker
 
 CONTACTS = {
@@ -43,6 +44,12 @@ class GermanPartner(ExportSeries):
         assert response.status_code == 201, response.content
         job: ExportJob = ExportJob.objects.get(id=response.json()["id"])
         return job
+
+    def explain(self, external_id: str) -> list[dict[str, Any]]:
+        """Ask the API whether a contact would be sent now."""
+        response = RoleClient().get(f"/api/v1/explanations/{external_id}/", headers=self.api_client.headers)
+        answers: list[dict[str, Any]] = response.json()["answers"]
+        return answers
 
     def receive(self, job: ExportJob) -> list[str]:
         """Deliver an export, and return the contact IDs in the partner's file."""

@@ -14,6 +14,7 @@ from django.utils.translation import gettext_lazy
 
 from exports.access import actor_name
 from exports.admin.access import tenant_scope
+from exports.admin.contract_text import describe_explanation
 from exports.admin.lists import PAGE_SIZE, paginate
 from exports.admin.privacy.disclosures import get_disclosure_context
 from exports.admin.views import Breadcrumbs, ConsoleView, reject_null_characters
@@ -22,6 +23,7 @@ from exports.contacts.search import search_contacts
 from exports.models import AuditEntry, Contact
 from exports.privacy.disclosures import find_disclosures
 from exports.privacy.subjects import find_suppressing_requests
+from exports.queries.explanations import explain_for_partners
 from exports.queries.keyset import Keyset
 from exports.states import FieldRole, FieldType
 
@@ -100,6 +102,10 @@ class ContactView(ConsoleView):
         return super().get_context_data(
             contact=contact,
             values=values,
+            answers=[
+                (each, describe_explanation(each.explanation, contact) if each.explanation else "")
+                for each in (explain_for_partners(contact) if contact.external_id else ())
+            ],
             privacy_requests=find_suppressing_requests(contact),
             **get_disclosure_context(contact.tenant_id, find_disclosures(contact.tenant_id, [contact.id])),
             **kwargs,

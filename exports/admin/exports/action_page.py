@@ -132,16 +132,16 @@ def export_url(job_id: UUID, page: str = "change", *args: object) -> str:
 
 def repeat_url(job: ExportJob) -> str:
     """Return the URL of the "New export" page, prefilled with this export's partner and selection."""
-    url = f"{reverse('admin:exports_exportjob_start')}?destination={job.destination_id}"
-    selection_id = CreationRequest.objects.filter(job_id=job.id).values_list("selection_id", flat=True).first()
-    return f"{url}&selection={selection_id}" if selection_id else url
+    return f"{reverse('admin:exports_exportjob_start')}?destination={job.destination_id}&again={job.id}"
 
 
 def format_export_title(job: ExportJob) -> str:
-    """Return an export's title, such as "Adline, 31 Jan 06:00"."""
+    """Return an export's title, such as "Adline, 31 Jan 06:00", after its name if it has one."""
+    name = CreationRequest.objects.filter(job_id=job.id).values_list("name", flat=True).first()
     created = timezone.localtime(job.created_at)
     pattern = "j M H:i" if created.year == timezone.localdate().year else "j M Y H:i"
-    return f"{job.destination.name}, {date_format(created, pattern)}"
+    title = f"{job.destination.name}, {date_format(created, pattern)}"
+    return f"{name} · {title}" if name else title
 
 
 def export_breadcrumbs(job: ExportJob) -> Breadcrumbs:

@@ -37,7 +37,7 @@ from exports.admin.forms import (
 )
 from exports.admin.status_text import BUSY_UNKNOWN, NOT_FOUND, describe_status
 from exports.admin.views import Notice
-from exports.models import Destination, ExportJob, TermsChange
+from exports.models import CreationRequest, Destination, ExportJob, TermsChange
 from exports.queries.evidence_text import format_actor
 from exports.queries.history import load_history
 from exports.states import Status
@@ -100,13 +100,21 @@ def terms_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
 
 def _is_offered(job: ExportJob) -> bool:
     others = Destination.objects.filter(tenant_id=job.tenant_id, is_enabled=True).exclude(id=job.destination_id)
-    return job.status == Status.QUEUED and job.replaces_job_id is None and others.exists()
+    return (
+        job.status == Status.QUEUED and job.replaces_job_id is None and others.exists() and not _has_column_values(job)
+    )
+
+
+def _has_column_values(job: ExportJob) -> bool:
+    return CreationRequest.objects.filter(job_id=job.id).exclude(column_values={}).exists()
 
 
 def _find_obstacle(job: ExportJob, *, has_choice: bool) -> str:
     """Return the reason why the export's partner cannot be changed, or an empty string."""
     if job.replaces_job_id is not None:
         return _("A replacement always goes to the same partner as its original.")
+    if _has_column_values(job):
+        return "This export has values for its partner's columns. Cancel it, and start a new export."
     if job.status != Status.QUEUED:
         return _("The partner can be changed only while the export is waiting.")
     return "" if has_choice else _("This tenant has no other enabled partner.")

@@ -31,7 +31,7 @@ from exports.admin.exports.summaries import build_rows
 from exports.admin.formats import escape_formula, format_count
 from exports.admin.lists import PAGE_SIZE, ConsoleAdmin, paginate
 from exports.admin.views import ConsoleView
-from exports.models import AuthorizedFile, ExportJob
+from exports.models import AuthorizedFile, CreationRequest, ExportJob
 from exports.queries.exports import NEWEST_FIRST
 from exports.queries.keyset import Keyset
 from exports.states import Status
@@ -59,6 +59,7 @@ CSV_COLUMNS: Final = {
     "bytes": "expected_file_bytes",
     "sha256": "expected_file_sha256",
     "replaces": "replaces_job_id",
+    "name": "export_name",
 }
 """Maps each header of the CSV download to the ORM lookup that supplies its values."""
 
@@ -142,7 +143,8 @@ def download_view(request: HttpRequest) -> HttpResponseBase:
 def _write_csv(exports: QuerySet[ExportJob]) -> Iterator[str]:
     yield ",".join(CSV_COLUMNS) + "\r\n"
     file_rows = Subquery(AuthorizedFile.objects.filter(attempt_id=OuterRef("attempt_id")).values("rows"))
-    for row in exports.annotate(file_rows=file_rows).values_list(*CSV_COLUMNS.values()).iterator():
+    name = Subquery(CreationRequest.objects.filter(job_id=OuterRef("id")).values("name"))
+    for row in exports.annotate(file_rows=file_rows, export_name=name).values_list(*CSV_COLUMNS.values()).iterator():
         line = io.StringIO()
         csv.writer(line).writerow(cell.hex() if isinstance(cell, bytes) else escape_formula(cell) for cell in row)
         yield line.getvalue()

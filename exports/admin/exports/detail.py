@@ -15,7 +15,7 @@ from rest_framework.renderers import JSONRenderer
 
 from exports.actions.create_replacement import find_refusal
 from exports.admin.access import audit, require_permission
-from exports.admin.contract_text import describe_column, describe_condition, describe_counts
+from exports.admin.contract_text import describe_column, describe_condition, describe_counts, describe_rule
 from exports.admin.exports.action_page import (
     export_breadcrumbs,
     export_url,
@@ -114,6 +114,7 @@ def _describe_content(history: History) -> dict[str, Any]:
         "version": version,
         "contract": contract,
         "conditions": [describe_condition(condition, fields) for condition in contract.filters],
+        "rule": describe_rule(contract.one_row_per, fields) if contract.one_row_per else "",
         "narrowed_by": narrowed_by,
         "columns": [describe_column(column, fields) for column in contract.columns],
         "counts": counts,

@@ -51,7 +51,7 @@ class ExportFilterForm(DateRangeForm):
     q = forms.CharField(
         label=_("Search"),
         required=False,
-        widget=forms.SearchInput({"placeholder": _("Search by partner, file name or ID"), "autocomplete": "off"}),
+        widget=forms.SearchInput({"placeholder": _("Search by name, partner, file or ID"), "autocomplete": "off"}),
     )
     destination = forms.ModelChoiceField(Destination.objects.none(), label=_("Partner"), required=False)
     created_by = forms.CharField(

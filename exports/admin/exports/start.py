@@ -1,16 +1,18 @@
 """Pages that start a new export, start a delayed export immediately, or repeat a finished export."""
 
 import uuid
-from datetime import datetime
-from typing import Any, assert_never
+from collections.abc import Mapping
+from datetime import datetime, timedelta
+from functools import cached_property
+from typing import Any, Final, assert_never
 
 import psycopg
 from django import forms
 from django.contrib import messages
+from django.core.exceptions import BadRequest
 from django.db import DatabaseError
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
-from django.template.response import TemplateResponse
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
@@ -21,24 +23,28 @@ from exports.access import actor_name
 from exports.actions import create_export as creation
 from exports.actions.create_replacement import find_original
 from exports.actions.holds import send_now
-from exports.admin.access import authorize_preview, current_user, tenant_scope
+from exports.admin.access import authorize_preview, tenant_scope
+from exports.admin.contract_text import describe_counts
 from exports.admin.exports.action_page import ExportAction, export_url, render_busy, render_export_notice, repeat_url
 from exports.admin.exports.replace import REPLACE
 from exports.admin.forms import CONFIRMED, hidden_uuid
-from exports.admin.match_counts import authorize_count
-from exports.admin.selections import SelectionForm, SelectionFormView, describe_selection
+from exports.admin.selections import SelectionForm, SelectionFormView
 from exports.admin.status_text import BUSY_UNKNOWN, REQUEST_ID_REUSED
 from exports.admin.views import Breadcrumbs, Notice, render_notice
-from exports.contracts.versions import find_contract
+from exports.contracts.selection import TooLong
 from exports.errors import SelectionError
 from exports.files.preview import preview_file
-from exports.files.selections import get_conditions
-from exports.files.source import ContactQuery
-from exports.models import Destination, ExportJob, Selection
+from exports.files.review import review_file
+from exports.files.selections import load_query
+from exports.models import CreationRequest, Destination, ExportJob, Selection
 from exports.queries.exports import as_uuid
 from exports.queries.history import load_history
 from exports.queries.holds import find_hold
 from exports.states import TERMINAL, Status
+
+MAX_PAGE: Final = 10_000_000
+MAX_START_TIME_AGE: Final = timedelta(minutes=15)
+"""A start time may pass while the user reviews the file. An older one is probably a typo."""
 
 
 class StartForm(SelectionForm):
@@ -52,95 +58,125 @@ class StartForm(SelectionForm):
         widget=forms.DateTimeInput({"type": "datetime-local"}),
     )
 
-    def __init__(self, **kwargs: Any) -> None:
+    def __init__(self, *, last_values: Mapping[str, str], **kwargs: Any) -> None:
         super().__init__(**kwargs)
         help_text = _("In the time zone {}. Leave empty to start as soon as possible.")
         self.fields["not_before"].help_text = help_text.format(timezone.get_current_timezone_name())
+        # A campaign code is not filled in, because sending the last one again is an easy mistake to make.
+        for header in last_values.keys() & self.value_names.keys():
+            self.fields[self.value_names[header]].widget.attrs["placeholder"] = f"Last time: {last_values[header]}"
 
     def clean_not_before(self) -> datetime | None:
-        """Reject a start time in the past, which is probably a typo.
-
-        The confirmation step skips this check, because the time may have passed while the user reviewed the export.
-        """
         not_before: datetime | None = self.cleaned_data["not_before"]
-        if not_before and not_before < timezone.now() and CONFIRMED not in self.data:
+        if not_before and not_before < timezone.now() - MAX_START_TIME_AGE:
             raise forms.ValidationError(_("This time is in the past."))
         return not_before
 
+    def get_displayed_data(self) -> dict[str, Any]:
+        """Return the data that the form would submit as it is displayed."""
+        inputs = [*self, *self.conditions.management_form, *(each for row in self.conditions for each in row)]
+        return {each.html_name: each.value() for each in inputs if each.value() is not None}
+
 
 class StartExportView(SelectionFormView):
-    """The "New export" page. It shows a preview, and creates the export once the user confirms."""
+    """The "New export" page. It reviews the file as the user edits the selection, and starts the export."""
 
     permission_required = "exports.add_exportjob"
     template_name = "admin/exports/new_export.html"
     form_class = StartForm
     title = gettext_lazy("New export")
 
+    @cached_property
+    def repeated(self) -> CreationRequest | None:
+        """The request for the export that "Run again" repeats."""
+        if "again" not in self.request.GET:
+            return None
+        requests = tenant_scope(self.request).narrow(CreationRequest.objects.all())
+        return get_object_or_404(requests, job_id=as_uuid(self.request.GET["again"]))
+
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return breadcrumbs that link to the export list."""
         return [(_("Exports"), reverse("admin:exports_exportjob_changelist"))]
 
     def get_initial(self) -> dict[str, Any]:
-        """Add a new request ID to the form's initial values."""
-        return super().get_initial() | {"request_id": uuid.uuid4()}
+        return super().get_initial() | {"request_id": uuid.uuid4(), "name": self.repeated.name if self.repeated else ""}
 
     def get_previous_selection(self) -> Selection | None:
-        """Return the contact selection whose ID is in the query string, or None if no ID is given.
+        return self.repeated.selection if self.repeated else None
 
-        The ID is given when a user repeats an earlier export.
-        """
-        if "selection" not in self.request.GET:
-            return None
-        selections = tenant_scope(self.request).narrow(Selection.objects.all())
-        return get_object_or_404(selections, id=as_uuid(self.request.GET["selection"]))
+    def get_form_kwargs(self) -> dict[str, Any]:
+        return super().get_form_kwargs() | {"last_values": self.repeated.column_values if self.repeated else {}}
 
-    def form_valid(self, form: StartForm) -> HttpResponse:
-        """Show the review page, or create the export if the user has confirmed on that page."""
-        partner = form.cleaned_data["destination"]
-        if CONFIRMED in self.request.POST:
-            return self._create(form, partner)
+    def is_editing(self) -> bool:
+        return CONFIRMED not in self.request.POST
+
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        context = super().get_context_data(**kwargs)
+        form: StartForm = context["form"]
+        if (partner := form.partner) is None:
+            return context
         job = ExportJob(id=uuid.uuid4(), tenant=partner.tenant, destination=partner, status=Status.QUEUED, version=1)
         hold, rejections = find_hold(job)
-        context = self.get_context_data(
-            form=form,
-            partner=partner,
-            hold=hold,
-            rejections=rejections,
-            narrowed_by=describe_selection(form.selection) if form.selection else [],
-            window_seconds=creation.get_cancellation_window(partner, from_console=True),
-            **self._preview(partner, form.selection),
-        )
-        return TemplateResponse(self.request, "admin/exports/review_export.html", context)
+        submitted = form if form.is_bound else StartForm(**self.get_form_kwargs() | {"data": form.get_displayed_data()})
+        return context | {
+            "title": f"New export to {partner}",
+            "hold": hold,
+            "rejections": rejections,
+            "window_seconds": creation.get_cancellation_window(partner, from_console=True),
+            **self._review(submitted, partner),
+        }
 
-    def _preview(self, partner: Destination, selection: Selection | None) -> dict[str, Any]:
-        contract = find_contract(partner.active_contract_id)
-        if contract is None:
+    def _review(self, form: StartForm, partner: Destination) -> dict[str, Any]:
+        if problems := form.selection_errors:
+            return {"problems": problems}
+        if form.contract is None:
             return {}
-        conditions = get_conditions(selection) if selection else []
-        numbers = selection.numbers if selection else None
+        contract = form.contract.with_values(form.column_values)
         try:
-            query = ContactQuery.load(partner.tenant_id, contract, conditions, numbers)
-            user = current_user(self.request)
-            withheld = authorize_count(user, query, contract)
-            show_contacts = authorize_preview(self.request, partner.tenant_id, f"Export to {partner}")
-            preview = preview_file(query, show_contacts=show_contacts, show_count=not withheld)
+            if not authorize_preview(self.request, partner.tenant_id, f"Export to {partner}"):
+                return {"preview": preview_file(load_query(partner.tenant_id, contract, None), show_contacts=False)}
+            review = review_file(load_query(partner.tenant_id, contract, form.selection), partner.id, self._get_page())
         except SelectionError as error:
-            return {"preview_error": str(error)}
+            return {"problems": [str(error)]}
         except (DatabaseError, psycopg.Error):  # the message may quote a contact
-            return {"preview_error": _("There is no preview: the console cannot read the contacts.")}
-        left_out = len(numbers) - preview.count if numbers and preview.count is not None else 0
-        return {"preview": preview, "contract": contract, "left_out": left_out, "withheld": withheld}
+            return {"problems": [_("There is no preview: the console cannot read the contacts.")]}
+        return {
+            "review": review,
+            "exceptions": list(describe_counts(review.counts, form.contact_fields)),
+            "will_be_held": review.counts.cut and contract.too_long is TooLong.HOLD_THE_EXPORT,
+            "unknown_ids": form.unknown_ids_message if form.unknown_ids else "",
+        }
+
+    def _get_page(self) -> int:
+        try:
+            return forms.IntegerField(min_value=1, max_value=MAX_PAGE).clean(self.request.POST.get("page", 1)) or 1
+        except forms.ValidationError:
+            raise BadRequest("Invalid page.") from None
+
+    def form_valid(self, form: StartForm) -> HttpResponse:
+        try:
+            return self._create(form, form.cleaned_data["destination"])
+        except (SelectionError, creation.ColumnValuesError) as error:  # The contract changed during this request.
+            form.add_error(None, str(error))
+            return self.form_invalid(form)
 
     def _create(self, form: StartForm, partner: Destination) -> HttpResponse:
         not_before = form.cleaned_data["not_before"]
         # A user who goes back and changes the terms is requesting another export.
-        terms = (partner.id, form.selection and form.selection.id, not_before)
+        terms = (
+            partner.id,
+            form.selection and form.selection.id,
+            not_before,
+            form.cleaned_data["name"],
+            form.column_values,
+        )
         result = creation.create_export(
             partner,
             actor_name(self.request.user),
             uuid.uuid5(form.cleaned_data["request_id"], " ".join(map(str, terms))),
             selection=form.selection,
             not_before=not_before,
+            name=form.cleaned_data["name"],
+            column_values=form.column_values,
             from_console=True,
         )
         match result:

@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 from exports.admin.access import tenant_scope
 from exports.admin.exports.action_page import export_url, find_actions
 from exports.admin.status_text import DISPUTED, StatusText, describe_status
-from exports.models import ExportJob
+from exports.models import CreationRequest, ExportJob
 from exports.queries.attention import find_open_failures
 from exports.queries.history import History, load_histories, prefetch_attempts
 from exports.queries.holds import ActiveHold, find_holds
@@ -22,6 +22,7 @@ class ExportRow:
     """One row of an export list: the export, its status, and optionally a link to the suggested next action."""
 
     job: ExportJob
+    name: str
     history: History
     state: StatusText
     action: tuple[str, str] | None
@@ -37,6 +38,7 @@ def build_rows(request: HttpRequest, jobs: Sequence[ExportJob]) -> list[ExportRo
     prefetch_attempts(histories.values())
     failures = find_open_failures(tenant_scope(request)).filter(id__in=[job.id for job in jobs])
     undecided = set(failures.values_list("id", flat=True))
+    names = dict(CreationRequest.objects.filter(job_id__in=list(histories)).values_list("job_id", "name"))
     rows = []
     for job in jobs:
         held = holds.get(job.id)
@@ -46,7 +48,11 @@ def build_rows(request: HttpRequest, jobs: Sequence[ExportJob]) -> list[ExportRo
             candidates.append("correct")
         elif job.id in undecided:
             candidates.append("replace")
-        rows.append(ExportRow(job, histories[job.id], state, _choose_action(request, job, held, candidates)))
+        rows.append(
+            ExportRow(
+                job, names.get(job.id, ""), histories[job.id], state, _choose_action(request, job, held, candidates)
+            )
+        )
     return rows
 
 

@@ -30,6 +30,7 @@ from exports.actions.change_contract import (
 from exports.admin.access import require_permission, tenant_scope
 from exports.admin.contract_text import list_changes
 from exports.admin.forms import ActionForm, long_text, radio_choice
+from exports.admin.match_counts import may_count
 from exports.admin.partners.base import PartnerMixin, destination_url, find_public_key, version_url
 from exports.admin.partners.effect import describe_effect
 from exports.admin.views import ConsoleFormView, Notice
@@ -206,7 +207,9 @@ class VersionView(PartnerMixin, ConsoleFormView):
             context["has_overwrite_risk"] = has_overwrite_risk(version)
             is_unverified = self.report.refuses_taken_names is None and not contract.overwrites
             context["may_have_overwrite_risk"] = self.is_ready and is_unverified
-            context["effect"] = describe_effect(self.destination.tenant_id, before, contract, fields)
+            context["effect"] = describe_effect(
+                self.destination, before, contract, fields, show_counts=may_count(self.request, contract, before)
+            )
             context["suggestions"] = list_changes(contract, self.report.suggest_changes(contract), fields)
             if before is None or before.credential_id != contract.credential_id:
                 context["public_key"] = find_public_key(contract.credential_id)

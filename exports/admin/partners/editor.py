@@ -17,10 +17,10 @@ from pydantic import ValidationError
 
 from exports.access import actor_name
 from exports.actions.change_contract import propose_contract, store_credential
-from exports.admin.access import authorize_preview, current_user
+from exports.admin.access import authorize_preview
 from exports.admin.contract_text import get_label, list_changes
 from exports.admin.forms import ActionForm, long_text
-from exports.admin.match_counts import authorize_count
+from exports.admin.match_counts import WITHHELD, may_count
 from exports.admin.partners.base import PartnerMixin, destination_url, find_public_key, version_url
 from exports.admin.partners.effect import describe_effect
 from exports.admin.partners.forms import SECRET_INPUTS, ConnectionForm, FileForm, SelectionStepForm, StepForm
@@ -101,12 +101,8 @@ class EditorMixin(PartnerMixin):
         """Return the query for the contacts that the contract selects."""
         return ContactQuery(self.destination.tenant_id, contract, self.contact_fields)
 
-    def authorize_count(self, query: ContactQuery) -> str:
-        """Check whether the user may see how many contacts match `query`.
-
-        Return an empty string if so. Otherwise, return the reason for the refusal.
-        """
-        return authorize_count(current_user(self.request), query, find_contract(self.destination.active_contract_id))
+    def may_count(self, contract: Contract) -> bool:
+        return may_count(self.request, contract, find_contract(self.destination.active_contract_id))
 
     def get_title(self) -> str:
         """Return a title that names the partner."""
@@ -155,7 +151,7 @@ class StepView(EditorMixin, ConsoleView):
             terms = form.terms | edited
             # A row that was just added is blank and would fail validation, so the preview leaves it out.
             return self.render_form(
-                self.get_form(terms), form.terms if command.endswith(("-add", "-group", "-or")) else terms
+                self.get_form(terms), form.terms if command.endswith(("-add", "-group", "-or", "-join")) else terms
             )
 
         if self.save(form):
@@ -187,7 +183,7 @@ class StepView(EditorMixin, ConsoleView):
         show_contacts = authorize_preview(self.request, self.destination.tenant_id, f"Contract of {self.destination}")
         try:
             query = self.get_query(make_preview_contract(terms))
-            context["withheld"] = self.authorize_count(query)
+            context["withheld"] = "" if self.may_count(query.contract) else WITHHELD
             preview = preview_file(query, show_contacts=show_contacts, show_count=not context["withheld"])
         except ValidationError as error:
             path, (message, *_) = next(iter(list_problems(error).items()))
@@ -201,7 +197,7 @@ class StepView(EditorMixin, ConsoleView):
         with suppress(ValidationError, SelectionError, OperationalError):
             conditions_only = {"filters": terms["filters"], "columns": [EXTERNAL_ID]}
             query = self.get_query(make_preview_contract(conditions_only))
-            context["withheld"] = self.authorize_count(query)
+            context["withheld"] = "" if self.may_count(query.contract) else WITHHELD
             context["count"] = None if context["withheld"] else query.count()
         return context
 
@@ -326,11 +322,9 @@ class ReviewStep(EditorMixin, ConsoleFormView):
             }
         active = find_contract(self.destination.active_contract_id)
         contract = Contract.model_validate(self.draft.terms)
-        show_counts = not self.authorize_count(self.get_query(contract))
+        show_counts = self.may_count(contract)
         return context | {
-            "effect": describe_effect(
-                self.destination.tenant_id, active, contract, self.contact_fields, show_counts=show_counts
-            ),
+            "effect": describe_effect(self.destination, active, contract, self.contact_fields, show_counts=show_counts),
             "changes": list_changes(active, dict(contract), self.contact_fields),
             "earlier": self.versions.active,
             "redirects_credential": self.versions.redirects_credential(contract.model_dump(mode="json")),

@@ -3,27 +3,31 @@
 The description is shown to the author and the approver of the change.
 """
 
+from collections.abc import Sequence
 from uuid import UUID
 
 from django.db import OperationalError
 from django.template.defaultfilters import pluralize
 
 from exports.admin.contract_text import describe_format, get_field_label
+from exports.admin.match_counts import WITHHELD
+from exports.contacts.conditions import Entry
 from exports.contracts.contract import Contract
 from exports.errors import SelectionError
 from exports.files.conditions import Fields
 from exports.files.source import ContactQuery
+from exports.models import Destination
 
 
 def describe_effect(
-    tenant_id: UUID, before: Contract | None, after: Contract, fields: Fields, *, show_counts: bool = True
+    destination: Destination, before: Contract | None, after: Contract, fields: Fields, *, show_counts: bool
 ) -> str:
     """Summarize how a contract change would affect the exported data, based on the current contacts.
 
     For example: "4 → 59 contacts (55 new); adds Street, Birthday".
     """
     try:
-        counts = _describe_selection(tenant_id, before, after, fields) if show_counts else "Counted once submitted"
+        counts = _describe_selection(destination.tenant_id, before, after, fields) if show_counts else WITHHELD
     except SelectionError as error:
         counts = f"The contacts cannot be counted ({error})"
     except OperationalError:  # a statement timeout must not make approval impossible
@@ -40,16 +44,25 @@ def describe_effect(
     for label, formats in new.items():
         if old.get(label, formats) != formats:
             parts.append(f"{label}: {', '.join(sorted(old[label]))} → {', '.join(sorted(formats))}")
+    if after.omit_removals:
+        parts.append("the partner is not told about removals")
+    values = destination.schedules.values_list("column_values", flat=True)
+    if outdated := sum(bool(after.find_value_conflict(each)) for each in values):
+        parts.append(f"{outdated} schedule{pluralize(outdated)} must be edited to match the entered columns")
     return "; ".join(parts)
 
 
 def _describe_selection(tenant_id: UUID, before: Contract | None, after: Contract, fields: Fields) -> str:
-    count = ContactQuery(tenant_id, after, fields).count()
+    def count_allowed(contract: Contract, also: Sequence[Entry] = ()) -> int:
+        # Any member of a household can be the one that is sent, so the approval covers all of them.
+        return ContactQuery(tenant_id, contract.model_copy(update={"one_row_per": None}), fields, also).count()
+
+    count = count_allowed(after)
     text = f"{count:,} contact{pluralize(count)}"
     if before is None or before.filters == after.filters:
         return text
-    previous = ContactQuery(tenant_id, before, fields).count()
-    in_both = ContactQuery(tenant_id, after, fields, conditions=before.filters).count()
+    previous = count_allowed(before)
+    in_both = count_allowed(after, before.filters)
     return f"{previous:,} → {text} ({count - in_both:,} new)"
 
 
@@ -58,8 +71,8 @@ def _get_formats(contract: Contract, fields: Fields) -> dict[str, set[str]]:
     labels = [field.label for field in fields.values()]
     formats: dict[str, set[str]] = {}
     for column in contract.columns:
-        if column.has_contact_data:
-            label = get_field_label(column.field, fields)
-            unique_label = label if labels.count(label) <= 1 else f"{label} ({column.field})"
+        for key in column.field_keys:
+            label = get_field_label(key, fields)
+            unique_label = label if labels.count(label) <= 1 else f"{label} ({key})"
             formats.setdefault(unique_label, set()).add(describe_format(column))
     return formats

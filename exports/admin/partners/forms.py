@@ -10,7 +10,7 @@ from typing import Any, ClassVar, Final
 from django import forms
 from django.http import QueryDict
 
-from exports.admin.conditions import ConditionFormSet
+from exports.admin.conditions import ConditionFormSet, make_rule_inputs, read_rule
 from exports.admin.contract_text import describe_choice, describe_host_key, get_label
 from exports.admin.partners.formsets import ColumnFormSet, ControlFileFormSet
 from exports.contracts.base import Terms
@@ -22,7 +22,7 @@ from exports.contracts.drafts import find_problems
 from exports.contracts.file_format import FileTerms
 from exports.contracts.pgp import find_usable_keys
 from exports.contracts.presets import load_presets
-from exports.contracts.selection import SelectionTerms
+from exports.contracts.selection import SelectionTerms, add_default_marker
 from exports.credentials import Secret
 from exports.files.conditions import Fields
 from exports.sftp.keys import InvalidCredentialError, KeyType, check_private_key, generate_private_key
@@ -220,6 +220,7 @@ class SelectionStepForm(StepForm):
     """
 
     groups = {SelectionTerms: "Deltas and safety checks"}
+    custom_terms = ("one_row_per",)
 
     preset = forms.ChoiceField(
         choices=lambda: [("", "Choose a preset"), *((key, each.title) for key, each in load_presets().items())],
@@ -230,6 +231,12 @@ class SelectionStepForm(StepForm):
     def __init__(self, data: QueryDict | None, **kwargs: Any) -> None:
         super().__init__(data, **kwargs)
         self.fields["key_column"].widget.attrs["list"] = "headers"
+        self.fields.update(make_rule_inputs(kwargs["contact_fields"], self.terms.get("one_row_per")))
+
+    def clean(self) -> None:
+        self.terms["one_row_per"] = read_rule(self)
+        super().clean()
+        self.terms = add_default_marker(self.terms)
 
 
 class FileForm(StepForm):

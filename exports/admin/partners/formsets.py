@@ -6,23 +6,35 @@ from typing import Any, Final
 from django import forms
 
 from exports.admin.contract_text import FORMAT_LABELS, describe_choice
-from exports.admin.rows import Row, RowForm, TypedSelect, make_formset
+from exports.admin.rows import Row, RowForm, RowFormSet, TypedSelect, make_formset
 from exports.contacts.field_types import TYPES
 from exports.contacts.fields import EXTERNAL_ID
 from exports.contacts.mapping import find_id_column, match_headers
 from exports.contracts.delivery import MAX_CONTROL_FILES, ControlContent, ControlFile
 from exports.contracts.file_format import Delimiter
-from exports.contracts.selection import MAX_COLUMNS, Column
-from exports.files.columns import get_column_field
+from exports.contracts.selection import MAX_COLUMNS, MAX_JOINED_FIELDS, MAX_LINES, Column
+from exports.files.columns import get_column_fields
 from exports.files.conditions import Fields
-from exports.states import ColumnFormat
+from exports.states import ColumnFormat, FieldType
 
-_WITHOUT_FIELD: Final = {":constant": ColumnFormat.CONSTANT, ":change": ColumnFormat.CHANGE}
+_WITHOUT_FIELD: Final = {
+    f":{each}": each for each in (ColumnFormat.CONSTANT, ColumnFormat.PER_EXPORT, ColumnFormat.CHANGE)
+}
 """The field picker's choices for columns that do not contain contact data.
 
 Maps each choice to a column format. The keys start with a colon, so they cannot collide with the key
 of a contact field.
 """
+_LINES: Final = {f"line-{number}": number for number in range(1, MAX_LINES + 1)}
+"""The format picker's choices for one line of a field."""
+_FORMATS: Final = {name: (*each.formats, *(_LINES if name == FieldType.TEXT else ())) for name, each in TYPES.items()}
+_SEPARATORS: Final = {
+    " ": "with a space",
+    ", ": "with a comma",
+    "-": "with a hyphen",
+    "/": "with a slash",
+    "": "directly",
+}
 
 
 class ColumnForm(RowForm):
@@ -34,16 +46,38 @@ class ColumnForm(RowForm):
 
     header = forms.CharField(label="Header in the file", required=False)
     format = forms.ChoiceField(
-        choices=[choice for choice in FORMAT_LABELS.items() if choice[0] not in _WITHOUT_FIELD.values()],
+        choices=[
+            *(choice for choice in FORMAT_LABELS.items() if choice[0] not in _WITHOUT_FIELD.values()),
+            *((key, f"Line {number}") for key, number in _LINES.items()),
+        ],
         required=False,
-        widget=TypedSelect.for_options({name: each.formats for name, each in TYPES.items()}),
+        widget=TypedSelect.for_options(_FORMATS),
     )
     value = forms.CharField(label="Text or words", required=False)
+    max_length = forms.IntegerField(
+        label="Maximum length", required=False, widget=forms.NumberInput({"placeholder": "Any"})
+    )
 
     def __init__(self, **kwargs: Any) -> None:
         super().__init__(**kwargs)
         extra = [(key, FORMAT_LABELS[column_format]) for key, column_format in _WITHOUT_FIELD.items()]
         self.add_field_picker(extra)
+        names = [f"joined_{index}" for index in range(MAX_JOINED_FIELDS - 1)]
+        self._joined = [name for name in names if name in self.initial or self.add_prefix(name) in self.data]
+        for name in self._joined:
+            self.add_field_picker(name=name, label="Joined with")
+        if self._joined:
+            separator = self.data.get(self.add_prefix("separator"), self.initial.get("separator", " "))
+            choices = {separator: f"with “{separator}”"} | _SEPARATORS
+            self.fields["separator"] = forms.ChoiceField(choices=choices, initial=" ", required=False)
+
+    @property
+    def joined_inputs(self) -> list[forms.BoundField]:
+        return [self[name] for name in self._joined]
+
+    @property
+    def can_join(self) -> bool:
+        return len(self._joined) < MAX_JOINED_FIELDS - 1
 
     def from_row(self, row: Row) -> dict[str, Any]:
         """Convert a column definition into this form's input values.
@@ -52,7 +86,10 @@ class ColumnForm(RowForm):
         the column's format instead.
         """
         key = f":{row.get('format')}"
-        return row | {"field": key} if key in _WITHOUT_FIELD else row
+        values = row | {f"joined_{index}": each for index, each in enumerate(row.get("joined_with", ()))}
+        if row.get("line"):
+            values["format"] = f"line-{row['line']}"
+        return values | {"field": key} if key in _WITHOUT_FIELD else values
 
     def to_row(self) -> Row:
         """Convert the form's data to a column definition for the export file.
@@ -61,14 +98,28 @@ class ColumnForm(RowForm):
         leaves `field` empty.
         """
         row = super().to_row()
+        row["joined_with"] = list(filter(None, map(row.pop, self._joined)))
+        row["format"] = row["format"] or ColumnFormat.AS_STORED
+        if row["format"] in _LINES:
+            row |= {"format": ColumnFormat.AS_STORED, "line": _LINES[row["format"]]}
         if row["field"] in _WITHOUT_FIELD:
             return row | {"field": "", "format": _WITHOUT_FIELD[row["field"]]}
         return row
 
     def check_record(self, record: Column) -> None:
         """Check that the column's format is valid for the contact field's type."""
-        if record.has_contact_data:
-            get_column_field(record, self.contact_fields)
+        get_column_fields(record, self.contact_fields)
+
+
+class JoiningFormSet(RowFormSet):
+    """Adds the command `<prefix>-<index>-join`, which gives a column one more field."""
+
+    def edit(self, command: str) -> list[Row]:
+        rows = super().edit(command)
+        for index, row in enumerate(rows):
+            if command == f"{self.prefix}-{index}-join":
+                row["joined_with"].append("")
+        return rows
 
 
 class ControlFileForm(RowForm):
@@ -86,7 +137,7 @@ class ControlFileForm(RowForm):
     replaces_extension = forms.BooleanField(label="Replaces the extension", required=False)
 
 
-ColumnFormSet = make_formset(ColumnForm, MAX_COLUMNS)
+ColumnFormSet = make_formset(ColumnForm, MAX_COLUMNS, JoiningFormSet)
 ControlFileFormSet = make_formset(ControlFileForm, MAX_CONTROL_FILES)
 
 

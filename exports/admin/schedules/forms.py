@@ -11,7 +11,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from exports.admin.selections import SelectionForm
+from exports.admin.selections import SelectionForm, name_value_input
 from exports.contracts.checks import list_time_zones
 from exports.models import Schedule
 from exports.models.schedules import due_times
@@ -71,7 +71,11 @@ class ScheduleForm(SelectionForm):
         mistake later.
         """
         super().clean()
-        if self.unknown_ids:
+        if self.cleaned_data.get("external_ids") and not self.may_view_contacts:
+            self.add_error(
+                "external_ids", "Listing contacts by ID in a schedule needs the permission to view contacts."
+            )
+        elif self.unknown_ids:
             self.add_error("external_ids", self.unknown_ids_message)
         if self.errors:
             return
@@ -88,18 +92,19 @@ class ScheduleForm(SelectionForm):
 
         An enabled schedule keeps its next run time unless the cron expression or time zone has changed.
         """
-        values = {name: self.cleaned_data[name] for name in ("cron_line", "time_zone", "window_hours", "waits")}
+        values = {name: self.cleaned_data[name] for name in ("name", "cron_line", "time_zone", "window_hours", "waits")}
         times = (values["cron_line"], values["time_zone"])
         if not self.cleaned_data["is_on"]:
             values["next_run_at"] = None
         elif current is None or current.next_run_at is None or (current.cron_line, current.time_zone) != times:
             values["next_run_at"] = find_first_run(*times)
-        return values | {"selection": self.selection}
+        return values | {"selection": self.selection, "column_values": self.column_values}
 
 
 def get_initial_values(schedule: Schedule) -> dict[str, Any]:
     """Return a schedule's initial form values. The cron expression is converted to days and a time if possible."""
-    values = {
+    values = {name_value_input(header): value for header, value in schedule.column_values.items()} | {
+        "name": schedule.name,
         "destination": schedule.destination_id,
         "time_zone": schedule.time_zone,
         "window_hours": schedule.window_hours,

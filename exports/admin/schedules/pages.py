@@ -20,6 +20,7 @@ from exports.admin.lists import ConsoleAdmin
 from exports.admin.schedules.forms import ScheduleForm, get_initial_values
 from exports.admin.selections import SelectionFormView, describe_selection
 from exports.admin.views import Breadcrumbs
+from exports.contracts.versions import find_contract
 from exports.files.selections import save_selection
 from exports.models import AuditEntry, Destination, RunOutcome, Schedule, ScheduleRun, Selection
 from exports.queries.keyset import Keyset
@@ -76,8 +77,7 @@ class ScheduleView(AddScheduleView):
         return ["exports.view_schedule" if self.request.method in {"GET", "HEAD"} else "exports.change_schedule"]
 
     def get_title(self) -> str:
-        """Return a title that names the partner."""
-        return _("Schedule for {}").format(self.schedule.destination)
+        return self.schedule.name or _("Schedule for {}").format(self.schedule.destination)
 
     def get_partners(self) -> QuerySet[Destination]:
         """Return the schedule's current partner as the only choice.
@@ -100,8 +100,10 @@ class ScheduleView(AddScheduleView):
         schedule = self.schedule
         first = self.schedule.next_run_at
         runs = schedule.runs.order_by("-due_at")[:MAX_RECENT_RUNS]
+        contract = find_contract(schedule.destination.active_contract_id)
         return super().get_context_data(
             schedule=schedule,
+            conflict=contract.find_value_conflict(schedule.column_values) if contract else "",
             narrowed_by=describe_selection(schedule.selection) if schedule.selection else [],
             upcoming=[first, *islice(schedule.due_times(first), MAX_UPCOMING_RUNS - 1)] if first else [],
             runs=[(run, RunOutcome(run.outcome).label) for run in runs],
@@ -122,6 +124,7 @@ class ScheduleAdmin(ConsoleAdmin):
     keyset = Keyset(("id",))
     tenant_path = "destination__tenant_id"
     fields = list_display = ("times", "partner", "contacts", "next_run", "last_run")
+    search_fields = ("name", "destination__name")
     list_select_related = ("destination__tenant",)
     empty_text = gettext_lazy("No schedules yet. Add one to export to a partner automatically.")
 
@@ -151,8 +154,7 @@ class ScheduleAdmin(ConsoleAdmin):
 
     @admin.display(description=gettext_lazy("schedule"))
     def times(self, schedule: Schedule) -> str:
-        """Return a description of the times at which the schedule runs."""
-        return str(schedule)
+        return f"{schedule.name} · {schedule}" if schedule.name else str(schedule)
 
     @admin.display(description=gettext_lazy("partner"))
     def partner(self, schedule: Schedule) -> str:

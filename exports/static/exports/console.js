@@ -3,7 +3,7 @@
    data-live        Replace this element (it needs an id) periodically, unless it is in use. "always" skips that check.
    data-load        Load this element's text from the given URL.
    data-preview     On input, post this form with preview=yes and replace the elements with the listed ids.
-   data-submit      Submit this form when one of its select boxes changes.
+   data-submit      Submit this form when one of its select boxes changes, through its data-refresh button if it has one.
    data-copy        Copy the attribute's value.
    data-print       Print the page.
    data-select-all  Toggle all checkboxes with the given name. */
@@ -143,7 +143,7 @@
     });
 
     document.addEventListener("change", ({ target }) => {
-        if (target.matches("[data-submit] select")) target.form.requestSubmit();
+        if (target.matches("[data-submit] select")) target.form.requestSubmit(target.form.querySelector("[data-refresh]"));
         if (target.matches("[data-select-all]")) {
             for (const checkbox of document.getElementsByName(target.dataset.selectAll)) checkbox.checked = target.checked;
         }

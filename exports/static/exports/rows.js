@@ -44,21 +44,27 @@
         show(input("include_empty"), takesValue && operator !== "has_none");
     }
 
-    function adaptColumn(input, type) {
+    function adaptColumn(input, type, row) {
         offerOptions(input("format"), type);
         const key = input("field").value;
         const isFixed = key.startsWith(":");
         const hint = COLUMN_TEXTS[isFixed ? key : input("format").value];
         show(input("format"), !isFixed);
         show(input("value"), hint !== undefined);
+        show(input("max_length"), type === "text" && !input("format").value.startsWith("sha256") && key !== "external_id");
+        row.querySelector("[data-join]")?.toggleAttribute("hidden", isFixed || input("format").value !== "as_stored");
         input("value").placeholder = hint ?? "";
         input("header").placeholder = isFixed ? "" : key;
     }
 
+    function adaptRule(input) {
+        show(input("prefer"), input("merge_by").value !== "");
+    }
+
     for (const row of document.querySelectorAll("[data-row]")) {
-        const input = (name) => row.querySelector(`[name$="-${name}"]`);
-        const adapt = row.dataset.row === "condition" ? adaptCondition : adaptColumn;
-        const update = () => adapt(input, input("field").selectedOptions[0].dataset.types);
+        const input = (name) => row.querySelector(`[name$="-${name}"], [name="${name}"]`);
+        const adapt = { condition: adaptCondition, column: adaptColumn, rule: adaptRule }[row.dataset.row];
+        const update = () => adapt(input, input("field")?.selectedOptions[0].dataset.types, row);
         row.addEventListener("change", update);
         update();
     }

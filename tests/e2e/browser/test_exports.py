@@ -156,9 +156,9 @@ def test_user_can_start_an_export_and_run_it_again(
     page.get_by_label("Field").select_option("City")
     page.get_by_label("Value").fill("Berlin")
     olga.check_accessibility("new-export")
-    page.get_by_label("Value").press("Enter")
-    page.get_by_text("City is Berlin").wait_for()
-    olga.check_accessibility("start-export")
+    with page.expect_navigation():
+        page.get_by_label("Value").press("Enter")
+    assert not ExportJob.objects.exists()
     page.reload()
     page.get_by_role("button", name="Start the export").dblclick()
     seconds = page.get_by_role("timer").inner_text()

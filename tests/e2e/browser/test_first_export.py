@@ -113,7 +113,6 @@ def add_partner(page: Page, partner: TestPartner) -> None:
 
 def schedule_weekly(page: Page) -> None:
     navigate(page, "Schedules", "Add a schedule")
-    page.get_by_label("Partner", exact=True).select_option(index=1)
     weekday = (datetime.now(UTC) + timedelta(days=3)).isoweekday()  # Never due during the test.
     page.get_by_label("Cron expression").fill(f"0 6 * * {weekday}")
     press(page, "Save")
@@ -124,8 +123,7 @@ def export(page: Page, partner: TestPartner) -> bytes:
     """Start an export, and return the file that arrives on the partner's server."""
     before = set(partner.root.iterdir())
     navigate(page, "Exports", "New export")
-    page.get_by_label("Partner", exact=True).select_option(index=1)
-    for button in ("Continue", "Start the export", "Send now"):
+    for button in ("Start the export", "Send now"):
         press(page, button)
     page.get_by_text("Delivered.").first.wait_for()
     (file,) = set(partner.root.iterdir()) - before

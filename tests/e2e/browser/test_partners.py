@@ -53,7 +53,9 @@ def test_new_partner_receives_an_export_after_setup_and_approval(
     ContactFieldFactory.create(tenant=tenant, key="consent", label="Postal consent", type="boolean")
     for name, country, consent in (("Müller", "Germany", "yes"), ("Weiß", "DE", "no"), ("Roux", "FR", "yes")):
         ContactFactory.create(tenant=tenant, family_name=name, postal_code="01067", country=country, consent=consent)
-    ann = open_tab(UserFactory.create(tenants=[tenant], role=ADMINISTRATORS, username="ann"))
+    author = UserFactory.create(tenants=[tenant], role=ADMINISTRATORS, username="ann")
+    author.groups.add(Group.objects.get(name="Contact managers"))  # may see the count
+    ann = open_tab(author)
     page = ann.open(PARTNERS)
     page.set_viewport_size({"width": 1280, "height": 800})
 
@@ -95,8 +97,7 @@ def test_new_partner_receives_an_export_after_setup_and_approval(
 
     page = bob.open("/admin/exports/exportjob/")
     page.get_by_role("link", name="New export").click()
-    page.get_by_label("Partner").select_option(str(destination.id))
-    page.get_by_role("button", name="Continue").click()
+    page.get_by_role("heading", name=f"New export to {destination.name}").wait_for()
     bob.check_accessibility("export-start")
     page.get_by_role("button", name="Start the export").click()
     page.get_by_role("button", name="Send now").click()

@@ -1,27 +1,22 @@
 """Tests for how the console shows the number of contacts that match a filter.
 
-This count could reveal contact data. If a user is not allowed to view contacts, the console either
-hides the count or writes an entry to the audit log.
+A count can reveal contact data, so only approved selections are counted for users who may not view contacts.
 """
-
-from datetime import timedelta
 
 import pytest
 from django.contrib.auth.models import Group, User
-from django.db.models import F
 
 from exports.actions.change_contract import store_credential
-from exports.admin import match_counts
 from exports.credentials import Secret
-from exports.models import AuditEntry, ConnectionTest, Destination, Tenant
+from exports.models import ConnectionTest, Destination, Tenant
 from tests.support.console.pages import EXPORTS, signed_in, submit_form, text_of
-from tests.support.factories import ContactFactory, ContractFactory
+from tests.support.factories import ApiTestClientFactory, ContactFactory, ContractFactory
 from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
 START = f"{EXPORTS}start/"
-WITHHELD = "need the permission to view contacts"
+WITHHELD = "needs the permission to view contacts"
 ANNA = {"external_id": "C-1", "email": "anna@example.org", "phone": "+49301234567", "family_name": "Adler"}
 
 
@@ -46,8 +41,8 @@ def condition(field: str, value: str) -> dict[str, str]:
     return {"filters-TOTAL_FORMS": "1", "filters-0-field": field, "filters-0-operator": "is", "filters-0-value": value}
 
 
-def test_contact_count_is_hidden_if_a_filter_identifies_a_person(web_client: RoleClient, editor_url: str) -> None:
-    for field, value in ANNA.items():
+def test_editor_counts_no_unapproved_condition(web_client: RoleClient, editor_url: str) -> None:
+    for field, value in (("email", ANNA["email"]), ("city", "Berlin")):
         for columns in ({}, {"columns-TOTAL_FORMS": "0"}):
             page = submit_form(
                 web_client, f"{editor_url}selection/", preview="yes", **condition(field, value), **columns
@@ -57,43 +52,58 @@ def test_contact_count_is_hidden_if_a_filter_identifies_a_person(web_client: Rol
             assert page.context["live"]["count"] is None
 
 
-def test_draft_that_filters_by_email_shows_no_contact_count(web_client: RoleClient, editor_url: str) -> None:
+def test_editor_does_not_count_the_effect_of_an_unapproved_rule(
+    web_client: RoleClient, editor_url: str, tenant: Tenant
+) -> None:
+    ContactFactory.create(tenant=tenant, city="Berlin")
+
+    preview = submit_form(web_client, f"{editor_url}selection/", preview="yes", merge_by="city").context["live"][
+        "preview"
+    ]
+
+    assert preview.count == 3
+
+
+def test_proposal_is_counted_only_for_users_who_may_view_contacts(
+    web_client: RoleClient, editor_url: str, administrator: User
+) -> None:
     submit_form(web_client, f"{editor_url}selection/", **condition("email", ANNA["email"]))
-    assert web_client.get(f"{editor_url}review/").context["effect"] == "Counted once submitted"
-
-    submitted = submit_form(web_client, f"{editor_url}review/", reason="Only Anna.")
+    assert WITHHELD in web_client.get(f"{editor_url}review/").context["effect"]
+    proposal = submit_form(web_client, f"{editor_url}review/", reason="Only Anna.")["Location"]
     ConnectionTest.objects.all().delete()  # the page shows the effect only when no test is in progress
-
-    assert "2 → 1 contact" in text_of(web_client.get(submitted["Location"]))
-
-
-@pytest.mark.usefixtures("editor_url")
-def test_preview_hides_sensitive_counts_from_unauthorized_users(web_client: RoleClient, administrator: User) -> None:
-    probes = [condition("email", ANNA["email"]), condition("city", "Berlin") | {"external_ids": "C-1\nC-2"}]
-    for probe in probes:
-        page = submit_form(web_client, START, **probe)
-        assert WITHHELD in text_of(page)
-        assert (page.context["preview"].count, page.context["left_out"]) == (None, 0)
+    assert WITHHELD in web_client.get(proposal).context["effect"]
 
     administrator.groups.add(Group.objects.get(name="Contact managers"))
 
-    assert [submit_form(web_client, START, **probe).context["preview"].count for probe in probes] == [1, 1]
-    assert [entry.action for entry in AuditEntry.objects.all()] == ["Previewed contacts"]
+    assert "2 → 1 contact" in text_of(web_client.get(proposal))
 
 
 @pytest.mark.usefixtures("editor_url")
-def test_preview_stops_counting_matches_at_the_daily_limit(
-    web_client: RoleClient, monkeypatch: pytest.MonkeyPatch
+def test_new_export_page_does_not_depend_on_the_selection_without_the_permission(
+    web_client: RoleClient, administrator: User
 ) -> None:
-    monkeypatch.setattr(match_counts, "MAX_SELECTIONS_PER_DAY", 2)
+    probes = [condition("email", ANNA["email"]), condition("city", "Ulm"), {"external_ids": "C-1\nC-9"}]
+    for probe in probes:
+        shown = text_of(submit_form(web_client, START, **probe))
+        assert "The contract selects 2 contacts." in shown
+        assert "Unknown IDs" not in shown
+        assert "Rows in the file" not in shown
 
-    def count(city: str) -> object:
-        return submit_form(web_client, START, **condition("city", city)).context["preview"].count
+    administrator.groups.add(Group.objects.get(name="Contact managers"))
 
-    assert [count(city) for city in ("Berlin", "Ulm", "Bonn", "Berlin")] == [1, 0, None, 1]
-    assert submit_form(web_client, START).context["preview"].count == 2
-    entries = AuditEntry.objects.filter(actor="user:ada", detail__regex=r"^By city \(selection \w{12}\)\.$")
-    assert entries.count() == 2
+    assert [submit_form(web_client, START, **probe).context["review"].counts.rows for probe in probes] == [1, 0, 1]
 
-    entries.update(recorded_at=F("recorded_at") - timedelta(days=1))
-    assert count("Bonn") == 1
+
+@pytest.mark.usefixtures("editor_url")
+def test_schedule_form_does_not_reveal_which_ids_exist(web_client: RoleClient) -> None:
+    for external_id in ("C-1", "C-9"):
+        page = submit_form(web_client, "/admin/exports/schedule/add/", at="06:00", external_ids=external_id)
+        assert WITHHELD in text_of(page)
+
+
+@pytest.mark.usefixtures("editor_url", "web_client")
+def test_api_lists_unknown_ids_only_for_clients_that_may_read_contacts(destination: Destination) -> None:
+    body = {"destination_id": str(destination.id), "selection": {"external_ids": ["C-1", "C-9"]}}
+    for scopes, expected in ((["create"], None), (["create", "read_contacts"], ["C-9"])):
+        created = ApiTestClientFactory.create(tenants=[destination.tenant], scopes=scopes).post(body).json()
+        assert (created.get("unknown_ids"), created["selection"]["unknown_count"]) == (expected, 1)

@@ -31,7 +31,7 @@ def test_confirmation_page_explains_delta_exports(operator: RoleClient, approved
 
     shown = text_of(submit_form(operator, START, destination=str(approved_destination.id)))
 
-    assert "Only changes since the last delivery are sent." in shown
+    assert "as changes since the last delivery" in shown
 
 
 def test_confirming_twice_creates_one_export(operator: RoleClient, approved_destination: Destination) -> None:
@@ -41,8 +41,8 @@ def test_confirming_twice_creates_one_export(operator: RoleClient, approved_dest
     review_page = submit_form(operator, START, destination=destination)
 
     shown = text_of(review_page)
-    assert f"{approved_destination.name} ({approved_destination.tenant.name}) Contacts 4 contacts" in shown
-    assert "After 60 seconds, in which you can still cancel" in shown
+    assert "The contract selects 4 contacts" in shown
+    assert "you have 60 seconds to cancel it" in shown
     assert "contacts-….csv" in shown
     assert "This contact is fictitious." in shown
     assert not ExportJob.objects.exists()
@@ -76,8 +76,7 @@ def test_previewing_real_contacts_requires_permission(operator: RoleClient, appr
     shown = text_of(submit_form(operator, START, destination=str(approved_destination.id)))
 
     assert "C-0" in shown
-    assert "ingrid@example.org" in shown
-    assert "ali@example.org" not in shown
+    assert "ali@example.org" in shown
     assert "fictitious" not in shown
 
 
@@ -135,7 +134,7 @@ def test_rerun_page_suggests_a_replacement_if_the_export_failed(
     failed = ExportFactory.create(destination=approved_destination, failed=True)
     new = f"{START}?destination={approved_destination.id}"
 
-    assert operator.get(f"/admin/exports/exportjob/{done.id}/again/")["Location"] == new
+    assert operator.get(f"/admin/exports/exportjob/{done.id}/again/")["Location"] == f"{new}&again={done.id}"
     assert "A replacement reuses the delivery key" in again(failed)
     assert new in again(failed)
     assert fields_of(operator.get(new))["destination"] == str(approved_destination.id)

@@ -275,7 +275,7 @@ def test_requests_stay_within_query_budget(api_client: ApiTestClient, tenant: Te
     assert count_queries(lambda: api_client.get(f"{waiting.id}/")) <= 6  # includes updating the token's last use
     assert count_queries(lambda: api_client.get(f"{failed.id}/")) <= 6
     ClientToken.objects.update(used_at=None)
-    assert count_queries(lambda: api_client.post({"destination_id": str(destination.id)})) <= 7
+    assert count_queries(lambda: api_client.post({"destination_id": str(destination.id)})) <= 8  # with the access check
 
 
 def test_export_list_uses_a_constant_number_of_queries(api_client: ApiTestClient, destination: Destination) -> None:

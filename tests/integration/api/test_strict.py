@@ -106,6 +106,7 @@ def test_unknown_body_field_is_rejected_by_every_operation(document: Any, destin
         "exports": ExportFactory.create(destination=destination).id,
         "imports": ImportFactory.create(tenant=tenant).id,
         "contacts": ContactFactory.create(tenant=tenant).external_id,
+        "explanations": ContactFactory.create(tenant=tenant).external_id,
         "privacy-requests": suppress(tenant, external_id="C-none").id,
     }
     accepted = {}

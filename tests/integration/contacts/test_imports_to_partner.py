@@ -72,7 +72,11 @@ def test_messy_contacts_are_filtered_and_normalized_on_export(
     sent, suppressed = (
         text_of(manager.get(f"/admin/contacts/{Contact.objects.get(external_id=each).id}/")) for each in "14"
     )
-    assert [recipient.destination.name in page for page in (sent, suppressed)] == [True, False]
+    assert [recipient.destination.name in page.partition("Last changed")[2] for page in (sent, suppressed)] == [
+        True,
+        False,
+    ]
+    assert f"{recipient.destination.name} No A privacy request leaves the contact out." in suppressed
     assert ["Suppressed" in page for page in (sent, suppressed)] == [False, True]
 
 

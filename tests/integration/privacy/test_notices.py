@@ -245,7 +245,13 @@ def test_privacy_notice_is_sent_again_after_an_outcome_is_corrected(
 def test_delta_export_resends_an_email_address_that_is_no_longer_suppressed(
     partner: PartnerAccount, local_worker: LocalWorker, cause: str
 ) -> None:
-    terms = {"only_changes": True, "key_column": "email", "columns": ["email"], "notices_to": "/privacy"}
+    terms = {
+        "only_changes": True,
+        "omit_removals": True,
+        "key_column": "email",
+        "columns": ["email"],
+        "notices_to": "/privacy",
+    }
     recipient = RecipientFactory.create(account=partner, terms=terms)
     deliver(recipient, local_worker)
     if cause == "address passed on":

@@ -180,6 +180,8 @@ def create_export_parameters(recipient: Recipient, job_id: uuid.UUID) -> dict[st
         "delivery_key": "late",
         "web_request_id": None,
         "selection_id": None,
+        "name": "",
+        "column_values": "{}",
         "not_before": None,
         "window_seconds": 0,
         "created_by": ACTOR,

@@ -38,6 +38,12 @@ BERLIN = {"field": "city", "operator": "is", "values": ["berlin"]}
 BERLIN_ROW = {"filters-0-field": "city", "filters-0-operator": "is", "filters-0-value": "Berlin"}
 
 
+def sign_in_to_list_contacts(partner: GermanPartner) -> RoleClient:
+    web_client = sign_in_as("Export administrators", partner.tenant, username="ada")
+    User.objects.get(username="ada").groups.add(Group.objects.get(name="Contact managers"))
+    return web_client
+
+
 def run_schedule() -> Any:
     Schedule.objects.update(next_run_at=timezone.now() - timedelta(seconds=1))
     run_as("api", run_schedules.run)
@@ -61,7 +67,13 @@ def test_unknown_contact_ids_are_listed_in_the_response(german_partner: GermanPa
     body = german_partner.post(selection={"external_ids": ["typo", "of-another-tenant"]}).json()
 
     assert body["unknown_ids"] == ["of-another-tenant", "typo"]
-    assert body["selection"] == {"conditions": [], "listed_count": 0, "unknown_count": 2, "erased_count": 0}
+    assert body["selection"] == {
+        "conditions": [],
+        "one_row_per": None,
+        "listed_count": 0,
+        "unknown_count": 2,
+        "erased_count": 0,
+    }
     assert german_partner.receive(ExportJob.objects.get()) == []
 
 
@@ -127,7 +139,7 @@ def test_operator_can_review_and_export_a_contact_selection(
 
     review = operator.post(START, fields_of(with_row) | BERLIN_ROW)
 
-    for text in ("Unknown IDs (1): typo", "City is Berlin", "1 contact 1 listed contact is suppressed or filtered out"):
+    for text in ("Unknown IDs (1): typo", "Not listed by ID \N{MINUS SIGN}1 1", "Rows in the file 1"):
         assert text in text_of(review)
     assert fields_of(operator.post(START, fields_of(review) | {"edit": "back"})).items() >= BERLIN_ROW.items()
     for _ in range(2):
@@ -157,11 +169,11 @@ def test_rerunning_an_export_reuses_the_original_contact_selection(
 
     assert german_partner.receive(ExportJob.objects.exclude(id=first.id).get()) == ["ann"]
     assert sign_in_as("Export operators", TenantFactory.create()).get(url).status_code == 404
-    assert operator.get(START, {"selection": str(uuid.uuid4())}).status_code == 404
+    assert operator.get(START, {"again": str(uuid.uuid4())}).status_code == 404
 
 
 def test_editing_a_schedule_affects_only_later_runs(german_partner: GermanPartner) -> None:
-    web_client = sign_in_as("Export administrators", german_partner.tenant)
+    web_client = sign_in_to_list_contacts(german_partner)
     assert "Unknown IDs (1): typo" in text_of(
         submit_form(web_client, ADD_SCHEDULE, at="06:00", external_ids="ann\ntypo")
     )
@@ -180,7 +192,7 @@ def test_scheduled_export_is_empty_after_its_contacts_are_deleted(
     german_partner: GermanPartner,
 ) -> None:
     german_partner.change_contract(send_empty=True)
-    web_client = sign_in_as("Export administrators", german_partner.tenant)
+    web_client = sign_in_to_list_contacts(german_partner)
     page = submit_form(web_client, ADD_SCHEDULE, at="06:00", external_ids="ann")["Location"]
     delete(german_partner.tenant, "ann")
 

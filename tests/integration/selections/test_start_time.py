@@ -167,7 +167,9 @@ def test_idempotent_retry_must_use_the_same_start_time(german_partner: GermanPar
 def test_ambiguous_or_implausible_start_time_is_rejected(german_partner: GermanPartner, operator: RoleClient) -> None:
     for not_before in (f"{TOMORROW:%Y-%m-%dT%H:%M}", "2999-01-01T00:00:00Z", None):
         assert list(german_partner.post(not_before=not_before).json()["fields"]) == ["not_before"]
-    assert "This time is in the past." in text_of(submit_form(operator, START, not_before="2020-01-01T09:00"))
+    assert "This time is in the past." in text_of(
+        submit_form(operator, START, not_before="2020-01-01T09:00", confirmed="yes")
+    )
 
 
 def test_console_interprets_the_start_time_in_the_current_time_zone(operator: RoleClient) -> None:

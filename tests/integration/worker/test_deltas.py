@@ -120,8 +120,8 @@ def test_delta_identifies_a_removed_contact_only_by_its_key(series: ExportSeries
     assert series.path(series.deliver()).read_bytes() == b'1\r\n"acme","","+49301234567","-%"\r\n'
 
 
-def test_delta_omits_removals_if_the_contract_has_no_change_column(series: ExportSeries) -> None:
-    series.change_contract(columns=("external_id", "email"))
+def test_delta_omits_removals_if_the_contract_says_so(series: ExportSeries) -> None:
+    series.change_contract(columns=("external_id", "email"), omit_removals=True)
     delete(series.recipient.tenant, ONE)
 
     assert export(series) == ["000000,person0@example.org"]

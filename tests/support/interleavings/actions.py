@@ -117,6 +117,8 @@ def _texts(call: Call) -> dict[str, Any]:
         "web_request_id": None,
         "selection_id": None,
         "not_before": None,
+        "name": "",
+        "column_values": Jsonb({}),
         "window_seconds": 0,
         "overwrite_agreement_ref": None,
         "cause": "Full",

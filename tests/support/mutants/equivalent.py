@@ -7,6 +7,7 @@ check is either redundant or covered by another test.
 _ONE_ATTEMPT = "attempt IDs are unique, so the condition on the attempt already identifies the export"
 _LOCKED = "the condition was already checked under the row lock"
 _FAIRNESS = "affects only fairness between tenants, which queue/test_fair_dispatch.py covers"
+_VALUES = "creation requests never change, so there is no race; selections/test_columns.py fails without it"
 _EVALUATED = "only the evaluated row is updated, and the statement returns a single result code"
 
 _REASONS: dict[str, dict[str, str]] = {
@@ -21,6 +22,9 @@ _REASONS: dict[str, dict[str, str]] = {
     },
     "change_terms": {
         "FOR NO KEY UPDATE": "the update waits for the row itself, and an edit it waits for has changed the version",
+        "NOT EXISTS (SELECT FROM creation_requests c WHERE c.job_id = before.id AND c.column_values <> '{}')": _VALUES,
+        "c.job_id = before.id": _VALUES,
+        "c.column_values <> '{}'": _VALUES,
     },
     "create_replacement": {
         "replaces_job_id IS NULL": "fk_export_jobs_replaces refuses the replacement of a replacement",

@@ -1,0 +1,118 @@
+"""Shows what a file would contain now, and why a contact would be in it or not. Both use the SQL of a real build."""
+
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Final
+from uuid import UUID
+from zoneinfo import ZoneInfo
+
+from psycopg import sql
+
+from exports.contacts.conditions import walk
+from exports.files import deltas
+from exports.files.conditions import compose_merge_key
+from exports.files.counts import BuildCounts, StepKind
+from exports.files.preview import EXAMPLE_KEY, MAX_LISTED_CONTACTS
+from exports.files.source import ContactQuery, ContactReference, Step, read_statistics
+from exports.models import Contact, ContactField
+from exports.sql import execute
+
+PAGE_SIZE: Final = 25
+
+
+@dataclass(frozen=True, slots=True)
+class Review:
+    """The statistics of a file and one page of its rows. An empty cell is None."""
+
+    file_name: str
+    counts: BuildCounts
+    page: int
+    rows: list[list[str | None]]
+    invalid_contacts: list[ContactReference]
+    """Examples of the contacts that are left out because a condition tests an invalid value."""
+    unencodable_contacts: list[ContactReference]
+    """Examples of the contacts that the file's encoding cannot represent."""
+
+    @property
+    def first_row(self) -> int:
+        return (self.page - 1) * PAGE_SIZE + 1
+
+    @property
+    def last_row(self) -> int:
+        return self.first_row + len(self.rows) - 1
+
+
+def review_file(query: ContactQuery, destination_id: UUID, page: int = 1) -> Review:
+    """Return a page of the file, counting from 1. A delta is compared with the partner's real baseline."""
+    contract = query.contract
+    offset = (page - 1) * PAGE_SIZE
+    if contract.only_changes:
+        comparison = deltas.compose_review(query, destination_id, offset, PAGE_SIZE)
+        statistics = read_statistics([query.statistics(count_selected=False), comparison])
+        rows = statistics.pop("page")
+        del statistics["rows"]
+    else:
+        statistics = read_statistics([query.statistics(count_selected=True), *query.cut_statistics()])
+        select = sql.SQL("{} OFFSET {} LIMIT {}").format(query.select_ordered(query.cells()), offset, PAGE_SIZE)
+        rows = [list(row) for row in execute(select.as_string(), prepare=False)]
+    counts = BuildCounts.model_validate(statistics)
+    return Review(
+        file_name=contract.final_name(EXAMPLE_KEY, datetime.now(ZoneInfo(contract.time_zone))),
+        counts=counts,
+        page=page,
+        rows=rows,
+        invalid_contacts=query.find_unmatched_invalid(MAX_LISTED_CONTACTS) if counts.unmatched_invalid else [],
+        unencodable_contacts=query.find_unencodable(MAX_LISTED_CONTACTS),
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class Explanation:
+    """Why a contact is left out of a file.
+
+    Attributes:
+        step: The first step that leaves the contact out.
+        sent_instead: The contact that is sent in its place, if they share an address or a key.
+        tested: The fields of the step's conditions.
+    """
+
+    step: Step
+    sent_instead: Contact | None = None
+    tested: tuple[ContactField, ...] = ()
+
+
+def explain(query: ContactQuery, contact: Contact) -> Explanation | None:
+    """Return why a contact would be left out now, or None if it would be selected."""
+    scope = sql.SQL("contact.id = {}").format(contact.id)
+    if query.rule:
+        scope += sql.SQL(" OR {}").format(_shares(compose_merge_key(query.rule, query.fields), contact))
+    select = sql.SQL("SELECT step, {} FROM ({}) judged WHERE id = {}").format(
+        sql.SQL("winner") if query.rule else sql.NULL, query.judge(scope), contact.id
+    )
+    for index, winner in execute(select.as_string(), prepare=False):
+        if index is not None:
+            step = query.steps[index]
+            keys = dict.fromkeys(each.field for each in walk([step.entry] if step.entry else []))
+            return Explanation(step, _find_contact(winner), tuple(query.fields[key] for key in keys))
+    return _explain_key(query, contact) if query.contract.only_changes else None
+
+
+def _explain_key(query: ContactQuery, contact: Contact) -> Explanation | None:
+    key = deltas.compose_key(query)
+    select = sql.SQL("{} AND {}").format(
+        query.select(sql.SQL("min({}), min(contact.id)").format(key)), _shares(key, contact)
+    )
+    ((text, winner),) = execute(select.as_string(), prepare=False)
+    if not text:
+        return Explanation(Step(StepKind.EMPTY_KEY, "Empty key"))
+    return (
+        None if winner == contact.id else Explanation(Step(StepKind.DUPLICATE_KEY, "Same key"), _find_contact(winner))
+    )
+
+
+def _shares(expression: sql.Composable, contact: Contact) -> sql.Composed:
+    return sql.SQL("{0} = (SELECT {0} FROM contacts contact WHERE contact.id = {1})").format(expression, contact.id)
+
+
+def _find_contact(number: int | None) -> Contact | None:
+    return Contact.objects.filter(id=number).first() if number else None
