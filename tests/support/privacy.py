@@ -39,9 +39,9 @@ def erase(tenant: Tenant, **subject: str) -> PrivacyRequest:
     return suppress(tenant, RequestKind.ERASURE, **subject)
 
 
-def process_requests() -> None:
-    """Process all unfinished privacy requests now, even if they are not due. Errors are raised instead of logged."""
-    PrivacyRequest.objects.exclude(process_at=None).update(process_at=ClockTimestamp())
+def process_requests(**conditions: Any) -> None:
+    """Process the unfinished requests that meet `conditions` now, even if they are not due. Errors are raised."""
+    PrivacyRequest.objects.filter(**conditions).exclude(process_at=None).update(process_at=ClockTimestamp())
     with role("worker"), patch.object(processing.logger, "exception", side_effect=RuntimeError):
         processing.run()
 

@@ -1,5 +1,6 @@
-"""Server fixtures for the model-based tests."""
+"""Server fixtures for the oracle."""
 
+import gc
 import logging
 from collections.abc import Iterator
 from datetime import timedelta
@@ -19,5 +20,7 @@ def servers(stack: Stack, local_worker: LocalWorker, monkeypatch: pytest.MonkeyP
     """
     monkeypatch.setattr("exports.privacy.processing.COMMIT_MARGIN", timedelta(0))  # steps never overlap
     logging.disable(logging.WARNING)
+    gc.freeze()  # Otherwise, every full collection would walk all of the imported code.
     yield Servers(local_worker, tuple(stack.partner.add_account(f"oracle-{number}") for number in range(2)))
+    gc.unfreeze()
     logging.disable(logging.NOTSET)

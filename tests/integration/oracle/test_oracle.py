@@ -1,10 +1,7 @@
-"""Tests that random sequences of operations never violate invariants I8 and I11-I14.
+"""Tests that random histories never violate invariants I8 and I11 to I16.
 
-Two environment variables configure the long-running test:
-
-- EXPORT_TEST_ORACLE_STEPS is the number of operations.
-- EXPORT_TEST_SEED is the first random seed. If you provide a seed, Hypothesis also reduces a failing
-  sequence to a minimal example.
+Two environment variables configure the long run: EXPORT_TEST_ORACLE_STEPS, and EXPORT_TEST_SEED, the seed of the first
+history. With `-s`, it reports how many objectors were sent and how many strangers were left out.
 """
 
 import os
@@ -13,23 +10,27 @@ import secrets
 import pytest
 
 from tests.support.oracle.driver import Outcome, Servers
-from tests.support.oracle.state_machine import run_oracle
+from tests.support.oracle.simulation import run_oracle
 
 pytestmark = pytest.mark.django_db(transaction=True, databases="__all__")
+
+MIN_STEPS_FOR_COVERAGE = 5_000
+REPORTED = ("objections", "erasures", "objectors sent", "strangers left out", "strangers matched by a notice")
 
 
 def test_invariants_hold_in_a_short_random_run(servers: Servers) -> None:
     counts = run_oracle(servers, steps=200, first_seed=1)
     assert counts["rows"]
+    assert counts["notices"]
 
 
 @pytest.mark.soak
-def test_invariants_are_preserved_during_a_long_sequence_of_random_actions(servers: Servers) -> None:
-    given_seed = os.environ.get("EXPORT_TEST_SEED")
-    seed = int(given_seed or secrets.randbits(32))
+def test_invariants_hold_in_a_long_random_run(servers: Servers) -> None:
+    seed = int(os.environ.get("EXPORT_TEST_SEED") or secrets.randbits(32))
     steps = int(os.environ.get("EXPORT_TEST_ORACLE_STEPS", "20000"))
-    print(f"EXPORT_TEST_SEED={seed}")  # noqa: T201 - shown on failure
-    counts = run_oracle(servers, steps=steps, first_seed=seed, shrinks=bool(given_seed))
-    print(dict(counts))  # noqa: T201 - shown with -s
-    exercised = {"erasures", "notices", "removal rows", "replacements", "reconcile", "correct"}
-    assert set(+counts) >= exercised | {each.name.lower() for each in Outcome}
+    counts = run_oracle(servers, steps=steps, first_seed=seed)
+    report = ", ".join(f"{label}: {counts[label]}" for label in REPORTED)
+    print(f"\nEXPORT_TEST_SEED={seed}\n{report}\n{dict(sorted(counts.items()))}")  # noqa: T201 - shown with -s
+    exercised = {"erasures", "notices", "removal rows", "replacements", "rebuilds", "stopped publications", "holds"}
+    exercised |= {"decisions", "searches for erased values", "correct", *(each.name.lower() for each in Outcome)}
+    assert steps < MIN_STEPS_FOR_COVERAGE or set(+counts) >= exercised

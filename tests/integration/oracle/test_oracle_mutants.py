@@ -1,7 +1,4 @@
-"""Tests for the randomized model-based test itself.
-
-Each test reintroduces a past bug and checks that the bug is detected.
-"""
+"""Tests of the oracle itself: each plants a fault, which the oracle must find within 1,000 steps."""
 
 import os
 from collections.abc import Iterator
@@ -11,11 +8,15 @@ from unittest.mock import patch
 
 import pytest
 from django.db import connection
+from psycopg import sql
 
+from exports.contacts import matching, normalization
 from exports.contacts.fields import original_sql
 from exports.files.baseline import apply_contract_change
+from exports.files.source import ContactQuery
+from exports.privacy.disclosures import Disclosure
 from tests.support.oracle.driver import Servers
-from tests.support.oracle.state_machine import run_oracle
+from tests.support.oracle.simulation import run_oracle
 
 pytestmark = [pytest.mark.mutants, pytest.mark.django_db(transaction=True, databases="__all__")]
 
@@ -32,6 +33,12 @@ def patch_function(name: str, old: str, new: str) -> Iterator[None]:
             yield
         finally:
             cursor.execute(definition)
+
+
+def _learn_only_once(person: matching.Person, source: int, identifiers: set[matching.Identifier]) -> bool:
+    is_new = source not in person.sources
+    person.sources.setdefault(source, set(identifiers))
+    return is_new
 
 
 FAULTS: dict[str, tuple[AbstractContextManager[Any], str]] = {
@@ -58,13 +65,37 @@ FAULTS: dict[str, tuple[AbstractContextManager[Any], str]] = {
         patch_function("exports_remove_expired", "x.ended_at < replaced.at", "true"),
         "I14: no record shows",
     ),
+    "files contain every tenant's contacts": (
+        patch.object(ContactQuery, "_in_scope", lambda _: sql.SQL("contact.external_id IS NOT NULL")),
+        "I1[13]",
+    ),
+    "yes is read as no": (patch.dict(normalization._BOOLEANS, {"yes": "false"}), "I1[13]"),
+    "a request forgets the addresses that a contact gains": (
+        patch.object(matching.Person, "learn", _learn_only_once),
+        "I1[45]",
+    ),
+    "a placeholder links strangers": (patch("exports.contacts.links.MIN_SHARING_NAMES", 100), "I1[356]"),
+    "authorization ignores changed values": (
+        patch_function("exports_contains_changed", "c.is_deletion = deleted", "c.is_deletion AND deleted"),
+        "I11: .* had changed before authorization",
+    ),
+    "publication ignores privacy requests": (
+        patch_function("exports_is_objected_to", "f.attempt_id = attempt", "false"),
+        "I15: the objectors",
+    ),
+    "a temporary file that stays is not a disclosure": (
+        patch.object(Disclosure, "may_have_arrived", property(lambda each: each.export.status != "Failed")),
+        "I14",
+    ),
+    "an erasure keeps former identifiers": (
+        patch_function("exports_erase", "f.contact_id = l.contact_id", "false"),
+        "I15: after the erasure",
+    ),
 }
 
 
 @pytest.mark.parametrize(("fault", "violation"), FAULTS.values(), ids=FAULTS)
-def test_model_based_tests_detect_a_reintroduced_bug(
-    servers: Servers, fault: AbstractContextManager[Any], violation: str
-) -> None:
+def test_oracle_finds_a_planted_fault(servers: Servers, fault: AbstractContextManager[Any], violation: str) -> None:
     with fault, pytest.raises(AssertionError, match=f"^{violation}") as raised:
-        run_oracle(servers, steps=2_000, first_seed=int(os.environ.get("EXPORT_TEST_SEED", "1")))
-    print(raised.value.__notes__[-1])  # noqa: T201 - with -s, shows how many histories were needed
+        run_oracle(servers, steps=1_000, first_seed=int(os.environ.get("EXPORT_TEST_SEED", "1")))
+    print(raised.value.__notes__[-1])  # noqa: T201 - with -s, shows how many steps were needed

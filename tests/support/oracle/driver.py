@@ -1,327 +1,454 @@
-"""Runs the operations of the randomized test against the real application.
+"""Operates the real application for the oracle: privacy requests over REST, and all else under the real roles."""
 
-The operations use the real worker and the real database roles.
-"""
-
-import contextlib
 import csv
 import io
 import shutil
 import uuid
-from collections import defaultdict
-from dataclasses import dataclass
+from collections.abc import Callable, Collection, Iterable, Mapping
+from dataclasses import dataclass, field
 from enum import Enum, auto
 from pathlib import Path
 from typing import Any
 from uuid import UUID
+
+from django.db import connection
+from django.db.models import F
 
 from config.dev.partner import PartnerAccount
 from exports import failpoints
 from exports.actions.change_contract import ApprovalResult
 from exports.actions.create_export import Created, create_export
 from exports.actions.holds import EndHoldRequest, end_hold
-from exports.contacts.store import delete_contacts
+from exports.contacts.store import delete_contacts, save_contacts
 from exports.contracts.contract import Contract
 from exports.credentials import Secret
 from exports.delivery.delivery_connection import DeliveryAbortedError
 from exports.delivery.verdicts.evidence import NotPublishedReason
 from exports.files.baseline import list_choices, resend_all
-from exports.files.selections import build_selection
+from exports.files.builder import build
 from exports.imports.runner import import_file
 from exports.models import (
     AuthorizedFile,
+    ClientScope,
     ConnectionTest,
-    Contact,
+    ContactField,
     Destination,
     ExportJob,
     Hold,
     ImportMode,
     PrivacyNotice,
     PrivacyRequest,
-    RequestKind,
 )
 from exports.privacy import requests
 from exports.privacy.disclosures import find_disclosures
-from exports.privacy.subjects import Subject, SubjectError, search_person
-from exports.states import BaselineChoice, Status
+from exports.sql import execute
+from exports.states import BaselineChoice, FieldType, LinkState, Status
+from exports.stop_signal import StopSignal
 from reconciliation.actions import DecisionResult
 from reconciliation.polling import poll_destination
-from reconciliation.recovery import recover
 from tests.support import contracts, decisions, privacy
 from tests.support.database.cleanup import empty_tables
-from tests.support.factories import DestinationFactory, DestinationSecretFactory, TenantFactory
-from tests.support.oracle.model import IDS, Terms, Values
+from tests.support.factories import (
+    ApiTestClientFactory,
+    ContactFieldFactory,
+    DestinationFactory,
+    DestinationSecretFactory,
+    TenantFactory,
+)
+from tests.support.oracle.crm import Record
 from tests.support.oracle.partner import PUBLIC_KEY
+from tests.support.oracle.terms import Column, Group, Narrowing, Terms
 from tests.support.queries import get_export
-from tests.support.roles import role, run_as
+from tests.support.recovery import requeue
+from tests.support.roles import RoleClient, run_as
 from tests.support.worker import LocalWorker
 
 USER = "user:oracle"
-COLUMNS = {
-    "id": {"field": "external_id"},
-    "email": {"field": "email"},
-    "hash": {"field": "email", "format": "sha256"},
-    "phone": {"field": "phone", "format": "e164"},
-    "notes": {"field": "notes"},
-    "change": {"format": "change", "value": "added/changed/removed"},
+MAX_ATTEMPTS = 8
+TYPED_FIELDS = {
+    "consent": FieldType.BOOLEAN,
+    "amount": FieldType.NUMBER,
+    "last_gift": FieldType.DATE,
+    "tags": FieldType.TAGS,
 }
+RENAMED_FIELDS = {"family_name": "surname", "street": "address", "postal_code": "zip"}
+_MENTIONS = """
+SELECT '{table}' FROM {table} t
+WHERE t::text ILIKE ANY (%(patterns)s) AND coalesce(to_jsonb(t) ->> 'tenant_id', %(tenant)s) = %(tenant)s
+  AND NOT EXISTS (SELECT FROM contacts WHERE id::text = to_jsonb(t) ->> 'contact_id' AND tenant_id::text <> %(tenant)s)
+"""
 
 
 class Outcome(Enum):
-    """The simulated result of delivering an export's file."""
+    """What happens to an export's file."""
 
-    UNKNOWN_ARRIVED = auto()
-    UNKNOWN_LOST = auto()
     DELIVERED = auto()
     REJECTED = auto()
     FAILED = auto()
+    LEFT_BEHIND = auto()
+    """The delivery fails after the upload, and the server refuses to remove the temporary file."""
+    UNKNOWN_ARRIVED = auto()
+    UNKNOWN_LOST = auto()
     LOST_BY_PARTNER = auto()
-    """The SFTP server accepts the file, but the partner never processes it.
-
-    The export is wrongly recorded as completed, so its status must be corrected.
-    """
+    """The server accepts the file, but the partner never sees it. The outcome must be corrected."""
 
     @property
     def arrives(self) -> bool:
-        """Whether this outcome means that the simulated partner receives and reads the file."""
         return self in (Outcome.DELIVERED, Outcome.UNKNOWN_ARRIVED, Outcome.REJECTED)
 
     @property
     def status(self) -> str:
-        """The status that an export must have after an upload with this outcome."""
+        if self in (Outcome.FAILED, Outcome.LEFT_BEHIND):
+            return "Failed"
         return "OutcomeUnknown" if self in (Outcome.UNKNOWN_ARRIVED, Outcome.UNKNOWN_LOST) else "Completed"
 
 
 INTERRUPTED_AT = {
     Outcome.FAILED: "delivery.before_write",
+    Outcome.LEFT_BEHIND: "delivery.after_close",
     Outcome.UNKNOWN_LOST: "delivery.before_publish",
     Outcome.UNKNOWN_ARRIVED: "delivery.after_publish",
 }
+Hooks = list[tuple[str, Callable[[], object]]]
+"""Actions to run at failpoints, in order."""
 
 
 @dataclass(frozen=True)
 class Servers:
-    """The worker and the two SFTP accounts that are shared by all runs of the randomized test."""
+    """The worker and the two SFTP accounts that all histories share."""
 
     worker: LocalWorker
     accounts: tuple[PartnerAccount, ...]
 
+    def reset(self) -> None:
+        empty_tables("default")
+        for account in self.accounts:
+            for folder in account.directory.iterdir():
+                shutil.rmtree(folder)
+
 
 @dataclass
 class Result:
-    """The result of one export in a test. Includes both the application's records and the delivered file."""
+    """What an export left at the partner, and what the application recorded.
 
-    delivery_key: str
-    status: str = ""
-    was_held: bool = False
-    left_out: int = 0
-    name: str = ""
-    content: bytes | None = None
-
-
-class ApplicationDriver:
-    """A test driver that operates the real application for one tenant in a randomized test.
-
-    In method arguments, partners are identified by their position in `destinations`. People are identified
-    by contact ID.
+    Attributes:
+        content: The bytes that were uploaded, if any.
+        name: The name under which they were published, if they were.
     """
 
-    def __init__(self, servers: Servers) -> None:
+    delivery_key: str = ""
+    status: str = ""
+    was_held: bool = False
+    counts: dict[str, Any] = field(default_factory=dict)
+    content: bytes | None = None
+    name: str = ""
+
+
+class Driver:
+    """Operates one tenant. Partners are identified by their position, and contacts by their ID in the CRM.
+
+    Args:
+        is_customized: Whether the tenant has renamed some default fields, and added its own in another order.
+    """
+
+    def __init__(self, servers: Servers, *, is_customized: bool) -> None:
         self.servers = servers
         self.tenant = TenantFactory.create()
+        self.keys = RENAMED_FIELDS if is_customized else {}
+        for key in sorted(TYPED_FIELDS, reverse=is_customized):
+            ContactFieldFactory.create(tenant=self.tenant, key=key, type=TYPED_FIELDS[key])
+        for old, new in self.keys.items():
+            ContactField.objects.filter(tenant=self.tenant, key=old).update(key=new)
+        self.headers = ApiTestClientFactory.create(tenants=[self.tenant], scopes=ClientScope.values).headers
+        self.client = RoleClient()
         self.destinations: list[Destination] = []
         self.terms: dict[int, Terms] = {}
         self.contracts: dict[int, Contract] = {}
-        self.numbers: dict[str, int] = {}
+        self.ids: dict[int, str] = {}
+        """The ID of every contact that was ever stored, by contact number."""
 
-    def import_contacts(self, rows: dict[str, Values], *, is_full: bool) -> dict[str, int]:
-        """Import a CSV file and return the import's counts."""
+    def call(self, method: str, path: str, body: object = None, *, expect: Collection[int] = (200, 201)) -> Any:
+        """Send a REST request, and return the response's JSON with the status code added as `code`."""
+        arguments = {} if body is None else {"data": body, "content_type": "application/json"}
+        response = getattr(self.client, method)(f"/api/v1/{path}", headers=self.headers, **arguments)
+        assert response.status_code in expect, (method, path, body, response.status_code, response.content)
+        return (response.json() if response.content else {}) | {"code": response.status_code}
+
+    # Contacts
+
+    def save(self, records: list[Record], deleted: Collection[str], *, over_rest: bool) -> None:
+        """Delete contacts, and then write whole records, without their second addresses."""
+        values = {
+            each.id: {self.keys.get(key, key): text for key, text in each.texts.items() if key != "email_other"}
+            for each in records
+        }
+        if over_rest:
+            for contact_id in sorted(deleted):
+                self.call("delete", f"contacts/{contact_id}/", expect=(204,))
+            for contact_id, own in values.items():
+                self.call("put", f"contacts/{contact_id}/", {"values": own}, expect=(200, 201, 409))
+            return
+        if deleted:
+            run_as("api", delete_contacts, self.tenant.id, self._get_numbers(deleted))
+        if values:
+            run_as("api", save_contacts, self.tenant.id, values)
+
+    def import_file(self, records: list[Record], *, is_full: bool) -> dict[str, int]:
+        """Import a CSV file, and return the import's counts."""
         text = io.StringIO()
-        writer = csv.DictWriter(text, ("external_id", "email", "phone", "country", "notes"))
-        writer.writeheader()
-        writer.writerows({"external_id": person} | values for person, values in sorted(rows.items()))
+        keys = sorted(records[0].cells)
+        csv.writer(text).writerows(
+            [
+                ["external_id", *(self.keys.get(key, key) for key in keys)],
+                *([each.id, *(each.cells[key].text for key in keys)] for each in records),
+            ]
+        )
         file = io.BytesIO(text.getvalue().encode())
         mode = ImportMode.FULL if is_full else ImportMode.MERGE
-        with role("api"):
-            done = import_file(self.tenant.id, file, mode=mode, created_by=USER, is_confirmed=True)
-        if done.added:
-            for person, number in Contact.objects.values_list("external_id", "id"):
-                self.numbers.setdefault(str(person), number)
+        done = run_as("api", import_file, self.tenant.id, file, mode=mode, created_by=USER, is_confirmed=True)
+        assert done.status == "Completed", done.detail
         return {"added": done.added, "deleted": done.deleted, "skipped": done.skipped}
 
-    def delete(self, person: str) -> None:
-        """Delete a contact."""
-        with role("api"):
-            delete_contacts(self.tenant.id, [self.numbers[person]])
+    def list_stored(self) -> list[str]:
+        """Return the IDs of the live contacts, oldest first."""
+        query = "SELECT id, external_id FROM contacts WHERE tenant_id = %(id)s AND external_id IS NOT NULL ORDER BY id"
+        live: dict[int, str] = dict(execute(query, {"id": self.tenant.id}))
+        self.ids |= live
+        return list(live.values())
 
-    def search(self, text: str) -> set[str]:
-        """Return the contacts that a privacy request for this ID or email address would match."""
-        found = set()
-        with role("api"), contextlib.suppress(SubjectError):
-            found = {each.contact.id for each in search_person(self.tenant.id, _make_subject(text))[0]}
-        return {person for person, number in self.numbers.items() if number in found}
+    def list_excluded(self) -> set[str]:
+        """Return the contacts that the application says it leaves out because of privacy requests."""
+        rows = execute("SELECT exports_suppressed_contacts(%(id)s)", {"id": self.tenant.id})
+        return {self.ids.get(number, "another tenant's contact") for (number,) in rows}
 
-    def suppress(self, text: str, confirmed: set[str], *, is_erasure: bool) -> UUID:
-        """Record a privacy request and return its ID."""
-        kind = RequestKind.ERASURE if is_erasure else RequestKind.OBJECTION
-        request = PrivacyRequest(id=uuid.uuid4(), tenant=self.tenant, kind=kind, created_by=USER)
-        with role("api"):
-            requests.record_request(
-                request, _make_subject(text), requests.Decisions([self.numbers[person] for person in confirmed])
-            )
-        return request.id
+    def find_mentions(self, values: Iterable[str]) -> set[str]:
+        """Return the tables that contain any of the values, in any column, ignoring other tenants' rows."""
+        query = " UNION ".join(_MENTIONS.format(table=table) for table in connection.introspection.table_names())
+        parameters = {"patterns": [f"%{value}%" for value in values], "tenant": str(self.tenant.id)}
+        return {table for (table,) in execute(query, parameters, prepare=False)}
+
+    # Privacy requests
+
+    def search(self, subject: Mapping[str, str]) -> set[str]:
+        return self._get_ids(self.call("post", "privacy-requests/search/", subject)["matches"])
+
+    def record_request(
+        self, request_id: UUID, subject: Mapping[str, str], answers: Mapping[str, bool] | None, *, is_erasure: bool
+    ) -> set[str]:
+        """Record a request. `answers` says which matches are the person; without it, the API's defaults apply.
+
+        Return the matches that need answers if nothing was recorded, and otherwise an empty set.
+        """
+        body: dict[str, Any] = {"id": request_id, "kind": "Erasure" if is_erasure else "Objection", **subject}
+        if answers is not None:
+            body["contacts"] = [number for number, each in self.ids.items() if answers.get(each) is True]
+            body["rejected_contacts"] = [number for number, each in self.ids.items() if answers.get(each) is False]
+        response = self.call("post", "privacy-requests/", body, expect=(201, 409) if answers is None else (201,))
+        return self._get_ids(response["matches"]) if response["code"] == 409 else set()
+
+    def read_request(self, request_id: UUID) -> tuple[str, set[str]]:
+        """Return a request's status and its undecided matches."""
+        request = PrivacyRequest.objects.get(id=request_id)  # REST would also list the disclosures, which is slow.
+        undecided = request.links.exclude(state__in=(LinkState.CONFIRMED, LinkState.REJECTED))
+        return request.status, self._get_ids(undecided.values(number=F("contact_id")))
+
+    def decide(self, request_id: UUID, contact_id: str, *, is_same_person: bool) -> None:
+        (number,) = self._get_numbers([contact_id])
+        body = {"contact": number, "is_same_person": is_same_person}
+        self.call("post", f"privacy-requests/{request_id}/decisions/", body)
+
+    def _get_numbers(self, ids: Collection[str]) -> list[int]:
+        return [number for number, each in self.ids.items() if each in ids]
+
+    def _get_ids(self, matches: Iterable[Mapping[str, Any]]) -> set[str]:
+        return {self.ids.get(each["number"], "another tenant's contact") for each in matches}
 
     def lift(self, request_id: UUID) -> None:
-        """Lift the suppression that a privacy request created, so that the person can be exported again."""
-        with role("api"):
-            requests.lift_request(PrivacyRequest.objects.get(id=request_id), USER, "Consented again")
+        run_as("api", requests.lift_request, PrivacyRequest.objects.get(id=request_id), USER, "Consented again")
 
     def process_requests(self) -> None:
-        """Process the unfinished privacy requests, if there are any."""
-        if PrivacyRequest.objects.exclude(process_at=None).exists():
-            privacy.process_requests()
+        """Run the privacy job for this tenant's requests."""
+        privacy.process_requests(tenant=self.tenant)
 
-    def collect_notices(self, index: int) -> list[bytes]:
-        """Remove the privacy notices from a partner's server, and return them."""
-        paths = sorted((self._get_inbox(index).parent / "notices").iterdir())
-        contents = [path.read_bytes() for path in paths]
-        for path in paths:
-            path.unlink()
-        return contents
+    def collect_notices(self, index: int) -> list[tuple[int, bytes]]:
+        """Take a partner's notices from its servers, and return each with the account that it came to."""
+        notices = []
+        for number, account in enumerate(self.servers.accounts):
+            for path in sorted(account.directory.glob(f"{self.destinations[index].id}/notices/*")):
+                notices.append((number, path.read_bytes()))
+                path.unlink()
+        return notices
 
-    def has_notice(self, job_id: UUID, person: str) -> bool:
-        """Return whether a privacy notice exists for this person and export. Unsent notices also count."""
-        notices = PrivacyNotice.objects.filter(contact_ids__contains=[self.numbers[person]])
-        return notices.filter(export_ids__contains=[job_id]).exists()
+    def list_tasks(self) -> set[UUID]:
+        """Return the exports whose notices could not be sent, and wait for a user."""
+        notices = PrivacyNotice.objects.filter(request__tenant=self.tenant, closed_at=None)
+        return {export_id for export_ids in notices.values_list("export_ids", flat=True) for export_id in export_ids}
 
-    def get_disclosures(self) -> dict[int, dict[tuple[str, UUID], list[str]]]:
-        """Return the contacts and columns that each partner may have received, according to the application.
-
-        The result has the form `{partner index: {(contact ID, export ID): column headers}}`.
-        """
-        people = {number: person for person, number in self.numbers.items()}
-        records: dict[int, dict[tuple[str, UUID], list[str]]] = defaultdict(dict)
-        with role("api"):
-            for each in find_disclosures(self.tenant.id, list(people)):
-                if each.may_have_arrived:
-                    index = self.destinations.index(each.export.destination)
-                    headers = [column.title for column in each.columns]
-                    records[index] |= {(people[number], each.export.id): headers for number in each.contact_ids}
+    def get_disclosures(self, ids: Collection[str]) -> list[dict[tuple[str, UUID], list[str]]]:
+        """Return, for each partner, the columns that it may have received, by contact ID and export."""
+        records: list[dict[tuple[str, UUID], list[str]]] = [{} for _ in self.destinations]
+        numbers = self._get_numbers(ids)
+        for each in run_as("api", find_disclosures, self.tenant.id, numbers):
+            if each.may_have_arrived:
+                headers = [column.title for column in each.columns]
+                found = {(self.ids[number], each.export.id): headers for number in each.contact_ids}
+                records[self.destinations.index(each.export.destination)] |= found
         return records
 
+    # Contracts
+
     def add_partner(self, terms: Terms) -> None:
-        """Create a partner with an approved contract."""
-        index = len(self.destinations)
-        self.destinations.append(DestinationFactory.create(tenant=self.tenant, name=f"Partner {index}"))
-        self.change_contract(index, terms, is_new_list=False)
+        self.destinations.append(DestinationFactory.create(tenant=self.tenant))
+        self.change_contract(len(self.destinations) - 1, terms, is_new_list=False)
 
     def change_contract(self, index: int, terms: Terms, *, is_new_list: bool) -> None:
         """Propose and approve a contract."""
         self.terms[index] = terms
+        destination = self.destinations[index]
         self._get_inbox(index).mkdir(parents=True, exist_ok=True)
         (self._get_inbox(index).parent / "notices").mkdir(exist_ok=True)
-        contract = Contract(**self._describe_connection(index), **_describe_file(terms))
-        version = contracts.propose(self.destinations[index], contract=contract)
+        account = self.servers.accounts[terms.account]
+        secret = DestinationSecretFactory.create(destination=destination, secret=Secret(password=account.password))
+        contract = Contract(
+            host=account.host,
+            port=account.port,
+            user=account.username,
+            credential_id=secret.id,
+            host_keys=(account.host_key,),
+            folder=f"/{destination.id}/{terms.folder}",
+            notices_to=f"/{destination.id}/notices",
+            may_read=True,
+            keep_days=30,
+            **self._describe_file(terms),
+        )
+        version = contracts.propose(destination, contract=contract)
         choices = list_choices(self.contracts.get(index), contract)
         choice = BaselineChoice.NEW_LIST if is_new_list and choices else next(iter(choices), None)
         self.contracts[index] = contract
         assert contracts.approve(version, baseline=choice) is ApprovalResult.RECORDED
+        destination.refresh_from_db()
         ConnectionTest.objects.all().delete()  # the next partner poll would spend most of its time on them
 
     def resend_all(self, index: int) -> None:
-        """Request that a partner's next delta file include all contacts."""
-        with role("api"):
-            resend_all(self.destinations[index].id)
+        run_as("api", resend_all, self.destinations[index].id)
 
-    def _describe_connection(self, index: int) -> dict[str, Any]:
-        account = self.servers.accounts[self.terms[index].account]
-        secret = DestinationSecretFactory.create(
-            destination=self.destinations[index], secret=Secret(password=account.password)
-        )
-        return {
-            "host": account.host,
-            "port": account.port,
-            "user": account.username,
-            "credential_id": secret.id,
-            "host_keys": (account.host_key,),
-            "folder": f"/{index}/{self.terms[index].folder}",
-            "notices_to": f"/{index}/notices",
-            "may_read": True,
-            "keep_days": 30,
+    def build_file(self, terms: Terms) -> tuple[bytes, dict[str, Any]]:
+        """Build a full file without an export, and return its content and counts."""
+        contract = contracts.make_contract(**self._describe_file(terms))
+        file = run_as("worker", build, uuid.uuid4(), uuid.uuid4(), self.tenant.id, contract, StopSignal())
+        content = file.path.read_bytes()
+        file.delete()
+        return content, file.counts.model_dump(mode="json")
+
+    def _describe_file(self, terms: Terms) -> dict[str, Any]:
+        columns = [
+            *map(self._describe_column, terms.columns),
+            {"header": "brand", "format": "constant", "value": terms.brand},
+        ]
+        if "change" in terms.headers:
+            columns.append({"header": "change", "format": "change", "value": "added/changed/removed"})
+        return {name: value for name, value in vars(terms).items() if name in SAME_TERMS} | {
+            "columns": columns,
+            "filters": _describe_groups(terms.filters),
+            "only_changes": terms.is_delta,
+            "key_column": terms.key.header if terms.is_delta else "",
+            "rejection_name": "{name}.rejected" if terms.may_reject else "",
+            "trailer_record": "END {rows}" if terms.has_trailer else "",
+            "compression": "none" if terms.packaging == "pgp" else terms.packaging,
+            "pgp_keys": PUBLIC_KEY if terms.packaging == "pgp" else "",
         }
 
-    def create_export(self, index: int, only: set[str] | None = None) -> UUID:
-        """Create an export, optionally limited to the given contacts, and return its ID."""
-        selection = build_selection(self.tenant.id, uuid.uuid4(), (), only).selection if only else None
-        self.destinations[index].refresh_from_db()
-        created = run_as("api", create_export, self.destinations[index], USER, selection=selection)
-        assert isinstance(created, Created), created
-        return created.job.id
+    def _describe_column(self, column: Column) -> dict[str, Any]:
+        key = self.keys.get(column.field, column.field)
+        return {
+            "field": key,
+            "header": column.header,
+            "format": column.format,
+            "value": "Y/N" * (column.format == "boolean"),
+        }
+
+    # Exports
+
+    def create_export(self, index: int, narrowing: Narrowing) -> UUID:
+        if not narrowing:  # REST would take as long as the export itself.
+            created = run_as("api", create_export, self.destinations[index], USER)
+            assert isinstance(created, Created), created
+            return created.job.id
+        selection: dict[str, Any] = {"conditions": _describe_groups(narrowing.groups)}
+        if narrowing.ids is not None:
+            selection["external_ids"] = sorted(narrowing.ids)
+        body = {"destination_id": self.destinations[index].id, "selection": selection}
+        return UUID(self.call("post", "exports/", body)["id"])
 
     def create_replacement(self, job_id: UUID) -> UUID | None:
-        """Create a replacement export and return its ID, or None if the application refuses."""
+        """Create a replacement and return its ID, or None if the application refuses."""
         created = decisions.request_replacement(get_export(job_id))
         return created.job.id if isinstance(created, Created) else None
 
-    def run_export(self, index: int, job_id: UUID, outcome: Outcome) -> Result:
-        """Run an export until it finishes, then read its file and remove it from the partner's server.
-
-        If a safety check puts the export on hold, end the hold and run the export again.
-        """
-        job = get_export(job_id)
+    def run_export(self, index: int, job_id: UUID, outcome: Outcome, hooks: Hooks) -> Result:
+        """Run an export to its end, releasing any safety hold, and take its file from the partner's server."""
         inbox = self._get_inbox(index)
-        result = Result(job.delivery_key)
+        result = Result()
 
-        def interrupt() -> None:
-            if outcome is Outcome.UNKNOWN_LOST:
-                (temporary,) = inbox.iterdir()
-                result.content = temporary.read_bytes()
-            raise DeliveryAbortedError(NotPublishedReason.NO_CONNECTION)
+        def read_upload() -> None:
+            (temporary,) = inbox.iterdir()
+            result.content = temporary.read_bytes()
+            if outcome is Outcome.LEFT_BEHIND:  # SFTP's REMOVE fails for a folder.
+                temporary.unlink()
+                temporary.mkdir()
 
+        hooks = [*hooks, ("delivery.after_close", read_upload)]
         if outcome in INTERRUPTED_AT:
-            failpoints.arm(INTERRUPTED_AT[outcome], interrupt)
+            hooks.append((INTERRUPTED_AT[outcome], _interrupt))
+        for point in {point for point, _ in hooks}:
+            failpoints.arm(point, _chain([action for each, action in hooks if each == point]))
         try:
-            self.servers.worker.run(job)
-            if hold := Hold.objects.filter(job_id=job_id, ended_at=None).first():
-                result.was_held = True
-                run_as("worker", recover)
-                run_as("api", end_hold, EndHoldRequest(hold_id=hold.id, ended_by=USER, reason="Checked"))
-                self.servers.worker.run(job)
+            job = self._run_attempts(get_export(job_id), result)
         finally:
             failpoints.disarm()
         for path in list(inbox.iterdir()):
-            assert result.content is None, f"I8: one export left a second file, {path.name}"
+            if path.is_dir():
+                path.rmdir()
+                continue
+            assert not result.name, f"I8: one export left a second file, {path.name}"
+            assert path.read_bytes() == result.content, f"I8: {path.name} is not the file that was uploaded"
             result.name = path.name
-            result.content = path.read_bytes()
             path.unlink()
-        if outcome is Outcome.REJECTED and result.content is not None:
-            self._reject(index, result.name, result.content)
-        result.status = get_export(job_id).status
-        if file := AuthorizedFile.objects.filter(job_id=job_id).first():
-            result.left_out = file.counts["empty_keys"] + file.counts["duplicate_keys"]
+        if outcome is Outcome.REJECTED and result.name:
+            self._reject(index, result.name)
+        result.status, result.delivery_key = job.status, job.delivery_key
+        result.counts = AuthorizedFile.objects.filter(job_id=job_id).values_list("counts", flat=True).first() or {}
         return result
 
-    def _reject(self, index: int, name: str, content: bytes) -> None:
-        """Put a rejection file on the partner's server, and make the application poll that server."""
+    def _run_attempts(self, job: ExportJob, result: Result) -> ExportJob:
+        for _ in range(MAX_ATTEMPTS):
+            self.servers.worker.run(job)
+            job = get_export(job.id)
+            if job.status not in (Status.QUEUED, Status.RUNNING):
+                return job
+            requeue(job)
+            for hold in Hold.objects.filter(job_id=job.id, ended_at=None):
+                result.was_held = True
+                run_as("api", end_hold, EndHoldRequest(hold_id=hold.id, ended_by=USER, reason="Checked"))
+        raise AssertionError(f"I12: an export never ends; it is held by {list(Hold.objects.filter(ended_at=None))}")
+
+    def _reject(self, index: int, name: str) -> None:
         rejection = self._get_inbox(index) / f"{name}.rejected"
-        rejection.write_bytes(content)
+        rejection.touch()
         Destination.objects.update(polled_at=None)
         run_as("acknowledger", poll_destination, self.destinations[index].id)
         rejection.unlink()
 
     def reconcile(self, job_id: UUID, *, is_delivered: bool) -> str:
-        """Reconcile an unknown outcome and return the new status."""
+        """Reconcile an unknown outcome, and return the new status."""
         status = Status.COMPLETED if is_delivered else Status.FAILED
         assert decisions.reconcile(get_export(job_id), status) is DecisionResult.RECORDED
         return status
 
     def correct(self, job_id: UUID, *, is_delivered: bool) -> str:
-        """Try to correct an export's outcome, and return the export's resulting status.
+        """Try to correct an outcome, and return the resulting status.
 
-        The application may refuse the correction in two cases. Any other refusal fails the test.
-
-        - Another replacement for the same original export is in progress or was delivered.
-        - Another export has a file with the same name and content.
+        The application may refuse only because of a replacement, or another file with the same name and content.
         """
         correct = decisions.correct_to_delivered if is_delivered else decisions.correct
         result = correct(get_export(job_id))
@@ -333,43 +460,28 @@ class ApplicationDriver:
             assert result is DecisionResult.REPLACEMENT_EXISTS, result
         return job.status
 
-    def close(self) -> None:
-        """Empty the database and the partners' folders."""
-        empty_tables("default")
-        for account in self.servers.accounts:
-            for folder in account.directory.iterdir():
-                shutil.rmtree(folder)
-
     def _get_inbox(self, index: int) -> Path:
         terms = self.terms[index]
-        return self.servers.accounts[terms.account].directory / str(index) / terms.folder
+        return self.servers.accounts[terms.account].directory / str(self.destinations[index].id) / terms.folder
 
 
-def _make_subject(text: str) -> Subject:
-    return Subject(external_id=text) if text in IDS else Subject(email=text)
+SAME_TERMS = (Terms.__annotations__.keys() & Contract.model_fields.keys()) - {"folder", "filters"}
 
 
-def _describe_file(terms: Terms) -> dict[str, Any]:
-    """Convert the reference model's `Terms` to fields of the application's `Contract`."""
-    columns = COLUMNS | {"brand": {"format": "constant", "value": terms.brand}}
-    operator = "is_not" if terms.country.startswith("not ") else "is"
-    condition = {"field": "country", "operator": operator, "values": [terms.country.removeprefix("not ")]}
-    return {
-        "columns": [columns[header] | {"header": header} for header in terms.columns],
-        "filters": [condition] if terms.country else [],
-        "only_changes": terms.is_delta,
-        "key_column": terms.key if terms.is_delta else "",
-        "rejection_name": "{name}.rejected" if terms.may_reject else "",
-        # With so few contacts, the percentage checks would hold and rebuild most exports.
-        "check_size_change": False,
-        "max_removed_percent": 100,
-        "max_invalid_percent": 100,
-        "file_name": terms.file_name,
-        "delimiter": terms.delimiter,
-        "encoding": terms.encoding,
-        "line_end": terms.line_end,
-        "header": terms.has_header,
-        "quote_all": terms.quotes_all,
-        "compression": "none" if terms.packaging == "pgp" else terms.packaging,
-        "pgp_keys": PUBLIC_KEY if terms.packaging == "pgp" else "",
-    }
+def _describe_groups(groups: Iterable[Group]) -> list[dict[str, Any]]:
+    entries = [
+        [
+            {"field": key, "operator": name, "values": [each.text for each in operands], "include_empty": include_empty}
+            for key, name, operands, include_empty in group
+        ]
+        for group in groups
+    ]
+    return [conditions[0] if len(conditions) == 1 else {"any_of": conditions} for conditions in entries]
+
+
+def _interrupt() -> None:
+    raise DeliveryAbortedError(NotPublishedReason.NO_CONNECTION)
+
+
+def _chain(actions: list[Callable[[], object]]) -> Callable[[], object]:
+    return lambda: [action() for action in actions]

@@ -1,6 +1,6 @@
-"""A simulated partner for randomized tests.
+"""A simulated partner, which loads files, acts on notices, and judges both by their bytes.
 
-The partner sees only the names and contents of files. This module imports no application code.
+This module imports no application code.
 """
 
 import csv
@@ -8,72 +8,65 @@ import gzip
 import io
 import json
 import zipfile
+from collections import Counter
+from collections.abc import Collection
 from dataclasses import dataclass, field
 from typing import Any
 from uuid import UUID
 
 from pysequoia import Tsk, decrypt
 
-from tests.support.oracle.model import IDENTIFIERS, Row, Terms
+from tests.support.oracle.crm import Person, Record
+from tests.support.oracle.terms import ATTRIBUTES, Narrowing, Row, Selection, Terms
 
 PRIVATE_KEY = Tsk.generate("files@partner.example")
 PUBLIC_KEY = str(PRIVATE_KEY.extract_certificate())
 
 
 @dataclass(eq=False)
-class ExportModel:
-    """The randomized test's model of an export: its content, actual outcome and recorded status."""
+class Copy:
+    """A row in a partner's hands. `is_deleted` is set when a notice matches it."""
+
+    record: Record
+    row: Row
+    export: "Export" = field(repr=False)
+    is_deleted: bool = False
+    is_deleted_by_key: bool = False
+
+
+@dataclass(eq=False)
+class Export:
+    """What an export's file said, what really happened to it, and what the application recorded.
+
+    Attributes:
+        copies: The rows with contact data, by delta key, or by contact ID for a full file.
+        removed: The keys of the removal rows.
+        is_left_behind: Whether the file stayed on the server under its temporary name.
+    """
 
     id: UUID
     delivery_key: str
     terms: Terms = field(repr=False)
+    narrowing: Narrowing = field(repr=False)
     status: str
-    rows: dict[str, Row] = field(default_factory=dict)
-    """The data rows of the sent file, keyed by contact ID."""
+    copies: dict[str, Copy] = field(default_factory=dict, repr=False)
     removed: set[str] = field(default_factory=set)
-    """The row keys of the contacts that the delta file marks as removed."""
-    only: set[str] | None = None
-    """The contact IDs that the export is limited to, or None if the export has no such limit."""
+    contract_size: int = 0
     has_arrived: bool = False
+    is_left_behind: bool = False
     is_corrected: bool = False
     is_expired: bool = False
 
     @property
-    def keys(self) -> set[str]:
-        """The row keys of all contacts in the exported file, including contacts marked as removed."""
-        return self.removed | {row[self.terms.key] for row in self.rows.values()}
-
-    @property
     def counts_as_received(self) -> bool:
-        """Whether the partner is assumed to have the file. True for `Completed` and `OutcomeUnknown`."""
-        return self.status in ("Completed", "OutcomeUnknown")
-
-    @property
-    def is_unknown(self) -> bool:
-        """Whether the export's status is `OutcomeUnknown`."""
-        return self.status == "OutcomeUnknown"
-
-    @property
-    def is_replaceable(self) -> bool:
-        """Whether the test may request a replacement for this export. True for every status except `Completed`."""
-        return self.status != "Completed"
+        return self.status in ("Completed", "OutcomeUnknown") or self.is_left_behind
 
     @property
     def is_misrecorded(self) -> bool:
-        """Whether the recorded status contradicts the actual outcome of the delivery."""
         return self.status == ("Failed" if self.has_arrived else "Completed")
-
-    @property
-    def is_correctable(self) -> bool:
-        """Whether the test should try to correct this export's status.
-
-        True if the recorded status is wrong and no correction has been tried yet.
-        """
-        return self.is_misrecorded and not self.is_corrected
 
 
 def unpack(content: bytes, packaging: str) -> bytes:
-    """Decompress or decrypt a file."""
     match packaging:
         case "gzip":
             return gzip.decompress(content)
@@ -86,63 +79,119 @@ def unpack(content: bytes, packaging: str) -> bytes:
 
 
 def parse(content: bytes, terms: Terms) -> list[Row]:
-    """Parse an exported file into rows, using the format that the contract specifies."""
+    """Read a file's rows, and check its layout."""
     text = unpack(content, terms.packaging).decode(terms.encoding)
+    assert not text or text.endswith("\r\n") == (terms.line_end == "crlf"), "I11: the line ending is not the agreed one"
     lines = list(csv.reader(io.StringIO(text, newline=""), delimiter=terms.delimiter, strict=True))
-    if terms.has_header:
-        assert lines.pop(0) == terms.columns, "I11: the header is not the approved one"
-    assert all(len(line) == len(terms.columns) for line in lines), f"I11: unapproved columns in {lines}"
-    return [dict(zip(terms.columns, line, strict=True)) for line in lines]
+    if terms.header:
+        assert lines.pop(0) == terms.headers, "I11: the header is not the approved one"
+    if terms.has_trailer:
+        assert lines.pop() == [f"END {len(lines)}"], "I13: the trailer miscounts the rows"
+    assert all(len(line) == len(terms.headers) for line in lines), f"I11: unapproved columns in {lines}"
+    return [dict(zip(terms.headers, line, strict=True)) for line in lines]
+
+
+def check_full_file(rows: list[Row], selection: Selection) -> None:
+    found = Counter(tuple(row.items()) for row in rows)
+    expected = Counter(tuple(each.row.items()) for each in selection.rows.values())
+    surplus, missing = list(found - expected), list(expected - found)
+    assert not surplus, f"I11: the file has the unapproved rows {surplus}, and lacks {missing}"
+    assert not missing, f"I13: the file lacks {missing}"
 
 
 class Partner:
-    """A simulated partner that keeps a contact list and applies each received file to it, in order.
+    """A partner that keeps a list, applies each file to it in order, and deletes the rows that a notice matches.
 
-    Under some contracts, every delivery has a unique file name. The partner then ignores any file whose name it
-    has already seen.
+    Attributes:
+        held: The list, by delta key, or by contact ID for full files. Rows that a notice deleted stay, but are marked.
+        doubts: The reasons why the next delta may repeat rows.
+        must_repeat: Whether the next delta must contain every selected contact.
+        excused: The erased contacts that only a notice can remove from the list, because the contract had no removal
+            rows or an outcome was recorded wrongly.
+        forgotten: The keys whose removal is older than the retention period.
     """
 
     def __init__(self, terms: Terms) -> None:
         self.terms = terms
-        self.exports: list[ExportModel] = []
-        self.held: dict[str, tuple[str, Row]] = {}
-        """The simulated partner's contact list, as a dict of `(person, row)` pairs.
-
-        The dict is keyed by row identifier if the partner receives delta files, and by person otherwise.
-        """
-        self.notified: set[tuple[str, str]] = set()
-        """The contact identifiers that the partner has received in privacy notices, as (column header, value) pairs."""
+        self.exports: list[Export] = []
+        self.held: dict[str, Copy] = {}
+        self.doubts: list[str] = []
+        self.must_repeat = False
+        self.is_list_certain = True
         self.excused: set[str] = set()
-        """The IDs of erased contacts that may remain in the simulated partner's contact list.
-
-        A delta file normally removes an erased contact from the list. The contact may remain in two cases:
-
-        - The contract did not allow removal rows.
-        - An export was recorded as failed although its file arrived, or as completed although it did not.
-
-        In both cases, only a privacy notice can remove the contact.
-        """
+        self.forgotten: set[str] = set()
+        self._removed_for_certain: set[str] = set()
         self._delivery_keys: dict[str, str] = {}
 
+    @property
+    def has_misrecorded_export(self) -> bool:
+        return any(each.is_misrecorded for each in self.exports)
+
     def change_terms(self, terms: Terms, *, is_new_list: bool) -> None:
-        """Give the simulated partner new contract terms.
-
-        If the new terms specify delta files, the partner's contact list is cleared in each of these cases:
-
-        - The old terms specified full files.
-        - The identifier column has changed.
-        - `is_new_list` is true.
-        """
+        """Agree on new terms. Deltas start from an empty list unless they continue deltas with the same key."""
         if terms.is_delta and (is_new_list or not self.terms.is_delta or terms.key != self.terms.key):
             self.held = {}
+            self._removed_for_certain = set()
+            self.forgotten = set()
+            self.is_list_certain = True
+        self.must_repeat |= (terms.account, terms.folder) != (self.terms.account, self.terms.folder)
+        self.doubt("a contract change")
         self.terms = terms
 
-    def check_name(self, export: ExportModel, name: str) -> bool:
-        """Check the name of a received file, and return whether the file was delivered before.
+    def doubt(self, reason: str) -> None:
+        self.doubts.append(reason)
+        self._removed_for_certain = set()
 
-        A repeated delivery must reuse the original file name, so that the partner can recognize the duplicate
-        (invariant I8).
-        """
+    def expire(self, *, may_forget: bool) -> None:
+        for export in self.exports:
+            export.is_expired = export.status != "OutcomeUnknown"
+        if may_forget:
+            self.forgotten |= self._removed_for_certain
+
+    # Files
+
+    def read(self, export: Export, content: bytes, selection: Selection) -> None:
+        """Check that a file has only approved data (invariant I11), and note in `export` whose rows it has."""
+        rows = parse(content, self.terms)
+        if not self.terms.is_delta:
+            check_full_file(rows, selection)
+            export.copies = {key: Copy(*each, export) for key, each in selection.rows.items()}
+            return
+        header = self.terms.key.header
+        for row in rows:
+            key = row[header]
+            assert key not in (*export.copies, *export.removed), f"I12: the key {key!r} occurs twice"
+            marker = row.pop("change", "")
+            if marker == "removed":
+                bare = dict.fromkeys(row, "") | {header: key, "brand": self.terms.brand}
+                assert row == bare, f"I11: the removal row {row} has more than the key and constants"
+                assert self._find_copies({header: key}), f"I11: the removal row {row} reveals a new value"
+                assert key not in self.forgotten, f"I11: the removal row {row} outlived the retention period"
+                assert key not in selection.rows, f"I12: the selected key {key} was removed"
+                assert not export.copies, f"I12: the removal of {key} follows a row that it could undo"
+                export.removed.add(key)
+            else:
+                allowed = selection.rows.get(key)
+                assert allowed and allowed.row == row, f"I11: the file has the row {row}, not {allowed}"  # noqa: PT018
+                export.copies[key] = Copy(*allowed, export)
+                self._check_difference(export.copies[key], key, marker)
+        self.forgotten -= export.copies.keys()
+        self._removed_for_certain -= export.copies.keys()
+        assert not self.must_repeat or export.copies.keys() == selection.rows.keys(), "I12: the partner lacks a resend"
+
+    def _check_difference(self, copy: Copy, key: str, marker: str) -> None:
+        """Check that a delta's row is news, and has the right marker, unless the application had reason for doubt."""
+        old = self.held.get(key)
+        if self.doubts or self.has_misrecorded_export or not marker or (old and old.record.id in self.excused):
+            return
+        if old is None:
+            assert marker == "added", f"I12: the new key {key} is marked as {marker}"
+        elif not old.is_deleted:
+            assert (old.row, old.record.id) != (copy.row, copy.record.id), f"I12: the unchanged row {key} was repeated"
+            assert marker == "changed", f"I12: the known key {key} is marked as {marker}"
+
+    def is_repeat(self, export: Export, name: str) -> bool:
+        """Return whether a file's delivery key has arrived before. Its name must show that (invariant I8)."""
         names = {known for known, key in self._delivery_keys.items() if key == export.delivery_key}
         assert names <= {name}, f"I8: {names} was delivered again as {name}"
         is_repeat = any(each.has_arrived and each.delivery_key == export.delivery_key for each in self.exports)
@@ -152,92 +201,91 @@ class Partner:
             assert key == export.delivery_key, f"I8: two deliveries are named {name}"
         return is_repeat
 
-    def check_content(self, content: bytes, selection: dict[str, Row]) -> tuple[dict[str, Row], set[str]]:
-        """Check that a sent file contains only approved data (invariant I11).
-
-        Returns:
-            A pair. The first item maps each contact ID to its data row. The second item is the set of row keys that
-            the file marks as removed.
-        """
-        rows: dict[str, Row] = {}
-        removed: set[str] = set()
-        for row in parse(content, self.terms):
-            if row.pop("change", "") == "removed":
-                key = row[self.terms.key]
-                bare = dict.fromkeys(row, "") | {self.terms.key: key, "brand": self.terms.brand}
-                assert row == bare, f"I11: the removal row {row} has more than the key and constants"
-                assert self._was_sent({self.terms.key: key}), f"I11: the removal row {row} reveals a new value"
-                removed.add(key)
-            else:
-                people = [person for person, allowed in selection.items() if allowed == row and person not in rows]
-                assert people, f"I11: {row} is not in the approved selection {selection}"
-                rows[people[0]] = row
-        assert not removed & {row[self.terms.key] for row in selection.values()}, "I12: a selected key was removed"
-        return rows, removed
-
-    def apply(self, export: ExportModel) -> None:
-        """Update the simulated partner's contact list from a received file.
-
-        A full file replaces the list. If the file is a delta or covers only certain contacts, it is merged
-        into the list.
-        """
-        if not self.terms.is_delta and export.only is None:
+    def load(self, export: Export, selection: Selection, *, was_notified_since_build: bool) -> None:
+        """Apply a file to the list, and check that the list is now the selection (invariant I12)."""
+        if not self.terms.is_delta and not export.narrowing:
             self.held = {}
-        self.held = {key: entry for key, entry in self.held.items() if key not in export.removed}
-        for person, row in export.rows.items():
-            self.held[row[self.terms.key] if self.terms.is_delta else person] = person, row
-
-    def check_convergence(self, selection: dict[str, Row]) -> None:
-        """Assert that the partner now has the contacts in `selection` (invariant I12).
-
-        Call this after the partner has accepted a file.
-        """
+        self.held = {key: copy for key, copy in self.held.items() if key not in export.removed} | export.copies
         if not self.terms.is_delta:
-            assert self.held.keys() >= selection.keys(), f"I12: the partner lacks some of {selection}"
             return
+        if export.status == "Completed":
+            self._removed_for_certain |= export.removed
         # The keys of a file with a wrong status cannot converge until that status is corrected.
-        exempt = {key for each in self.exports if each.is_misrecorded for key in each.keys}
-        rows = [row for _, row in self.held.values()]
-        missing = [row for row in selection.values() if row not in rows and row[self.terms.key] not in exempt]
-        assert not missing, f"I12: the partner lacks {missing} and holds {rows}"
+        exempt = {key for each in self.exports if each.is_misrecorded for key in (*each.copies, *each.removed)}
+        for key, (record, row) in selection.rows.items():
+            copy = self.held.get(key)
+            # The application cannot know which row a notice without the key has deleted.
+            is_current = copy and (copy.record.id, copy.row) == (record.id, row)
+            is_current = is_current and (was_notified_since_build or not self.held[key].is_deleted_by_key)
+            assert is_current or key in exempt, f"I12: the partner lacks {row} of {record} and holds {copy}"
         if self.terms.has_removals:
-            surplus = {key for key, (_, row) in self.held.items() if row not in selection.values()} - exempt
-            stale = [key for key in surplus if not self._was_sent({self.terms.key: key}) & self.excused]
-            assert not stale, f"I12: the partner still holds {stale}"
+            for key in self.held.keys() - selection.rows.keys() - exempt:
+                owners = {copy.record.id for copy in self._find_copies({self.terms.key.header: key})}
+                assert owners & self.excused, f"I12: the partner still holds {self.held[key]}"
 
-    def read_notice(self, content: bytes, requesters: set[str]) -> None:
-        """Check that a privacy notice discloses no unapproved data (invariant I11).
+    # Notices and disclosure records
 
-        Every person in the notice must have made a privacy request. Every value in the notice must be one that
-        the partner has already received.
-        """
-        if self.terms.packaging == "pgp":
-            assert not content.startswith(b"{"), "I11: files are encrypted, but a notice is not"
+    def act_on_notice(self, account: int, content: bytes, requesters: Collection[Person]) -> set[Person]:
+        """Check a notice (invariants I11 and I16), delete the rows that it matches, and return whose they were."""
+        # A former account keeps the terms that it had last.
+        if not content.startswith(b"{"):
             content = unpack(content, "pgp")
+        else:
+            assert (self.terms.account, self.terms.packaging) != (account, "pgp"), "I11: a notice is not encrypted"
         data: dict[str, Any] = json.loads(content)["data"]
         assert data.keys() == {"identifiers", "files"}, f"I11: a notice has unapproved content: {data}"
         assert data["identifiers"], "I11: a notice names nobody"
+        named = set()
         for cells in data["identifiers"]:
-            assert cells.keys() <= set(IDENTIFIERS), f"I11: a notice has more than identifiers: {cells}"
-            assert not {"n/a", "-", ""} & set(cells.values()), f"I11: a notice names a placeholder: {cells}"
-            assert self._was_sent(cells) & requesters, f"I11: a notice reveals {cells}"
-            self.notified |= cells.items()
+            assert not cells.keys() & {"brand", *(each.header for each in ATTRIBUTES)}, f"I11: a notice has {cells}"
+            copies = [each for each in self._find_copies(cells) if each.export.terms.account == account]
+            received = [each for each in copies if each.export.counts_as_received]
+            assert received, f"I11: a notice reveals {cells} to an account that never had it"
+            own = [each for each in received if each.record.person in requesters]
+            assert own, f"I16: a notice names {received}, who made no request"
+            assert any(map(_is_personal, own, [cells] * len(own))), f"I16: a notice has only placeholders: {cells}"
+            for copy in copies:
+                copy.is_deleted = True
+                copy.is_deleted_by_key |= copy.export.terms.key.header in cells
+            named |= {each.record.person for each in received}
+        self.doubts.append("a notice")
+        return named
 
-    def check_disclosures(self, records: dict[tuple[str, UUID], list[str]]) -> None:
-        """Check that the recorded disclosures match the files that the partner received (invariant I14).
+    def find_remaining(self, person: Person, ids: Collection[str]) -> list[Copy]:
+        """Return the rows of these records that no notice has deleted, although one could have."""
+        held = set(self.held.values()) if not self.has_misrecorded_export else set()
+        return [
+            copy
+            for export in self.exports
+            if export.counts_as_received
+            for copy in export.copies.values()
+            if copy.record.person is person and copy.record.id in ids and not copy.is_deleted
+            if export.terms.identifies(copy.record) and (copy in held or not export.is_expired)
+        ]
 
-        A record may be missing only if its retention period has ended.
+    def check_disclosures(self, records: dict[tuple[str, UUID], list[str]], ids: Collection[str]) -> None:
+        """Check the application's records of the given contacts against the files (invariant I14).
+
+        `records` has the column headers for each pair of contact ID and export. Only expired records may be missing.
         """
-        sent = {(who, each.id): each for each in self.exports if each.counts_as_received for who in each.rows}
+        received = [each for each in self.exports if each.counts_as_received]
+        sent = {(copy.record.id, each.id): copy for each in received for copy in each.copies.values()}
         assert records.keys() <= sent.keys(), f"I14: recorded but never sent: {records.keys() - sent.keys()}"
-        for entry, export in sent.items():
-            if entry in records or not export.is_expired:
-                columns = [header for header in export.terms.columns if header not in ("brand", "change")]
-                assert records.get(entry) == columns, f"I14: {entry} had {columns}, not {records.get(entry)}"
-        if not any(each.is_misrecorded for each in self.exports):
-            forgotten = {who for who, _ in self.held.values()} - {who for who, _ in records}
-            assert not forgotten, f"I14: no record shows that the partner holds {forgotten}"
+        for entry, copy in sent.items():
+            if entry[0] in ids and (entry in records or not copy.export.is_expired):
+                headers = [column.header for column in copy.export.terms.columns]
+                assert records.get(entry) == headers, f"I14: {entry} had {headers}, not {records.get(entry)}"
+        if not self.has_misrecorded_export:
+            held = {copy.record.id for copy in self.held.values() if not copy.is_deleted}.intersection(ids)
+            unrecorded = held - {contact_id for contact_id, _ in records}
+            assert not unrecorded, f"I14: no record shows that the partner holds {unrecorded}"
 
-    def _was_sent(self, cells: Row) -> set[str]:
-        """Return the IDs of contacts whose row in any export to this partner matches `cells`."""
-        return {who for each in self.exports for who, row in each.rows.items() if cells.items() <= row.items()}
+    def _find_copies(self, cells: Row) -> list[Copy]:
+        return [copy for each in self.exports for copy in each.copies.values() if cells.items() <= copy.row.items()]
+
+
+def _is_personal(copy: Copy, cells: Row) -> bool:
+    """Return whether some of a row's cells, taken together, point to one person or household."""
+    keys = {key for column in copy.export.terms.columns if column.header in cells for key in column.fields}
+    has_postal_name = {"family_name", "street"} <= keys
+    return "external_id" in keys or has_postal_name or any(copy.record.get(key).detail for key in keys)

@@ -1,0 +1,456 @@
+"""Runs random histories of two tenants against the application, and judges invariants I8 and I11 to I16.
+
+To cover a new feature, add its meaning to `terms.py` or a step to `Company`. Each history has only some of the CRM's
+events, delivery faults and steps (swarm testing), because one can hide a bug in another: resending all contacts, for
+example, repairs a corrupt baseline.
+"""
+
+from collections import Counter, defaultdict
+from collections.abc import Callable
+from dataclasses import dataclass, field, replace
+from functools import partial
+from random import Random
+from typing import Any
+from uuid import UUID
+
+from tests.support.audit import find_violations
+from tests.support.oracle.crm import Crm, Habits, Person, Record
+from tests.support.oracle.driver import Driver, Hooks, Outcome, Result, Servers
+from tests.support.oracle.partner import Export, Partner, check_full_file, parse
+from tests.support.oracle.store import Store
+from tests.support.oracle.terms import (
+    ATTRIBUTES,
+    CONTACT_DETAILS,
+    Narrowing,
+    Selection,
+    Terms,
+    change_terms,
+    draw_groups,
+    draw_terms,
+    select,
+)
+from tests.support.privacy import expire_retention_period
+
+Step = Callable[[], object]
+
+STEPS_PER_HISTORY = 100
+MAX_REQUESTS = 4
+"""The number of requests in force per tenant. More would leave few people in the files."""
+FAULTS = (Outcome.UNKNOWN_ARRIVED, Outcome.UNKNOWN_LOST, Outcome.FAILED, Outcome.LEFT_BEHIND, Outcome.LOST_BY_PARTNER)
+MOMENTS = (*["authorize.before"] * 3, "authorize.after", "delivery.after_intent")
+"""The failpoints at which something else can happen during an export."""
+
+
+@dataclass
+class Run:
+    """What was true at each stage of one export.
+
+    Attributes:
+        builds: What the file had to say at each build.
+        doubts: The number of the partner's doubts at the last build.
+        authorizable: The records that were live and not excluded at the last authorization.
+        unpublishable: The IDs that were excluded or erased when the upload ended.
+        promised: The records that a request had promised to exclude by then.
+    """
+
+    builds: list[Selection] = field(default_factory=list)
+    doubts: int = 0
+    interruptions: int = 0
+    authorizable: dict[str, Record] = field(default_factory=dict)
+    unpublishable: set[str] = field(default_factory=set)
+    promised: list[Record] = field(default_factory=list)
+
+
+class Company:
+    """A tenant with its CRM and partners. Each public method is a step."""
+
+    def __init__(
+        self, product: Driver, crm: Crm, rng: Random, log: Callable[[str], None], counts: Counter[str]
+    ) -> None:
+        self.product = product
+        self.rng = crm.rng = rng
+        self.log = log
+        self.counts = counts
+        self.store = Store(product, crm, rng, log, counts)
+        self.events = [each for each in crm.list_events() if rng.random() < 0.8]
+        self.outcomes = [*[Outcome.DELIVERED] * 12, Outcome.REJECTED, *rng.sample(FAULTS, rng.choice((0, 2, 3))) * 2]
+        self.disabled = [each for each in (self.lift, self.resend_all) if rng.random() < 0.3]
+        self.fixed_terms: dict[str, Any] = {"encoding": "utf-8"} if crm.habits.has_invisible_characters else {}
+        self.partners: list[Partner] = []
+        self.accepted_invalid_values: set[int] = set()
+        self.reported: dict[str, set[Person]] = defaultdict(set)
+        for is_delta in (True, False):
+            self.partners.append(Partner(draw_terms(rng, is_delta=is_delta, **self.fixed_terms)))
+            self.log(f"partner {len(self.partners) - 1}: {self.partners[-1].terms}")
+            product.add_partner(self.partners[-1].terms)
+
+    def list_steps(self) -> dict[Step, int]:
+        """Return the steps that are possible now, with their weights."""
+        requests = self.store.requests
+        table: list[tuple[Step, int, object]] = [
+            (self.export, 26, True),
+            (self.change_contacts, 28, True),
+            (self.change_contract, 6, True),
+            (self.try_terms, 4, True),
+            (self.record_request, 7, len(requests) < MAX_REQUESTS),
+            (self.ask_for_erasure, 1, self._list_objections()),
+            (self.review, 5, requests),
+            (self.send_notices, 3, requests),
+            (self.lift, len(requests), True),
+            (self.resend_all, 1, self.partners[0].terms.is_delta),
+            (self.check_disclosures, 2, True),
+            (self.replace_export, 2, self._find_exports(lambda export: export.status != "Completed")),
+            (self.reconcile, 4, self._find_exports(lambda export: export.status == "OutcomeUnknown")),
+            (self.correct, 6, self._find_exports(lambda export: export.is_misrecorded and not export.is_corrected)),
+        ]
+        return {step: weight for step, weight, is_possible in table if is_possible and step not in self.disabled}
+
+    # Contacts and privacy requests
+
+    def change_contacts(self) -> None:
+        self.store.change(self.events)
+
+    def record_request(self) -> None:
+        self.store.record_request()
+
+    def ask_for_erasure(self) -> None:
+        self.store.ask_for_erasure(self.rng.choice(self._list_objections()))
+
+    def _list_objections(self) -> list[Any]:
+        requests = self.store.requests
+        exempt = {each.person for each in requests if each.is_erasure} | self.store.crm.crowd
+        return [each for each in requests if each.person not in exempt]
+
+    def review(self) -> None:
+        """Let the officer finish a request. If it is an erasure and is then complete, nothing of the person is left."""
+        request = self.rng.choice(self.store.requests)
+        self.log(f"review {request}")
+        self.store.review(request)
+        self.send_notices()
+        if request.is_erasure and self.store.review(request) == "Completed":
+            self.store.search_erased_values(request)
+
+    def lift(self) -> None:
+        request = self.store.requests[0]
+        if request.is_erasure:  # Afterwards, no identifiers would be left for the notices of a later request.
+            self.send_notices()
+        self.store.lift(request)
+
+    def send_notices(self) -> None:
+        """Run the privacy job, and check that no partner keeps a row of a confirmed record (invariant I14)."""
+        self._let_partners_act()
+        for partner in self.partners:
+            for request in self.store.requests:
+                for copy in partner.find_remaining(request.person, request.settled):
+                    # An erasure may have deleted the identifiers while the export was recorded as failed.
+                    is_lost = copy.export.is_corrected and copy.record.id in self.store.erased_ids
+                    assert is_lost, f"I14: no notice made the partner delete {copy} of {copy.export}"
+
+    def _let_partners_act(self) -> None:
+        self._excuse_erased_contacts()
+        self.product.process_requests()
+        for index, partner in enumerate(self.partners):
+            for account, content in self.product.collect_notices(index):
+                self.log(f"partner {index}, account {account}: notice {content[:400]!r}")
+                named = partner.act_on_notice(account, content, self.store.requesters)
+                self.counts.update({"notices": 1, "strangers matched by a notice": len(named - self.store.requesters)})
+
+    def _excuse_erased_contacts(self) -> None:
+        for partner in self.partners:
+            if not partner.terms.has_removals or partner.has_misrecorded_export:
+                partner.excused |= self.store.erased_ids
+
+    def check_disclosures(self) -> None:
+        ids = self.store.latest.keys()
+        for partner, records in zip(self.partners, self.product.get_disclosures(ids), strict=True):
+            partner.check_disclosures(records, ids)
+
+    def expire(self) -> None:
+        """Note that the retention period has ended, and check what is left."""
+        for partner in self.partners:
+            partner.expire(may_forget=not self.product.list_tasks())
+        self.check_disclosures()
+
+    # Contracts
+
+    def change_contract(self) -> None:
+        index = self._choose_partner()
+        old = self.partners[index].terms
+        new = replace(change_terms(self.rng, old), **self.fixed_terms)
+        is_new_list = (new.account, new.folder) != (old.account, old.folder) and self.rng.random() < 0.5
+        changes = {name: value for name, value in vars(new).items() if value != getattr(old, name)}
+        self.log(f"partner {index}: {changes}{', new list' * is_new_list}")
+        self.product.change_contract(index, new, is_new_list=is_new_list)
+        self.partners[index].change_terms(new, is_new_list=is_new_list)
+
+    def try_terms(self) -> None:
+        """Build files under contracts that nobody has. This covers conditions and formats much faster than exports."""
+        excluded = self.store.find_excluded()
+        for _ in range(5):
+            columns = (*self.rng.sample(CONTACT_DETAILS, 3), *self.rng.sample(ATTRIBUTES, 5))
+            filters = draw_groups(self.rng, self.rng.choice((1, 1, 2)))
+            fixed = {"is_delta": False, "packaging": "none", "other_columns": columns, "filters": filters}
+            terms = draw_terms(self.rng, **fixed, **self.fixed_terms)
+            self.log(f"{terms}")
+            content, counts = self.product.build_file(terms)
+            selection = select(self.store.live.values(), excluded, terms, Narrowing())
+            check_full_file(parse(content, terms), selection)
+            _check_counts(counts, selection, terms)
+
+    def resend_all(self) -> None:
+        self.product.resend_all(0)
+        self.partners[0].must_repeat = True
+        self.partners[0].doubt("a resend")
+
+    # Exports
+
+    def export(self) -> None:
+        index = self._choose_partner()
+        terms = self.partners[index].terms
+        narrowing = Narrowing()
+        if terms.has_unique_names and not terms.is_delta and self.store.live and self.rng.random() < 0.4:
+            ids = frozenset(self.rng.choices(list(self.store.live), k=12))
+            narrowing = self.rng.choice(
+                (Narrowing(ids=ids), *(Narrowing(draw_groups(self.rng, 1), each) for each in (ids, None)))
+            )
+        self._run(index, self.product.create_export(index, narrowing), narrowing)
+
+    def replace_export(self) -> None:
+        index, export = self.rng.choice(self._find_exports(lambda export: export.status != "Completed"))
+        self.log(f"replace {export}")
+        # An erasure removes the person from lists of IDs for good, which the oracle does not track.
+        if (export.narrowing.ids or set()) & self.store.erased_ids:
+            return
+        if job_id := self.product.create_replacement(export.id):
+            self._run(index, job_id, export.narrowing)
+            self.counts["replacements"] += 1
+
+    def reconcile(self) -> None:
+        """Reconcile an unknown outcome by guessing."""
+        index, export = self.rng.choice(self._find_exports(lambda export: export.status == "OutcomeUnknown"))
+        export.status = self.product.reconcile(export.id, is_delivered=self.rng.random() < 0.5)
+        self.log(f"reconciled {export}")
+        self.partners[index].doubt("a reconciliation")
+
+    def correct(self) -> None:
+        index, export = self.rng.choice(self._find_exports(lambda each: each.is_misrecorded and not each.is_corrected))
+        export.status = self.product.correct(export.id, is_delivered=export.has_arrived)
+        export.is_corrected = True
+        self.log(f"corrected {export}")
+        self.partners[index].doubt("a correction")
+
+    def _choose_partner(self) -> int:
+        """Prefer the partner that starts with deltas, because their bugs need several steps to show."""
+        return int(self.rng.random() < 0.35)
+
+    def _find_exports(self, condition: Callable[[Export], bool]) -> list[tuple[int, Export]]:
+        return [
+            (index, export)
+            for index, partner in enumerate(self.partners)
+            for export in partner.exports
+            if condition(export) and not export.is_expired
+        ]
+
+    def _run(self, index: int, job_id: UUID, narrowing: Narrowing) -> None:
+        """Run an export with a random outcome, perhaps while contacts change, and judge its file and its status."""
+        partner = self.partners[index]
+        outcome = self.rng.choice(
+            [each for each in self.outcomes if each is not Outcome.REJECTED or partner.terms.may_reject]
+        )
+        self.log(f"partner {index}: export {job_id}, {outcome.name}, {narrowing}")
+        run = Run()
+        result = self.product.run_export(index, job_id, outcome, self._make_hooks(run, partner, narrowing))
+        export = Export(job_id, result.delivery_key, partner.terms, narrowing, result.status)
+        export.contract_size = run.builds[-1].contract_size if run.builds else 0
+        if result.content is None:
+            is_replacement = any(each.delivery_key == export.delivery_key for each in partner.exports)
+            assert result.status in ("Failed", "Rejected"), f"I14: nothing was sent, but the export is {result.status}"
+            assert outcome is Outcome.FAILED or is_replacement, "I12: an export failed without a cause"
+        else:
+            partner.read(export, result.content, run.builds[-1])
+            self.log(f"file: {list(export.copies.values())}, removals {export.removed}, {result.status}")
+            _check_counts(result.counts, run.builds[-1], partner.terms)
+            self._check_timing(export, run, result, outcome)
+            if not run.interruptions:
+                self._check_hold(index, export, run.builds[0], was_held=result.was_held)
+            self._deliver(partner, export, run, result, outcome)
+        if result.was_held:
+            self.accepted_invalid_values.add(index)
+        self.counts[outcome.name.lower()] += 1
+        partner.exports.append(export)
+
+    def _make_hooks(self, run: Run, partner: Partner, narrowing: Narrowing) -> Hooks:
+        store = self.store
+
+        def note_build() -> None:
+            run.builds.append(select(store.live.values(), store.find_excluded(), partner.terms, narrowing))
+            run.doubts = len(partner.doubts)
+
+        def note_authorization() -> None:
+            excluded = store.find_excluded()
+            run.authorizable = {key: each for key, each in store.live.items() if key not in excluded}
+
+        def note_upload() -> None:
+            run.unpublishable = self.product.list_excluded()
+            run.promised = [each for each in store.latest.values() if any(one.covers(each) for one in store.requests)]
+
+        hooks: Hooks = [("build.before", note_build), ("authorize.before", note_authorization)]
+        if self.rng.random() < 0.25:
+            moment = self.rng.choice(MOMENTS)
+            hooks.insert(0, (moment, partial(self._interfere, run, partner, moment)))
+        return [*hooks, ("delivery.after_close", note_upload)]
+
+    def _interfere(self, run: Run, partner: Partner, moment: str) -> None:
+        """Change contacts or record a request during an export, preferably for someone in its file."""
+        if run.interruptions and self.rng.random() < 0.6:
+            return
+        run.interruptions += 1
+        self.log(f"at {moment}:")
+        held = {key: copy.row for key, copy in partner.held.items() if partner.terms.is_delta}
+        in_file = [each.record.person for key, each in run.builds[-1].rows.items() if held.get(key) != each.row]
+        if run.interruptions > 4:
+            return
+        if len(self.store.requests) <= MAX_REQUESTS and self.rng.random() < (0.3 if "before" in moment else 0.8):
+            self.store.record_request(in_file)
+            self._let_partners_act()
+        else:
+            self.store.change(self.events, in_file)
+
+    def _check_timing(self, export: Export, run: Run, result: Result, outcome: Outcome) -> None:
+        """Check that the file was current when it was authorized, and had no objector when it was published."""
+        records = [copy.record for copy in export.copies.values()]
+        for record in records:
+            current = run.authorizable.get(record.id)
+            assert current, f"I11: {record} was deleted or excluded before authorization"
+            is_current = all(
+                current.cells[key].text == cell.text for key, cell in record.cells.items() if key != "email_other"
+            )
+            assert is_current or len(run.builds) > 3, f"I11: {record} had changed before authorization"
+        if result.name:
+            objectors = {(each.id, each.person) for each in run.promised} & {(each.id, each.person) for each in records}
+            assert not objectors, f"I15: the objectors {objectors} were sent"
+        is_stopped = result.status == "Failed" and bool(run.unpublishable & {each.id for each in records})
+        assert is_stopped or result.status == outcome.status, f"I14: {outcome} was recorded as {result.status}"
+        assert bool(result.name) == (outcome.arrives or outcome is Outcome.LOST_BY_PARTNER) or is_stopped, "I8: no file"
+        assert not (result.name and result.status == "Failed"), "I14: a published file was recorded as failed"
+        self.counts.update({"rebuilds": len(run.builds) - 1 - result.was_held, "stopped publications": is_stopped})
+
+    def _check_hold(self, index: int, export: Export, selection: Selection, *, was_held: bool) -> None:
+        """Check that the export was held if, and only if, it is outside the contract's limits (invariant I13)."""
+        partner, terms, selected = self.partners[index], export.terms, len(selection.matching)
+        sizes = [each.contract_size for each in partner.exports if each.status == "Completed"][-1:]
+        smaller, larger = sorted([*(sizes or [selection.contract_size]), selection.contract_size])
+        invalid = max(_count_invalid(selection, terms).values(), default=0)
+        has_many_invalid = 100 * invalid > terms.max_invalid_percent * selected
+        has_many_removals = 100 * min(len(export.removed), len(partner.held)) > terms.max_removed_percent * len(
+            partner.held
+        )
+        is_list_certain = partner.is_list_certain and not self.store.erased_ids
+        is_required = (
+            (not selected and not terms.send_empty)
+            or len(export.copies) + len(export.removed) > (terms.max_contacts or 1_000)
+            or (terms.check_size_change and larger > 2 * smaller)
+            or (has_many_invalid and index not in self.accepted_invalid_values)
+            or (has_many_removals and is_list_certain)
+        )
+        is_allowed = is_required or has_many_invalid or (bool(export.removed) and not is_list_certain)
+        assert was_held or not is_required, "I13: a suspicious file was sent without a release"
+        assert is_allowed or not was_held, "I13: an ordinary file was held"
+        self.counts["holds"] += was_held
+
+    def _deliver(self, partner: Partner, export: Export, run: Run, result: Result, outcome: Outcome) -> None:
+        selection = run.builds[-1]
+        export.is_left_behind = outcome is Outcome.LEFT_BEHIND
+        export.has_arrived = outcome.arrives and bool(result.name)
+        if export.has_arrived and not partner.is_repeat(export, result.name) and outcome is not Outcome.REJECTED:
+            partner.load(export, selection, was_notified_since_build=len(partner.doubts) > run.doubts)
+        if export.status != "Failed":
+            partner.must_repeat = False
+            del partner.doubts[: run.doubts]
+            if outcome is not Outcome.DELIVERED:
+                partner.doubt("an uncertain delivery")
+                partner.is_list_certain = False
+        if export.has_arrived and not run.interruptions:
+            self._report(export)
+
+    def _report(self, export: Export) -> None:
+        """Count the people whom the rules fail, within the limits that invariant I15 allows."""
+        store = self.store
+        sent = {copy.record.person for copy in export.copies.values()}
+        left_out = {store.live[key].person for key in store.find_excluded()}
+        for label, people in (
+            ("objectors sent", sent & store.requesters),
+            ("strangers left out", left_out - store.requesters),
+        ):
+            self.counts[label] += len(people - self.reported[label])
+            self.reported[label] |= people
+        self.counts.update({"rows": len(export.copies), "removal rows": len(export.removed)})
+
+
+def _count_invalid(selection: Selection, terms: Terms) -> Counter[str]:
+    keys = {key for column in terms.columns for key in column.fields}
+    return Counter(key for record in selection.matching for key in keys if record.get(key).is_invalid)
+
+
+def _check_counts(counts: dict[str, Any], selection: Selection, terms: Terms) -> None:
+    """Check that everything that a build left out or blanked is counted (invariant I13)."""
+    found = counts["selected"], counts["suppressed"], counts["empty_keys"] + counts["duplicate_keys"], counts["invalid"]
+    selected = len(selection.matching)
+    expected = selected, selection.suppressed, selected - len(selection.rows), dict(_count_invalid(selection, terms))
+    assert found == expected, f"I13: the build counted {found}, not {expected}"
+
+
+def run_history(servers: Servers, seed: int, steps: int, counts: Counter[str], log: list[str]) -> None:
+    """Run random steps for two tenants. Their CRMs start with the same people and IDs, so any leak shows."""
+    rng = Random(seed)  # noqa: S311 - reproducible test data
+    habits = Habits(rng.choice((0, 0, 0, 0.2, 1)), rng.random() < 0.5, rng.random() < 0.6)
+    log.append(f"{habits}")
+    companies = []
+    for number in range(2):
+        product = Driver(servers, is_customized=(seed + number) % 2 == 0)
+        crm = Crm(Random(seed), habits)  # noqa: S311 - reproducible test data
+        companies.append(Company(product, crm, rng, lambda line: log.append(f"    {line}"), counts))
+    retention_share = rng.choice((0, 0.02, 0.04))
+    for _ in range(steps):
+        partners = [partner for company in companies for partner in company.partners]
+        # A correction after the retention period cannot repair everything.
+        if rng.random() < retention_share and not any(each.has_misrecorded_export for each in partners):
+            log.append("retention")
+            expire_retention_period()
+            for company in companies:
+                company.expire()
+            counts.update(["steps", "retention"])
+            continue
+        number = int(rng.random() < 0.1)
+        possible = companies[number].list_steps()
+        (step,) = rng.choices(list(possible), list(possible.values()))
+        log.append(f"tenant {number}: {step.__name__}")
+        step()
+        counts.update(["steps", step.__name__])
+    log.append("the end")
+    for company in companies:
+        company.send_notices()
+        company.check_disclosures()
+    violations = find_violations()
+    assert not violations, violations
+
+
+def run_oracle(servers: Servers, *, steps: int, first_seed: int) -> Counter[str]:
+    """Run independent histories with `steps` steps in all, and return counts of the steps and their results.
+
+    Raises:
+        AssertionError: An invariant was violated. The message starts with its number. The notes tell the history,
+            and end with the seed that repeats it.
+    """
+    counts: Counter[str] = Counter()
+    for seed, done in enumerate(range(0, steps, STEPS_PER_HISTORY), first_seed):
+        log: list[str] = []
+        try:
+            run_history(servers, seed, min(STEPS_PER_HISTORY, steps - done), counts, log)
+        except Exception as error:
+            error.add_note("\n".join(log))
+            error.add_note(f"Found after {counts['steps']} steps. Repeat this history with EXPORT_TEST_SEED={seed}")
+            raise
+        finally:
+            servers.reset()
+    return counts

@@ -1,0 +1,194 @@
+"""The part of a history that concerns contacts: the CRM's changes, privacy requests, and a truthful privacy officer."""
+
+from collections import Counter
+from collections.abc import Callable, Iterable
+from random import Random
+
+from tests.support.oracle.crm import Changes, Crm, Person, Record
+from tests.support.oracle.driver import Driver
+from tests.support.oracle.requests import Request
+
+
+class Store:
+    """Keeps the application's contacts in step with a CRM, and judges what privacy requests do to them.
+
+    Attributes:
+        live: The records that the application stores, from the oldest contact to the newest.
+        latest: The last stored version of every ID, including deleted contacts.
+        history: Every version that was sent to the application, including those that it skipped.
+    """
+
+    def __init__(
+        self, product: Driver, crm: Crm, rng: Random, log: Callable[[str], None], counts: Counter[str]
+    ) -> None:
+        self.product = product
+        self.crm = crm
+        self.rng = rng
+        self.log = log
+        self.counts = counts
+        self.live: dict[str, Record] = {}
+        self.latest: dict[str, Record] = {}
+        self.history: list[Record] = []
+        self.requests: list[Request] = []
+        self.erased_ids: set[str] = set()
+        self._send({}, is_full=True)
+
+    @property
+    def requesters(self) -> set[Person]:
+        return {each.person for each in self.requests}
+
+    # The CRM
+
+    def change(self, events: list[Callable[[Record], Changes]], favorites: Iterable[Person] = ()) -> None:
+        """Let some of the events happen in the CRM, and pass the result on."""
+        chosen = self.rng.choices(events, k=self.rng.choice((1, 1, 2, 3)))
+        changes, summary = self.crm.change(chosen, favorites or self.requesters)
+        is_full = self.rng.random() < 0.04
+        self.log(f"{summary}{' (full import)' * is_full}")
+        self._send(changes, is_full=is_full)
+
+    def _send(self, changes: Changes, *, is_full: bool) -> None:
+        offered = list(self.crm.records.values()) if is_full else [each for each in changes.values() if each]
+        deleted = {key for key, new in changes.items() if new is None and key in self.live}
+        needs_file = is_full or any(each.cells["email_other"].text for each in offered)
+        if not is_full:
+            self.product.save([] if needs_file else offered, deleted, over_rest=self.rng.random() < 0.1)
+        counted = self.product.import_file(offered, is_full=is_full) if needs_file else None
+
+        before = self.live
+        stored = self.product.list_stored()
+        skipped = [each for each in offered if each.id not in stored]
+        self.history += [each for each in offered if each not in self.history]
+        self.latest |= {each.id: each for each in offered if each.id in stored}
+        self.live = {key: self.latest[key] for key in stored}
+        added = self.live.keys() - before.keys()
+        assert before.keys() - stored == deleted, f"I13: {before.keys() - stored} were deleted, not {deleted}"
+        expected = {"added": len(added), "deleted": len(deleted) * is_full, "skipped": len(skipped)}
+        assert counted in (None, expected), f"I13: the import counted {counted}, not {expected}"
+
+        for request in self.requests:
+            seen = [*self.latest.values(), *skipped * request.is_erasure]
+            request.follow(seen, added | {each.id for each in skipped})
+            returned = [key for key in added & request.promised if self.live[key].person is request.person]
+            assert not (request.is_erasure and returned), f"I15: {returned} brought an erased person back"
+        erasures = [each for each in self.requests if each.is_erasure]
+        for record in skipped:
+            is_excused = any(each.person is record.person or each.excuses(record, self.history) for each in erasures)
+            assert is_excused, f"I13: {record} was skipped without a reason"
+
+    def find_excluded(self) -> set[str]:
+        """Return the live contacts that the application leaves out, after checking that each has a reason."""
+        excluded = self.product.list_excluded() & self.live.keys()
+        for record in map(self.live.__getitem__, excluded):
+            is_excused = record.person in self.requesters or any(
+                each.excuses(record, self.history) for each in self.requests
+            )
+            assert is_excused, f"I15: the stranger {record} is left out"
+        return excluded
+
+    # Requests
+
+    def record_request(self, favorites: Iterable[Person] = ()) -> None:
+        """Let someone object or ask for erasure, either through the CRM's API client or through the officer."""
+        candidates = [each for each in self.latest.values() if each.person not in self.requesters]
+        preferred = set(favorites)
+        weights = [
+            (0.3 if each.person in self.crm.crowd else 1) + 9 * (each.person in preferred) for each in candidates
+        ]
+        (record,) = self.rng.choices(candidates, weights)
+        self._record(record, is_erasure=record.person not in self.crm.crowd and self.rng.random() < 0.45)
+
+    def ask_for_erasure(self, objection: Request) -> None:
+        """Let an objector ask for erasure too, naming their newest record."""
+        if own := [each for each in self.latest.values() if each.person is objection.person]:
+            self._record(own[-1], is_erasure=True)
+
+    def _record(self, record: Record, *, is_erasure: bool) -> None:
+        is_by_officer = self.rng.random() < 0.5
+        ways = [("", {"external_id": record.id}), *((each, {"email": each}) for each in sorted(record.emails))]
+        if is_by_officer and (phone := record.cells["phone"]).detail:
+            ways.append((phone.detail, {"phone": phone.text}))
+        if is_by_officer and record.name and record.postal:
+            postal_code, street = record.postal.split(" ", 1)
+            ways.append(
+                (record.postal, {"name": record.name, "street": street.replace("\n", ", "), "postal_code": postal_code})
+            )
+        entered, subject = self.rng.choice(ways)
+        request = Request(record.person, is_erasure, entered)
+        self.log(f"{'officer' if is_by_officer else 'client'}: {request} for {subject}")
+        if is_by_officer:
+            matches = self.product.search(subject)
+            assert record.id in matches, f"I15: the search for {subject} does not find {record}"
+        else:
+            matches = self.product.record_request(request.id, subject, None, is_erasure=is_erasure)
+        if matches:
+            answers = {key: self._answer(request, key) for key in sorted(matches)}
+            self.product.record_request(request.id, subject, answers, is_erasure=is_erasure)
+        if not entered:
+            request.settled.add(record.id)
+        request.promised.add(record.id)
+        self.requests.append(request)
+        self.counts["erasures" if is_erasure else "objections"] += 1
+        self._see_effect(request, set(self.latest))
+
+    def review(self, request: Request) -> str:
+        """Let the officer decide every undecided match. Return the request's status."""
+        status, undecided = self.product.read_request(request.id)
+        assert not (undecided and request.is_erasure and status == "Completed"), f"I16: {undecided} are undecided"
+        while undecided:
+            contact_id = self.rng.choice(sorted(undecided))
+            self.product.decide(request.id, contact_id, is_same_person=self._answer(request, contact_id))
+            self._see_effect(request, set())
+            self.counts["decisions"] += 1
+            status, undecided = self.product.read_request(request.id)
+        own = {key for key, each in self.latest.items() if each.person is request.person}
+        request.settled |= request.promised & own
+        self._see_effect(request, set())
+        return status
+
+    def _answer(self, request: Request, contact_id: str) -> bool:
+        assert contact_id in self.latest, f"I16: {contact_id} is offered as a match"
+        is_same_person = self.latest[contact_id].person is request.person
+        self.log(f"officer: {contact_id} is {'the same person' if is_same_person else 'someone else'}")
+        if is_same_person:
+            request.promised.add(contact_id)
+            request.settled.add(contact_id)
+        else:
+            request.rejected.add(contact_id)
+        return is_same_person
+
+    def _see_effect(self, request: Request, new_ids: set[str]) -> None:
+        """Check that an erasure has deleted the person's confirmed records, and nobody else's (invariant I16)."""
+        request.follow(self.latest.values(), new_ids)
+        stored = self.product.list_stored()
+        for record in [each for each in self.live.values() if each.id not in stored]:
+            assert request.is_erasure and record.person is request.person, f"I16: {record} was erased"  # noqa: PT018
+            del self.live[record.id]
+        if request.is_erasure:
+            own = {key for key, each in self.latest.items() if each.person is request.person}
+            self.erased_ids |= own - self.live.keys()
+            kept = request.settled & own & self.live.keys()
+            assert not kept, f"I15: {kept} survived the erasure"
+
+    def lift(self, request: Request) -> None:
+        self.log(f"lift {request}")
+        self.product.lift(request.id)
+        self.requests.remove(request)
+
+    def search_erased_values(self, request: Request) -> None:
+        """Search the whole database for what only the confirmed records of a completed erasure ever had."""
+        own = [each for each in self.history if each.person is request.person and each.id in request.settled]
+        others = [each for each in self.history if each not in own]
+        values = {each for record in own for each in _list_traces(record)}
+        values -= {each for record in others for each in _list_traces(record)}
+        tables = self.product.find_mentions(values)
+        assert not tables, f"I15: after the erasure, {tables} still have some of {values}"
+        self.counts["searches for erased values"] += 1
+
+
+def _list_traces(record: Record) -> set[str]:
+    """Return text that is part of every spelling of a record's identifiers."""
+    phone = record.cells["phone"].detail
+    phones = {phone[1:], f"30 {phone[5:]}", f") 555-{phone[8:]}"} if phone else set()
+    streets = {"Weg " + record.postal.split()[3]} if record.postal else set()
+    return {record.id} | record.emails | phones | streets
