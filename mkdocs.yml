@@ -26,6 +26,7 @@ nav:
   - How-to guides:
       - operating.md
       - contacts.md
+      - reading-files.md
       - partners.md
       - mailings.md
       - names-and-deltas.md

@@ -11,16 +11,16 @@ _ALIASES: Final[dict[str, str]] = {
     "external_id": "external_id id contact_id customer_id crm_id record_id record_id_contact customer_number euid"
     " kundennummer kundennr kdnr",
     "email": "email e_mail mail email_address e_mail_address e_mail_1_value primary_email email_work email_home"
-    " email_other e_mail_2_address e_mail_2_value e_mail_adresse",
+    " email_other e_mail_2_address e_mail_2_value e_mail_adresse correo correo_electronico courriel",
     "given_name": "given_name first_name forename fname vorname prenom",
-    "family_name": "family_name last_name surname lname nachname nom",
-    "phone": "phone phone_number telephone tel mobile mobile_phone mobile_number mobile_phone_number"
-    " phone_mobile phone_1_value business_phone work_phone phone_work phone_2_value home_phone phone_home telefon"
-    " mobiltelefon",
+    "family_name": "family_name last_name surname lname nachname nom apellido apellidos cognome",
+    "phone": "phone phone_number telephone tel telefon telefono phone_1_value business_phone work_phone phone_work"
+    " mobile mobile_phone mobile_number mobile_phone_number phone_mobile mobiltelefon phone_2_value home_phone"
+    " phone_home",
     "company": "company company_name organization organisation organization_name organization_1_name account_name"
-    " associated_company account employer firma",
+    " associated_company account employer firma empresa",
     "country": "country country_code country_region cc mailing_country business_country_region"
-    " work_country address_1_country home_country_region home_country land pays",
+    " work_country address_1_country home_country_region home_country land pays pais",
     "notes": "notes note comment comments remark remarks description notizen notiz",
     "street": "street street_address mailing_street address address_line_1 address_1_street business_street"
     " home_street strasse",

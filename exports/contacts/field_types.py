@@ -7,6 +7,7 @@ from typing import Final
 
 from exports.contacts import normalization
 from exports.contacts.normalization import DEFAULT_OPTIONS, ParseOptions, Parser
+from exports.contacts.phones import normalize_phone
 from exports.states import ColumnFormat, FieldType, Operator
 
 
@@ -45,7 +46,7 @@ TYPES: Final[dict[str, TypeDefinition]] = {
         example="ann@example.org",
     ),
     FieldType.PHONE: TypeDefinition(
-        make_parser=lambda options: partial(normalization.normalize_phone, country=options.default_country),
+        make_parser=lambda options: partial(normalize_phone, country=options.default_country),
         operators=_TEXT_OPERATORS,
         formats=(*_FORMATS, ColumnFormat.SHA256_DIGITS, ColumnFormat.E164, ColumnFormat.E164_DIGITS),
         example="+49 30 1234567",

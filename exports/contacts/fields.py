@@ -55,7 +55,9 @@ def validate_key(key: str) -> None:
         )
 
 
-def add_field(tenant_id: UUID, key: str, label: str, field_type: FieldType) -> ContactField:
+def add_field(
+    tenant_id: UUID, key: str, label: str, field_type: FieldType, role: FieldRole | None = None
+) -> ContactField:
     """Add a field, which is empty for all contacts.
 
     Raises:
@@ -72,7 +74,7 @@ def add_field(tenant_id: UUID, key: str, label: str, field_type: FieldType) -> C
             raise ContactDataError(f"A tenant can have at most {MAX_FIELDS} fields.")
         position = max(field.position for field in fields.values()) + 1
         return ContactField.objects.create(
-            tenant_id=tenant_id, key=key, label=label, type=field_type, position=position
+            tenant_id=tenant_id, key=key, label=label, type=field_type, role=role or "", position=position
         )
 
 

@@ -16,11 +16,11 @@ from typing import Final, NamedTuple
 from uuid import UUID
 
 import idna
-import phonenumbers
 
 from exports.conf import get_settings
 from exports.contacts.fields import get_roles
-from exports.contacts.normalization import fold, normalize_phone
+from exports.contacts.normalization import fold
+from exports.contacts.phones import find_phones
 from exports.credentials import Secret, decrypt, encrypt
 from exports.models import Contact, ContactField, ContactStore
 from exports.states import FieldRole, FieldType, IdentifierKind
@@ -150,15 +150,6 @@ def find_emails(text: str) -> list[str]:
     text = unicodedata.normalize("NFKC", remove_invisible(text)).lower().translate(_QUOTES)
     matches = (_ADDRESS.match(word) for word in _ADDRESS_SEPARATOR.split(text) if "@" in word)
     return [f"{match[1]}@{_encode_domain(match[2])}" for match in matches if match]
-
-
-def find_phones(text: str, country: str = "") -> list[str]:
-    """Return the phone numbers in text such as `+49 30 123456 (office), 0171 2345678`, in E.164."""
-    text = remove_invisible(text[:MAX_SCANNED_LENGTH])
-    if number := normalize_phone(text, country):
-        return [number]
-    matches = phonenumbers.PhoneNumberMatcher(text, country or None, phonenumbers.Leniency.POSSIBLE, max_tries=10)
-    return [phonenumbers.format_number(each.number, phonenumbers.PhoneNumberFormat.E164) for each in matches]
 
 
 def squeeze(text: str) -> str:

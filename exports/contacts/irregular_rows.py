@@ -42,12 +42,14 @@ class RowRepair:
         *,
         id_index: int | None,
         tag_columns: Collection[str],
+        tag_separator: str,
     ) -> None:
         self._width = width = len(header)
         self._reader = reader
         self._log = log
         self._id_index = id_index
         self._tag_indexes = {index for index, name in enumerate(header) if name in tag_columns}
+        self._tag_separator = tag_separator
         self._personal_indexes = {index for index, name in enumerate(header) if simplify(name) in PERSONAL_HEADERS}
         complete = [cells for cells in first_rows if len(cells) >= width]
         self._id_shapes = set(map(self._get_id_shape, complete or first_rows[:1]))
@@ -127,7 +129,7 @@ class RowRepair:
             self._log.reject(line, "the row above has too many tags")
             return
         for index in indexes:
-            above[index] = ";".join(filter(None, (above[index], cells[index])))
+            above[index] = self._tag_separator.join(filter(None, (above[index], cells[index])))
         effect = "only its tags were added to that row" if indexes else "its values were not imported"
         self._log.skip(line, f"the row continues the one above, and {effect}")
 

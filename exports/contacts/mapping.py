@@ -14,12 +14,19 @@ from django.db.models import QuerySet
 from exports.contacts.aliases import ALIASES, simplify
 from exports.contacts.currencies import suggest_currency
 from exports.contacts.field_types import normalize
-from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
-from exports.contacts.import_settings import AUTOMATIC, REMEMBERED_SETTINGS, ImportSettings, UnknownColumns
+from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields, get_roles
+from exports.contacts.import_settings import (
+    AUTOMATIC,
+    NULL_MARKERS,
+    REMEMBERED_SETTINGS,
+    ImportSettings,
+    UnknownColumns,
+)
 from exports.contacts.normalization import DateOrder, ParseOptions, fold, normalize_date
 from exports.contacts.tables import Table
+from exports.contacts.values import ARRAY_SUFFIX
 from exports.models import ContactField, ContactImport, ImportMode, ImportSource, ImportStatus
-from exports.states import FieldType
+from exports.states import FieldRole, FieldType
 
 MAX_EARLIER_IMPORTS: Final = 50
 MIN_TYPE_SHARE: Final = 0.8
@@ -31,11 +38,17 @@ FALLBACK_TYPES: Final = (FieldType.EMAIL, FieldType.PHONE)
 """The types of contact field that can be imported from several columns. The first non-empty value is used."""
 
 _HEADER_HINTS: Final = {
-    FieldType.PHONE: re.compile(r"phone|mobil|^tel|fax"),
+    FieldType.BOOLEAN: re.compile(r"opt(ed)?_?(in|out)|consent|subscribed|do_?not|^(is|has)_"),
+    FieldType.EMAIL: re.compile(
+        r"(e_?mail|(^|_)mail|correo)s?(_?(address|adresse|home|work|other|private|value|\d+))*$"
+    ),
+    FieldType.PHONE: re.compile(r"phone|mobil|^tel|fax|handy|^cell"),
     FieldType.COUNTRY: re.compile(r"country|^land$|nationality"),
+    FieldType.DATE: re.compile(r"(^|_)date(_|$)|datum$|_at$"),
     FieldType.TAGS: re.compile(r"(^|_)(tags?|labels|interests|categories|segments)$"),
     FieldType.TEXT: re.compile(r"(^|_)(zip|code|id|nr|no|number)$"),
 }
+"""The type that a column's name suggests. The first rows may be too empty to tell."""
 
 
 def suggest_settings(record: ContactImport, header: Sequence[str]) -> ImportSettings:
@@ -157,9 +170,17 @@ def with_new_fields(settings: ImportSettings, types: Mapping[str, FieldType], ta
 
 def suggest_types(header: Sequence[str], sample: Sequence[Sequence[str]]) -> dict[str, FieldType]:
     """Return a dictionary that maps each column name to the column's most likely field type."""
+    empty = {"", *NULL_MARKERS}
     return {
-        name: _suggest_type(name, [row[index] for row in sample if row[index]]) for index, name in enumerate(header)
+        name: _suggest_type(name, [row[index] for row in sample if row[index] not in empty])
+        for index, name in enumerate(header)
     }
+
+
+def suggest_role(name: str, field_type: FieldType, fields: Mapping[str, ContactField]) -> FieldRole | None:
+    """Return the role that a column's name suggests for its new field, unless one of `fields` has that role."""
+    vacant = (role for role in FieldRole if role not in get_roles(fields) and field_type is FieldType.TEXT)
+    return next((role for role in vacant if simplify(name) in ALIASES[role]), None)
 
 
 def suggest_date_order(sample: Sequence[Sequence[str]]) -> DateOrder:
@@ -186,16 +207,27 @@ def _suggest_type(name: str, values: Sequence[str]) -> FieldType:
         )
         return bool(values) and valid >= MIN_TYPE_SHARE * len(values)
 
+    if name.endswith(ARRAY_SUFFIX):
+        return FieldType.TAGS
     for field_type in (FieldType.BOOLEAN, FieldType.EMAIL):
         if fits(field_type):
             return field_type
     if any(fits(FieldType.DATE, order) for order in DateOrder):
         return FieldType.DATE
     for field_type, hint in _HEADER_HINTS.items():
-        if hint.search(_make_key(name)):
+        if hint.search(_make_key(name)) and _allows_hint(values, field_type):
             return field_type
     has_leading_zeros = any(re.match(r"0\d", value) for value in values)
     return FieldType.NUMBER if fits(FieldType.NUMBER) and not has_leading_zeros else FieldType.TEXT
+
+
+def _allows_hint(values: Sequence[str], field_type: FieldType) -> bool:
+    """Return whether values can have the type that their header suggests. Those of "Phone type" cannot."""
+    if not values or field_type in {FieldType.TEXT, FieldType.TAGS, FieldType.COUNTRY}:
+        return True
+    if field_type is FieldType.PHONE:  # national numbers are invalid until their country is known
+        return any(re.search(r"\d\d", value) for value in values)
+    return any(normalize(field_type, value) for value in values)
 
 
 def _make_key(name: str) -> str:
@@ -270,7 +302,8 @@ def match_headers(
 ) -> dict[str, str]:
     """Match the file columns that are not yet in `mapped` to unused contact fields.
 
-    Each column header is first compared with the fields' keys and labels, and then with their aliases.
+    Each column header is first compared with the fields' keys and labels, and then with their aliases. Further email
+    columns are fallbacks for the first. Further phone columns are different numbers, so they need their own fields.
     """
     columns = dict(mapped)
     for key, field in fields.items():
@@ -280,12 +313,22 @@ def match_headers(
     for key, field in fields.items():
         if key == EXTERNAL_ID or key in mapped.values():
             continue
-        names = [name for name in _find_aliases(key, header) if name not in columns]
-        if field.type in FALLBACK_TYPES:
+        names = [name for name in _find_aliases(_get_meaning(field, fields), header) if name not in columns]
+        if field.type == FieldType.EMAIL:
             columns |= dict.fromkeys(names, key)
         elif names and key not in columns.values():
             columns[names[0]] = key
     return columns
+
+
+def _get_meaning(field: ContactField, fields: Mapping[str, ContactField]) -> str:
+    """Return the key under which `ALIASES` lists a field's names, even if the tenant has renamed the field."""
+    if field.role:
+        return field.role
+    is_first_of_type = field is next(each for each in fields.values() if each.type == field.type)
+    if is_first_of_type and field.type in ALIASES and field.type not in fields:
+        return field.type
+    return field.key
 
 
 def find_id_column(header: Sequence[str]) -> str | None:

@@ -16,12 +16,11 @@ from importlib.metadata import version
 from itertools import filterfalse
 from typing import Final, Literal
 
-import phonenumbers
 import pycountry
 
 from exports.contacts.currencies import split_currency
 
-PARSER_VERSION: Final = (3, version("phonenumbers"), version("pycountry"))
+PARSER_VERSION: Final = (4, version("phonenumbers"), version("pycountry"))
 """The version of the parsing rules.
 
 Increase it when a rule changes, so that the next import does not skip unchanged rows.
@@ -104,18 +103,6 @@ def normalize_email(text: str) -> str | None:
 def normalize_id(text: str) -> str:
     """Return a contact ID as it is stored: in lower case if it is an email address, and otherwise unchanged."""
     return ("@" in text and normalize_email(text)) or text
-
-
-def normalize_phone(text: str, country: str = "") -> str | None:
-    """Return a phone number in E.164. A national number needs `country`, an ISO alpha-2 code."""
-    try:
-        number = phonenumbers.parse(_normalize_unicode("NFKC", text), country or None)
-    except phonenumbers.NumberParseException:
-        return None
-    # is_valid_number() would reject number ranges that were assigned after the library's release.
-    if phonenumbers.is_possible_number_with_reason(number) != phonenumbers.ValidationResult.IS_POSSIBLE:
-        return None
-    return phonenumbers.format_number(number, phonenumbers.PhoneNumberFormat.E164)
 
 
 def normalize_country(text: str) -> str | None:

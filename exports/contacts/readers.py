@@ -29,8 +29,8 @@ Line numbers start at 1. A row that spans several lines has the number of its fi
 
 MAX_SAMPLE_ROWS: Final = 100
 MAX_BATCH_ROWS: Final = 2_000
-MAX_BATCH_LENGTH: Final = 512 * 1024
-"""The number of characters after which a batch ends."""
+MAX_BATCH_LENGTH: Final = 128 * 1024
+"""The number of characters after which a batch ends. Larger batches are slower, because of garbage collection."""
 
 ABSENT: Final = "\uffff"
 """The placeholder value for a key that is missing from an imported JSON object.

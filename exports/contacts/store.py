@@ -24,9 +24,10 @@ from exports.contacts.normalization import (
     DEFAULT_OPTIONS,
     ParseOptions,
     Parser,
-    normalize_phone,
 )
+from exports.contacts.phones import normalize_phone
 from exports.contacts.search import is_searchable, split_terms
+from exports.contacts.values import SPREADSHEET_ERRORS
 from exports.models import ContactStore
 from exports.sql import Row, execute
 from exports.states import FieldType
@@ -181,7 +182,7 @@ class ContactWriter:
             each.key: (index, _make_parser(each.type, replace(options, currency=each.currency)))
             for index, each in fields.items()
         }
-        self._typed = {index: each.key for index, each in fields.items() if each.type != FieldType.TEXT}
+        self._keys = {index: each.key for index, each in fields.items()}
         self._emails = {index: each.key for index, each in fields.items() if each.type == FieldType.EMAIL}
         self._phones = {index: each.key for index, each in fields.items() if each.type == FieldType.PHONE}
         self._country = next((index for index, each in fields.items() if each.type == FieldType.COUNTRY), None)
@@ -247,7 +248,7 @@ class ContactWriter:
             outcome = Outcome.UNCHANGED
         else:
             outcome = Outcome.CHANGED
-        invalid = [key for index, key in self._typed.items() if originals[index] and not normalized[index]]
+        invalid = [key for index, key in self._keys.items() if not normalized[index] and originals[index]]
         identifiers = self._identify(change, stored, originals, normalized)
         row: _ContactRow = {
             "id": stored.number or None,
@@ -293,7 +294,7 @@ class ContactWriter:
                 continue
             originals[index] = text
             if index not in self._phones:
-                normalized[index] = parse(text)
+                normalized[index] = None if text in SPREADSHEET_ERRORS else parse(text)
         country = self._get_own_country(originals, normalized)
         for index, key in self._phones.items():
             if (phone := originals[index]) and (key in values or country != old_country):
@@ -326,7 +327,12 @@ def _make_parser(field_type: str, options: ParseOptions) -> Parser:
 
 def is_valid_id(text: str) -> bool:
     """Return whether `text` is a valid external ID for a contact."""
-    return 0 < len(text) <= MAX_ID_LENGTH and text.isprintable() and text == text.strip()
+    return (
+        0 < len(text) <= MAX_ID_LENGTH
+        and text.isprintable()
+        and text == text.strip()
+        and text not in SPREADSHEET_ERRORS
+    )
 
 
 def _bytea(value: bytes) -> str:

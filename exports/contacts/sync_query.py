@@ -9,22 +9,25 @@ This module runs in a child process; see `exports.contacts.sync`.
 import csv
 import io
 import json
+import re
 import socket
 import ssl
 from collections.abc import Generator, Iterator, Sequence
 from contextlib import closing, suppress
 from dataclasses import dataclass, field
 from tempfile import NamedTemporaryFile
-from typing import IO, Any, Final
+from typing import IO, Any, Final, cast
 
 import psycopg
 import pymysql
+from psycopg.adapt import Loader
+from psycopg.pq import Format
 from psycopg.types.string import TextLoader
 from pymysql.constants import FIELD_TYPE
 
 from exports.compat.mysql import abandon_result
 from exports.compat.psycopg_timeout import set_response_timeout
-from exports.contacts.values import to_text
+from exports.contacts.values import ARRAY_SEPARATOR, ARRAY_SUFFIX, UNREADABLE, to_text
 from exports.errors import ExportError
 from exports.isolation import limit_cpu
 
@@ -39,8 +42,42 @@ MAX_PART_LENGTH: Final = 256 * 1024
 
 _Batches = Generator[Sequence[Sequence[object]], None, None]
 
-# Without decoders, values arrive as the server's own text. BIT values have no text form.
-_MYSQL_CONVERTERS: Final[dict[Any, Any]] = {**pymysql.converters.encoders, FIELD_TYPE.BIT: int.from_bytes}
+# These settings of the server would change values, or cut the result short without an error.
+_CONFIGURE_POSTGRESQL: Final = f"""
+SET LOCAL statement_timeout = '{READ_TIMEOUT_SECONDS}s'; SET LOCAL timezone = 'UTC'; SET LOCAL datestyle = ISO;
+SET LOCAL intervalstyle = postgres; SET LOCAL extra_float_digits = 1
+"""
+_CONFIGURE_MYSQL: Final = """
+SET SESSION time_zone = '+00:00', sql_select_limit = 18446744073709551615, group_concat_max_len = 16777216
+"""
+_FIND_ARRAY_TYPES: Final = "SELECT oid FROM pg_catalog.pg_type WHERE typcategory = 'A' AND oid = ANY (%s::oid[])"
+_MYSQL_TRUNCATIONS: Final = frozenset({1260, 1301, 1931})
+"""The warnings that a value or the result is incomplete."""
+_CONTROL_CHARACTER: Final = re.compile(rb"[\0-\x08\x0b\x0c\x0e-\x1f]")
+_UUID_BYTES: Final = 16
+
+_BAD_ENCODING: Final = (
+    "a value is not valid in the encoding that the database declares. Correct the value, or convert its column in "
+    "the query, for example with convert_from() or CONVERT"
+)
+_CONFLICT: Final = (
+    "the server cancelled the query because of a conflict, which on a standby means that replication needed its rows. "
+    "Run the sync again, turn on hot_standby_feedback, raise max_standby_streaming_delay, or use the primary server"
+)
+_BAD_VALUE: Final = "the query cannot convert or calculate one of the values. Check its casts and its divisions"
+_SEVERAL_ROWS: Final = "a subquery returned several rows where one was expected. Aggregate them, or add LIMIT 1"
+_LOCKED: Final = "the query was blocked by another transaction. Run the sync again, or schedule it at a quieter time"
+_TIMED_OUT: Final = "the query exceeded a limit of the server. Make it faster, or raise the limit for this account"
+_UNEXPLAINED: Final = "the query failed. Run it in a database client to see the message, which may quote a contact"
+_EXPLANATIONS: Final[dict[str | int, str]] = {
+    **dict.fromkeys(("22021", "22P05", 1300, 1366, 1977, 3854), _BAD_ENCODING),
+    **dict.fromkeys(("22", 1292, 1365, 1690), _BAD_VALUE),
+    **dict.fromkeys(("21", 1242), _SEVERAL_ROWS),
+    **dict.fromkeys(("55P03", 1205, 1213), _LOCKED),
+    **dict.fromkeys((1104, 1317, 1969, 3024), _TIMED_OUT),
+    "40": _CONFLICT,
+}
+"""Causes and remedies, by PostgreSQL's SQLSTATE or its class, or by MySQL's error number."""
 # Only errors about the connection, privileges or the query's text are shown in full. Others can quote a value.
 _SHOWN_SQLSTATE_CLASSES: Final = ("08", "0A", "25", "28", "3D", "3F", "42", "53", "57")
 _SHOWN_MYSQL_ERRORS: Final = frozenset(
@@ -82,7 +119,7 @@ def read_csv(request: IO[bytes]) -> Iterator[tuple[int, str]]:
         with closing(query(sync)) as batches:
             for batch in batches:
                 text = io.StringIO()
-                csv.writer(text).writerows(map(to_text, row) for row in batch)
+                csv.writer(text).writerows(map(_format_value, row) for row in batch)
                 rows_read += len(batch)
                 text.seek(0)
                 while part := text.read(MAX_PART_LENGTH):
@@ -96,16 +133,21 @@ def _query_postgresql(sync: SyncRequest) -> _Batches:
     with closing(_connect_postgresql(sync)) as connection:
         set_response_timeout(connection, READ_TIMEOUT_SECONDS + RESPONSE_MARGIN_SECONDS)
         connection.read_only = True
-        connection.execute(f"SET LOCAL statement_timeout = '{READ_TIMEOUT_SECONDS}s'; SET LOCAL datestyle = ISO")
+        connection.execute(_CONFIGURE_POSTGRESQL)
+        adapters = connection.adapters
+        array_loader = cast("type[Loader]", adapters.get_loader(adapters.types["text"].array_oid, Format.TEXT))
         # Python's types cannot represent every value, such as the date 'infinity'.
-        for known_type in connection.adapters.types:
-            connection.adapters.register_loader(known_type.array_oid, TextLoader)
-            if known_type.name != "bool":
-                connection.adapters.register_loader(known_type.oid, TextLoader)
+        for known_type in adapters.types:
+            if known_type.name not in {"bool", "bytea", "oid"}:
+                adapters.register_loader(known_type.oid, TextLoader)
         # DECLARE CURSOR accepts only a single SELECT.
         with connection.cursor("contacts") as cursor:
             cursor.execute(sync.query.encode())
-            yield [[column.name for column in cursor.description or ()]]
+            columns = cursor.description or []
+            arrays = {oid for (oid,) in connection.execute(_FIND_ARRAY_TYPES, [[each.type_code for each in columns]])}
+            for oid in arrays:
+                cursor.adapters.register_loader(oid, array_loader)
+            yield [[each.name + ARRAY_SUFFIX if each.type_code in arrays else each.name for each in columns]]
             while rows := cursor.fetchmany(FETCH_ROWS):
                 yield rows
 
@@ -135,6 +177,9 @@ def _connect_postgresql(sync: SyncRequest) -> psycopg.Connection:
 
 
 def _query_mysql(sync: SyncRequest) -> _Batches:
+    # Without decoders, values arrive as the server's own text. BIT values have no text form.
+    converters: dict[Any, Any] = {**pymysql.converters.encoders, FIELD_TYPE.BIT: int.from_bytes}
+    converters |= dict.fromkeys((FIELD_TYPE.DATE, FIELD_TYPE.DATETIME, FIELD_TYPE.TIMESTAMP), _drop_zero_date)
     connection = pymysql.connect(
         host=sync.host,
         database=sync.database,
@@ -144,7 +189,7 @@ def _query_mysql(sync: SyncRequest) -> _Batches:
         ssl_disabled=not sync.uses_tls,
         local_infile=False,  # a malicious server could request any file of this machine
         charset="utf8mb4",
-        conv=_MYSQL_CONVERTERS,
+        conv=converters,
         read_timeout=READ_TIMEOUT_SECONDS,
         write_timeout=CONNECT_TIMEOUT_SECONDS,
         defer_connect=True,
@@ -154,12 +199,40 @@ def _query_mysql(sync: SyncRequest) -> _Batches:
         cursor = connection.cursor(pymysql.cursors.SSCursor)
         try:
             cursor.execute("SET SESSION TRANSACTION READ ONLY")
+            cursor.execute(_CONFIGURE_MYSQL)
             cursor.execute(f"SELECT * FROM (\n{sync.query}\n) AS contacts")  # only a SELECT can be a subquery
             yield [[column[0] for column in cursor.description or ()]]
             while rows := cursor.fetchmany(FETCH_ROWS):
-                yield [[value.hex() if isinstance(value, bytes) else value for value in row] for row in rows]
+                yield rows
+            warnings = connection.show_warnings() if cursor.warning_count else ()  # type: ignore[no-untyped-call]
+            if any(int(code) in _MYSQL_TRUNCATIONS for _, code, _ in warnings):
+                raise ExportError(
+                    f"The result from {sync.host} is incomplete. "
+                    "Raise the server's max_allowed_packet or max_recursive_iterations, or simplify the query."
+                )
         finally:
             abandon_result(cursor)
+
+
+def _drop_zero_date(text: str) -> str | None:
+    return None if text.startswith("0000-00-00") else text
+
+
+def _format_value(value: object) -> str:
+    if isinstance(value, list):
+        return ARRAY_SEPARATOR.join(filter(None, map(_format_value, value)))
+    return _decode_binary(value) if isinstance(value, bytes) else to_text(value)
+
+
+def _decode_binary(value: bytes) -> str:
+    """Return the text in a binary column, or hexadecimal digits if it holds something else, such as a UUID."""
+    unpadded = value.rstrip(b"\0")
+    if _CONTROL_CHARACTER.search(unpadded) or (value and not unpadded):
+        return value.hex()
+    try:
+        return unpadded.decode()
+    except UnicodeDecodeError:
+        return value.hex() if len(value) == _UUID_BYTES else UNREADABLE  # text in an unknown encoding
 
 
 def _open_socket(addresses: Sequence[str], port: int) -> socket.socket:
@@ -179,10 +252,13 @@ def _make_tls_context(sync: SyncRequest) -> ssl.SSLContext:
 
 def _describe(error: Exception) -> str:
     message = str(error)
-    if isinstance(error, psycopg.Error) and error.sqlstate:
-        is_shown = error.sqlstate.startswith(_SHOWN_SQLSTATE_CLASSES)
-        message = str(error.diag.message_primary) if is_shown else f"the query failed with SQLSTATE {error.sqlstate}"
+    if isinstance(error, psycopg.Error) and (state := error.sqlstate):
+        if cause := _EXPLANATIONS.get(state) or _EXPLANATIONS.get(state[:2]):
+            return f"{cause} (SQLSTATE {state})."
+        is_shown = state.startswith(_SHOWN_SQLSTATE_CLASSES)
+        message = str(error.diag.message_primary) if is_shown else f"{_UNEXPLAINED} (SQLSTATE {state})."
     elif isinstance(error, pymysql.Error):
         code = error.args[0]
-        message = str(error.args[-1]) if code in _SHOWN_MYSQL_ERRORS else f"the query failed with error {code}"
+        cause = _EXPLANATIONS.get(code, _UNEXPLAINED)
+        message = str(error.args[-1]) if code in _SHOWN_MYSQL_ERRORS else f"{cause} (error {code})."
     return " ".join(message.replace("\0", "").split())[:500]

@@ -8,7 +8,7 @@ from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import closing, contextmanager
 from dataclasses import dataclass, field
-from itertools import chain
+from itertools import chain, takewhile
 from typing import IO, Final
 
 from exports.contacts.aliases import KNOWN_HEADERS, count_known_headers, simplify
@@ -84,7 +84,15 @@ class _Sheet(Table):
         for line in self.lines_above:
             log.skip(line, "above the header")
         id_index = self.header.index(settings.id_column) if settings.id_column else None
-        repair = RowRepair(self.header, self.first_rows, self.reader, log, id_index=id_index, tag_columns=tag_columns)
+        repair = RowRepair(
+            self.header,
+            self.first_rows,
+            self.reader,
+            log,
+            id_index=id_index,
+            tag_columns=tag_columns,
+            tag_separator=settings.tag_separator or ";",
+        )
         has_commas = isinstance(self.reader, WorkbookReader) and settings.decimal_separator == ","
         for batch in repair.apply(self._drop_footer(id_index or 0, log)):
             if has_commas:
@@ -216,7 +224,7 @@ def _find_header(first: Batch, settings: ImportSettings) -> int:
     These candidates are tried in order:
 
     1. The header line that the import settings specify.
-    2. The first row that has at least two known column names and no address, and does not start with a number.
+    2. The first row above the data that has two known column names and no address, and starts with no number.
     3. The first row that has at least as many filled cells as a typical row.
     """
     if settings.header_line is not None:
@@ -227,9 +235,11 @@ def _find_header(first: Batch, settings: ImportSettings) -> int:
     known = KNOWN_HEADERS | {simplify(header) for header in [*settings.columns, settings.id_column or "id"]}
     widths = Counter(len(cells) for cells in filled if cells)
     usual_width = max(widths, key=lambda width: width * widths[width], default=0)
+    # A title can name its author's address, but a wide row with an address is data.
+    above_data = takewhile(lambda cells: len(cells) < max(usual_width, 3) or not _has_address(cells), filled)
     recognized = (
         index
-        for index, cells in enumerate(filled)
+        for index, cells in enumerate(above_data)
         if count_known_headers(cells, known) > 1 and not cells[0].isdigit() and not _has_address(cells)
     )
     wide = (index for index, cells in enumerate(filled) if len(cells) >= usual_width)

@@ -13,6 +13,16 @@ MAX_LINE_LENGTH: Final = 1024 * 1024
 MAX_COLUMNS: Final = 1_000
 MAX_HEADER_LENGTH: Final = 200
 
+ARRAY_SUFFIX: Final = "[]"
+"""Is appended to the header of a sync's column if its values are arrays."""
+ARRAY_SEPARATOR: Final = "|"
+
+SPREADSHEET_ERRORS: Final = frozenset(
+    {"#N/A", "#REF!", "#VALUE!", "#NAME?", "#DIV/0!", "#NUM!", "#NULL!", "#SPILL!", "#CALC!", "#ERROR!"}
+    | {"#NV", "#BEZUG!", "#WERT!", "#ZAHL!"}  # in CSV, Excel translates them
+)
+"""The results of failed formulas. They are invalid in a field of any type, and as an ID."""
+
 UNREADABLE: Final = "\0"
 """A sentinel for a cell whose value cannot be stored as text. A row with such a cell is not imported."""
 NO_RESULT: Final = "\udfff"

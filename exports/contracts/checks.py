@@ -6,7 +6,9 @@ import hashlib
 import ipaddress
 import re
 import zoneinfo
+from collections.abc import Iterable
 from functools import cache
+from itertools import takewhile
 from typing import Final
 
 from django.core.exceptions import ValidationError
@@ -25,6 +27,7 @@ _NAME_CHARACTERS: Final = re.compile(r"[A-Za-z0-9._-]*", re.ASCII)
 _MAX_HOST_LENGTH: Final = 253  # RFC 1035
 _MAX_PATH_BYTES: Final = 1024
 _MAX_PATTERN_LENGTH: Final = 120  # Keeps expanded temporary names below the usual limit of 255 bytes.
+_RFC_4716_BEGIN: Final = re.compile(r"-+ ?BEGIN SSH2 PUBLIC KEY ?-+")
 _MAX_KEY_LENGTH: Final = 16_384  # a 16 kbit RSA key has 2.7 KB of base64
 
 
@@ -169,11 +172,32 @@ def describe_character(character: str) -> str:
     return f"{shown}(U+{ord(character):04X})"
 
 
-def drop_comments(lines: object) -> object:
-    """Remove the comment lines from a list of SSH host keys. ssh-keyscan includes such lines in its output."""
-    if isinstance(lines, list | tuple):
-        return [line for line in lines if not str(line).lstrip().startswith("#")]
-    return lines
+def split_host_keys(texts: object) -> object:
+    """Return one line per SSH host key in a list of texts, without the comment lines that ssh-keyscan prints.
+
+    A key in the RFC 4716 format, which spans several lines, is converted to the OpenSSH format.
+    """
+    if not isinstance(texts, list | tuple) or not all(isinstance(each, str) for each in texts):
+        return texts
+    keys = []
+    lines = (line.strip() for text in texts for line in text.splitlines() or [""])
+    for line in lines:
+        if _RFC_4716_BEGIN.fullmatch(line):
+            keys.append(_convert_rfc_4716(takewhile(lambda each: not each.startswith("----"), lines)))
+        elif not line.startswith("#"):
+            keys.append(line)
+    return keys
+
+
+def _convert_rfc_4716(lines: Iterable[str]) -> str:
+    """Convert the lines between a key's markers. Headers contain a colon, and a backslash continues them."""
+    body = "".join(line for line in "\n".join(lines).replace("\\\n", "").split("\n") if ":" not in line)
+    try:
+        blob = base64.b64decode(body, validate=True)
+    except ValueError:
+        raise ValueError("The key is damaged. Paste it whole, from BEGIN SSH2 PUBLIC KEY to END.") from None
+    key_type = blob[4 : 4 + int.from_bytes(blob[:4], "big")].decode(errors="replace")
+    return f"{key_type} {body}"
 
 
 def check_host_key(value: str) -> str:

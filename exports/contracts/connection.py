@@ -23,7 +23,7 @@ class ConnectionTerms(Terms):
     """Our user name on the partner's server."""
     credential_id: UUID | None = Field(None, title="Password or key")
     """The stored password or private key. It is encrypted and kept outside the contract."""
-    host_keys: Annotated[tuple[HostKey, ...], BeforeValidator(checks.drop_comments)] = Field(
+    host_keys: Annotated[tuple[HostKey, ...], BeforeValidator(checks.split_host_keys)] = Field(
         min_length=1, max_length=10
     )
     """Public keys that identify the server. Add a new key before the partner switches to it."""

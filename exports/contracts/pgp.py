@@ -6,14 +6,16 @@ current time or on installed programs.
 A key's signatures are verified later, by the encryption backend, before the key is used.
 """
 
+import re
 from collections.abc import Iterator
+from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from functools import lru_cache
 from typing import Final
 
-from pysequoia import Cert, Tsk, encrypt
-from pysequoia.packet import Packet, PacketPile, PublicKeyAlgorithm, SignatureType
+from pysequoia import ArmorKind, Cert, Tsk, armor, encrypt
+from pysequoia.packet import Packet, PacketPile, PublicKeyAlgorithm, SignatureType, Tag
 
 EXPIRY_WARNING_PERIOD: Final = timedelta(days=30)
 """How far in advance to warn that a PGP key will expire, so that a new key can be obtained and approved."""
@@ -37,7 +39,7 @@ class RecipientKey:
     """A partner's public key.
 
     `is_legacy` is true if only GnuPG accepts the key, for example because the key has SHA-1
-    self-signatures or lacks key flags.
+    self-signatures, uses a Brainpool curve or lacks key flags.
     """
 
     armored: str
@@ -84,12 +86,17 @@ def read_keys(text: str) -> tuple[RecipientKey, ...]:
         certificates = []
     if not certificates:
         raise ValueError("Paste the whole key, from BEGIN PGP PUBLIC KEY BLOCK to END.")
-    return tuple(map(_read_key, certificates))
+    return tuple(_read_key(certificate, text) for certificate in certificates)
 
 
-def _read_key(certificate: Cert) -> RecipientKey:
+def _read_key(certificate: Cert, text: str) -> RecipientKey:
     fingerprint = certificate.fingerprint.upper()
     packets = list(PacketPile.from_bytes(bytes(certificate)))
+    armored = str(certificate)
+    if not _group_packets(packets)[0].signatures:
+        # Sequoia moves signatures to the end if it does not support their curve, such as Brainpool. GnuPG does.
+        packets = _find_original_packets(text, certificate.fingerprint) or packets
+        armored = armor(b"".join(map(bytes, packets)), ArmorKind.PublicKey)
     components = _group_packets(packets)
     primary = components[0]
     advice = "Ask the partner for its current encryption key."
@@ -104,12 +111,24 @@ def _read_key(certificate: Cert) -> RecipientKey:
     if not expiries:
         raise ValueError(f"All encryption subkeys of {fingerprint} have been revoked. {advice}")
     return RecipientKey(
-        armored=str(certificate).strip() + "\n",
+        armored=armored.strip() + "\n",
         fingerprint=fingerprint,
         user_ids=tuple(packet.user_id for packet in packets if packet.user_id),
         expires_at=min(primary.expires_at, max(expiries)),
         is_legacy=not _is_supported_by_sequoia(certificate),
     )
+
+
+def _find_original_packets(text: str, fingerprint: str) -> list[Packet]:
+    """Return a key's packets in the order in which they were pasted. Of several copies, return the most complete."""
+    keys: list[list[Packet]] = [[]]
+    for block in re.split("(?=-----BEGIN PGP)", text):
+        with suppress(RuntimeError):  # text between the keys
+            for packet in PacketPile.from_bytes(block.encode()):
+                if packet.tag == Tag.PublicKey:
+                    keys.append([])
+                keys[-1].append(packet)
+    return max((key for key in keys[1:] if key[0].fingerprint == fingerprint), key=len, default=[])
 
 
 def _group_packets(packets: list[Packet]) -> list[_Component]:

@@ -241,8 +241,16 @@ class Pipeline:
         return Change(external_id, values, row_hash, unstored)
 
     def _skip_duplicate(self, line: int, *, is_identical: bool) -> None:
+        if not is_identical and self._report.settings.is_query_result:
+            raise ContactDataError(
+                "The query returns several different rows for one ID, usually because of a join. "
+                "Find them with GROUP BY and HAVING count(*) > 1, and make the query return one row per contact."
+            )
         if not is_identical:
-            raise ContactDataError(f"Line {line} repeats the ID of another row with different values.")
+            raise ContactDataError(
+                f"Line {line} repeats the ID of another row with different values. "
+                "Remove one of the rows, or choose another ID column."
+            )
         self._report.skip(line, "exact duplicate of an earlier row")
 
     def _write(self, batch: _Parsing, writer: ContactWriter, checks: Checks) -> None:

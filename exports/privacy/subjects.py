@@ -15,7 +15,8 @@ from django.db.models.functions import Coalesce
 from exports.contacts.identifiers import Hasher, get_hasher, remove_invisible
 from exports.contacts.links import StoredDirectory, load_people
 from exports.contacts.matching import ENTERED, MIN_SHARING_NAMES, SHAREABLE, Identifier, Lookup, Person, get_kinds
-from exports.contacts.normalization import normalize_id, normalize_phone
+from exports.contacts.normalization import normalize_id
+from exports.contacts.phones import normalize_phone
 from exports.errors import ExportError
 from exports.models import Contact, PrivacyIdentifier, PrivacyLink, PrivacyRequest
 from exports.models.contacts import LookupHashes

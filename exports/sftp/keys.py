@@ -89,6 +89,11 @@ def _parse_key(text: str, passphrase: str) -> object:
             "This is a PuTTY key. Convert it with “puttygen key.ppk -O private-openssh -o key” "
             "(in PuTTYgen: Conversions, Export OpenSSH key) and paste the result."
         )
+    if text.startswith("---- BEGIN SSH2 ENCRYPTED PRIVATE KEY"):
+        raise InvalidCredentialError(
+            "This key is in the ssh.com (Tectia) format. Convert it with “ssh-keygen -i -f key > key.openssh”, or, if "
+            "it has a passphrase, with “puttygen key -O private-openssh -o key.openssh”, and paste the result."
+        )
     if text.startswith("-----BEGIN PGP"):
         raise InvalidCredentialError("This is a PGP key. Paste an SSH private key.")
     if _PUBLIC_KEY.match(text):

@@ -26,6 +26,7 @@ from exports.contacts.mapping import (
 from exports.contacts.normalization import TAG_SEPARATORS, DateOrder, fold
 from exports.contacts.readers import is_packed
 from exports.contacts.tables import find_null_marker, open_table
+from exports.contacts.values import ARRAY_SEPARATOR, ARRAY_SUFFIX
 from exports.models import ContactImport, ImportMode
 from exports.states import FieldType
 
@@ -136,6 +137,11 @@ class MappingForm(ParseForm):
         self.settings = suggest_settings(record, self._header)
         self.initial = self.settings.model_dump(include={"id_column", *REMEMBERED_SETTINGS}, exclude_none=True)
         self.initial.setdefault("date_order", suggest_date_order(self._sample))
+        arrays = [
+            row[index] for index, name in enumerate(self._header) if name.endswith(ARRAY_SUFFIX) for row in self._sample
+        ]
+        if any("," in cell or ";" in cell for cell in arrays):
+            self.initial.setdefault("tag_separator", ARRAY_SEPARATOR)
         marker = self.initial.setdefault("null_marker", find_null_marker(self._sample) or "")
         self.fields["null_marker"] = forms.ChoiceField(
             label="Read as empty",

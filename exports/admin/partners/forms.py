@@ -167,7 +167,7 @@ class ConnectionForm(StepForm):
     )
     pasted_host_keys = forms.CharField(
         label="Other host keys",
-        help_text="One per line, from a .pub file or ssh-keyscan.",
+        help_text="From a .pub file or ssh-keyscan, or a block that starts with BEGIN SSH2 PUBLIC KEY.",
         required=False,
         max_length=MAX_PASTED_LENGTH,
         widget=forms.Textarea(_KEY_TEXT),

@@ -13,7 +13,7 @@ from pathlib import Path
 from django.test import override_settings
 
 from config import startup
-from exports.contacts.normalization import normalize_phone
+from exports.contacts.phones import normalize_phone
 from exports.models import Contact, ContactImport, ExportJob, Tenant
 from tests.bench import deployment
 from tests.bench.bench import Bench

@@ -411,6 +411,23 @@ def test_putty_key_is_rejected_with_conversion_instructions(ann: RoleClient, des
     assert not DestinationSecret.objects.exists()
 
 
+def test_ssh_com_key_is_rejected_with_conversion_instructions(ann: RoleClient, destination: Destination) -> None:
+    response = submit_form(ann, url(destination), private_key="---- BEGIN SSH2 ENCRYPTED PRIVATE KEY ----\r\nP2/56w")
+
+    assert "ssh.com (Tectia) format. Convert it with “ssh-keygen -i -f key" in text_of(response)
+
+
+def test_host_key_can_be_pasted_in_the_rfc_4716_format(ann: RoleClient, destination: Destination) -> None:
+    activate(destination)
+    body = OTHER_KEY.split()[1]
+    lines = ['Comment: "converted \\', 'from OpenSSH"', body[:40], body[40:]]
+    pasted = "\r\n".join(["---- BEGIN SSH2 PUBLIC KEY ----", *lines, "---- END SSH2 PUBLIC KEY ----"])
+
+    assert submit_form(ann, url(destination), pasted_host_keys=pasted).status_code == 302
+
+    assert OTHER_KEY in fields_of(ann.get(url(destination)))["host_keys"]
+
+
 def test_revoked_pgp_key_is_rejected_with_the_reason(ann: RoleClient, destination: Destination) -> None:
     activate(destination)
     with run_gnupg() as gnupg:

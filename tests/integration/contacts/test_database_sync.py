@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
 from dataclasses import replace
 from pathlib import Path
 from threading import Event
@@ -85,6 +86,53 @@ def test_scheduled_database_sync_reuses_the_saved_column_mapping(
     assert ContactImport.objects.count() == 2
     DatabaseSync.objects.update(query="SELECT id, email, notes, birthday FROM people")
     assert "are missing: consent" in run_now(manager).detail
+
+
+def test_synced_values_do_not_depend_on_the_servers_settings(
+    manager: RoleClient, tenant: Tenant, crm: CrmDatabase
+) -> None:
+    if crm.engine == "postgresql":
+        crm.execute("CREATE TYPE sport AS ENUM ('golf', 'ski, alpine')")
+        crm.execute("CREATE TABLE members (id int, joined timestamptz, notes bytea, birthday date, sports sport[])")
+        crm.execute("INSERT INTO members VALUES (1, '2026-03-01 00:00Z', 'Zoë', NULL, '{golf,\"ski, alpine\",NULL}')")
+        changes = {"timezone": "'America/New_York'", "datestyle": "German", "bytea_output": "escape"}
+        template = "ALTER DATABASE crm SET {} = {}"
+    else:
+        crm.execute("SET time_zone = '+00:00'")
+        crm.execute("CREATE TABLE members (id int, joined timestamp NULL, notes varbinary(9), birthday date)")
+        crm.execute("INSERT INTO members VALUES (1, '2026-03-01 00:00', 'Zoë', '0000-00-00')")
+        changes = {"time_zone": "'-05:00'", "sql_select_limit": "2"}
+        template = "SET GLOBAL {} = {}"
+    crm.execute("INSERT INTO members (id) VALUES (2), (3)")
+    with ExitStack() as stack:
+        for name, value in changes.items():
+            crm.execute(template.format(name, value))
+            stack.callback(crm.execute, template.format(name, "DEFAULT"))
+
+        preview_and_confirm(manager, set_up(manager, crm, query="SELECT * FROM members"))
+
+    assert read_values(tenant, "joined", normalized=True) == {"1": "2026-03-01", "2": None, "3": None}
+    assert (read_values(tenant, "notes")["1"], read_values(tenant, "birthday")["1"]) == ("Zoë", None)
+    assert ContactImport.objects.get().invalid == 0
+    if crm.engine == "postgresql":
+        assert read_values(tenant, "sports", normalized=True)["1"] == "golf\nski, alpine"
+
+
+def test_failed_sync_gives_the_cause_and_a_remedy(manager: RoleClient, crm: CrmDatabase) -> None:
+    expected = {"(SELECT id FROM people)": "add LIMIT 1"}
+    if crm.engine == "postgresql":
+        # The error with which a standby cancels a query.
+        crm.execute("CREATE FUNCTION conflict() RETURNS int LANGUAGE plpgsql AS 'BEGIN RAISE SQLSTATE ''40001''; END'")
+        expected |= {"conflict()": "hot_standby_feedback", "convert_from('\\xfc', 'UTF8')": "not valid in the encoding"}
+    else:
+        expected |= {"repeat(email, 10000000)": "is incomplete. Raise the server's max_allowed_packet"}
+    for expression, remedy in expected.items():
+        set_up(manager, crm, query=f"SELECT id, {expression} AS notes FROM people")
+        assert remedy in ContactImport.objects.latest("created_at").detail
+
+    submit_form(manager, set_up(manager, crm, query="SELECT a.id, b.email FROM people a, people b") + "mapping/")
+    run_imports()
+    assert "usually because of a join" in ContactImport.objects.latest("created_at").detail
 
 
 def test_interrupted_database_sync_deletes_no_contacts(manager: RoleClient, crm: CrmDatabase) -> None:

@@ -92,7 +92,8 @@ def test_encoding_is_detected_even_if_the_first_megabyte_is_ascii(
 
 
 EXPORTS = {
-    "Salesforce": "Id=1,AccountId=9,LastName=L,FirstName=G,Phone=,MobilePhone=P,Email=E,MailingCountry=C,Description=N",
+    "Salesforce": "Id=1,AccountId=9,LastName=L,FirstName=G,Phone=P,MobilePhone=Q,Email=E"
+    ",MailingCountry=C,Description=N",
     "HubSpot": "Record ID=1,First Name=G,Last Name=L,Email=E,Phone Number=P,Associated Company=O,Country/Region=C",
     "Pipedrive": "Person - ID=1,Person - Name=G L,Person - First name=G,Person - Last name=L,Person - Organization=O"
     ",Person - Email - Work=,Person - Email - Home=E,Person - Phone - Work=P,Person - Phone - Mobile=",

@@ -2,6 +2,7 @@
 
 import hashlib
 import io
+import re
 import subprocess
 import zipfile
 from collections.abc import Iterator
@@ -88,6 +89,16 @@ def test_can_encrypt_to_a_pgp_key_without_usage_flags(gnupg: GnuPG) -> None:
     gnupg.run("--import", stdin=subprocess.check_output(command, timeout=120))
 
     assert gnupg.decrypt(make_file(pgp_keys=export_key(gnupg))) == CONTENT
+
+
+def test_can_encrypt_to_a_brainpool_key(gnupg: GnuPG) -> None:
+    gnupg.run("--quick-gen-key", NAME, "brainpoolP256r1", "default", "1y")
+    (fingerprint,) = re.findall(r"fpr:+(\w+)", gnupg.run("--with-colons", "--list-keys").decode())
+    gnupg.run("--quick-add-key", fingerprint, "brainpoolP256r1", "encr", "1y")
+    stored = make_contract(pgp_keys=gnupg.make_key("other") + export_key(gnupg)).pgp_keys
+    gnupg.run("--yes", "--delete-secret-keys", find_usable_keys(stored)[0].fingerprint)
+
+    assert gnupg.decrypt(make_file(pgp_keys=stored)) == CONTENT
 
 
 def test_expired_sha1_pgp_key_is_not_used(gnupg: GnuPG) -> None:

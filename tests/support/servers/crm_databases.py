@@ -65,6 +65,7 @@ def run_mariadb() -> Iterator[CrmDatabase]:
         setup.write_text(
             "CREATE DATABASE crm CHARACTER SET utf8mb4;\n"
             f"GRANT ALL ON crm.* TO crm@'127.0.0.1' IDENTIFIED BY '{password}';\n"
+            "GRANT SUPER ON *.* TO crm@'127.0.0.1';\n"  # to change the global settings
         )
         common = [
             "--no-defaults",

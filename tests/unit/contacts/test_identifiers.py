@@ -2,7 +2,8 @@
 
 import pytest
 
-from exports.contacts.identifiers import Hasher, find_emails, find_phones
+from exports.contacts.identifiers import Hasher, find_emails
+from exports.contacts.phones import find_phones
 
 HASHER = Hasher(b"key")
 

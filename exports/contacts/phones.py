@@ -1,0 +1,181 @@
+"""Converts phone numbers to E.164, without ever making up a number that the text does not contain.
+
+libphonenumber alone would dial the letters of a label, and join two numbers into one.
+"""
+
+import re
+import unicodedata
+from dataclasses import dataclass
+from functools import cache
+from typing import Final
+
+import phonenumbers
+from phonenumbers import PhoneMetadata, PhoneNumber
+
+MAX_DIGITS: Final = 15
+"""The maximum length of an international number (ITU-T E.164)."""
+MAX_TEXT_LENGTH: Final = 250
+MIN_NATIONAL_DIGITS: Final = 6
+"""The length from which a group of digits is a number of its own, not an area code or part of a remark."""
+
+_PLAIN: Final = re.compile(r"\+?[0-9 ()-]{6,30}")
+_PUNCTUATION: Final = str.maketrans("", "", " ()-")
+_FLOAT: Final = re.compile(r"(\+?\d{7,})[.,]0+")
+_MANGLED: Final = re.compile(
+    r"\d[^\W\d_xX]\d|\d[Ee][+-]\d"  # a letter among the digits, or scientific notation
+    r"|^\+?\d{7,}[.,]\d\d?$|^\d\d?[./]\d\d?[./]\d{4}$"  # a fraction, or a date
+)
+_SEPARATOR: Final = re.compile(r"[^\d\s()\[\]./+\u2010-\u2015\u2212-]+|[\r\n]|(?<=\d)[\s(]*(?=\+)")
+_NON_DIGITS: Final = re.compile(r"\D")
+_EXTENSION: Final = re.compile(r"\W*(x|ext|extension|#)\W*\d{1,6}\W*$", re.IGNORECASE)
+_MIN_UNPREFIXED_DIGITS: Final = 8
+_MIN_INTERNATIONAL_DIGITS: Final = 11
+
+
+def normalize_phone(text: str, country: str = "") -> str | None:
+    """Return a phone number in E.164, or None unless `text` contains exactly one.
+
+    A national number needs `country`, an ISO alpha-2 code. Labels and extensions are dropped.
+    """
+    if _PLAIN.fullmatch(text) and (number := _parse_common(text.translate(_PUNCTUATION), country)):
+        return number
+    numbers = _parse_all(text, country) if len(text) <= MAX_TEXT_LENGTH else []
+    return numbers[0] if len(numbers) == 1 else None
+
+
+def find_phones(text: str, country: str = "") -> list[str]:
+    """Return the phone numbers in text such as `+49 30 123456 (office), 0171 2345678`, in E.164."""
+    return list(dict.fromkeys(filter(None, _parse_all(text[: 4 * MAX_TEXT_LENGTH], country))))
+
+
+def _parse_all(text: str, country: str) -> list[str | None]:
+    """Return one item for each part of `text` that should be a number. It is None if that part is invalid."""
+    text = "".join(char for char in unicodedata.normalize("NFKC", text) if unicodedata.category(char) != "Cf")
+    text = _EXTENSION.sub("", text.strip().removeprefix("'"))
+    if match := _FLOAT.fullmatch(text):  # written by a program that took the number for a quantity
+        text = match[1]
+    if _MANGLED.search(text):
+        return [None]
+    pieces = _SEPARATOR.split(text)
+    numbers: list[str | None] = []
+    for piece in pieces:
+        for part in _split_at_slashes(piece, country):
+            digits = _NON_DIGITS.sub("", part)
+            if numbers and 0 < len(digits) < _MIN_UNPREFIXED_DIGITS:
+                # The end of a second number, as in "030 123456 / 654321", or a remark such as "after 6".
+                if part is not piece or len(digits) >= MIN_NATIONAL_DIGITS:
+                    numbers.append(None)
+            elif digits:
+                # What is left of "0800 123 TAXI" has a possible length, so next to words a number must be valid.
+                numbers.append(_parse(part, country, is_strict=len(pieces) > 1))
+    return numbers
+
+
+def _split_at_slashes(text: str, country: str) -> list[str]:
+    """Split at each slash that follows a whole number. Other slashes follow an area code, as in "030 / 123456"."""
+    parts = text.split("/")
+    numbers = parts[:1]
+    for part in parts[1:]:
+        number = _try_parse(numbers[-1], country)
+        if number and len(str(number.national_number)) >= MIN_NATIONAL_DIGITS and _is_possible(number):
+            numbers.append(part)
+        else:
+            numbers[-1] += f" {part}"
+    return numbers if len(numbers) > 1 else [text]
+
+
+def _parse(text: str, country: str, *, is_strict: bool) -> str | None:
+    number = _try_parse(text, country)
+    digits = _NON_DIGITS.sub("", text)
+    plan = _get_plan(country)
+    if plan and plan.has_trunk_zero and "+" not in text and not text.lstrip(" ([").startswith("0"):
+        number = _choose_reading(number, digits, plan.calling_code)
+        is_strict = True
+    # Without a reason for doubt, accept number ranges that were assigned after the library's release.
+    if number is None or not _is_possible(number) or (is_strict and not phonenumbers.is_valid_number(number)):
+        return None
+    e164 = phonenumbers.format_number(number, phonenumbers.PhoneNumberFormat.E164)
+    return e164 if len(e164) <= MAX_DIGITS + 1 else None
+
+
+def _choose_reading(national: PhoneNumber | None, digits: str, calling_code: str) -> PhoneNumber | None:
+    """Read digits from which a spreadsheet may have dropped either the trunk prefix or the plus sign."""
+    if national and phonenumbers.is_valid_number(national):
+        usual = phonenumbers.format_number(national, phonenumbers.PhoneNumberFormat.NATIONAL)
+        if len(digits) < _MIN_INTERNATIONAL_DIGITS or _NON_DIGITS.sub("", usual) == digits:
+            return national
+    international = _try_parse(f"+{digits}", "")
+    if international and phonenumbers.is_valid_number(international):
+        return international if digits.startswith(calling_code) else None
+    return national
+
+
+def _try_parse(text: str, country: str) -> PhoneNumber | None:
+    try:
+        return phonenumbers.parse(text, country or None)
+    except phonenumbers.NumberParseException:
+        return None
+
+
+def _is_possible(number: PhoneNumber) -> bool:
+    return phonenumbers.is_possible_number_with_reason(number) == phonenumbers.ValidationResult.IS_POSSIBLE
+
+
+@dataclass(frozen=True, slots=True)
+class _Plan:
+    """The parts of a country's numbering plan that decide the common cases."""
+
+    calling_code: str
+    has_trunk_zero: bool
+    lengths: frozenset[int]
+    national_number: re.Pattern[str]
+    trunk_prefix: re.Pattern[str]
+    international_prefix: re.Pattern[str]
+
+
+@cache
+def _get_plan(country: str) -> _Plan | None:
+    metadata = PhoneMetadata.metadata_for_region(country)
+    if metadata is None or metadata.general_desc is None or metadata.country_code is None:
+        return None
+    code = str(metadata.country_code)
+    main_country = phonenumbers.region_code_for_country_code(metadata.country_code)
+    main = _get_plan(main_country) if main_country != country else None
+    lengths = set(metadata.general_desc.possible_length) - set(metadata.general_desc.possible_length_local_only)
+    return _Plan(
+        calling_code=code,
+        has_trunk_zero=metadata.national_prefix == "0",
+        lengths=main.lengths if main else frozenset(each for each in lengths if len(code) + each <= MAX_DIGITS),
+        national_number=re.compile(metadata.general_desc.national_number_pattern or "$^"),
+        trunk_prefix=re.compile(metadata.national_prefix_for_parsing or "$^"),
+        international_prefix=re.compile(metadata.international_prefix or "$^"),
+    )
+
+
+@cache
+def _get_plans_by_calling_code() -> dict[str, _Plan | None]:
+    return {str(code): _get_plan(regions[0]) for code, regions in phonenumbers.COUNTRY_CODE_TO_REGION_CODE.items()}
+
+
+def _parse_common(digits: str, country: str) -> str | None:
+    """Parse a number that needs no rewriting, many times faster than `_parse`. Return None for any other."""
+    if digits.startswith("+"):
+        plans = _get_plans_by_calling_code()
+        plan = plans.get(digits[1:2]) or plans.get(digits[1:3]) or plans.get(digits[1:4])
+        if plan is None:
+            return None
+        national = digits[1 + len(plan.calling_code) :]
+    else:
+        plan = _get_plan(country)
+        if plan is None or plan.international_prefix.match(digits) or digits.startswith(plan.calling_code):
+            return None
+        if plan.has_trunk_zero and not digits.startswith("0"):
+            return None
+        national = digits
+    if prefix := plan.trunk_prefix.match(national):
+        if prefix[0] != "0" or prefix.lastindex:
+            return None
+        national = national[1:]
+    if len(national) in plan.lengths and national[0] != "0" and plan.national_number.fullmatch(national):
+        return f"+{plan.calling_code}{national}"
+    return None

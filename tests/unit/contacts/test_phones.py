@@ -1,0 +1,83 @@
+"""A phone number is read as it was written, or it is invalid. It is never made up."""
+
+import phonenumbers
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from exports.contacts.phones import find_phones, normalize_phone
+
+MOBILE = "+491712345678"
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "+49 171 2345678 Handy",
+        "Tel.: 0171 / 234 56 78",
+        "(0171) 2345678 (privat, ab 18 Uhr)",
+        "+49 (0)171/2345678",
+        "0171-2345678 ext. 12",
+        "491712345678.0",
+        "1712345678",
+        "'+491712345678",
+        "\u202a+49 171 2345678\u202c",
+    ],
+)
+def test_labels_and_spreadsheet_damage_do_not_change_a_number(text: str) -> None:
+    assert normalize_phone(text, "DE") == MOBILE
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "030 123456 / 654321",
+        "030 123456 / 57",
+        "030 123456 oder 654321",
+        "030 123456, 0171 2345678",
+        "030 123456 030 654321",
+        "+49 800 123 TAXI",
+        "030 12345O8",
+        "4.91712E+11",
+        "491712345678.5",
+        "01.02.2020",
+        "17123456789",  # a German mobile number without its zero, or an American one without its plus sign
+        "436641234567",
+    ],
+)
+def test_text_that_is_not_exactly_one_number_is_invalid(text: str) -> None:
+    assert normalize_phone(text, "DE") is None
+
+
+@pytest.mark.parametrize("separator", [" / ", ", ", " oder ", "\n", " (office); ", " ::: ", " "])
+def test_every_number_in_a_cell_is_found(separator: str) -> None:
+    assert find_phones(f"030 123456{separator}+49 171 2345678", "DE") == ["+4930123456", MOBILE]
+
+
+def test_the_end_of_a_second_number_is_not_taken_for_a_number() -> None:
+    assert find_phones("030 123456 / 654321", "DE") == ["+4930123456"]
+
+
+def test_example_numbers_of_every_country_are_read_in_both_notations() -> None:
+    formats = phonenumbers.PhoneNumberFormat
+    misread = []
+    for country in phonenumbers.SUPPORTED_REGIONS:
+        for kind in (phonenumbers.PhoneNumberType.FIXED_LINE, phonenumbers.PhoneNumberType.MOBILE):
+            if number := phonenumbers.example_number_for_type(country, kind):
+                expected = phonenumbers.format_number(number, formats.E164)
+                for notation in (formats.NATIONAL, formats.INTERNATIONAL):
+                    text = phonenumbers.format_number(number, notation)
+                    if normalize_phone(text, country) != expected:
+                        misread.append((country, text))
+
+    assert misread == []
+
+
+@settings(max_examples=1_000)
+@given(st.sampled_from(sorted(phonenumbers.SUPPORTED_REGIONS)), st.data())
+def test_fast_path_agrees_with_the_full_parser(country: str, data: st.DataObject) -> None:
+    code = phonenumbers.country_code_for_region(country)
+    prefix = data.draw(st.sampled_from(["", "0", "00", f"+{code}", f"+{code}0", str(code)]))
+    text = prefix + data.draw(st.text("0123456789", min_size=6, max_size=12))
+
+    assert normalize_phone(text, country) == normalize_phone(f"{text}\t", country)  # the tab rules out the fast path
