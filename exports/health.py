@@ -83,7 +83,8 @@ class Work(Enum):
     SCHEDULES = ("Schedule late", ("bulk", BEAT))
     BULK_ACTIONS = ("Bulk action late", ("bulk", BEAT))
     CONNECTION_TESTS = ("Test late", ("acknowledgments", BEAT))
-    IMPORTS = ("Import late", ("imports", "bulk", BEAT))
+    IMPORTS = ("Import late", ("imports", BEAT))
+    IMPORT_RESTARTS = ("Import interrupted", ("bulk", BEAT))
     SYNCS = ("Sync late", ("bulk", BEAT))
     PRIVACY_REQUESTS = ("Request late", ("maintenance", BEAT))
     NOTICES = ("Notice not sent", ("maintenance", BEAT))
@@ -125,7 +126,7 @@ class Stall:
     subject: str
     since: datetime
     cause: str = Cause.UNKNOWN
-    reason: str = "No process has picked it up. Check the logs."
+    reason: str = "No process has been able to start it. Check the logs."
 
 
 @dataclass(frozen=True, slots=True)
@@ -287,7 +288,7 @@ def _find_imports(scope: TenantScope) -> Iterator[Stall]:
         yield replace(stall, cause=Cause.BUSY, reason=describe_wait(record)) if is_busy else stall
     for record in _list_overdue(records.filter(status=ImportStatus.RUNNING), F("lease_expires_at")):
         reason = "Its process stopped, and it has not been restarted."
-        yield Stall(Work.IMPORTS, record, record.name or str(record), record.due, reason=reason)
+        yield Stall(Work.IMPORT_RESTARTS, record, record.name or str(record), record.due, reason=reason)
     failed = records.filter(source=ImportSource.SYNC, status=ImportStatus.FAILED, is_dismissed=False)
     for record in failed.order_by("created_at")[:MAX_STALLS]:
         yield Stall(Work.SYNCS, record, record.name, record.created_at, Cause.FAILED, record.detail)

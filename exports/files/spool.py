@@ -112,7 +112,7 @@ def require_space() -> None:
     with open_spool() as directory:
         status = os.fstatvfs(directory)
     if status.f_bavail * status.f_frsize < min_free:
-        raise SpoolError(f"The disk of the spool directory has less than {min_free} bytes free.")
+        raise SpoolError(f"The disk of the spool directory has less than {min_free / 2**20:,.0f} MiB free.")
 
 
 def find_problem() -> str:

@@ -140,7 +140,6 @@ def find_waiting(scope: TenantScope) -> list[Waiting]:
     whole destination.
     """
     own_hold = Hold.objects.filter(job_id=OuterRef("id"), version=OuterRef("version"), ended_at=None)
-    own_hold = own_hold.exclude(until__lte=Now())  # An expired hold stays open while no process ends it.
     delay = Hold.objects.filter(job_id=OuterRef("id"), cause=HoldCause.DELAYED)
     start = Coalesce(delay.values(end=Coalesce("ended_at", "until")).order_by("-end")[:1], "created_at")
     queued = ExportJob.objects.annotate(start=start).filter(

@@ -60,6 +60,9 @@ CREATE_WORK: dict[str, Callable[[Destination, float], object]] = {
     "imports": lambda partner, seconds: ImportFactory.create(
         tenant=partner.tenant, status="Queued", queued_at=ago(seconds)
     ),
+    "import_restarts": lambda partner, seconds: ImportFactory.create(
+        tenant=partner.tenant, status="Running", lease_expires_at=ago(seconds)
+    ),
     "syncs": lambda partner, seconds: SyncFactory.create(tenant=partner.tenant, next_run_at=ago(seconds)),
     "privacy_requests": _create_privacy_request,
     "notifications": _create_notification,

@@ -11,7 +11,7 @@ from django.core.exceptions import PermissionDenied
 from django.db import connections
 
 from exports.actions import team
-from exports.models import AuditEntry, ExportJob, Invitation, Membership, Tenant
+from exports.models import AuditEntry, ExportJob, Invitation, Tenant
 from exports.states import Status
 from tests.support.console.pages import EXPORTS, fields_of, signed_in
 from tests.support.constants import ALIASES, EXPORTS_URL, PASSWORD
@@ -121,7 +121,9 @@ def test_team_action_does_not_trust_the_user_that_it_is_given(
         run_as("api", action, owner, administrator, tenant)
 
 
-def test_user_can_give_up_their_own_access(administrator: User) -> None:
-    assert signed_in(administrator).post(f"/admin/team/{administrator.id}/remove/").status_code == 302
+def test_user_can_give_up_their_own_access(administrator: User, tenant: Tenant) -> None:
+    form = {"roles": [Group.objects.get(name="Export viewers").id], "tenants": [tenant.id], "is_active": "on"}
 
-    assert not Membership.objects.exists()
+    assert signed_in(administrator).post(f"/admin/team/{administrator.id}/", form).status_code == 302
+
+    assert administrator.groups.get().name == "Export viewers"

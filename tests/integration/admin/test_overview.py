@@ -59,7 +59,7 @@ def test_overview_reports_failed_exports_but_not_healthy_ones(
         ({"reason": "The partner moves."}, "The partner moves. 2 h ago Open partner"),
         ({"cause": HoldCause.UNREACHABLE, "reason": "No route to host."}, "No route to host. 2 h ago Open partner"),
         ({"cause": HoldCause.FULL, "reason": "Full."}, "The partner's limit of concurrent exports is reached."),
-        (None, "No process has picked it up. Check the logs. 2 h ago Check health"),
+        (None, "No process has been able to start it. Check the logs. 2 h ago Check health"),
     ],
 )
 def test_overview_shows_why_exports_to_a_partner_are_delayed(

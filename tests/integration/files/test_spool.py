@@ -168,7 +168,7 @@ def test_low_disk_space_raises_spool_error(settings: Any) -> None:
     require_space()
 
     settings.EXPORTS = replace(get_settings(), spool_min_free_bytes=2**62)
-    with pytest.raises(SpoolError, match="bytes free"):
+    with pytest.raises(SpoolError, match="MiB free"):
         require_space()
 
 

@@ -27,17 +27,31 @@ _LOST_ACCESS = "accounts/test_lost_access.py"
 _RECOVERY = "accounts/test_account_recovery.py"
 _STALLS = "operations/test_stalls.py"
 GUARDS = [
-    ("actions.team", "        check_actors_finally()\n", "", _LOST_ACCESS),
+    ("actions.team", "check_actors_finally()", "pass", _LOST_ACCESS),
     ("actions.team", "not user.has_perm(permission)", "False", _LOST_ACCESS),
     ("actors", "set(connections.all())", "[connections['default']]", _LOST_ACCESS),
     ("api.clients", "token.approver_id is not None", "False", _LOST_ACCESS),
-    ("actions.bulk_action", "scope.covers(item.job.tenant_id)", "True", "admin/test_bulk.py"),
+    (
+        "actions.bulk_action",
+        "scope.covers(item.job.tenant_id)",
+        "True",
+        "admin/test_bulk.py::test_bulk_action_stops_when_its_user_is_deactivated",
+    ),
     ("actions.team", "Credential.PASSWORD in credentials", "False", _RECOVERY),
     ("actions.team", ", password=user.password", "", _RECOVERY),
-    ("access", "while name in inviters", "if name in inviters", "accounts/test_invitations.py"),
-    ("health", "BEAT in down and not is_broker_ready()", "False", _STALLS),
-    ("health", "~Exists(later), ", "", _STALLS),
-    ("queries.attention", "own_hold.exclude(until__lte=Now())", "own_hold", _STALLS),
+    (
+        "access",
+        "while name in inviters",
+        "if name in inviters",
+        "accounts/test_invitations.py::test_accounts_that_one_person_may_control_cannot_approve_for_each_other",
+    ),
+    (
+        "health",
+        "BEAT in down and not is_broker_ready()",
+        "False",
+        f"{_STALLS}::test_broker_outage_is_not_blamed_on_the_processes",
+    ),
+    ("health", "~Exists(later), ", "", f"{_STALLS}::test_missed_run_is_reported_until_the_partners_next_export"),
     ("delivery.publishing", "reason is NotPublishedReason.ORIGINAL_DELIVERED", "False", _CORRECTIONS),
     ("delivery.verdicts.proof_rules", "_INCOMPLETE if case.is_incomplete", "_INCOMPLETE if False", _CORRECTIONS),
     ("queue.replacements", "overwrites and contract.control_files", "False", _CORRECTIONS),
