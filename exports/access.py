@@ -97,6 +97,7 @@ VIEW_PERMISSIONS = frozenset(
         "view_schedule",
         "view_contactfield",
         "view_contactimport",
+        "view_identifierlist",
     }
 )
 """The permissions that all roles share.
@@ -133,7 +134,7 @@ GROUPS: dict[str, frozenset[str]] = {
     "Privacy officers": VIEW_PERMISSIONS
     | {"view_contact", "view_privacyrequest", "add_privacyrequest", "change_privacyrequest"},
     "Contact managers": VIEW_PERMISSIONS
-    | {"view_contact", "add_contactimport", "change_contactfield", "change_databasesync"},
+    | {"view_contact", "add_contactimport", "change_contactfield", "change_databasesync", "change_identifierlist"},
     "Export administrators": VIEW_PERMISSIONS | ADMIN_PERMISSIONS,
 }
 """The permissions of each role. Each role covers a different duty, and a user may have several roles."""
@@ -144,7 +145,7 @@ ROLE_SUMMARIES = {
     APPROVERS: "replace failed and unknown exports",
     "Reconciliation staff": "reconcile and correct outcomes",
     "Privacy officers": "see contacts, and record objections and erasures",
-    "Contact managers": "see and import contacts, and manage fields and database syncs",
+    "Contact managers": "see and import contacts, and manage fields, lists and database syncs",
     "Export administrators": "manage partners, schedules, API clients and the team",
 }
 

@@ -209,6 +209,7 @@ class Authorization(StrEnum):
     CONTACT_SUPPRESSED = "ContactSuppressed"
     """The file must be rebuilt, because it includes a contact that was suppressed after the build started."""
     CONTACT_DELETED = "ContactDeleted"
+    LIST_CHANGED = "ListChanged"
     CONTACT_CHANGED = "ContactChanged"
     """The file must be rebuilt, because values of one of its contacts changed after the build started.
 
@@ -278,6 +279,26 @@ class IdentifierKind(StrEnum):
     PHONE = "phone"
     POSTAL = "postal"
     NAME = "name"
+
+
+class ListKind(StrEnum):
+    """The kind of identifier that a list holds."""
+
+    PHONE = "phone"
+    EMAIL = "email"
+    POSTAL = "postal"
+    NAME_POSTAL = "name_postal"
+    ID = "id"
+
+    @property
+    def label(self) -> str:
+        return {
+            ListKind.PHONE: "Phone number",
+            ListKind.EMAIL: "Email address",
+            ListKind.POSTAL: "Postal address",
+            ListKind.NAME_POSTAL: "Name and postal address",
+            ListKind.ID: "Contact ID",
+        }[self]
 
 
 class LinkState(StrEnum):
@@ -401,6 +422,8 @@ class Operator(StrEnum):
     HAS_ANY = "has_any"
     HAS_ALL = "has_all"
     HAS_NONE = "has_none"
+    NOT_ON_LIST = "not_on_list"
+    ON_LIST = "on_list"
 
 
 class ColumnFormat(StrEnum):

@@ -2,7 +2,7 @@
 
 import csv
 import json
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from itertools import groupby
 from typing import Any, Final
@@ -13,9 +13,11 @@ from django.http import QueryDict
 from exports.admin.contract_text import OPERATOR_LABELS, describe_preference, join_values
 from exports.admin.rows import Row, RowForm, RowFormSet, TypedSelect, make_formset
 from exports.contacts.conditions import (
+    LIST_FIELDS,
     MAX_CONDITIONS,
     POSTAL_ADDRESS,
     WITH_DAYS,
+    WITH_LIST,
     WITH_SEVERAL_VALUES,
     WITHOUT_VALUE,
     Condition,
@@ -27,7 +29,8 @@ from exports.contacts.conditions import (
 )
 from exports.contacts.field_types import TYPES
 from exports.contacts.fields import EXTERNAL_ID
-from exports.files.conditions import Fields, compose_condition
+from exports.files.conditions import Fields, compose_entry
+from exports.models import IdentifierList
 
 _HINTS: Final = (
     {name: each.example for name, each in TYPES.items()}
@@ -49,16 +52,20 @@ class ConditionForm(RowForm):
         label="Comparison",
         choices=OPERATOR_LABELS,
         required=False,
-        widget=TypedSelect.for_options({name: each.operators for name, each in TYPES.items()}),
+        widget=TypedSelect.for_options(
+            {name: each.operators for name, each in TYPES.items()} | dict.fromkeys(LIST_FIELDS, WITH_LIST)
+        ),
     )
     value = forms.CharField(required=False, widget=forms.TextInput({"data-hints": json.dumps(_HINTS)}))
     include_empty = forms.BooleanField(label="or empty", required=False)
     group = forms.CharField(required=False, widget=forms.HiddenInput)
     """Adjacent rows with the same non-empty value form a group."""
 
-    def __init__(self, **kwargs: Any) -> None:
+    def __init__(self, *, list_names: Mapping[str, list[str]], **kwargs: Any) -> None:
         super().__init__(**kwargs)
-        self.add_field_picker()
+        self.add_field_picker([(key, f"{LIST_FIELDS[key].label} (lists)") for key in list_names])
+        self.fields["field"].widget.types |= {key: [key] for key in list_names}
+        self.fields["value"].widget.attrs["data-choices"] = json.dumps({"boolean": ["Yes", "No"], **list_names})
 
     def from_row(self, row: Row) -> dict[str, Any]:
         values = row.get("values", ())
@@ -75,7 +82,7 @@ class ConditionForm(RowForm):
 
     def check_record(self, record: Condition) -> None:
         """Check that the condition's operator and values suit the type of its contact field."""
-        compose_condition(record, self.contact_fields)
+        compose_entry(record, self.contact_fields)
 
 
 class GroupingFormSet(RowFormSet):
@@ -92,6 +99,7 @@ class GroupingFormSet(RowFormSet):
             for condition in walk([entry])
         ]
         super().__init__(data, contact_fields=contact_fields, rows=flat)
+        self.form_kwargs["list_names"] = _find_list_names(contact_fields)
 
     @property
     def sections(self) -> list[tuple[bool, list[tuple[int, RowForm]]]]:
@@ -121,6 +129,13 @@ class GroupingFormSet(RowFormSet):
                 case [self.prefix, index, "remove"]:
                     del rows[int(index)]
         return _nest(rows)
+
+
+def _find_list_names(fields: Fields) -> dict[str, list[str]]:
+    """Return the names of the tenant's lists, by the key that a condition has for their kind."""
+    lists = IdentifierList.objects.filter(tenant_id__in={each.tenant_id for each in fields.values()}).order_by("name")
+    names = {key: [each.name for each in lists if each.kind == kind] for key, kind in LIST_FIELDS.items()}
+    return {key: each for key, each in names.items() if each}
 
 
 def _get_group(form: RowForm) -> str:

@@ -6,7 +6,17 @@ from typing import Any, Final
 
 from django.template.defaultfilters import pluralize
 
-from exports.contacts.conditions import POSTAL_ADDRESS, WITH_DAYS, Condition, Entry, Group, OneRowPer, walk
+from exports.contacts.conditions import (
+    LIST_FIELDS,
+    POSTAL_ADDRESS,
+    WITH_DAYS,
+    Condition,
+    Entry,
+    Group,
+    OneRowPer,
+    find_list_conditions,
+    walk,
+)
 from exports.contacts.field_types import TYPES
 from exports.contacts.fields import get_fields
 from exports.contracts.checks import decode_host_key, fingerprint
@@ -38,6 +48,8 @@ OPERATOR_LABELS: Final = {
     Operator.LESS: "is less than",
     Operator.EMPTY: "is empty",
     Operator.NOT_EMPTY: "has a valid value",
+    Operator.NOT_ON_LIST: "is not on list",
+    Operator.ON_LIST: "is on list",
 }
 FORMAT_LABELS: Final = {
     ColumnFormat.AS_STORED: "As imported",
@@ -114,6 +126,8 @@ def describe_condition(entry: Entry, fields: Fields) -> str:
 
 def _describe_comparison(condition: Condition, fields: Fields) -> str:
     label = OPERATOR_LABELS[condition.operator]
+    if kind := LIST_FIELDS.get(condition.field):
+        return f"{kind.label} {label} {condition.values[0]}"
     values = join_values(condition.values)
     comparison = label.replace("…", values) if condition.operator in WITH_DAYS else f"{label} {values}".rstrip()
     or_empty = ", or is empty" if condition.include_empty else ""
@@ -142,6 +156,8 @@ def describe_explanation(explanation: Explanation, contact: Contact) -> str:
         original = contact.get_original(field)
         invalid = " (invalid)" if original and not contact.get_normalized(field) else ""
         values.append(f"{field.label} is “{original}”{invalid}." if original else f"{field.label} is empty.")
+    if find_list_conditions([step.entry]):
+        values.append("An invalid or incomplete value also fails a condition on a list.")
     source = "contract" if step.kind is StepKind.CONTRACT_CONDITION else "export"
     condition = describe_condition(step.entry, get_fields(contact.tenant_id))
     return " ".join([f"The {source} requires “{condition}”.", *values])

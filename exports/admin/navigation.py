@@ -18,7 +18,7 @@ from exports.compat.redirects import is_local_url
 class Entry:
     """A sidebar link, shown only to users with `permission`. `url_name` is in the admin namespace."""
 
-    label: Promise
+    label: str | Promise
     url_name: str
     permission: str
 
@@ -39,6 +39,7 @@ SECTIONS: Final[dict[str | Promise, list[Entry]]] = {
         Entry(_("Contacts"), "exports_contact_changelist", "exports.view_contact"),
         Entry(_("Imports"), "imports", "exports.view_contactimport"),
         Entry(_("Fields"), "fields", "exports.view_contactfield"),
+        Entry("Lists", "lists", "exports.view_identifierlist"),
         Entry(_("Privacy requests"), "privacy_requests", "exports.view_privacyrequest"),
     ],
     _("Setup"): [

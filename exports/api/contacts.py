@@ -28,13 +28,9 @@ from exports.models import AuditEntry, ClientScope, Contact
 from exports.queries.explanations import Answer, explain_for_partners
 
 
-class ParseQuery(TenantQuery):
-    """Query parameters that control how dates, tags and phone numbers in the request body are parsed."""
-
-    date_order = serializers.ChoiceField([each.value for each in DateOrder], required=False)
-    tag_separator = serializers.ChoiceField(TAG_SEPARATORS, required=False, help_text="By default, each of them.")
+class CountryQuery(TenantQuery):
     default_country = serializers.CharField(
-        required=False, help_text="For phone numbers of contacts without a country."
+        required=False, help_text="For phone numbers without a country code, in rows without a country."
     )
 
     def validate_default_country(self, text: str) -> str:
@@ -43,6 +39,13 @@ class ParseQuery(TenantQuery):
         if code is None:
             raise serializers.ValidationError("Expected a country name or code, such as DE.")
         return code
+
+
+class ParseQuery(CountryQuery):
+    """Query parameters that control how dates, tags and phone numbers in the request body are parsed."""
+
+    date_order = serializers.ChoiceField([each.value for each in DateOrder], required=False)
+    tag_separator = serializers.ChoiceField(TAG_SEPARATORS, required=False, help_text="By default, each of them.")
 
 
 @extend_schema_field({"oneOf": [{"type": "string", "nullable": True}, {"type": "number"}, {"type": "boolean"}]})

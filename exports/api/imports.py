@@ -8,9 +8,10 @@ from tempfile import TemporaryFile
 from typing import IO, Any, ClassVar, Final
 
 from django.db import IntegrityError
+from django.db.models import QuerySet
 from django.utils.http import parse_header_parameters
 from drf_spectacular.types import OpenApiTypes
-from drf_spectacular.utils import OpenApiParameter
+from drf_spectacular.utils import OpenApiParameter, extend_schema, extend_schema_view
 from rest_framework import exceptions, serializers
 from rest_framework.request import Request
 from rest_framework.response import Response
@@ -18,7 +19,7 @@ from rest_framework.reverse import reverse
 
 from exports.api import schema
 from exports.api.clients import ClientViewSet
-from exports.api.contacts import ParseQuery
+from exports.api.contacts import CountryQuery, ParseQuery
 from exports.api.errors import TooLargeError, error_response
 from exports.api.pagination import Pagination
 from exports.api.strict import PageQuery, StrictSerializer
@@ -29,7 +30,7 @@ from exports.contacts.uploads import CHUNK_BYTES
 from exports.contacts.values import MAX_FILE_BYTES, TOO_LARGE
 from exports.imports.background import describe_wait
 from exports.imports.report import COUNTS
-from exports.models import ClientScope, ContactImport, ImportMode, ImportSource, ImportStatus
+from exports.models import ClientScope, ContactImport, ImportMode, ImportSource, ImportStatus, ImportTarget
 from exports.queries.exports import as_uuid
 
 JSON_LINES_TYPES: Final = ("application/x-ndjson", "application/jsonl")
@@ -51,20 +52,13 @@ def _find_encoding(name: str) -> str:
     return encoding
 
 
-class ImportQuery(ParseQuery):
-    """The query parameters of a contact import.
-
-    If a format or parsing option is omitted, its value is inferred from the file or copied from an earlier import.
-    """
+class FileQuery(CountryQuery):
+    """The query parameters that describe an imported file. What is omitted is inferred from the file."""
 
     id = serializers.UUIDField(required=False, help_text="Becomes the import's ID, and makes the request idempotent.")
-    mode = serializers.ChoiceField(ImportMode.values, default="merge", help_text="`full` deletes missing contacts.")
-    id_column = serializers.CharField(required=False, help_text="The column that identifies a contact.")
     columns = serializers.CharField(
         required=False, help_text='A JSON object of field keys by header. The key "" ignores a column.'
     )
-    unknown_columns = serializers.ChoiceField([each.value for each in UnknownColumns], default="reject")
-    decimal_separator = serializers.ChoiceField([".", ","], required=False)
     null_marker = serializers.CharField(
         required=False, allow_blank=True, max_length=20, help_text="The text of a cell that is empty, such as `NULL`."
     )
@@ -89,6 +83,18 @@ class ImportQuery(ParseQuery):
         if columns is None or not "".join([*columns, *columns.values()]).isprintable():
             raise serializers.ValidationError('Expected a JSON object such as {"E-Mail": "email"}.')
         return columns
+
+
+class ImportQuery(FileQuery, ParseQuery):
+    """The query parameters of a contact import.
+
+    If a format or parsing option is omitted, its value is inferred from the file or copied from an earlier import.
+    """
+
+    mode = serializers.ChoiceField(ImportMode.values, default="merge", help_text="`full` deletes missing contacts.")
+    id_column = serializers.CharField(required=False, help_text="The column that identifies a contact.")
+    unknown_columns = serializers.ChoiceField([each.value for each in UnknownColumns], default="reject")
+    decimal_separator = serializers.ChoiceField([".", ","], required=False)
 
 
 class ImportConfirmation(StrictSerializer):
@@ -116,12 +122,14 @@ class ImportColumnSerializer(serializers.Serializer[Any]):
 
 
 class ImportSerializer(serializers.ModelSerializer[ContactImport]):
-    """A contact import.
+    """An import of contacts, of the entries of a list, or of objections.
 
     The counts are a preview while the status is `Waiting`. They are final when the status is `Completed`.
     """
 
     tenant = serializers.SlugField(source="tenant.slug")
+    target = serializers.CharField(help_text=f"One of {', '.join(ImportTarget.values)}.")
+    list = serializers.UUIDField(source="target_list_id", allow_null=True)
     status = serializers.CharField(help_text=f"One of {', '.join(ImportStatus.values)}.")
     detail = serializers.SerializerMethodField(help_text="Why the import is queued, is waiting, or has ended early.")
     columns = ImportColumnSerializer(many=True)
@@ -135,6 +143,8 @@ class ImportSerializer(serializers.ModelSerializer[ContactImport]):
             "id",
             "tenant",
             "source",
+            "target",
+            "list",
             "mode",
             "status",
             "detail",
@@ -169,47 +179,31 @@ DECISION_RESPONSES: Final = {
     200: ImportSerializer,
     409: schema.response("`NotChanged`: the import's status or preview is different now."),
 }
+FILE_BODY: Final = dict.fromkeys(MEDIA_TYPES, OpenApiTypes.BINARY)
 
 
-class ImportViewSet(ClientViewSet):
-    """API endpoints for the contact imports of the client's tenants."""
+class FileViewSet(ClientViewSet):
+    """The base of the endpoints that queue imports and list them."""
 
-    required_scopes: ClassVar = dict.fromkeys(("list", "retrieve", "create", "confirm", "cancel"), ClientScope.IMPORT)
-    throttle_scopes: ClassVar = {"cancel": "cancel"}
-    queries: ClassVar = {"list": PageQuery, "create": ImportQuery}
     pagination_class = Pagination
 
-    @schema.operation("list_imports", {200: ImportSerializer(many=True), **schema.COMMON_ERRORS})
-    def list(self, _request: Request) -> Response:
-        """List imports, newest first."""
-        imports = self.scope.narrow(ContactImport.objects.select_related("tenant").defer("sample"))
-        page = self.paginate(imports, "-created_at", "-id")
+    def list_imports(self, imports: QuerySet[ContactImport]) -> Response:
+        page = self.paginate(imports.select_related("tenant").defer("sample"), "-created_at", "-id")
         return self.get_paginated_response(ImportSerializer(page, many=True).data)
 
-    @schema.operation("read_import", {200: ImportSerializer, **schema.LOOKUP_ERRORS}, IMPORT_ID)
-    def retrieve(self, _request: Request, import_id: str) -> Response:
-        """Read an import's progress or result."""
-        return Response(ImportSerializer(self._find(import_id)).data)
-
-    @schema.operation(
-        "create_import",
-        CREATE_RESPONSES,
-        ImportQuery,
-        schema.LOCATION,
-        request=dict.fromkeys(MEDIA_TYPES, OpenApiTypes.BINARY),
-    )
-    def create(self, request: Request) -> Response:
-        """Queue an import of the request body, which is CSV, XLSX or JSON Lines, and may be compressed."""
+    def submit(self, **values: Any) -> Response:
+        """Queue an import of the request body. `values` are those of the `ContactImport`, including its tenant."""
         record = ContactImport(
             id=self.query.get("id") or uuid.uuid4(),
-            tenant=self.tenant,
             source=ImportSource.API,
-            mode=self.query["mode"],
+            mode=self.query.get("mode", ImportMode.MERGE),
             settings=self._read_settings().as_json(),
             created_by=self.actor,
+            **values,
         )
         with TemporaryFile() as file:
-            terms = [str(record.tenant_id), record.created_by, record.mode, record.settings, self._receive(file)]
+            target = [str(record.tenant_id), record.target, str(record.target_list_id)]
+            terms = [*target, record.created_by, record.mode, record.settings, self._receive(file)]
             record.request_digest = hashlib.sha256(json.dumps(terms, sort_keys=True).encode()).hexdigest()
             try:
                 submit_import(record, file)
@@ -218,39 +212,12 @@ class ImportViewSet(ClientViewSet):
                 if earlier is None:
                     return error_response(409, "IdReused", "This ID belongs to a different request.")
                 return Response(ImportSerializer(earlier).data)
-        location = reverse("api:import", args=[record.id], request=request)
+        return self.respond_queued(record)
+
+    def respond_queued(self, record: ContactImport) -> Response:
+        route = "api:objection-file" if record.target == ImportTarget.OBJECTIONS else "api:import"
+        location = reverse(route, args=[record.id], request=self.request)
         return Response(ImportSerializer(record).data, status=201, headers={"Location": location})
-
-    @schema.operation("confirm_import", DECISION_RESPONSES, IMPORT_ID, request=ImportConfirmation)
-    def confirm(self, _request: Request, import_id: str) -> Response:
-        """Confirm an import that was created through the API and is waiting for confirmation.
-
-        If the import would now make different changes than its preview showed, you must confirm it again.
-        """
-        record = self._find(import_id, source=ImportSource.API)
-        digest = self.read_body(ImportConfirmation)["preview_digest"]
-        confirm_import(record, digest, self.actor)
-        record.refresh_from_db()
-        if not record.confirmed_by or record.preview_digest != digest:
-            return error_response(409, "NotChanged", "The import is not waiting with this preview. Read it again.")
-        return Response(ImportSerializer(record).data)
-
-    @schema.operation("cancel_import", DECISION_RESPONSES, IMPORT_ID)
-    def cancel(self, _request: Request, import_id: str) -> Response:
-        """Cancel an unfinished import that was created through the API."""
-        record = self._find(import_id, source=ImportSource.API)
-        self.read_body(StrictSerializer)
-        cancel_import(record, self.actor)
-        record.refresh_from_db()
-        if record.status != ImportStatus.CANCELED:
-            return error_response(409, "NotChanged", "The import has already finished.")
-        return Response(ImportSerializer(record).data)
-
-    def _find(self, import_id: str, **conditions: str) -> ContactImport:
-        record = self.scope.narrow(ContactImport.objects.filter(id__in=[as_uuid(import_id)], **conditions)).first()
-        if record is None:
-            raise exceptions.NotFound
-        return record
 
     def _read_settings(self) -> ImportSettings:
         media_type, parameters = parse_header_parameters(self.request.content_type)
@@ -281,3 +248,84 @@ class ImportViewSet(ClientViewSet):
         if file.tell() != size:  # a full import of the part that arrived would delete the rest
             raise exceptions.ParseError("The body is shorter than its Content-Length.")
         return digest.hexdigest()
+
+
+class ImportViewSet(FileViewSet):
+    """API endpoints for the imports of contacts, and for following those of lists."""
+
+    required_scopes: ClassVar = dict.fromkeys(("list", "retrieve", "create", "confirm", "cancel"), ClientScope.IMPORT)
+    throttle_scopes: ClassVar = {"cancel": "cancel"}
+    queries: ClassVar = {"list": PageQuery, "create": ImportQuery}
+    targets: ClassVar = [ImportTarget.CONTACTS, ImportTarget.LIST]
+
+    @schema.operation("list_imports", {200: ImportSerializer(many=True), **schema.COMMON_ERRORS})
+    def list(self, _request: Request) -> Response:
+        """List imports, newest first."""
+        return self.list_imports(self._visible)
+
+    @schema.operation("read_import", {200: ImportSerializer, **schema.LOOKUP_ERRORS}, IMPORT_ID)
+    def retrieve(self, _request: Request, import_id: str) -> Response:
+        """Read an import's progress or result."""
+        return Response(ImportSerializer(self._find(import_id)).data)
+
+    @schema.operation("create_import", CREATE_RESPONSES, ImportQuery, schema.LOCATION, request=FILE_BODY)
+    def create(self, _request: Request) -> Response:
+        """Queue an import of the request body, which is CSV, XLSX or JSON Lines, and may be compressed."""
+        return self.submit(tenant=self.tenant)
+
+    @schema.operation("confirm_import", DECISION_RESPONSES, IMPORT_ID, request=ImportConfirmation)
+    def confirm(self, _request: Request, import_id: str) -> Response:
+        """Confirm an import that was created through the API and is waiting for confirmation.
+
+        If the import would now make different changes than its preview showed, you must confirm it again.
+        """
+        record = self._find(import_id, source=ImportSource.API)
+        digest = self.read_body(ImportConfirmation)["preview_digest"]
+        confirm_import(record, digest, self.actor)
+        record.refresh_from_db()
+        if not record.confirmed_by or record.preview_digest != digest:
+            return error_response(409, "NotChanged", "The import is not waiting with this preview. Read it again.")
+        return Response(ImportSerializer(record).data)
+
+    @schema.operation("cancel_import", DECISION_RESPONSES, IMPORT_ID)
+    def cancel(self, _request: Request, import_id: str) -> Response:
+        """Cancel an unfinished import that was created through the API."""
+        record = self._find(import_id, source=ImportSource.API)
+        self.read_body(StrictSerializer)
+        cancel_import(record, self.actor)
+        record.refresh_from_db()
+        if record.status != ImportStatus.CANCELED:
+            return error_response(409, "NotChanged", "The import has already finished.")
+        return Response(ImportSerializer(record).data)
+
+    @property
+    def _visible(self) -> QuerySet[ContactImport]:
+        return self.scope.narrow(ContactImport.objects.filter(target__in=self.targets))
+
+    def _find(self, import_id: str, **conditions: str) -> ContactImport:
+        record = self._visible.filter(id__in=[as_uuid(import_id)], **conditions).first()
+        if record is None:
+            raise exceptions.NotFound
+        return record
+
+
+@extend_schema_view(
+    list=extend_schema(operation_id="list_objection_files"),
+    retrieve=extend_schema(operation_id="read_objection_file"),
+    confirm=extend_schema(operation_id="confirm_objection_file"),
+    cancel=extend_schema(operation_id="cancel_objection_file"),
+)
+class ObjectionFileViewSet(ImportViewSet):
+    """API endpoints for files of objections. They are imports, but need the scope for privacy requests."""
+
+    required_scopes: ClassVar = dict.fromkeys(ImportViewSet.required_scopes, ClientScope.PRIVACY)
+    queries: ClassVar = {"list": PageQuery, "create": FileQuery}
+    targets: ClassVar = [ImportTarget.OBJECTIONS]
+
+    @schema.operation("create_objection_file", CREATE_RESPONSES, FileQuery, schema.LOCATION, request=FILE_BODY)
+    def create(self, _request: Request) -> Response:
+        """Queue a file that records one objection for each row.
+
+        Its columns are `external_id`, `email`, `phone`, or `name` with `street` and `postal_code`.
+        """
+        return self.submit(tenant=self.tenant, target=ImportTarget.OBJECTIONS)

@@ -38,13 +38,16 @@ class ConditionSerializer(StrictSerializer):
     If the contact has an invalid value in the tested field, the condition is not met.
     """
 
-    field = serializers.CharField(help_text="The key of a contact field, or `external_id`.")
+    field = serializers.CharField(
+        help_text="The key of a contact field, or `external_id`. For `on_list` and `not_on_list`, a colon and the "
+        "list's kind, such as `:phone`."
+    )
     operator = serializers.ChoiceField([operator.value for operator in Operator])
     values = serializers.ListField(
         child=serializers.CharField(),
         required=False,
         help_text="None for `empty` and `not_empty`, one or more for `one_of`, `none_of` and the `has_` operators, "
-        "otherwise exactly one.",
+        "otherwise exactly one: a value, or the name of a list.",
     )
     include_empty = serializers.BooleanField(required=False, help_text="Also match contacts without a value.")
 

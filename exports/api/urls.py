@@ -8,7 +8,8 @@ from exports.api.docs import docs_view
 from exports.api.errors import not_found
 from exports.api.exports import ExportViewSet
 from exports.api.feed import FeedViewSet
-from exports.api.imports import ImportViewSet
+from exports.api.imports import ImportViewSet, ObjectionFileViewSet
+from exports.api.lists import ListViewSet
 from exports.api.privacy import PrivacyRequestViewSet
 from exports.api.schema import SchemaView
 
@@ -16,6 +17,8 @@ app_name = "api"
 exports = ExportViewSet.as_view
 privacy_requests = PrivacyRequestViewSet.as_view
 imports = ImportViewSet.as_view
+lists = ListViewSet.as_view
+objections = ObjectionFileViewSet.as_view
 contact = ContactViewSet.as_view({"get": "retrieve", "put": "update", "delete": "destroy"})
 cancellation_requests = exports({"get": "list_cancellation_requests", "post": "cancel"})
 
@@ -36,6 +39,22 @@ urlpatterns = [
     path("imports/<str:import_id>/", imports({"get": "retrieve"}), name="import"),
     path("imports/<str:import_id>/confirmation/", imports({"post": "confirm"}), name="import-confirmation"),
     path("imports/<str:import_id>/cancellation/", imports({"post": "cancel"}), name="import-cancellation"),
+    path("lists/", lists({"get": "list", "post": "create"}), name="lists"),
+    path("lists/<str:list_id>/", lists({"get": "retrieve", "patch": "change", "delete": "destroy"}), name="list"),
+    path("lists/<str:list_id>/imports/", lists({"get": "read_history", "post": "fill"}), name="list-imports"),
+    path("lists/<str:list_id>/recipients/", lists({"post": "add_recipients"}), name="list-recipients"),
+    path("objection-files/", objections({"get": "list", "post": "create"}), name="objection-files"),
+    path("objection-files/<str:import_id>/", objections({"get": "retrieve"}), name="objection-file"),
+    path(
+        "objection-files/<str:import_id>/confirmation/",
+        objections({"post": "confirm"}),
+        name="objection-file-confirmation",
+    ),
+    path(
+        "objection-files/<str:import_id>/cancellation/",
+        objections({"post": "cancel"}),
+        name="objection-file-cancellation",
+    ),
     path("events/", FeedViewSet.as_view({"get": "read"}), name="feed"),
     path("docs/", docs_view, name="docs"),
     path("privacy-requests/", privacy_requests({"get": "list", "post": "create"}), name="privacy-requests"),

@@ -10,7 +10,7 @@ from typing import Annotated, Any, Final, Self
 from pydantic import AfterValidator, BaseModel, ConfigDict, Discriminator, Field, Tag, model_validator
 
 from exports.printable import check_line
-from exports.states import Operator
+from exports.states import ListKind, Operator
 
 MAX_CONDITIONS: Final = 20
 """The limit for one contract or one export, including the conditions in groups."""
@@ -21,6 +21,10 @@ WITH_DAYS: Final = (Operator.WITHIN_DAYS, Operator.OLDER_THAN_DAYS)
 
 POSTAL_ADDRESS: Final = "postal-address"
 """Stands for the street and postal code together. It cannot be a field's key, because of the hyphen."""
+WITH_LIST: Final = (Operator.NOT_ON_LIST, Operator.ON_LIST)
+
+LIST_FIELDS: Final = {f":{kind}": kind for kind in ListKind}
+"""What a list condition has in place of a field's key. It tests all of a contact's identifiers of that kind."""
 
 Stored = list[dict[str, Any]]
 """Entries as JSON. They may be invalid: drafts are saved unfinished, and an erasure removes values."""
@@ -29,7 +33,7 @@ _Text = Annotated[str, Field(max_length=200), AfterValidator(check_line)]
 
 
 class Condition(BaseModel):
-    """A comparison of one contact field.
+    """A comparison of one contact field, or a test of whether the contact is on the list that `values` names.
 
     An invalid value never matches. An empty field matches only `empty`, `has_none`, and conditions with
     `include_empty`.
@@ -38,13 +42,17 @@ class Condition(BaseModel):
     model_config = ConfigDict(frozen=True, extra="forbid")
 
     field: _Text = Field(min_length=1)
-    """A field's key, or `external_id`."""
+    """A field's key, `external_id`, or one of LIST_FIELDS."""
     operator: Operator = Operator.IS
     values: tuple[_Text, ...] = Field((), max_length=1_000)
     include_empty: bool = False
 
     @model_validator(mode="after")
     def check_values(self) -> Self:
+        if (self.operator in WITH_LIST) != (self.field in LIST_FIELDS):
+            raise ValueError(f"“Is on list” and “is not on list” go with these fields only: {', '.join(LIST_FIELDS)}.")
+        if self.operator in WITH_LIST and (len(self.values) != 1 or self.include_empty):
+            raise ValueError("Choose one list, without “or empty”.")
         if self.operator in WITHOUT_VALUE:
             if self.values or self.include_empty:
                 raise ValueError("This comparison takes no value and cannot be combined with “or empty”.")
@@ -88,6 +96,10 @@ def walk(entries: Iterable[Entry]) -> Iterator[Condition]:
 
 def list_field_keys(entries: Iterable[Entry]) -> set[str]:
     return {condition.field for condition in walk(entries)}
+
+
+def find_list_conditions(entries: Iterable[Entry]) -> list[Condition]:
+    return [condition for condition in walk(entries) if condition.field in LIST_FIELDS]
 
 
 def is_group(entry: object) -> bool:

@@ -32,6 +32,7 @@ from exports.models import (
     ExportJob,
     ImportSource,
     ImportStatus,
+    ImportTarget,
     Schedule,
     Selection,
 )
@@ -222,7 +223,9 @@ def _remap_columns(field: ContactField, key: str) -> None:
 
     If `key` is empty, later imports will ignore the columns that were mapped to this field.
     """
-    imports = ContactImport.objects.filter(tenant_id=field.tenant_id, settings__has_key="columns")
+    imports = ContactImport.objects.filter(
+        tenant_id=field.tenant_id, target=ImportTarget.CONTACTS, settings__has_key="columns"
+    )
     for record in imports.exclude(source=ImportSource.FIELD).only("settings"):
         columns = record.settings["columns"]
         if changes := {name: key for name in columns if columns[name] == field.key}:

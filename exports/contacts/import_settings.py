@@ -3,6 +3,7 @@
 from collections.abc import Iterable
 from enum import StrEnum
 from typing import Any, Final, Literal, Self
+from uuid import UUID
 
 from pydantic import BaseModel, ConfigDict
 
@@ -59,6 +60,8 @@ class ImportSettings(BaseModel):
 
     Such an import first clears the field's values and then deletes the field.
     """
+    export_id: UUID | None = None
+    """The export whose recipients are imported into a list, in place of a file."""
     unknown_columns: UnknownColumns = UnknownColumns.IGNORE
     allows_deletions: bool = False
     """Whether a full import may delete any number of contacts without confirmation."""

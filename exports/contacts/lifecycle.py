@@ -133,7 +133,12 @@ def supersede_imports(record: ContactImport) -> None:
 
 def _find_earlier(record: ContactImport) -> QuerySet[ContactImport]:
     return ContactImport.objects.filter(
-        tenant_id=record.tenant_id, source=record.source, sync=record.sync, created_at__lt=record.created_at
+        tenant_id=record.tenant_id,
+        source=record.source,
+        sync=record.sync,
+        target=record.target,
+        target_list=record.target_list_id,
+        created_at__lt=record.created_at,
     )
 
 

@@ -25,7 +25,7 @@ from exports.contacts.import_settings import (
 from exports.contacts.normalization import DateOrder, ParseOptions, fold, normalize_date
 from exports.contacts.tables import Table
 from exports.contacts.values import ARRAY_SUFFIX
-from exports.models import ContactField, ContactImport, ImportMode, ImportSource, ImportStatus
+from exports.models import ContactField, ContactImport, ImportMode, ImportSource, ImportStatus, ImportTarget
 from exports.states import FieldRole, FieldType
 
 MAX_EARLIER_IMPORTS: Final = 50
@@ -240,7 +240,9 @@ def _get_earlier_imports(record: ContactImport) -> QuerySet[ContactImport]:
 
     Each database sync is a separate source. All of a tenant's file imports count as one source.
     """
-    completed = ContactImport.objects.filter(tenant_id=record.tenant_id, status=ImportStatus.COMPLETED)
+    completed = ContactImport.objects.filter(
+        tenant_id=record.tenant_id, target=ImportTarget.CONTACTS, status=ImportStatus.COMPLETED
+    )
     if record.sync_id:
         return completed.filter(sync_id=record.sync_id).order_by("-created_at")
     return completed.exclude(source__in=(ImportSource.FIELD, ImportSource.SYNC)).order_by("-created_at")

@@ -11,9 +11,9 @@ from typing import Any, Final, Self
 
 from pydantic import Field, model_validator
 
-from exports.contacts.conditions import Conditions, OneRowPer
+from exports.contacts.conditions import Conditions, Group, OneRowPer, find_list_conditions
 from exports.contracts.base import ContractPart, Line, Terms
-from exports.states import ColumnFormat
+from exports.states import ColumnFormat, Operator
 
 MAX_COLUMNS: Final = 200
 MAX_JOINED_FIELDS: Final = 6
@@ -230,12 +230,20 @@ class SelectionTerms(Terms):
         for column in self.columns:
             if column.line and column.line > 1 and column.line - 1 not in self.list_lines(column.field):
                 yield "columns", f"Add a column for line {column.line - 1} of {column.field}, or that line is lost."
+        yield from self._find_list_conflicts()
         if self.only_changes:
             yield from self._find_delta_conflicts()
         elif self.key_column:
             yield "key_column", "Only deltas have a key column. Leave it empty, or send only changes."
         elif self.omit_removals:
             yield "omit_removals", "Only deltas have removals. Clear this option, or send only changes."
+
+    def _find_list_conflicts(self) -> Iterator[tuple[str, str]]:
+        for condition in find_list_conditions(self.filters):
+            if condition.operator is Operator.ON_LIST:
+                yield "filters", "A list cannot choose whom a contract covers. Use “is on list” in an export instead."
+            elif any(isinstance(entry, Group) and condition in entry.any_of for entry in self.filters):
+                yield "filters", "In a contract, “is not on list” must hold for everyone. Move it out of the group."
 
     def _find_delta_conflicts(self) -> Iterator[tuple[str, str]]:
         keys = [column for column in self.columns if column.title == self.key_column]

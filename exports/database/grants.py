@@ -36,9 +36,9 @@ CONTACT = (
 )
 FILE_NAME = "destination_id job_id location pattern name file_time period number"
 IMPORT_STATE = (
-    "sync_id status settings size sample needs_review added changed unchanged deleted invalid skipped unreadable"
-    " problems ignored_columns preview_digest detail attempt_id lease_expires_at interruptions rows_read percent"
-    " notes columns risks layout is_long queued_at started_at confirmed_by finished_at is_dismissed"
+    "sync_id target_list_id status settings size sample needs_review added changed unchanged deleted invalid skipped"
+    " unreadable problems ignored_columns preview_digest detail attempt_id lease_expires_at interruptions rows_read"
+    " percent notes columns risks layout is_long queued_at started_at confirmed_by finished_at is_dismissed"
 )
 HOLD_REASON = "reason has_new_host_key"
 HOLD_END = "until retry_at ended_at ended_by ended_reason released_at"
@@ -162,6 +162,9 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         | {"DELETE": ALL},
         "contact_imports": insert(ALL) | update(IMPORT_STATE),
         "contact_import_chunks": insert(ALL) | {"DELETE": ALL},
+        # Conditions refer to a list by name, so its name and kind are immutable.
+        "lists": insert(ALL) | update("max_age_days version size filled_at") | {"DELETE": ALL},
+        "list_entries": insert(ALL) | {"DELETE": ALL},
         # Imports run under this role, so unlike a partner's credential, it can read a sync's encrypted password.
         "database_syncs": EDIT,
         "contact_stores": insert("tenant_id ciphertext revision imported_at") | update("revision imported_at"),
@@ -219,7 +222,9 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "contacts": READ,
         "contact_fields": READ,
         "contact_stores": READ,
-        "contact_imports": {"SELECT": "tenant_id status holds_exports"},
+        "contact_imports": {"SELECT": "tenant_id target target_list_id status holds_exports"},
+        "lists": READ,
+        "list_entries": READ,
         "privacy_requests": update("process_at problem planned_at"),
         "privacy_identifiers": READ,
         "privacy_links": READ,

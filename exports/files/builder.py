@@ -26,7 +26,7 @@ from psycopg.pq.abc import PGconn, PGresult
 
 from exports.compat.driver_connection import open_driver_connection
 from exports.conf import get_settings
-from exports.contacts.conditions import Entry, OneRowPer
+from exports.contacts.conditions import Entry, OneRowPer, find_list_conditions
 from exports.contracts.checks import describe_character
 from exports.contracts.contract import Contract
 from exports.contracts.file_format import LineEnd
@@ -36,7 +36,7 @@ from exports.files.contact_set import ContactSet
 from exports.files.counts import BuildCounts
 from exports.files.layout import begin_file, compose_copy, end_file
 from exports.files.packing import pack
-from exports.files.source import MERGE_SETTINGS, ContactQuery
+from exports.files.source import LARGE_MEMORY, ContactQuery
 from exports.files.spool import ExportFile, create_file, file_name
 from exports.stop_signal import StopSignal
 
@@ -122,7 +122,7 @@ def build(
         contract: The contract that defines the contact selection and the file format.
         stop: A signal that stops the build within 100 ms, even if the query is waiting for a lock.
         contract_id: The ID of the contract version. If given, the SQL for a full file is cached,
-            unless the export has a selection of its own.
+            unless the export has a selection of its own or uses a list.
         name: The name that the file will have on the partner's server.
         day: The date for header and trailer records. Defaults to today in the contract's time zone.
         conditions: Additional conditions that narrow the contract's selection.
@@ -139,11 +139,12 @@ def build(
     today = datetime.now(ZoneInfo(contract.time_zone)).date()
     copy = _CopyReader(contract, name, day or today, stop)
     try:
-        settings = SETTINGS | (MERGE_SETTINGS if contract.one_row_per or one_row_per else {})
+        uses_lists = bool(find_list_conditions([*contract.filters, *conditions]))
+        settings = SETTINGS | (LARGE_MEMORY if contract.one_row_per or one_row_per or uses_lists else {})
         if contract.only_changes:
             query = ContactQuery.load(tenant_id, contract, conditions, numbers, one_row_per)
             statements = _compose_delta_build(query, job_id, attempt_id)
-        elif contract_id is None or conditions or numbers is not None or one_row_per:
+        elif contract_id is None or conditions or numbers is not None or one_row_per or uses_lists:
             query = ContactQuery.load(tenant_id, contract, conditions, numbers, one_row_per)
             statements = _compose_full_build(_compose_full_queries(query), settings, attempt_id)
         else:

@@ -11,11 +11,12 @@ from zoneinfo import ZoneInfo
 
 from psycopg import sql
 
-from exports.contacts.conditions import POSTAL_ADDRESS, WITH_DAYS, Condition, Entry, OneRowPer, walk
+from exports.contacts.conditions import LIST_FIELDS, POSTAL_ADDRESS, WITH_DAYS, Condition, Entry, OneRowPer, walk
 from exports.contacts.field_types import TYPES, normalize
 from exports.contacts.fields import EXTERNAL_ID, get_roles, is_invalid_sql, normalized_sql, original_sql
 from exports.contacts.normalization import ParseOptions, normalize_id
 from exports.errors import SelectionError
+from exports.files.list_conditions import compose_list_condition
 from exports.models import ContactField
 from exports.states import FieldRole, FieldType, Operator
 
@@ -53,26 +54,27 @@ def get_field(key: str, fields: Fields) -> ContactField:
 
 
 def compose_entry(entry: Entry, fields: Fields, time_zone: str = "UTC", *, or_invalid: bool = False) -> sql.Composed:
-    """Translate a condition or a group like `compose_condition()`. With `or_invalid`, invalid values match too."""
-    predicates: list[sql.Composable] = [compose_condition(each, fields, time_zone) for each in walk([entry])]
-    if or_invalid:
-        predicates += [is_invalid_sql(fields[each.field]) for each in walk([entry])]
+    """Translate a condition or a group to a predicate that is true for a matching `contact`, and else false or NULL.
+
+    Args:
+        entry: Its values are normalized like imported values.
+        time_zone: Determines the current date for comparisons that count days.
+        or_invalid: Whether invalid values match too.
+
+    Raises:
+        SelectionError: A field or list is unknown, or an operator or a value is not valid for the field's type.
+    """
+    predicates: list[sql.Composable] = []
+    for each in walk([entry]):
+        if each.field in LIST_FIELDS:
+            predicates.append(compose_list_condition(each, fields, or_invalid=or_invalid))
+        else:
+            predicates.append(_compose_comparison(each, fields, time_zone))
+            predicates += [is_invalid_sql(fields[each.field])] if or_invalid else []
     return sql.SQL("({})").format(sql.SQL(" OR ").join(predicates))
 
 
-def compose_condition(condition: Condition, fields: Fields, time_zone: str = "UTC") -> sql.Composed:
-    """Translate a filter condition to an SQL predicate on the table alias `contact`.
-
-    The predicate is true for a matching contact, and false or NULL otherwise.
-
-    Args:
-        condition: The condition to translate. Its values are normalized like imported values.
-        fields: The tenant's contact fields.
-        time_zone: Determines the current date for comparisons that count days.
-
-    Raises:
-        SelectionError: The field is unknown, or the operator or a value is not valid for the field's type.
-    """
+def _compose_comparison(condition: Condition, fields: Fields, time_zone: str) -> sql.Composed:
     field = get_field(condition.field, fields)
     if condition.operator not in TYPES[field.type].operators:
         allowed = ", ".join(TYPES[field.type].operators).replace("_", " ")
@@ -94,8 +96,15 @@ def compose_condition(condition: Condition, fields: Fields, time_zone: str = "UT
 
 
 def label_entry(entry: Entry, fields: Fields) -> str:
-    """Name a condition or group by its fields. The label is stored permanently, so it must not contain a value."""
-    return " or ".join(dict.fromkeys(get_field(each.field, fields).label for each in walk([entry])))
+    """Name a condition or group by its fields and lists. The label is stored permanently, so it has no values."""
+    return " or ".join(dict.fromkeys(_label_condition(each, fields) for each in walk([entry])))
+
+
+def _label_condition(condition: Condition, fields: Fields) -> str:
+    if condition.field not in LIST_FIELDS:
+        return get_field(condition.field, fields).label
+    # The label describes the contacts that are left out.
+    return f"{'Not on' if condition.operator is Operator.ON_LIST else 'On'} {condition.values[0]}"
 
 
 def compose_merge_key(rule: OneRowPer, fields: Fields) -> sql.Composable:

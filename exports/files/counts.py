@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from datetime import datetime
 from enum import StrEnum
 from typing import NamedTuple
+from uuid import UUID
 
 from pydantic import BaseModel, ConfigDict
 
@@ -32,6 +33,18 @@ class Exclusion(BaseModel):
     step: StepKind
     label: str
     count: int
+
+
+class UsedList(BaseModel):
+    """A list as a build saw it. Authorization compares `version` with the list's current one."""
+
+    model_config = ConfigDict(frozen=True, extra="forbid")
+
+    id: UUID
+    name: str
+    version: int
+    filled_at: datetime | None = None
+    max_age_days: int | None = None
 
 
 class WaterfallLine(NamedTuple):
@@ -75,6 +88,7 @@ class BuildCounts(BaseModel):
     """
     cut: dict[str, int] = {}
     """The number of values in the file that were cut to their column's maximum length, by header."""
+    lists: tuple[UsedList, ...] = ()
     imported_at: datetime | None = None
     """The time of the tenant's last successful import."""
 

@@ -93,7 +93,9 @@ def explain(query: ContactQuery, contact: Contact) -> Explanation | None:
         if index is not None:
             step = query.steps[index]
             keys = dict.fromkeys(each.field for each in walk([step.entry] if step.entry else []))
-            return Explanation(step, _find_contact(winner), tuple(query.fields[key] for key in keys))
+            return Explanation(
+                step, _find_contact(winner), tuple(query.fields[key] for key in keys if key in query.fields)
+            )
     return _explain_key(query, contact) if query.contract.only_changes else None
 
 

@@ -3,7 +3,7 @@
 If a check fails, the export is held until a user releases it.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from datetime import datetime, timedelta
 from enum import StrEnum
 from typing import Final, Self
@@ -11,7 +11,7 @@ from typing import Final, Self
 from pydantic import BaseModel, ConfigDict
 
 from exports.contracts.selection import SelectionTerms, TooLong
-from exports.files.counts import BuildCounts
+from exports.files.counts import BuildCounts, UsedList
 
 TOLERANCE_PERCENT: Final = 10
 """The percentage by which a measured value may change after a user accepts a failed safety check.
@@ -38,6 +38,8 @@ class Check(StrEnum):
     TOO_LONG = "too_long"  # values that exceed the maximum length of the column whose header is `field`
     STALE_IMPORT = "stale_import"  # hours since the last import; the contract's limit
     NO_IMPORT = "no_import"
+    STALE_LIST = "stale_list"  # days since the last import of the list named `field`; its maximum age
+    UNFILLED_LIST = "unfilled_list"
     IMPORT_WAITING = "import_waiting"
     IMPORT_FAILED = "import_failed"
 
@@ -53,8 +55,10 @@ _DESCRIPTIONS: Final = {
     Check.TOO_LONG: "Values in the column {field} are too long ({value:,}). Releasing the export cuts them.",
     Check.STALE_IMPORT: "The last import was over {value:,} h ago; the contract allows {reference:,} h.",
     Check.NO_IMPORT: "The contract requires a recent import, but no import has completed.",
-    Check.IMPORT_WAITING: "An import needed confirmation and has not completed, so the contacts may be out of date.",
-    Check.IMPORT_FAILED: "An unattended import failed, so the contacts may be out of date.",
+    Check.STALE_LIST: "The list “{field}” was last imported over {value:,} d ago; its maximum age is {reference:,} d.",
+    Check.UNFILLED_LIST: "The list “{field}” has not been filled yet.",
+    Check.IMPORT_WAITING: "An import needed confirmation and has not completed, so {imported} may be out of date.",
+    Check.IMPORT_FAILED: "An unattended import failed, so {imported} may be out of date.",
 }
 
 
@@ -84,7 +88,8 @@ class Finding(BaseModel):
 
     def describe(self) -> str:
         """Describe the failed safety check in one sentence for operators."""
-        return _DESCRIPTIONS[self.check].format(value=self.value, reference=self.reference, field=self.field)
+        imported = f"the list “{self.field}”" if self.field else "the contacts"
+        return _DESCRIPTIONS[self.check].format(**self.model_dump(), imported=imported)
 
 
 def run_checks(
@@ -118,6 +123,7 @@ def run_checks(
         yield from (Finding(check=Check.TOO_LONG, value=count, field=header) for header, count in counts.cut.items())
     if terms.max_import_age_hours is not None:
         yield from _check_import_age(counts.imported_at, terms.max_import_age_hours, now)
+    yield from _check_list_ages(counts.lists, now)
 
 
 def _exceeds(part: int, whole: int, percent: int) -> bool:
@@ -129,3 +135,11 @@ def _check_import_age(imported_at: datetime | None, max_hours: int, now: datetim
         yield Finding(check=Check.NO_IMPORT)
     elif (hours := (now - imported_at) / timedelta(hours=1)) > max_hours:
         yield Finding(check=Check.STALE_IMPORT, value=int(hours), reference=max_hours)
+
+
+def _check_list_ages(lists: Iterable[UsedList], now: datetime) -> Iterator[Finding]:
+    for used in lists:
+        if used.filled_at is None:
+            yield Finding(check=Check.UNFILLED_LIST, field=used.name)
+        elif used.max_age_days is not None and (days := (now - used.filled_at) / timedelta(days=1)) > used.max_age_days:
+            yield Finding(check=Check.STALE_LIST, value=int(days), reference=used.max_age_days, field=used.name)

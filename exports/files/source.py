@@ -13,7 +13,7 @@ from uuid import UUID
 
 from psycopg import sql
 
-from exports.contacts.conditions import POSTAL_ADDRESS, Entry, OneRowPer
+from exports.contacts.conditions import POSTAL_ADDRESS, Condition, Entry, OneRowPer, find_list_conditions
 from exports.contacts.fields import get_fields, is_invalid_sql
 from exports.contracts.contract import Contract
 from exports.contracts.file_format import Encoding
@@ -27,14 +27,15 @@ from exports.files.conditions import (
     label_entry,
 )
 from exports.files.counts import StepKind
+from exports.files.list_conditions import compose_is_invalid, compose_versions
 from exports.sql import execute
 from exports.states import ColumnFormat, FieldType
 
 SUPPRESSED: Final = sql.SQL("SELECT exports_suppressed_contacts({tenant})")
 """An SQL query that returns the primary keys of a tenant's suppressed contacts."""
 
-MERGE_SETTINGS: Final = {"work_mem": "64MB"}
-"""PostgreSQL settings for a build with "one row per", which sorts all selected contacts."""
+LARGE_MEMORY: Final = {"work_mem": "64MB"}
+"""PostgreSQL settings for a build that sorts all selected contacts for "one row per", or hashes a list."""
 
 # OFFSET 0 keeps the planner from repeating a subquery's expressions wherever their results are used.
 _JUDGED: Final = sql.SQL("""
@@ -61,6 +62,7 @@ SELECT jsonb_strip_nulls(jsonb_build_object(
     'unmatched_invalid', count(*) FILTER (WHERE is_unmatched_invalid),
     'invalid', {invalid},
     'blanked', {blanked},
+    'lists', {lists},
     'imported_at', (SELECT imported_at FROM contact_stores WHERE tenant_id = {tenant}),
     'revision', (SELECT revision FROM contact_stores WHERE tenant_id = {tenant}))) AS statistics
 FROM ({judged}) judged""")
@@ -128,6 +130,10 @@ class ContactQuery:
     @property
     def is_narrowed(self) -> bool:
         return bool(self.conditions) or self.numbers is not None or self.rule != self.contract.one_row_per
+
+    @property
+    def list_conditions(self) -> list[Condition]:
+        return find_list_conditions([*self.contract.filters, *self.conditions])
 
     @cached_property
     def steps(self) -> list[Step]:
@@ -249,6 +255,7 @@ class ContactQuery:
             ),
             before_narrowing=in_contract.format(len(self.contract.filters)) if self.is_narrowed else sql.NULL,
             privacy_step=[step.kind for step in self.steps].index(StepKind.PRIVACY_REQUESTS),
+            lists=compose_versions(self.list_conditions, self.fields),
             invalid=compose_counts(invalid),
             blanked=compose_counts({key: each for key, each in invalid.items() if key in formatted}),
             judged=self.judge(
@@ -286,8 +293,12 @@ class ContactQuery:
             for step in self.steps
             if step.passes
         ]
-        return sql.SQL("(contact.has_invalid AND {} AND ({}) IS NOT TRUE)").format(
-            sql.SQL(" AND ").join(lenient), sql.SQL(" AND ").join(strict)
+        doubts = [
+            sql.SQL("contact.has_invalid"),
+            *(compose_is_invalid(each, self.fields) for each in self.list_conditions),
+        ]
+        return sql.SQL("(({}) AND {} AND ({}) IS NOT TRUE)").format(
+            sql.SQL(" OR ").join(doubts), sql.SQL(" AND ").join(lenient), sql.SQL(" AND ").join(strict)
         )
 
 

@@ -18,7 +18,7 @@ from exports.contacts.conditions import walk
 from exports.contacts.fields import get_fields, normalized_sql
 from exports.contacts.store import BATCH_SIZE, Saved
 from exports.contracts.versions import find_contract
-from exports.files.conditions import compose_condition
+from exports.files.conditions import compose_entry
 from exports.imports.report import ColumnReport, Report, Risk
 from exports.models import Contact, ContactField, Destination
 from exports.sql import execute
@@ -102,7 +102,7 @@ class Checks:
             if contract := version_id and find_contract(version_id):
                 for condition in walk(contract.filters):
                     if watch := self._watches.get(condition.field):
-                        predicate = compose_condition(condition, fields, contract.time_zone)
+                        predicate = compose_entry(condition, fields, contract.time_zone)
                         watch.conditions[predicate.as_string()] = _Shift(predicate)
                         watch.partners.add(partner)
 

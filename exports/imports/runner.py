@@ -27,8 +27,10 @@ from exports.contacts.uploads import open_upload, store_excerpt, store_upload
 from exports.credentials import SecretError
 from exports.imports.contacts import ContactImporter, FieldImporter
 from exports.imports.importer import Importer
+from exports.imports.lists import ListFileImporter, RecipientImporter
+from exports.imports.objections import ObjectionImporter
 from exports.imports.report import Report, Risk
-from exports.models import ContactImport, ImportMode, ImportSource, ImportStatus
+from exports.models import ContactImport, IdentifierList, ImportMode, ImportSource, ImportStatus, ImportTarget
 from exports.sql import execute
 
 # Statistics lag behind a table that grows inside this transaction, and would make every batch scan all of it.
@@ -46,6 +48,8 @@ def import_file(
     file: IO[bytes],
     *,
     created_by: str,
+    target: ImportTarget = ImportTarget.CONTACTS,
+    target_list: IdentifierList | None = None,
     mode: ImportMode = ImportMode.MERGE,
     name: str = "",
     settings: ImportSettings = AUTOMATIC,
@@ -64,6 +68,8 @@ def import_file(
     record = ContactImport.objects.create(
         tenant_id=tenant_id,
         source=ImportSource.COMMAND,
+        target=target,
+        target_list=target_list,
         name=name,
         mode=mode,
         settings=settings.as_json(),
@@ -119,6 +125,10 @@ def run_import(record: ContactImport, file: IO[bytes] | None = None, on_progress
 
 
 def _get_importer(record: ContactImport, checkpoint: Progress) -> Importer:
+    if record.target == ImportTarget.OBJECTIONS:
+        return ObjectionImporter(record, checkpoint)
+    if record.target == ImportTarget.LIST:
+        return (RecipientImporter if "export_id" in record.settings else ListFileImporter)(record, checkpoint)
     return (FieldImporter if record.source == ImportSource.FIELD else ContactImporter)(record, checkpoint)
 
 

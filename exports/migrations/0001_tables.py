@@ -640,6 +640,7 @@ class Migration(migrations.Migration):
             fields=[
                 ("id", models.UUIDField(default=uuid.uuid4, editable=False, primary_key=True, serialize=False)),
                 ("source", models.TextField()),
+                ("target", models.TextField(default="contacts")),
                 ("name", models.TextField(default="")),
                 ("mode", models.TextField(default="merge")),
                 ("status", models.TextField(default="Queued")),
@@ -772,6 +773,57 @@ class Migration(migrations.Migration):
         ),
         # Compressing a file that is read once or twice would take longer than importing it.
         migrations.RunSQL("ALTER TABLE contact_import_chunks ALTER data SET STORAGE EXTERNAL"),
+        # Lists
+        migrations.CreateModel(
+            name="IdentifierList",
+            fields=[
+                ("id", models.UUIDField(default=uuid.uuid4, editable=False, primary_key=True, serialize=False)),
+                ("tenant", models.ForeignKey("exports.tenant", models.PROTECT, related_name="+", db_index=False)),
+                ("name", models.CharField(max_length=100)),
+                ("kind", models.TextField()),
+                ("max_age_days", models.PositiveSmallIntegerField(null=True)),
+                ("version", models.IntegerField(default=0)),
+                ("size", models.BigIntegerField(default=0)),
+                ("filled_at", models.DateTimeField(null=True)),
+            ],
+            options={
+                "db_table": "lists",
+                "verbose_name": "list",
+                "default_permissions": ("view", "change"),
+                "constraints": [models.UniqueConstraint(fields=("tenant", "name"), name="uq_lists_name")],
+            },
+        ),
+        migrations.CreateModel(
+            name="ListEntry",
+            fields=[
+                (
+                    "pk",
+                    models.CompositePrimaryKey(
+                        "list", "hash", blank=True, editable=False, primary_key=True, serialize=False
+                    ),
+                ),
+                (
+                    "list",
+                    models.ForeignKey(
+                        "exports.identifierlist",
+                        models.DO_NOTHING,
+                        related_name="+",
+                        db_constraint=False,
+                        db_index=False,
+                    ),
+                ),
+                ("hash", models.BigIntegerField()),
+            ],
+            options={
+                "db_table": "list_entries",
+                "default_permissions": (),
+            },
+        ),
+        migrations.AddField(
+            model_name="contactimport",
+            name="target_list",
+            field=models.ForeignKey("exports.identifierlist", models.SET_NULL, related_name="imports", null=True),
+        ),
         # Privacy requests
         migrations.CreateModel(
             name="PrivacyRequest",

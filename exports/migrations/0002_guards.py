@@ -967,6 +967,15 @@ BEGIN
           AND get_bit(members, (array_position(parts, (contact.id >> 16)::int) - 1) * 65536 + (contact.id & 65535)) = 1);
 END $changed$;
 
+-- Whether one of the lists that a build used, given as its statistics name them, has another version now or is gone.
+-- VOLATILE for the same reason.
+CREATE FUNCTION exports_lists_changed(used jsonb) RETURNS boolean LANGUAGE plpgsql VOLATILE AS $lists$
+BEGIN
+    RETURN EXISTS (
+        SELECT FROM jsonb_to_recordset(used) built (id uuid, version int)
+        WHERE NOT EXISTS (SELECT FROM public.lists l WHERE l.id = built.id AND l.version = built.version));
+END $lists$;
+
 -- Whether each of the three attempts before this one was refused only because values had changed.
 CREATE FUNCTION exports_is_starving(job uuid, attempt uuid) RETURNS boolean LANGUAGE plpgsql VOLATILE AS $starving$
 BEGIN

@@ -36,8 +36,10 @@ from exports.models.imports import (
     ImportMode,
     ImportSource,
     ImportStatus,
+    ImportTarget,
     TlsMode,
 )
+from exports.models.lists import IdentifierList, ListEntry
 from exports.models.notifications import Channel, FeedEvent, Interval, RefusedEvent, Subscription, SubscriptionSecret
 from exports.models.operations import AttemptProgress, BackgroundJob, Hold, ProcessHeartbeat
 from exports.models.privacy import (
@@ -95,11 +97,14 @@ __all__ = [
     "FileName",
     "FormerIdentifiers",
     "Hold",
+    "IdentifierList",
     "ImportMode",
     "ImportSource",
     "ImportStatus",
+    "ImportTarget",
     "Interval",
     "Invitation",
+    "ListEntry",
     "Membership",
     "OutboxMessage",
     "OverwriteAgreement",

@@ -8,6 +8,7 @@ from django.db import models
 from django.utils.translation import gettext_lazy as _
 
 from exports.models.base import ClockTimestamp
+from exports.models.lists import IdentifierList
 from exports.models.schedules import due_times
 from exports.models.tenants import Tenant
 
@@ -27,6 +28,14 @@ class ImportSource(models.TextChoices):
     COMMAND = "command", _("Command line")
     SYNC = "sync", _("Database sync")
     FIELD = "field", _("Field change")
+
+
+class ImportTarget(models.TextChoices):
+    """What an import changes."""
+
+    CONTACTS = "contacts"
+    LIST = "list"
+    OBJECTIONS = "objections"
 
 
 class ImportStatus(models.TextChoices):
@@ -97,7 +106,7 @@ class DatabaseSync(models.Model):
 
 
 class ContactImport(models.Model):
-    """One import of contacts.
+    """One import of contacts, of the entries of a list, or of objections.
 
     While the status is `Waiting`, the row counts are only a preview. They are final once the status is
     `Completed`.
@@ -110,6 +119,8 @@ class ContactImport(models.Model):
     tenant = models.ForeignKey(Tenant, on_delete=models.PROTECT, related_name="+", db_index=False)
     source = models.TextField()
     sync = models.ForeignKey(DatabaseSync, on_delete=models.SET_NULL, related_name="imports", null=True)
+    target = models.TextField(default=ImportTarget.CONTACTS.value)
+    target_list = models.ForeignKey(IdentifierList, on_delete=models.SET_NULL, related_name="imports", null=True)
     name = models.TextField(default="")
     mode = models.TextField(default=ImportMode.MERGE.value)
     status = models.TextField(default=ImportStatus.QUEUED.value)
@@ -184,7 +195,8 @@ class ContactImport(models.Model):
     )
     """Whether this is an unattended import that failed, or had to wait and has not completed since.
 
-    The contacts may then lack a withdrawal of consent, so the tenant's exports get a safety finding.
+    The contacts may then lack a withdrawal of consent, so the tenant's exports get a safety finding. An import of a
+    list affects only the exports that use the list.
     """
 
     class Meta:

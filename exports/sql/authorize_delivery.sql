@@ -2,11 +2,11 @@
 -- Guard: the attempt owns the job; no stop request; the original is not Completed; no freeze; the contract is still
 -- active (replacements and sequential destinations only); the name belongs to this delivery key; no contact was
 -- suppressed, deleted or changed since the build (changes are tolerated after three rebuilds in a row for changes alone);
--- the lease is current, by a clock read after the job and its original are locked.
+-- no list that the build used has changed; the lease is current, by a clock read after the job and its original are locked.
 -- Locks: the job's row FOR NO KEY UPDATE, then its original's FOR SHARE, then its reserved name; each CTE depends on the last.
 -- Role: exports_worker
 -- Returns: one result code: Authorized, StopRecorded, OriginalCompleted, Frozen, ContractChanged, NameNotReserved,
--- ContactSuppressed, ContactDeleted, ContactChanged, LeaseLapsed or NotOwner.
+-- ContactSuppressed, ContactDeleted, ListChanged, ContactChanged, LeaseLapsed or NotOwner.
 WITH locked AS MATERIALIZED (
     SELECT id, tenant_id, status, attempt_id, stop_request_id, lease_expires_at, replaces_job_id
     FROM export_jobs
@@ -31,6 +31,7 @@ evaluated AS MATERIALIZED (
                WHEN NOT exports_may_use_name(id, attempt_id, replaces_job_id, %(final_name)s::text) THEN 'NameNotReserved'
                WHEN exports_contains_suppressed(tenant_id, %(revision)s::bigint, parts, members) THEN 'ContactSuppressed'
                WHEN exports_contains_changed(tenant_id, %(revision)s::bigint, parts, members, deleted => true) THEN 'ContactDeleted'
+               WHEN exports_lists_changed(%(counts)s::jsonb -> 'lists') THEN 'ListChanged'
                WHEN exports_contains_changed(tenant_id, %(revision)s::bigint, parts, members, deleted => false)
                     AND NOT exports_is_starving(id, attempt_id) THEN 'ContactChanged'
                WHEN lease_expires_at > evaluated_at THEN 'Authorized'

@@ -7,7 +7,7 @@ from exports.contracts.contract import Contract
 from exports.files.counts import BuildCounts
 from exports.files.safety import Check, Finding, run_checks
 from exports.files.spool import ExportFile
-from exports.models import AuthorizedFile, ExportJob, Hold
+from exports.models import AuthorizedFile, ExportJob, Hold, ImportStatus
 from exports.sql import execute
 from exports.states import HoldCause
 
@@ -22,8 +22,10 @@ WHERE attempt_id = (SELECT attempt_id FROM export_jobs
 """
 _CONTEXT = f"""
 SELECT ({PREVIOUS_COUNTS}),
-       ARRAY(SELECT DISTINCT status = 'Failed' FROM contact_imports
-             WHERE tenant_id = %(tenant_id)s::uuid AND holds_exports)
+       ARRAY(SELECT DISTINCT ARRAY[i.status, coalesce(l.name, '')]
+             FROM contact_imports i LEFT JOIN lists l ON l.id = i.target_list_id
+             WHERE i.tenant_id = %(tenant_id)s::uuid AND i.holds_exports
+               AND (i.target <> 'list' OR l.id = ANY (%(list_ids)s::uuid[])))
 """
 
 
@@ -32,10 +34,16 @@ def find_unaccepted_findings(job: ExportJob, contract: Contract, file: ExportFil
 
     If any problems are returned, the caller must put the export on hold.
     """
-    ((last, failures),) = execute(_CONTEXT, {"destination_id": job.destination_id, "tenant_id": job.tenant_id})
+    list_ids = [each.id for each in file.counts.lists]
+    ((last, imports),) = execute(
+        _CONTEXT, {"destination_id": job.destination_id, "tenant_id": job.tenant_id, "list_ids": list_ids}
+    )
     previous_size = BuildCounts.model_validate_json(last).contract_size if last else None
     findings = list(run_checks(contract, file.counts, rows=file.rows, previous_size=previous_size, now=timezone.now()))
-    findings += [Finding(check=Check.IMPORT_FAILED if failed else Check.IMPORT_WAITING) for failed in failures]
+    findings += dict.fromkeys(
+        Finding(check=Check.IMPORT_FAILED if status == ImportStatus.FAILED else Check.IMPORT_WAITING, field=list_name)
+        for status, list_name in imports
+    )
     released = _load_accepted_findings(job) if findings else []
     return [finding for finding in findings if not any(earlier.covers(finding) for earlier in released)]
 

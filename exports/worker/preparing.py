@@ -40,6 +40,7 @@ logger = logging.getLogger(__name__)
 _REBUILD_CAUSES: Final = {
     Authorization.CONTACT_SUPPRESSED: (NotPublishedReason.CONTACT_SUPPRESSED, "A privacy request excluded a contact"),
     Authorization.CONTACT_DELETED: (NotPublishedReason.CONTACT_DELETED, "A contact was deleted"),
+    Authorization.LIST_CHANGED: (NotPublishedReason.LIST_CHANGED, "A list was changed"),
     Authorization.CONTACT_CHANGED: (NotPublishedReason.CONTACT_CHANGED, "A contact was changed"),
 }
 
@@ -206,7 +207,12 @@ def _authorize(attempt: Attempt, file: ExportFile) -> bool:
             attempt.writes.finish_failed(FailureReason.ORIGINAL_DELIVERED, None)
         case Authorization.FROZEN | Authorization.CONTRACT_CHANGED | Authorization.NAME_NOT_RESERVED:
             _release(attempt)
-        case Authorization.CONTACT_SUPPRESSED | Authorization.CONTACT_DELETED | Authorization.CONTACT_CHANGED:
+        case (
+            Authorization.CONTACT_SUPPRESSED
+            | Authorization.CONTACT_DELETED
+            | Authorization.LIST_CHANGED
+            | Authorization.CONTACT_CHANGED
+        ):
             logger.info("file_outdated", extra={"result": result})
             reason, cause = _REBUILD_CAUSES[result]
             attempt.append(NotPublished(reason=reason, text=f"{cause} after the file was built."))

@@ -59,7 +59,13 @@ EXPECTED = {
     "Export replacement approvers": {"replace_exportjob"},
     "Reconciliation staff": {"reconcile_exportjob", "correct_exportjob"},
     "Privacy officers": {"view_contact", "view_privacyrequest", "add_privacyrequest", "change_privacyrequest"},
-    "Contact managers": {"view_contact", "add_contactimport", "change_contactfield", "change_databasesync"},
+    "Contact managers": {
+        "view_contact",
+        "add_contactimport",
+        "change_contactfield",
+        "change_databasesync",
+        "change_identifierlist",
+    },
     "Export administrators": {
         "add_destination",
         "change_destination",

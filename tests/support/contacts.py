@@ -36,13 +36,15 @@ def run_imports() -> None:
         background.run_queued_imports()
 
 
-def import_text(tenant: Tenant, content: str | bytes, *arguments: str, name: str = "contacts.csv") -> str:
-    """Run `manage.py import_contacts` on a file with the given content, and return its output."""
+def import_text(
+    tenant: Tenant, content: str | bytes, *arguments: str, name: str = "contacts.csv", command: str = "import_contacts"
+) -> str:
+    """Run an import command on a file with the given content, and return its output."""
     output = StringIO()
     with TemporaryDirectory() as directory, role("api"):
         path = Path(directory, name)
         path.write_bytes(content.encode() if isinstance(content, str) else content)
-        call_command("import_contacts", path, "--tenant", tenant.slug, *arguments, stdout=output)
+        call_command(command, path, "--tenant", tenant.slug, *arguments, stdout=output)
     return output.getvalue()
 
 

@@ -71,6 +71,7 @@ def authorize(
     sha256: bytes = SHA256,
     piece: BitmapPiece | None = None,
     revision: int = 0,
+    counts: str = "{}",
 ) -> Authorization:
     """Request delivery authorization, by default for the export's current attempt and a file without contacts."""
     return ExportJob.objects.db_manager("worker").authorize_delivery(
@@ -83,6 +84,7 @@ def authorize(
         parts=piece.parts if piece else [],
         members=piece.members if piece else b"",
         revision=revision,
+        counts=counts,
     )
 
 

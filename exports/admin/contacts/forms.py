@@ -92,6 +92,20 @@ class UploadForm(forms.Form):
             self.add_error("file", str(error))
 
 
+class IdentifierFileForm(forms.Form):
+    """The form for a file of list entries or objections, whose columns need no mapping."""
+
+    file = forms.FileField(
+        help_text="CSV or XLSX, with one person in each row. Use any of the columns external_id, email and phone, "
+        "or name with street and postal_code."
+    )
+    default_country = forms.ChoiceField(
+        choices=lambda: [("", "Detect automatically"), *_list_countries()[1:]],
+        required=False,
+        help_text="For phone numbers without a country code. By default, that of the last file or of your contacts.",
+    )
+
+
 class ParseForm(forms.Form):
     """The form for choosing an import's date format, number format and default country."""
 

@@ -15,7 +15,7 @@ from django.utils.translation import gettext_lazy
 
 from exports.access import TenantScope, actor_name
 from exports.admin.access import authorize_preview, available_tenants, require_permission, selected_scope, tenant_scope
-from exports.admin.contacts.forms import MappingForm, UploadForm
+from exports.admin.contacts.forms import IdentifierFileForm, MappingForm, UploadForm
 from exports.admin.contacts.preview import Preview
 from exports.admin.lists import paginate
 from exports.admin.views import (
@@ -26,9 +26,10 @@ from exports.admin.views import (
     ConsoleView,
     reject_null_characters,
 )
+from exports.contacts.import_settings import ImportSettings
 from exports.contacts.lifecycle import cancel_import, confirm_import, dismiss_import, request_preview, submit_import
 from exports.imports.background import describe_wait
-from exports.models import ContactImport, DatabaseSync, ImportMode, ImportSource, ImportStatus
+from exports.models import ContactImport, DatabaseSync, ImportMode, ImportSource, ImportStatus, ImportTarget
 from exports.models.imports import PAUSED_STATUSES
 from exports.queries.keyset import Keyset
 
@@ -42,6 +43,17 @@ TONES: Final[dict[str, str]] = {
     ImportStatus.FAILED: "red",
     ImportStatus.CANCELED: "grey",
 }
+PERMISSIONS: Final[dict[str, str]] = {
+    ImportTarget.CONTACTS: "exports.add_contactimport",
+    ImportTarget.LIST: "exports.change_identifierlist",
+    ImportTarget.OBJECTIONS: "exports.add_privacyrequest",
+}
+"""The permission to confirm, cancel or dismiss an import."""
+_MODES: Final[dict[tuple[str, str], str]] = {
+    (ImportTarget.LIST, ImportMode.MERGE): "Add to the list",
+    (ImportTarget.LIST, ImportMode.FULL): "Replace the list",
+    (ImportTarget.OBJECTIONS, ImportMode.MERGE): "Record objections",
+}
 
 
 class ImportSummary:
@@ -54,10 +66,13 @@ class ImportSummary:
         self.status = ImportStatus(record.status).label
         self.tone = TONES[record.status]
         self.source = ImportSource(record.source).label
-        self.mode = ImportMode(record.mode).label
+        self.mode = _MODES.get((record.target, record.mode), ImportMode(record.mode).label)
+        self.changes_contacts = record.target == ImportTarget.CONTACTS
         self.is_active = record.status in {ImportStatus.QUEUED, ImportStatus.RUNNING}
         self.has_counts = record.status in {ImportStatus.WAITING, ImportStatus.COMPLETED}
-        self.can_map = record.status in PAUSED_STATUSES and record.source != ImportSource.FIELD
+        self.can_map = (
+            self.changes_contacts and record.status in PAUSED_STATUSES and record.source != ImportSource.FIELD
+        )
 
 
 def list_import_problems(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
@@ -139,6 +154,38 @@ class UploadView(ImportsMixin, ConsoleFormView):
         return redirect("admin:import_mapping" if form.sample else "admin:import", record.id)
 
 
+def submit_identifiers(request: HttpRequest, form: IdentifierFileForm, **values: Any) -> ContactImport:
+    """Queue the import of a validated form's file. `values` are those of the `ContactImport`."""
+    file = form.cleaned_data["file"]
+    record = ContactImport(
+        source=ImportSource.CONSOLE,
+        name=file.name,
+        settings=ImportSettings(default_country=form.cleaned_data.get("default_country") or None).as_json(),
+        created_by=actor_name(request.user),
+        **values,
+    )
+    submit_import(record, file)
+    return record
+
+
+class UploadObjectionsView(ConsoleFormView):
+    """The page for uploading a file of objections. None is recorded until the user confirms the preview."""
+
+    permission_required = "exports.add_privacyrequest"
+    form_class = IdentifierFileForm
+    submit_label = "Preview"
+
+    def get_title(self) -> str:
+        return f"Import objections into {self.tenant}"
+
+    def get_breadcrumbs(self) -> Breadcrumbs:
+        return [("Privacy requests", reverse("admin:privacy_requests"))]
+
+    def form_valid(self, form: IdentifierFileForm) -> HttpResponse:
+        values = {"tenant": self.tenant, "target": ImportTarget.OBJECTIONS, "needs_review": True}
+        return redirect("admin:import", submit_identifiers(self.request, form, **values).id)
+
+
 class MappingView(ImportsMixin, ConsoleFormView):
     """The page that maps an import's columns to contact fields.
 
@@ -196,13 +243,14 @@ class ImportView(ImportsMixin, ConsoleView):
             kwargs["preview"] = Preview(record, shows_file=shows_file)
         elif record.status == ImportStatus.QUEUED:
             kwargs["wait"] = describe_wait(record)
-        return super().get_context_data(item=item, record=record, **kwargs)
+        may_decide = self.request.user.has_perm(PERMISSIONS[record.target])
+        return super().get_context_data(item=item, record=record, may_decide=may_decide, **kwargs)
 
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
         """Confirm, cancel or dismiss the import."""
-        require_permission(request, "exports.add_contactimport")
-        reject_null_characters(request.POST)
         record = self.record
+        require_permission(request, PERMISSIONS[record.target])
+        reject_null_characters(request.POST)
         actor = actor_name(request.user)
         match request.POST.get("action"):
             case "confirm":

@@ -60,6 +60,7 @@ class Preview:
         self.unchanged: list[str] = []
         self.skipped: list[LineGroup] = []
         self.doubtful: list[LineGroup] = []
+        self.doubtful_note = "an invalid value is stored, but matches no condition" if record.columns else ""
         for column in record.columns:
             self._add_column(column)
         self.notable.sort(key=lambda line: not line.flagged)

@@ -57,6 +57,7 @@ class NotPublishedReason(StrEnum):
     FILE_LOST = "file_lost"
     CONTACT_SUPPRESSED = "contact_suppressed"
     CONTACT_DELETED = "contact_deleted"
+    LIST_CHANGED = "list_changed"
     CONTACT_CHANGED = "contact_changed"
     """The database function `exports_is_starving` counts the attempts that ended for this reason."""
 

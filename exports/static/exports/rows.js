@@ -25,11 +25,13 @@
             if (text !== control) control.replaceWith(text);
             return text;
         }
-        if (text !== control) return control;
+        if (control.offered === String(choices)) return control;
+        if (text !== control) text.value = "";
         const select = Object.assign(document.createElement("select"), { id: text.id, name: text.name, textInput: text });
+        select.offered = String(choices);
         const others = choices.filter((choice) => choice.toLowerCase() !== text.value.toLowerCase());
         select.append(...[text.value, ...others].filter(Boolean).map((choice) => new Option(choice)));
-        text.replaceWith(select);
+        control.replaceWith(select);
         return select;
     }
 
@@ -40,8 +42,8 @@
         const hints = JSON.parse(text.dataset.hints);
         const takesValue = hints[operator] !== "";
         text.placeholder = hints[operator] ?? hints[type] ?? "";
-        show(offerChoices(input("value"), type === "boolean" ? ["Yes", "No"] : null), takesValue);
-        show(input("include_empty"), takesValue && operator !== "has_none");
+        show(offerChoices(input("value"), JSON.parse(text.dataset.choices)[type]), takesValue);
+        show(input("include_empty"), takesValue && !["has_none", "on_list", "not_on_list"].includes(operator));
     }
 
     function adaptColumn(input, type, row) {

@@ -27,6 +27,7 @@ from tests.support.factories import (
     DestinationFactory,
     ExportFactory,
     ImportFactory,
+    ListFactory,
     UserFactory,
 )
 from tests.support.privacy import suppress
@@ -101,6 +102,8 @@ def known_ids(destination: Destination, tenant: Tenant) -> dict[str, list[str]]:
         "request_id": [str(suppress(tenant, external_id=str(match)).id)],
         "match": [str(match.id)],
         "import_id": [str(ImportFactory.create(tenant=tenant).id)],
+        "file_id": [str(ImportFactory.create(tenant=tenant, target="objections").id)],
+        "list_id": [str(ListFactory.create(tenant=tenant).id) for _ in range(10)],
         "external_id": [str(ContactFactory.create(tenant=tenant))],
         "job_id": [str(job.id) for job in jobs],
         "destination": [str(each.id) for each in destinations],
@@ -172,7 +175,9 @@ def _use_existing_ids(case: Any, known_ids: dict[str, list[str]], data: st.DataO
     usually = st.integers(0, 4)
     for name in case.path_parameters or {}:
         if data.draw(usually):
-            case.path_parameters[name] = data.draw(st.sampled_from(known_ids[name]))
+            case.path_parameters[name] = data.draw(
+                st.sampled_from(known_ids["file_id" if "objection-files" in case.path else name])
+            )
     if case.query and data.draw(usually):
         case.query = {name: case.query[name] for name in case.query.keys() - {"tenant", "default_country", "columns"}}
     if isinstance(case.body, dict) and data.draw(usually):
@@ -186,6 +191,10 @@ def _make_body_valid(case: Any, known_ids: dict[str, list[str]], data: st.DataOb
         case.body["email"] = "zoe@example.org"
         for name in ("contacts", "rejected_contacts", "phone", "street", "postal_code"):
             case.body.pop(name, None)
+    if "export" in case.body:
+        case.body["export"] = known_ids["job_id"][0]
+    if case.path.endswith("lists/"):
+        case.body["name"] = "Register"
     if "is_same_person" in case.body:
         case.body["contact"] = int(known_ids["match"][0])
     if "values" in case.body:

@@ -13,7 +13,14 @@ from drf_spectacular.generators import SchemaGenerator
 
 from exports.models import ClientScope, Destination, ExportJob, Tenant
 from tests.support.constants import EXPORTS_URL
-from tests.support.factories import ApiTestClient, ApiTestClientFactory, ContactFactory, ExportFactory, ImportFactory
+from tests.support.factories import (
+    ApiTestClient,
+    ApiTestClientFactory,
+    ContactFactory,
+    ExportFactory,
+    ImportFactory,
+    ListFactory,
+)
 from tests.support.privacy import suppress
 from tests.support.roles import RoleClient
 
@@ -105,6 +112,8 @@ def test_unknown_body_field_is_rejected_by_every_operation(document: Any, destin
     ids = {
         "exports": ExportFactory.create(destination=destination).id,
         "imports": ImportFactory.create(tenant=tenant).id,
+        "objection-files": ImportFactory.create(tenant=tenant, target="objections").id,
+        "lists": ListFactory.create(tenant=tenant).id,
         "contacts": ContactFactory.create(tenant=tenant).external_id,
         "explanations": ContactFactory.create(tenant=tenant).external_id,
         "privacy-requests": suppress(tenant, external_id="C-none").id,
@@ -120,4 +129,9 @@ def test_unknown_body_field_is_rejected_by_every_operation(document: Any, destin
                 accepted[f"{method} {path}"] = response.status_code
 
     # An import's body is a file, and a token that no approver issued may not request a replacement at all.
-    assert accepted == {"post /api/v1/imports/": 415, "post /api/v1/exports/{job_id}/replacements/": 403}
+    assert accepted == {
+        "post /api/v1/imports/": 415,
+        "post /api/v1/lists/{list_id}/imports/": 415,
+        "post /api/v1/objection-files/": 415,
+        "post /api/v1/exports/{job_id}/replacements/": 403,
+    }

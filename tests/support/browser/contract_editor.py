@@ -58,7 +58,7 @@ def set_up_partner(
         row = page.get_by_role("group", name=f"Condition {number}")
         row.get_by_label("Field").select_option(label=label)
         row.get_by_label("Comparison").select_option(label=comparison)
-        if value in {"Yes", "No"}:
+        if value in {"Yes", "No"} or comparison.endswith("on list"):
             row.get_by_label("Value").select_option(value)
         elif value:
             row.get_by_label("Value").fill(value)

@@ -26,6 +26,7 @@ from exports.models import (
     ExportJob,
     FeedEvent,
     Hold,
+    IdentifierList,
     OutboxMessage,
     PrivacyRequest,
     Schedule,
@@ -213,14 +214,17 @@ def _privacy(tenant: Tenant) -> Iterator[tuple[str, str]]:
 def _contacts(tenant: Tenant) -> Iterator[tuple[str, str]]:
     for name in ("exports_contact_changelist", "fields", "field_new", "imports", "import_new", "sync_new"):
         yield name, reverse(f"admin:{name}")
+    yield from ((name, reverse(f"admin:{name}")) for name in ("lists", "list_new", "import_objections"))
     pages: dict[Any, tuple[str, ...]] = {
         Contact: ("exports_contact_change",),
         ContactField: ("field_edit", "field_delete"),
         ContactImport: ("import", "import_mapping"),
+        IdentifierList: ("list", "list_upload", "list_recipients", "list_settings", "list_delete"),
         DatabaseSync: ("sync_edit", "sync_run", "sync_delete"),
     }
+    only: dict[Any, dict[str, str]] = {ContactImport: {"target": "contacts"}}
     for model, names in pages.items():
-        if record := model.objects.filter(tenant=tenant).first():
+        if record := model.objects.filter(tenant=tenant, **only.get(model, {})).first():
             yield from ((name, reverse(f"admin:{name}", args=[record.pk])) for name in names)
 
 

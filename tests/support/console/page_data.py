@@ -20,6 +20,7 @@ from tests.support.factories import (
     ExportFactory,
     HoldFactory,
     ImportFactory,
+    ListFactory,
     ScheduleFactory,
     SubscriptionFactory,
     SyncFactory,
@@ -74,6 +75,7 @@ class PageData:
         ContactFactory.create(tenant=self.tenant, external_id=uuid.uuid4().hex)
         suppress(self.tenant, external_id=uuid.uuid4().hex)
         ImportFactory.create(tenant=self.tenant, sync=SyncFactory.create(tenant=self.tenant))
+        ImportFactory.create(tenant=self.tenant, target="list", target_list=ListFactory.create(tenant=self.tenant))
         SubscriptionFactory.create(tenant=self.tenant, url="https://127.0.0.1/")
 
     def _add_exports(self, number: int) -> None:

@@ -14,7 +14,13 @@ from tests.support.factories.accounts import (
     issue_token,
 )
 from tests.support.factories.batches import BatchState, ExportBatchFactory
-from tests.support.factories.contacts import ContactFactory, ContactFieldFactory, ImportFactory, SyncFactory
+from tests.support.factories.contacts import (
+    ContactFactory,
+    ContactFieldFactory,
+    ImportFactory,
+    ListFactory,
+    SyncFactory,
+)
 from tests.support.factories.destinations import (
     ConnectionTestFactory,
     ContractDecisionFactory,
@@ -60,6 +66,7 @@ __all__ = [
     "HeartbeatFactory",
     "HoldFactory",
     "ImportFactory",
+    "ListFactory",
     "MembershipFactory",
     "OverwriteAgreementFactory",
     "Recipient",

@@ -1,19 +1,24 @@
 """Factories for contacts, custom fields, imports and database syncs."""
 
+from io import BytesIO
 from typing import Any
 
 import factory
 from factory.django import DjangoModelFactory
 
 from exports.contacts.fields import add_field
+from exports.contacts.lists import create_list
 from exports.contacts.store import save_contacts
+from exports.imports.runner import import_file
 from exports.models import (
     Contact,
     ContactField,
     ContactImport,
     DatabaseSync,
+    IdentifierList,
+    ImportTarget,
 )
-from exports.states import FieldType
+from exports.states import FieldType, ListKind
 from tests.support.factories.accounts import TenantFactory
 
 
@@ -60,6 +65,30 @@ class ImportFactory(DjangoModelFactory[ContactImport]):
     status = "Waiting"
     sample = factory.LazyFunction(lambda: [["id", "email"], ["1", "zoe@example.org"]])
     created_by = "client:crm"
+
+
+class ListFactory(DjangoModelFactory[IdentifierList]):
+    """Creates a list. If `content` is given, the list is filled from a file with that text."""
+
+    class Meta:
+        model = IdentifierList
+
+    tenant = factory.SubFactory(TenantFactory)
+    name = factory.Sequence(lambda number: f"List {number}")
+    kind = ListKind.PHONE
+    max_age_days = None
+    content = None
+
+    @classmethod
+    def _create(cls, *_: Any, **values: Any) -> IdentifierList:
+        tenant_id = values["tenant"].id
+        target = create_list(tenant_id, values["name"], ListKind(values["kind"]), "user:carl", values["max_age_days"])
+        if values["content"]:
+            file = BytesIO(values["content"].encode())
+            record = import_file(tenant_id, file, created_by="user:carl", target=ImportTarget.LIST, target_list=target)
+            assert record.status == "Completed", record.detail
+            target.refresh_from_db()
+        return target
 
 
 class SyncFactory(DjangoModelFactory[DatabaseSync]):

@@ -10,14 +10,15 @@ from typing import Any
 from exports.contacts.store import save_contacts
 from exports.delivery.verdicts.evidence import NotPublished, NotPublishedReason, encode
 from exports.files.contact_set import ContactSet
+from exports.files.counts import BuildCounts, UsedList
 from exports.models import Contact, ContactStore, ExportAttemptEvent, ExportJob
 from exports.states import Authorization, PublishingResult
 from exports.worker.contact_bitmap import BitmapPiece, record_piece, split_bitmap
 from tests.support import transitions
 from tests.support.constants import WORKER_ID
-from tests.support.contacts import delete
+from tests.support.contacts import delete, import_text
 from tests.support.database.sessions import BackgroundCall, session, wait_until_blocked_by
-from tests.support.factories import DestinationFactory, ExportFactory, TenantFactory
+from tests.support.factories import DestinationFactory, ExportFactory, ListFactory, TenantFactory
 from tests.support.privacy import suppress
 from tests.support.queries import get_attempt_id, reload
 from tests.support.recovery import requeue
@@ -41,6 +42,7 @@ class BuiltFile:
             requeue(self.job)
             transitions.claim(self.job, self.destination)
             self.job = reload(self.job)
+        self.list = ListFactory.create(tenant=self.tenant, kind="id", content="id\nA-1\n")
         self.change(value="before@example.org")
         self.revision = ContactStore.objects.get(tenant=self.tenant).revision
         contacts = ContactSet()
@@ -56,8 +58,16 @@ class BuiltFile:
     def exclude(self, external_id: str = INSIDE) -> None:
         suppress(self.tenant, external_id=external_id)
 
+    def add_to_list(self, external_id: str = "A-2") -> None:
+        import_text(self.tenant, f"id\n{external_id}\n", "--list", self.list.name, command="import_list")
+
     def authorize(self) -> Authorization:
-        return transitions.authorize(self.job, self.destination, piece=self.piece, revision=self.revision)
+        counts = BuildCounts(
+            lists=(UsedList(id=self.list.id, name=self.list.name, version=self.list.version),)
+        ).model_dump_json()
+        return transitions.authorize(
+            self.job, self.destination, piece=self.piece, revision=self.revision, counts=counts
+        )
 
     def record_intent(self, *, sends_contacts: bool = True) -> PublishingResult:
         return ExportAttemptEvent.objects.db_manager("worker").record_publishing(
@@ -105,6 +115,13 @@ def authorization_ignores_other_contacts_and_rewrites() -> bool:
     return file.authorize() is Authorization.AUTHORIZED
 
 
+def authorization_sees_changed_lists() -> bool:
+    same, changed = BuiltFile(), BuiltFile(CHANGED, CHANGED, CHANGED)
+    same.add_to_list("A-1")
+    results = [same.authorize(), changed.run_after_lock_wait(changed.authorize, changed.add_to_list)]
+    return results == [Authorization.AUTHORIZED, Authorization.LIST_CHANGED]
+
+
 def authorization_checks_stored_pieces() -> bool:
     file = BuiltFile()
     run_as("worker", record_piece, get_attempt_id(file.job), file.piece)
@@ -150,6 +167,7 @@ STATEMENT_GUARDS: dict[str, Callable[[], bool]] = {
             f"exports_contains_changed({_FILE}, deleted => false)",
         )
     },
+    "authorize_delivery without exports_lists_changed(%(counts)s::jsonb -> 'lists')": authorization_sees_changed_lists,
     "authorize_delivery without NOT exports_is_starving(id, attempt_id)": only_three_rebuilds_in_a_row_tolerate_changes,
     "authorize_delivery without its row in exported_contacts": only_a_privacy_request_refuses_publication,
     "record_publishing without %(sends_contacts)s::boolean": only_a_privacy_request_refuses_publication,
@@ -160,6 +178,7 @@ FUNCTION_GUARDS: list[tuple[str, str, str, Callable[[], bool]]] = [
     ("exports_contains_changed", *_STALE_SNAPSHOT, authorization_sees_events_during_its_lock_wait),
     ("exports_contains_changed", ">= built_revision", "> built_revision", authorization_checks_stored_pieces),
     ("exports_contains_changed", ">= built_revision", ">= 0", authorization_ignores_other_contacts_and_rewrites),
+    ("exports_lists_changed", *_STALE_SNAPSHOT, authorization_sees_changed_lists),
     ("contacts_log_changes", "o.updated_at <> n.updated_at", "true", authorization_ignores_other_contacts_and_rewrites),
     ("exports_file_contacts", "c.attempt_id = attempt", "false", authorization_checks_stored_pieces),
     ("exports_is_starving", "count(*) = 3", "count(*) >= 2", only_three_rebuilds_in_a_row_tolerate_changes),

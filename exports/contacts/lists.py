@@ -1,0 +1,173 @@
+"""Creates, changes and deletes lists. Each change is recorded in the audit log.
+
+Imports fill a list; see `exports.imports.lists`. Conditions test it; see `exports.files.list_conditions`.
+"""
+
+from array import array
+from collections.abc import Callable, Collection, Iterable, Iterator
+from typing import Final, NamedTuple
+from uuid import UUID
+
+from django.core.exceptions import ValidationError
+from django.db import transaction
+from django.db.models import Exists, F, OuterRef, Q
+
+from exports.contacts.conditions import Stored, find_list_conditions, read_stored
+from exports.contacts.fields import ContactDataError
+from exports.contacts.lifecycle import finish_imports
+from exports.models import (
+    AuditEntry,
+    CreationRequest,
+    DestinationContract,
+    ExportJob,
+    IdentifierList,
+    ImportStatus,
+    ListEntry,
+    Schedule,
+)
+from exports.sql import execute
+from exports.states import ListKind, Status
+
+MAX_AGE_DAYS: Final = 3_650
+
+# Entries are handled in 64 ranges of hashes, so that memory use and statements stay small even for a huge list.
+_RANGE_BITS: Final = 58
+_RANGES: Final = range(-32, 32)
+_READ: Final = """
+SELECT ARRAY(SELECT hash FROM list_entries WHERE list_id = %(list)s AND hash BETWEEN %(first)s AND %(last)s)
+"""
+_INSERT: Final = "INSERT INTO list_entries (list_id, hash) SELECT %(list)s, unnest(%(hashes)s::bigint[])"
+_DELETE: Final = "DELETE FROM list_entries WHERE list_id = %(list)s AND hash = ANY (%(hashes)s::bigint[])"
+
+
+def check_name(name: str) -> None:
+    """Raise ValidationError unless `name` can be written in a condition."""
+    if not name.isprintable():
+        raise ValidationError("Use only printable characters.")
+
+
+def create_list(
+    tenant_id: UUID, name: str, kind: ListKind, actor: str, max_age_days: int | None = None
+) -> IdentifierList:
+    """Create an empty list. Raise ContactDataError if the name is taken."""
+    with transaction.atomic():
+        created, is_new = IdentifierList.objects.get_or_create(
+            tenant_id=tenant_id, name=name, defaults={"kind": kind, "max_age_days": max_age_days}
+        )
+        if not is_new:
+            raise ContactDataError(f"The list “{name}” already exists.")
+        AuditEntry.objects.record(actor, "Created list", created, f"{kind.label}. {_describe_age(max_age_days)}")
+    return created
+
+
+def set_max_age(target: IdentifierList, days: int | None, actor: str) -> None:
+    with transaction.atomic():
+        if days != target.max_age_days and IdentifierList.objects.filter(id=target.id).update(max_age_days=days):
+            AuditEntry.objects.record(actor, "Changed list", target, _describe_age(days))
+    target.max_age_days = days
+
+
+def _describe_age(days: int | None) -> str:
+    return "No maximum age." if days is None else f"Maximum age in days: {days}."
+
+
+def find_contracts(lists: Collection[IdentifierList]) -> dict[UUID, list[DestinationContract]]:
+    """Return the active and proposed contracts that use each list, by the list's ID."""
+    versions = DestinationContract.objects.filter(destination__tenant_id__in={each.tenant_id for each in lists})
+    later = versions.filter(destination_id=OuterRef("destination_id"), version__gt=OuterRef("version"))
+    is_current = Q(destination__active_contract_id=F("id")) | (Q(decision=None) & ~Exists(later))
+    current = versions.filter(is_current).select_related("destination").order_by("destination__name", "version")
+    return {
+        target.id: [
+            each
+            for each in current
+            if each.destination.tenant_id == target.tenant_id and _is_tested(target, each.terms.get("filters", []))
+        ]
+        for target in lists
+    }
+
+
+def find_schedules(target: IdentifierList) -> list[Schedule]:
+    schedules = Schedule.objects.filter(selection__tenant_id=target.tenant_id).select_related(
+        "selection", "destination"
+    )
+    return [each for each in schedules if each.selection and _is_tested(target, each.selection.conditions)]
+
+
+def _is_tested(target: IdentifierList, stored: Stored) -> bool:
+    return any(target.name in each.values for each in find_list_conditions(read_stored(stored)))
+
+
+def _require_unused(target: IdentifierList) -> None:
+    if partners := ", ".join(dict.fromkeys(each.destination.name for each in find_contracts([target])[target.id])):
+        raise ContactDataError(f"The list is used by contracts with: {partners}. Change them first.")
+    if find_schedules(target):
+        raise ContactDataError("The list is used by a schedule. Change its conditions first.")
+    statuses = (Status.QUEUED, Status.RUNNING, Status.DELIVERING)
+    unfinished = ExportJob.objects.filter(tenant_id=target.tenant_id, status__in=statuses)
+    requests = CreationRequest.objects.filter(job_id__in=unfinished.values("id"), selection__isnull=False)
+    if any(_is_tested(target, stored) for stored in requests.values_list("selection__conditions", flat=True)):
+        raise ContactDataError("The list is used by an unfinished export. Wait for it or cancel it.")
+
+
+def delete_list(target: IdentifierList, actor: str) -> None:
+    """Delete a list and cancel its imports. An export that starts to use it meanwhile fails without sending.
+
+    Raises:
+        ContactDataError: The list is in use.
+        OperationalError: A running import kept the list locked.
+    """
+    with transaction.atomic():
+        locked = IdentifierList.objects.select_for_update().filter(id=target.id).first()
+        if locked is None:
+            return
+        _require_unused(locked)
+        finish_imports(locked.imports.all(), ImportStatus.CANCELED, detail="The list was deleted.")
+        locked.imports.filter(status=ImportStatus.FAILED).update(is_dismissed=True)
+        for _, first, last in _list_ranges():
+            ListEntry.objects.filter(list=locked, hash__range=(first, last)).delete()
+        AuditEntry.objects.record(actor, "Deleted list", locked, f"Entries: {locked.size:,}.")
+        locked.delete()
+
+
+class Difference(NamedTuple):
+    added: int
+    unchanged: int
+    deleted: int
+
+
+class NewEntries:
+    """Collects the hashes that an import puts on a list, in eight bytes each."""
+
+    def __init__(self) -> None:
+        self._ranges = {number: array("q") for number in _RANGES}
+
+    def add(self, hashes: Iterable[int]) -> None:
+        for each in hashes:
+            self._ranges[each >> _RANGE_BITS].append(each)
+
+    def save(self, target: IdentifierList, *, replaces: bool, checkpoint: Callable[[], None]) -> Difference:
+        """Write only what differs from the stored entries. The transaction must have locked the list's row."""
+        added = unchanged = deleted = 0
+        for number, first, last in _list_ranges():
+            ((hashes,),) = execute(_READ, {"list": target.id, "first": first, "last": last})
+            stored, new = set(hashes), set(self._ranges[number])
+            added += _write(_INSERT, target, new - stored)
+            unchanged += len(new & stored)
+            if replaces:
+                deleted += _write(_DELETE, target, stored - new)
+            checkpoint()
+        return Difference(added, unchanged, deleted)
+
+
+def _write(statement: str, target: IdentifierList, hashes: set[int]) -> int:
+    if hashes:
+        # psycopg adapts a list element by element, which is several times slower than this array literal.
+        literal = f"{{{','.join(map(str, sorted(hashes)))}}}"
+        execute(statement, {"list": target.id, "hashes": literal}, prepare=False)
+    return len(hashes)
+
+
+def _list_ranges() -> Iterator[tuple[int, int, int]]:
+    """Yield each range's number, first hash and last hash."""
+    return ((number, number << _RANGE_BITS, ((number + 1) << _RANGE_BITS) - 1) for number in _RANGES)

@@ -1,0 +1,86 @@
+"""Translates "is on list" and "is not on list" to SQL predicates on the table alias `contact` (invariant I11).
+
+A contact is on a list if any of its identifiers of the list's kind is. "Is not on list" also fails for a contact with
+an invalid value of that kind, because nobody can tell whether that value is listed.
+"""
+
+from collections.abc import Iterable, Mapping
+from typing import Final
+
+from psycopg import sql
+
+from exports.contacts.conditions import LIST_FIELDS, Condition
+from exports.contacts.fields import EXTERNAL_ID, get_roles, is_invalid_sql, original_sql
+from exports.errors import SelectionError
+from exports.models import ContactField, IdentifierList
+from exports.states import FieldRole, FieldType, ListKind, Operator
+
+# The planner chooses between an index lookup for each contact and a hash table of the list, but only for an equality.
+_CONTAINS: Final = sql.SQL("EXISTS (SELECT FROM list_entries entry WHERE entry.list_id = {} AND entry.hash = {})")
+_HASHES: Final = {
+    ListKind.ID: "contact.id_hash",
+    ListKind.POSTAL: "contact.postal_hash",
+    ListKind.NAME_POSTAL: "(contact.name_hash # contact.postal_hash)",
+}
+_ARRAYS: Final = {ListKind.EMAIL: "email_hashes", ListKind.PHONE: "phone_hashes"}
+_FIELD_TYPES: Final = {ListKind.EMAIL: FieldType.EMAIL, ListKind.PHONE: FieldType.PHONE}
+_ADDRESS_ROLES: Final = (FieldRole.STREET, FieldRole.POSTAL_CODE)
+# A list that was deleted before the build's snapshot gets version 0, so that the file is never authorized.
+_VERSIONS: Final = sql.SQL("""
+(SELECT jsonb_agg(jsonb_build_object('id', id, 'name', used.name, 'version', coalesce(version, 0),
+                                     'filled_at', filled_at, 'max_age_days', max_age_days) ORDER BY used.name)
+ FROM unnest({ids}::uuid[], {names}::text[]) used (id, name) LEFT JOIN lists USING (id))""")
+
+
+def get_list(condition: Condition, fields: Mapping[str, ContactField]) -> IdentifierList:
+    """Return the list that a condition tests, or raise SelectionError."""
+    kind = LIST_FIELDS[condition.field]
+    lists = IdentifierList.objects.filter(tenant_id=fields[EXTERNAL_ID].tenant_id, kind=kind)
+    if (found := lists.filter(name=condition.values[0]).first()) is None:
+        names = ", ".join(lists.order_by("name").values_list("name", flat=True))
+        advice = f"Choose one of: {names}." if names else "Create one under Lists."
+        raise SelectionError(f"{kind.label}: there is no list of this kind with that name.", advice)
+    return found
+
+
+def compose_list_condition(
+    condition: Condition, fields: Mapping[str, ContactField], *, or_invalid: bool = False
+) -> sql.Composed:
+    """Return the condition's predicate. With `or_invalid`, it gives an invalid value the benefit of the doubt."""
+    target = get_list(condition, fields)
+    is_listed, is_invalid = _compose_is_listed(target), compose_is_invalid(condition, fields)
+    if condition.operator is Operator.ON_LIST:
+        return sql.SQL("({} OR {})").format(is_listed, is_invalid if or_invalid else sql.SQL("false"))
+    # Under OR, EXISTS stays a filter. As an anti-join, it would cost the scan its order, and the build a sort.
+    return sql.SQL("(NOT ({} OR {}))").format(sql.SQL("false") if or_invalid else is_invalid, is_listed)
+
+
+def compose_is_invalid(condition: Condition, fields: Mapping[str, ContactField]) -> sql.Composable:
+    """Return whether a contact has a value of the list's kind that gives no identifier, such as half an address."""
+    kind = LIST_FIELDS[condition.field]
+    if kind is ListKind.ID:
+        return sql.SQL("false")
+    if kind in _FIELD_TYPES:
+        tests = [is_invalid_sql(each) for each in fields.values() if each.type == _FIELD_TYPES[kind]]
+        return sql.SQL("(contact.has_invalid AND ({}))").format(sql.SQL(" OR ").join(tests or [sql.SQL("false")]))
+    roles = get_roles(fields)
+    if not roles.keys() >= set(_ADDRESS_ROLES):
+        raise SelectionError("A list of postal addresses needs fields with the roles Street and Postal code.")
+    parts = sql.SQL(", ").join(original_sql(roles[role]) for role in _ADDRESS_ROLES)
+    return sql.SQL("({} IS NULL AND coalesce({}) IS NOT NULL)").format(sql.SQL(_HASHES[kind]), parts)
+
+
+def compose_versions(conditions: Iterable[Condition], fields: Mapping[str, ContactField]) -> sql.Composable:
+    """Return the value of `BuildCounts.lists` for the given list conditions, as of the statement's snapshot."""
+    names = {each.id: each.name for each in (get_list(condition, fields) for condition in conditions)}
+    return _VERSIONS.format(ids=list(names), names=list(names.values())) if names else sql.NULL
+
+
+def _compose_is_listed(target: IdentifierList) -> sql.Composed:
+    kind = ListKind(target.kind)
+    if kind in _HASHES:
+        return _CONTAINS.format(target.id, sql.SQL(_HASHES[kind]))
+    hashes = sql.Identifier("contact", _ARRAYS[kind])
+    first = _CONTAINS.format(target.id, sql.SQL("{}[1]").format(hashes))
+    others = _CONTAINS.format(target.id, sql.SQL("ANY ({}[2:])").format(hashes))
+    return sql.SQL("({} OR cardinality({}) > 1 AND {})").format(first, hashes, others)

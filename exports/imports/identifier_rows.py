@@ -1,0 +1,188 @@
+"""Reads a file whose rows only identify people: the entries of a list, or objections."""
+
+from collections import Counter
+from collections.abc import Collection, Iterator, Sequence
+from contextlib import AbstractContextManager
+from itertools import chain
+from typing import IO, Final, NamedTuple
+
+import phonenumbers
+
+from exports.contacts.aliases import ALIASES, KNOWN_HEADERS, simplify
+from exports.contacts.fields import ContactDataError, get_fields
+from exports.contacts.identifiers import find_emails
+from exports.contacts.normalization import normalize_country
+from exports.contacts.readers import ABSENT, Batch
+from exports.contacts.tables import Table, open_table
+from exports.contacts.values import describe_unreadable
+from exports.imports.importer import Importer
+from exports.imports.report import Report, Risk
+from exports.models import Contact, ContactImport, ImportStatus
+from exports.states import FieldType
+
+MAX_UNREADABLE_PERCENT: Final = 10
+MIN_COUNTRY_SHARE: Final = 0.9
+"""The share of contacts' phone numbers that one country must have to become the default for national numbers."""
+
+_SAMPLED_CONTACTS: Final = 1_000
+_MIN_PHONE_DIGITS: Final = 7
+_UNNAMED: Final = "Column 1"
+
+
+class Row(NamedTuple):
+    """The text of one row, by what it means. Several email or phone columns are joined."""
+
+    external_id: str = ""
+    email: str = ""
+    phone: str = ""
+    name: str = ""
+    given_name: str = ""
+    family_name: str = ""
+    street: str = ""
+    postal_code: str = ""
+    country: str = ""
+
+    @property
+    def full_name(self) -> str:
+        return f"{self.given_name} {self.family_name}".strip() if self.family_name else self.name
+
+
+_HEADERS: Final = {part: ALIASES.get(part, ["name", "fullname"]) for part in Row._fields}
+IDENTIFYING_PARTS: Final = frozenset({"external_id", "email", "phone", "street"})
+_REPEATABLE: Final = ("email", "phone")
+
+
+class IdentifierImporter(Importer):
+    """The base of the importers that read `Row` objects. Columns are found by their header, or else by their values."""
+
+    rows_read = 0
+
+    def open(self, file: IO[bytes] | None) -> AbstractContextManager[Table]:
+        if file is None:
+            raise ContactDataError("The uploaded file no longer exists.")
+        return open_table(file, self.settings, needs_header=False)
+
+    def map_columns(self, table: Table, parts: Collection[str]) -> Report:
+        """Return an empty report, whose settings map the table's columns to those of `parts` that it has."""
+        columns = dict(self.settings.columns)
+        for name, part in columns.items():
+            if name not in table.header:
+                raise ContactDataError(f"The mapped column “{name}” is missing.")
+            if part and part not in parts:
+                raise ContactDataError(f"Cannot map a column to “{part}”. Choose from: {', '.join(parts)}.")
+        for part in [each for each in parts if each not in columns.values()]:
+            columns |= dict.fromkeys(_find_named(table, part, columns), part)
+        if IDENTIFYING_PARTS.isdisjoint(columns.values()):
+            columns = _guess_columns(table, parts) | columns
+        if len(table.header) == 1 and set(parts) == {"external_id"} and not columns:
+            _read_header_as_data(table)
+            columns = {_UNNAMED: "external_id"}
+        settings = self.settings.replace(columns=columns)
+        if "phone" in columns.values():
+            country = settings.default_country or self._suggest_country()
+            settings = settings.replace(default_country=country)
+            if country:
+                table.notes.append(f"Phone numbers without a country code were read as numbers of {country}.")
+        return Report(settings)
+
+    def read_rows(self, table: Table, report: Report) -> Iterator[list[tuple[int, Row]]]:
+        """Yield batches of (line, row). A row's `country` is an ISO alpha-2 code, or empty if it is unknown."""
+        settings = report.settings
+        mapped = [settings.columns.get(name) for name in table.header]
+        indexes = [[index for index, each in enumerate(mapped) if each == part] for part in Row._fields]
+        default_country = settings.default_country or ""
+        for lines, rows in table.read(settings, report):
+            *columns, countries = (_join_cells(rows, each) for each in indexes)
+            codes = {text: (normalize_country(text) or "") if text else default_country for text in set(countries)}
+            batch = list(zip(lines, map(Row, *columns, map(codes.__getitem__, countries)), strict=True))
+            if not _is_text("".join(chain(*columns))):
+                batch = [(line, row) for line, row in batch if _accept_text(line, row, report)]
+            yield batch
+            self.rows_read += len(rows)
+            self.checkpoint(self.rows_read, table.get_percent())
+
+    def check_unreadable(self, report: Report) -> None:
+        """Ask for confirmation if many rows were left out, because those people would still be exported."""
+        count = report.counts["unreadable"]
+        total = max(self.rows_read, count)
+        if 100 * count > MAX_UNREADABLE_PERCENT * total:
+            report.risks.append(Risk(f"{count:,} of {total:,} rows cannot be used.", "They would be left out."))
+
+    def _suggest_country(self) -> str:
+        """Return the country of the last import that had the same target, or else the one that contacts are in."""
+        record = self.record
+        earlier = ContactImport.objects.filter(
+            tenant_id=record.tenant_id,
+            target=record.target,
+            target_list=record.target_list_id,
+            status=ImportStatus.COMPLETED,
+        )
+        if country := earlier.order_by("-created_at").values_list("settings__default_country", flat=True).first():
+            return str(country)
+        fields = [each for each in get_fields(record.tenant_id).values() if each.type == FieldType.PHONE]
+        contacts = Contact.objects.filter(tenant_id=record.tenant_id).exclude(phone_hashes=[])[:_SAMPLED_CONTACTS]
+        numbers = filter(None, (contact.get_normalized(field) for contact in contacts for field in fields))
+        codes = Counter(phonenumbers.parse(number).country_code or 0 for number in numbers)
+        for code, count in codes.most_common(1):
+            if count >= MIN_COUNTRY_SHARE * codes.total():
+                return phonenumbers.region_code_for_country_code(code)
+        return ""
+
+
+def describe_invalid_phone(row: Row) -> str:
+    if row.country or row.phone.startswith("+"):
+        return "the phone number is not valid"
+    return "the phone number has no country code, and the import has no default country"
+
+
+def _find_named(table: Table, part: str, taken: Collection[str]) -> list[str]:
+    named = [name for alias in _HEADERS[part] for name in table.header if simplify(name) == alias and name not in taken]
+    return named if part in _REPEATABLE else named[:1]
+
+
+def _guess_columns(table: Table, parts: Collection[str]) -> dict[str, str]:
+    """Map the columns without a known header that hold email addresses or phone numbers."""
+    return {
+        name: part
+        for part in _REPEATABLE
+        for index, name in enumerate(table.header)
+        if part in parts and simplify(name) not in KNOWN_HEADERS and _holds(part, [row[index] for row in table.sample])
+    }
+
+
+def _holds(part: str, cells: Sequence[str]) -> bool:
+    """Return whether most of a column's values look like email addresses, or like phone numbers."""
+    values = list(filter(None, cells))
+    return 2 * sum(bool(find_emails(text)) if part == "email" else _is_phone(text) for text in values) > len(values)
+
+
+def _is_phone(text: str) -> bool:
+    digits = sum(map(str.isdigit, text))
+    is_date = len(text) == len("2027-01-31") and digits == len("20270131") and " " not in text
+    return digits >= _MIN_PHONE_DIGITS and not is_date and not any(map(str.isalpha, text))
+
+
+def _read_header_as_data(table: Table) -> None:
+    """Take an unknown header for a value. An ID can look like anything, and a surplus entry does no harm."""
+    if table.header != [_UNNAMED]:
+        table.notes.append("The file has no known header, so its first line was read as an entry.")
+        table.batches = chain([Batch([1], [table.header])], table.batches)
+        table.header = [_UNNAMED]
+
+
+def _join_cells(rows: Sequence[list[str]], indexes: Sequence[int]) -> list[str]:
+    if not indexes:
+        return [""] * len(rows)
+    columns = [[cells[index].replace(ABSENT, "").strip() for cells in rows] for index in indexes]
+    return columns[0] if len(columns) == 1 else ["; ".join(filter(None, each)) for each in zip(*columns, strict=True)]
+
+
+def _accept_text(line: int, row: Row, report: Report) -> bool:
+    if not (is_text := _is_text("".join(row))):
+        report.reject(line, describe_unreadable(row))
+    return is_text
+
+
+def _is_text(text: str) -> bool:
+    """Return False if `text` has a null character or a surrogate, with which readers mark unreadable cells."""
+    return "\0" not in text and (text.isascii() or text.encode(errors="ignore").decode() == text)

@@ -1,0 +1,208 @@
+"""The importers that fill a list: from a file, and from the recipients of an export."""
+
+from abc import abstractmethod
+from contextlib import AbstractContextManager, nullcontext
+from typing import IO, Final
+
+from exports.contacts.fields import ContactDataError
+from exports.contacts.identifiers import Hasher, Identifiers, get_hasher, remove_invisible
+from exports.contacts.import_settings import ImportSettings
+from exports.contacts.lifecycle import supersede_imports
+from exports.contacts.lists import NewEntries
+from exports.contacts.normalization import normalize_id
+from exports.contacts.tables import Table
+from exports.imports.identifier_rows import IdentifierImporter, Row, describe_invalid_phone
+from exports.imports.importer import Importer
+from exports.imports.report import Report, Risk
+from exports.models import (
+    AuditEntry,
+    AuthorizedFile,
+    Contact,
+    ContactImport,
+    ExportJob,
+    IdentifierList,
+    ImportMode,
+    ImportSource,
+    ImportTarget,
+)
+from exports.models.base import ClockTimestamp
+from exports.queries.exported_contacts import list_contact_numbers
+from exports.states import ListKind, Status
+
+MAX_REMOVED_PERCENT: Final = 10
+"""The share of a list's entries that a replacement may lack without confirmation."""
+BATCH_SIZE: Final = 5_000
+
+_PARTS: Final = {
+    ListKind.ID: ("external_id",),
+    ListKind.EMAIL: ("email",),
+    ListKind.PHONE: ("phone", "country"),
+    ListKind.POSTAL: ("street", "postal_code"),
+    ListKind.NAME_POSTAL: ("name", "given_name", "family_name", "street", "postal_code"),
+}
+_MISSING_COLUMNS: Final = {
+    ListKind.ID: "No ID column was found. Name it external_id.",
+    ListKind.EMAIL: "No column with email addresses was found. Name it email.",
+    ListKind.PHONE: "No column with phone numbers was found. Name it phone.",
+    ListKind.POSTAL: "The file needs the columns street and postal_code.",
+    ListKind.NAME_POSTAL: "The file needs the columns street and postal_code, and name or given_name and family_name.",
+}
+_UNUSABLE_ROWS: Final = {
+    ListKind.ID: "the ID is missing",
+    ListKind.EMAIL: "the row has no email address",
+    ListKind.PHONE: "the row has no phone number",
+    ListKind.POSTAL: "the street or the postal code is missing",
+    ListKind.NAME_POSTAL: "the name, the street or the postal code is missing",
+}
+
+
+class ListImporter(Importer):
+    """Adds entries to a list, or replaces them. A subclass provides their hashes."""
+
+    rows_read = 0
+
+    @abstractmethod
+    def collect(self, table: Table, kind: ListKind, entries: NewEntries) -> Report:
+        """Add the hashes to `entries`, and return the report so far."""
+
+    def apply(self, table: Table) -> Report:
+        target = (
+            IdentifierList.objects.select_for_update(no_key=True).filter(id__in=[self.record.target_list_id]).first()
+        )
+        if target is None:
+            raise ContactDataError("The list was deleted.")
+        self._list = target
+        entries = NewEntries()
+        report = self.collect(table, ListKind(target.kind), entries)
+        replaces = self.record.mode == ImportMode.FULL
+        difference = entries.save(target, replaces=replaces, checkpoint=lambda: self.checkpoint(self.rows_read, 99))
+        report.counts.update(difference._asdict())
+        report.record_replaced(target.version)
+        if 100 * difference.deleted > MAX_REMOVED_PERCENT * target.size:
+            summary = f"This would remove {difference.deleted:,} of the list’s {target.size:,} entries."  # noqa: RUF001
+            report.risks.append(Risk(summary, "Is the new list complete?"))
+        return report
+
+    def on_completed(self, report: Report) -> None:
+        target, record = self._list, self.record
+        # Adding nothing is what a broken job does, and must not make the list look current.
+        if not (report.imported or record.mode == ImportMode.FULL):
+            return
+        added, deleted = report.counts["added"], report.counts["deleted"]
+        if added or deleted or not target.version:
+            target.version += 1
+        target.size += added - deleted
+        lists = IdentifierList.objects.filter(id=target.id)
+        lists.update(version=target.version, size=target.size, filled_at=ClockTimestamp())
+        action = "Replaced list" if record.mode == ImportMode.FULL else "Added to list"
+        detail = f"Version {target.version}: {added:,} added, {deleted:,} removed. {record}."
+        AuditEntry.objects.record(record.created_by, action, target, detail)
+        supersede_imports(record)
+
+
+class ListFileImporter(IdentifierImporter, ListImporter):
+    def collect(self, table: Table, kind: ListKind, entries: NewEntries) -> Report:
+        report = self.map_columns(table, _PARTS[kind])
+        found = set(report.settings.columns.values())
+        if "name" in found:
+            found |= {"given_name", "family_name"}
+        if set(_PARTS[kind]) - {"name", "country"} - found:
+            raise ContactDataError(_MISSING_COLUMNS[kind])
+        hasher = get_hasher(self.record.tenant_id)
+        for batch in self.read_rows(table, report):
+            for line, row in batch:
+                if hashes := _hash_row(row, kind, hasher):
+                    entries.add(hashes)
+                else:
+                    report.reject(line, describe_invalid_phone(row) if row.phone else _UNUSABLE_ROWS[kind])
+        self.check_unreadable(report)
+        return report
+
+
+def _hash_row(row: Row, kind: ListKind, hasher: Hasher) -> list[int]:
+    if kind is ListKind.PHONE:
+        return hasher.hash_phones(row.phone, row.country)
+    if kind is ListKind.EMAIL:
+        return hasher.hash_emails(row.email)
+    if kind is ListKind.ID:
+        external_id = remove_invisible(row.external_id).strip()
+        return [hasher.hash_id(normalize_id(external_id))] if external_id else []
+    return _hash_address(kind, hasher.hash_postal(row.postal_code, row.street), hasher.hash_name(row.full_name))
+
+
+def _hash_address(kind: ListKind, postal_hash: int | None, name_hash: int | None) -> list[int]:
+    if postal_hash is None:
+        return []
+    if kind is ListKind.POSTAL:
+        return [postal_hash]
+    return [] if name_hash is None else [name_hash ^ postal_hash]
+
+
+def import_recipients(
+    target: IdentifierList, job: ExportJob, mode: ImportMode, source: ImportSource, created_by: str
+) -> ContactImport:
+    """Queue an import of the contacts in an export of the list's tenant.
+
+    Raises:
+        ContactDataError: The export's recipients are not known.
+    """
+    _get_file(job)
+    return ContactImport.objects.create(
+        tenant_id=target.tenant_id,
+        source=source,
+        target=ImportTarget.LIST,
+        target_list=target,
+        name=f"Recipients of export {job.id.hex[:8]}",
+        mode=mode,
+        settings=ImportSettings(export_id=job.id).as_json(),
+        created_by=created_by,
+    )
+
+
+def _get_file(job: ExportJob) -> AuthorizedFile:
+    if job.status != Status.COMPLETED:
+        raise ContactDataError("Only a completed export has recipients.")
+    file = AuthorizedFile.objects.get(attempt_id=str(job.attempt_id))
+    if file.counts.get("added") is not None:
+        raise ContactDataError("A delta contains only the contacts that changed. Choose a full export.")
+    if file.rows and not list_contact_numbers(job, start=0, limit=1):
+        raise ContactDataError("The export’s list of contacts was deleted after its retention period.")  # noqa: RUF001
+    return file
+
+
+class RecipientImporter(ListImporter):
+    """Lists the identifiers that an export's contacts have now, or had when they were deleted."""
+
+    def open(self, _file: IO[bytes] | None) -> AbstractContextManager[Table]:
+        return nullcontext(Table([], iter(()), lambda: 0))
+
+    def collect(self, table: Table, kind: ListKind, entries: NewEntries) -> Report:
+        job = ExportJob.objects.get(tenant_id=self.record.tenant_id, id=str(self.settings.export_id))
+        file = _get_file(job)
+        # A later first revision means that the contact's ID has passed to someone else.
+        contacts = Contact.all_objects.filter(first_revision__lte=file.revision).values_list(*Identifiers._fields)
+        listed = start = 0
+        while numbers := list_contact_numbers(job, start=start, limit=BATCH_SIZE):
+            for values in contacts.filter(id__in=numbers):
+                hashes = _get_hashes(Identifiers(*values), kind)
+                entries.add(hashes)
+                listed += bool(hashes)
+            start = numbers[-1] + 1
+            self.rows_read += len(numbers)
+            self.checkpoint(self.rows_read, 99 * self.rows_read // max(file.rows, self.rows_read))
+        report = Report(self.settings)
+        if missing := max(file.rows - listed, 0):
+            report.counts["skipped"] = missing
+            table.notes.append(f"Recipients who have no identifier of this kind, or were erased: {missing:,}.")
+        return report
+
+
+def _get_hashes(identifiers: Identifiers, kind: ListKind) -> list[int]:
+    match kind:
+        case ListKind.ID:
+            return [identifiers.id_hash]
+        case ListKind.EMAIL:
+            return identifiers.email_hashes
+        case ListKind.PHONE:
+            return identifiers.phone_hashes
+    return _hash_address(kind, identifiers.postal_hash, identifiers.name_hash)

@@ -1,0 +1,118 @@
+"""Imports a file of objections, which records one privacy request for each row."""
+
+import json
+from collections.abc import Sequence
+from dataclasses import astuple
+from typing import Final
+from uuid import UUID
+
+from exports.contacts.fields import ContactDataError
+from exports.contacts.identifiers import find_emails, get_hasher
+from exports.contacts.lifecycle import supersede_imports
+from exports.contacts.phones import find_phones
+from exports.contacts.tables import Table
+from exports.ids import derive_id
+from exports.imports.identifier_rows import IDENTIFYING_PARTS, IdentifierImporter, Row, describe_invalid_phone
+from exports.imports.report import Report, Risk
+from exports.models import AuditEntry, Contact, PrivacyRequest, RequestKind
+from exports.privacy.requests import record_objections
+from exports.privacy.subjects import Subject
+from exports.sql import execute
+
+MAX_EXCLUDED_PERCENT: Final = 10
+MIN_CHECKED_EXCLUSIONS: Final = 20
+"""Up to this many newly excluded contacts never need confirmation, however few contacts there are."""
+
+_COUNT_EXCLUDED: Final = """
+SELECT count(*) FROM contacts
+WHERE id = ANY (ARRAY(SELECT exports_suppressed_contacts(%(tenant)s))) AND external_id IS NOT NULL
+"""
+
+
+class ObjectionImporter(IdentifierImporter):
+    """Counts a row as unchanged if the same row has already recorded a request that is still in force."""
+
+    def apply(self, table: Table) -> Report:
+        report = self.map_columns(table, Row._fields)
+        if IDENTIFYING_PARTS.isdisjoint(report.settings.columns.values()):
+            raise ContactDataError(
+                "No column identifies a person. Use the headers external_id, email, phone, "
+                "or name, street and postal_code."
+            )
+        before = self._count_excluded()
+        for batch in self.read_rows(table, report):
+            self._record([(line, _read_subject(line, row, report)) for line, row in batch], report)
+        self.check_unreadable(report)
+        excluded = self._count_excluded() - before
+        total = Contact.objects.filter(tenant_id=self.record.tenant_id).count()
+        table.notes.append(f"Contacts that these objections newly leave out: {excluded:,} of {total:,}.")
+        # Notices to partners cannot be taken back, and requests are lifted one by one.
+        if excluded > MIN_CHECKED_EXCLUSIONS and 100 * excluded > MAX_EXCLUDED_PERCENT * total:
+            summary = f"This would leave out {excluded:,} of {total:,} contacts, and notify their partners."
+            report.risks.append(Risk(summary, "Has each of them objected?"))
+        return report
+
+    def on_completed(self, report: Report) -> None:
+        record = self.record
+        detail = f"New requests: {report.counts['added']:,}."
+        AuditEntry.objects.record(record.created_by, "Imported objections", record, detail)
+        supersede_imports(record)
+
+    def _record(self, rows: Sequence[tuple[int, Subject]], report: Report) -> None:
+        record = self.record
+        hasher = get_hasher(record.tenant_id)
+        # Reversed, so that the first of several equal rows gives the line.
+        new = {
+            derive_id(record.tenant_id, str(hasher.hash_id(json.dumps(astuple(subject))))): (line, subject)
+            for line, subject in reversed(rows)
+        }
+        _drop_recorded(new)
+        report.counts["unchanged"] += len(rows) - len(new)
+        objections = [(self._make_request(key, line), subject) for key, (line, subject) in new.items()]
+        for (line, _), error in zip(new.values(), record_objections(record.tenant_id, objections), strict=True):
+            if error:
+                report.reject(line, str(error).removesuffix("."))
+            else:
+                report.counts["added"] += 1
+
+    def _make_request(self, request_id: UUID, line: int) -> PrivacyRequest:
+        return PrivacyRequest(
+            id=request_id,
+            tenant_id=self.record.tenant_id,
+            kind=RequestKind.OBJECTION,
+            reference=f"{self.record}, line {line}",
+            created_by=self.record.created_by,
+        )
+
+    def _count_excluded(self) -> int:
+        ((count,),) = execute(_COUNT_EXCLUDED, {"tenant": self.record.tenant_id})
+        return int(count)
+
+
+def _drop_recorded(rows: dict[UUID, tuple[int, Subject]]) -> None:
+    """Remove the rows whose request is in force. A row whose request was lifted gets the next request ID."""
+    while recorded := list(PrivacyRequest.objects.filter(id__in=rows).values_list("id", "lifted_at")):
+        for request_id, lifted_at in recorded:
+            row = rows.pop(request_id)
+            if lifted_at:
+                rows[derive_id(request_id, "again")] = row
+
+
+def _read_subject(line: int, row: Row, report: Report) -> Subject:
+    """Return a row's usable values. One mistyped value must not void an objection that the others identify."""
+    emails, phones = find_emails(row.email), find_phones(row.phone, row.country)
+    has_address = bool(row.street and row.postal_code)
+    if row.email and not emails:
+        report.remark(line, "Ignored a value: the email address is not valid.")
+    if row.phone and not phones:
+        report.remark(line, f"Ignored a value: {describe_invalid_phone(row)}.")
+    if (row.street or row.postal_code) and not has_address:
+        report.remark(line, "Ignored a value: the address lacks the street or the postal code.")
+    return Subject(
+        external_id=row.external_id,
+        email=" ".join(emails),
+        phone="; ".join(phones),
+        name=row.full_name,
+        street=row.street if has_address else "",
+        postal_code=row.postal_code if has_address else "",
+    )

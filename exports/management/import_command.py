@@ -1,0 +1,146 @@
+"""The base of the commands that import a file in the foreground."""
+
+from argparse import ArgumentParser, ArgumentTypeError
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any, ClassVar
+
+from django.core.management.base import BaseCommand, CommandError
+from tqdm import tqdm
+
+from exports.contacts.charsets import ENCODINGS, find_encoding
+from exports.contacts.fields import ContactDataError
+from exports.contacts.import_settings import DELIMITERS, ImportSettings
+from exports.contacts.normalization import normalize_country
+from exports.imports.report import COUNTS
+from exports.imports.runner import check_file, import_file
+from exports.models import ContactImport, ImportStatus, Tenant
+
+EXIT_WAITING = 3
+
+
+class ImportCommand(BaseCommand):
+    """Exits with 1 on failure, and with 3 if confirmation is needed."""
+
+    requires_system_checks: list[str] = []  # the checks would import the whole console
+    actor: ClassVar[str]
+
+    def add_arguments(self, parser: ArgumentParser) -> None:
+        parser.add_argument("file", type=Path)
+        parser.add_argument("--tenant", required=True, metavar="SLUG")
+        parser.add_argument("--confirm", action="store_true", help="import the file whatever the checks find")
+        parser.add_argument("--check", action="store_true", help="show the effect without changing anything")
+        parser.add_argument("--default-country", type=_parse_country, help="for phone numbers without a country")
+
+        layout = parser.add_argument_group("file format (detected by default)")
+        layout.add_argument("--sheet", metavar="NAME", help="default: the workbook's first visible sheet")
+        layout.add_argument("--encoding", type=_parse_encoding, help="for example, windows-1250")
+        layout.add_argument("--delimiter", choices=[each.replace("\t", "tab") for each in DELIMITERS])
+        layout.add_argument("--header-line", type=int, metavar="NUMBER")
+
+    def get_destination(self, tenant: Tenant, options: dict[str, Any]) -> dict[str, Any]:
+        """Return the import's `mode`, `target` and `target_list`, as far as they differ from the defaults."""
+        raise NotImplementedError
+
+    def read_settings(self, settings: ImportSettings, options: dict[str, Any]) -> ImportSettings:
+        """Add the command's own options to those that describe the file's format."""
+        return settings.replace(columns=dict(options["map"]))
+
+    def add_map_argument(self, parser: ArgumentParser) -> None:
+        parser.add_argument(
+            "--map",
+            action="append",
+            default=[],
+            type=_parse_mapping,
+            metavar="HEADER=PART",
+            help="say what a column holds, such as phone; without PART, ignore the column",
+        )
+
+    def describe_columns(self, record: ContactImport) -> Iterator[str]:
+        yield from (f"{name} -> {part}" for name, part in record.settings.get("columns", {}).items() if part)
+        if record.ignored_columns:
+            yield f"Ignored columns: {', '.join(record.ignored_columns)}. See --map."
+
+    def handle(self, *_: Any, file: Path, **options: Any) -> None:
+        """Import the file and print the report."""
+        tenant = Tenant.objects.filter(slug=options["tenant"]).first()
+        if tenant is None:
+            raise CommandError(f"There is no tenant {options['tenant']!r}.")
+        if not file.is_file():  # opening a pipe could block forever
+            raise CommandError(f"{file} does not exist or is not a regular file.")
+        try:
+            record = self._import(tenant, file, options)
+        except (ContactDataError, OSError) as error:
+            raise CommandError(str(error)) from None
+        if record.status in {ImportStatus.FAILED, ImportStatus.CANCELED}:
+            raise CommandError(f"{record.detail} Nothing was changed.")
+        self._print_report(
+            record, "Preview" if options["check"] or record.status == ImportStatus.WAITING else "Imported"
+        )
+        if record.status == ImportStatus.WAITING:
+            advice = "Nothing was changed. Confirm the import in the console, or repeat it with --confirm."
+            if options["check"]:
+                advice = "This import would wait for confirmation."
+            raise CommandError(advice, returncode=EXIT_WAITING)
+
+    def _import(self, tenant: Tenant, path: Path, options: dict[str, Any]) -> ContactImport:
+        layout = ImportSettings(
+            is_json_lines=path.name.lower().removesuffix(".gz").removesuffix(".zip").endswith((".jsonl", ".ndjson")),
+            delimiter="\t" if options["delimiter"] == "tab" else options["delimiter"],
+            **{name: options[name] for name in ("sheet", "encoding", "header_line", "default_country")},
+        )
+        settings = self.read_settings(layout, options)
+        destination = self.get_destination(tenant, options)
+        # disable=None shows the bar only on a terminal.
+        bar = tqdm(total=100, disable=None, leave=False, bar_format="{l_bar}{bar}| {elapsed}<{remaining}")
+
+        def show_progress(rows_read: int, percent: int) -> None:
+            bar.set_description(f"{rows_read:,} rows", refresh=False)
+            bar.update(percent - bar.n)
+
+        with bar, path.open("rb") as file:
+            if options["check"]:
+                confirmed_by = self.actor if options["confirm"] else ""
+                record = ContactImport(
+                    tenant=tenant, settings=settings.as_json(), confirmed_by=confirmed_by, **destination
+                )
+                return check_file(record, file, show_progress)
+            return import_file(
+                tenant.id,
+                file,
+                created_by=self.actor,
+                name=path.name,
+                settings=settings,
+                is_confirmed=options["confirm"],
+                on_progress=show_progress,
+                **destination,
+            )
+
+    def _print_report(self, record: ContactImport, label: str) -> None:
+        for line in [*self.describe_columns(record), *record.notes]:
+            self.stdout.write(line)
+        for problem in record.problems:
+            self.stdout.write(f"Line {problem['line']}: {problem['message']}")
+        counts = ", ".join(f"{getattr(record, name):,} {name}" for name in COUNTS)
+        self.stdout.write(f"{label}: {counts}. {record.detail}".strip())
+
+
+def _parse_mapping(text: str) -> tuple[str, str]:
+    name, _, part = text.rpartition("=")
+    if not name:
+        raise ArgumentTypeError("expected HEADER=PART")
+    return name.strip(), part.strip()
+
+
+def _parse_encoding(text: str) -> str:
+    encoding = find_encoding(text)
+    if encoding is None:
+        raise ArgumentTypeError(f"expected one of {', '.join(ENCODINGS)}")
+    return encoding
+
+
+def _parse_country(text: str) -> str:
+    code = normalize_country(text) if text else ""
+    if code is None:
+        raise ArgumentTypeError("expected a country name or code, such as DE")
+    return code

@@ -1,0 +1,62 @@
+"""Lists: named sets of identifiers, such as a do-not-call register. Change them with `exports.contacts.lists`."""
+
+import uuid
+from datetime import timedelta
+
+from django.db import models
+from django.utils import timezone
+
+from exports.models.base import unconstrained_foreign_key
+from exports.models.tenants import Tenant
+from exports.states import ListKind
+
+
+class IdentifierList(models.Model):
+    """A list. Conditions refer to it by name, so its name and kind never change."""
+
+    id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
+    tenant = models.ForeignKey(Tenant, on_delete=models.PROTECT, related_name="+", db_index=False)
+    name = models.CharField(max_length=100)
+    kind = models.TextField()
+    max_age_days = models.PositiveSmallIntegerField(null=True)
+    """How long after `filled_at` exports that use the list are held. None for no limit."""
+    version = models.IntegerField(default=0)
+    """0 until the first import. It increases with each later import that changes the entries."""
+    size = models.BigIntegerField(default=0)
+    filled_at = models.DateTimeField(null=True)
+    """When the last import completed, whether or not it changed the entries."""
+
+    class Meta:
+        db_table = "lists"
+        verbose_name = "list"
+        default_permissions = ("view", "change")
+        constraints = (models.UniqueConstraint(fields=("tenant", "name"), name="uq_lists_name"),)
+
+    def __str__(self) -> str:
+        return self.name
+
+    @property
+    def kind_label(self) -> str:
+        return ListKind(self.kind).label
+
+    @property
+    def is_outdated(self) -> bool:
+        if self.filled_at is None or self.max_age_days is None:
+            return False
+        return timezone.now() - self.filled_at > timedelta(days=self.max_age_days)
+
+
+class ListEntry(models.Model):
+    """The keyed hash of one identifier on a list. A name with a postal address is the XOR of their hashes."""
+
+    pk = models.CompositePrimaryKey("list", "hash")
+    # A foreign key check for each row would double the time of an import. Writers lock the list's row instead.
+    list = unconstrained_foreign_key("exports.IdentifierList")
+    hash = models.BigIntegerField()
+
+    class Meta:
+        db_table = "list_entries"
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return f"Entry of list {self.list_id}"

@@ -1,0 +1,120 @@
+"""Creating, filling and deleting lists through the API, the command and the console."""
+
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.core.management import CommandError
+
+from exports.contacts.conditions import Condition
+from exports.files.selections import build_selection, save_selection
+from exports.models import AuditEntry, ContactImport, ContactImportChunk, IdentifierList, ListEntry, Tenant
+from tests.support.console.pages import get_choices, sign_in_as, submit_form, text_of
+from tests.support.constants import ALIASES
+from tests.support.contacts import import_text, run_imports
+from tests.support.factories import ContractFactory, ListFactory, ScheduleFactory
+from tests.support.lists import CallCentre, not_on
+from tests.support.transitions import cancel
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+
+def numbers(count: int) -> str:
+    return "".join(f"+49305550{number:03}\n" for number in range(count))
+
+
+def test_replacement_that_lacks_over_a_tenth_waits_and_every_change_is_audited(centre: CallCentre) -> None:
+    path = centre.add_list("Register", "phone", numbers(100))
+    assert centre.run_import(f"{path}imports/?mode=full", numbers(90))["status"] == "Completed"
+
+    waiting = centre.run_import(f"{path}imports/?mode=full", numbers(80))
+    assert (waiting["status"], waiting["deleted"], centre.call("get", path).json()["size"]) == ("Waiting", 10, 90)
+    centre.call("post", f"imports/{waiting['id']}/confirmation/", {"preview_digest": waiting["preview_digest"]})
+    run_imports()
+    centre.call("patch", path, {"max_age_days": 28})
+
+    shown = centre.call("get", path).json()
+    assert (shown["size"], shown["version"], shown["max_age_days"], ListEntry.objects.count()) == (80, 3, 28, 80)
+    assert [each["deleted"] for each in centre.call("get", f"{path}imports/").json()["results"]] == [10, 10, 0]
+    actions = AuditEntry.objects.about(IdentifierList.objects.get()).values_list("action", flat=True)
+    assert list(actions) == ["Changed list", "Replaced list", "Replaced list", "Added to list", "Created list"]
+    assert "5550" not in str(list(ContactImport.objects.values("settings", "sample", "problems", "ignored_columns")))
+    assert not ContactImportChunk.objects.exists()
+
+
+def test_command_reports_unusable_rows_and_never_guesses_a_country_without_evidence(tenant: Tenant) -> None:
+    target = ListFactory.create(tenant=tenant, name="Register")
+
+    def run(content: str, *options: str) -> str:
+        return import_text(tenant, content, "--list", "Register", *options, command="import_list")
+
+    with pytest.raises(CommandError, match="no default country"):
+        run("020 7946 0958\n")
+    with pytest.raises(CommandError, match="Confirm the import"):
+        run("+442079460958\n020 7946 0959\n")
+    with pytest.raises(CommandError, match="No column with phone numbers"):
+        run("name,city\nAnn,Bonn\n")
+    assert "1 added" in run("020 7946 0958\n", "--default-country", "GB", "--check")
+    assert not ListEntry.objects.exists()
+    run("020 7946 0958\n", "--default-country", "GB")
+    assert "1 added, 0 changed, 1 unchanged" in run(
+        "Fax,Line\n1,020 7946 0958\n2,020 7946 0959\n", "--map", "Line=phone"
+    )
+    target.refresh_from_db()
+    assert target.size == 2
+
+
+def test_list_in_use_cannot_be_deleted(centre: CallCentre) -> None:
+    paths = {name: centre.add_list(name, "phone", numbers(3)) for name in ("Active", "Proposed", "Weekly", "Once")}
+    centre.change_contract(filters=[not_on("Active")])
+    ContractFactory.create(destination=centre.destination, terms={"filters": [not_on("Proposed")]})
+    selection, _ = build_selection(centre.tenant.id, centre.tenant.id, [Condition(**not_on("Weekly"))], None)
+    save_selection(selection)
+    ScheduleFactory.create(destination=centre.destination, selection=selection)
+    job = centre.create(selection={"conditions": [not_on("Once")]})
+
+    assert {centre.call("delete", path).json()["code"] for path in paths.values()} == {"InUse"}
+    assert [each["name"] for each in centre.call("get", paths["Active"]).json()["contracts"]] == [
+        centre.destination.name
+    ]
+    cancel(job)
+    queued = centre.call("post", f"{paths['Once']}imports/", numbers(5)).json()
+    assert centre.call("delete", paths["Once"]).status_code == 204
+    run_imports()
+
+    assert centre.call("get", f"imports/{queued['id']}/").json()["status"] == "Canceled"
+    assert ListEntry.objects.count() == 9
+
+
+def test_lists_of_other_tenants_do_not_exist(centre: CallCentre) -> None:
+    path = f"lists/{ListFactory.create().id}/"
+    calls = [
+        ("get", "", None),
+        ("patch", "", {"max_age_days": 1}),
+        ("delete", "", None),
+        ("post", "imports/", numbers(1)),
+    ]
+
+    assert {centre.call(method, path + end, body).status_code for method, end, body in calls} == {404}
+    assert centre.call("get", "lists/").json()["results"] == []
+    assert sign_in_as("Contact managers", centre.tenant).get(f"/admin/{path}").status_code == 404
+
+
+def test_contact_manager_fills_and_deletes_a_list_in_the_console(centre: CallCentre) -> None:
+    centre.deliver()
+    manager, operator = (sign_in_as(role, centre.tenant) for role in ("Contact managers", "Export operators"))
+    page = submit_form(manager, "/admin/lists/new/", kind="phone", name="Called")["Location"]
+    assert "already exists" in text_of(submit_form(manager, "/admin/lists/new/", kind="id", name="Called"))
+    export = get_choices(manager.get(f"{page}recipients/"), "file")[-1]
+    submit_form(manager, f"{page}recipients/", file=export, mode="merge")
+    run_imports()
+    submit_form(manager, f"{page}upload/", file=SimpleUploadedFile("short.csv", b"030 1111111\n"), mode="full")
+    run_imports()
+
+    assert "This would remove 2 of the list" in text_of(operator.get(page))
+    review = f"/admin/imports/{ContactImport.objects.get(name='short.csv').id}/"
+    assert operator.post(review, {"action": "cancel"}).status_code == operator.get(f"{page}upload/").status_code == 403
+    submit_form(manager, review, action="confirm")
+    run_imports()
+    assert centre.receive_where(not_on("Called")) == ["bob", "cy"]
+    assert submit_form(manager, f"{page}delete/").status_code == 302
+    assert not IdentifierList.objects.exists()
+    assert manager.get(review).status_code == 200
