@@ -31,6 +31,7 @@ nav:
       - mailings.md
       - names-and-deltas.md
       - privacy.md
+      - lists.md
       - team.md
       - integrating.md
   - Deployment:

@@ -35,6 +35,7 @@ from config.dev.processes import DevstackError, ShutdownRequestedError, sleep_or
 from config.dev.stack import Stack
 from config.processes import PROCESSES, build_environment
 
+RETURNED_MAIL = "Returned mail"
 TENANTS = {"nordwind": "Nordwind", "sonnenhof": "Sonnenhof"}
 USERS = {
     "vera": "Export viewers",
@@ -173,6 +174,7 @@ def make_plan(stack: Stack) -> dict[str, Any]:
             {"username": name, "password": get_password(f"person {name}", make_password), "group": group}
             for name, group in USERS.items()
         ],
+        "lists": [{"tenant": "nordwind", "name": RETURNED_MAIL, "kind": "name_postal"}],
         "schedules": [sample.destination for sample in SAMPLES if sample.is_scheduled],
         "clients": [{"name": f"crm-{tenant}", "tenant": tenant} for tenant in TENANTS],
         "destinations": [
@@ -200,7 +202,7 @@ def make_plan(stack: Stack) -> dict[str, Any]:
 
 
 def make_postal_terms(file_name: str, *countries: str) -> dict[str, Any]:
-    """Return the terms of a postal contract that selects consenting contacts in `countries`."""
+    """Return the terms of a postal contract that selects consenting contacts in `countries`, unless mail came back."""
     return {
         "file_name": file_name,
         "columns": [
@@ -215,6 +217,7 @@ def make_postal_terms(file_name: str, *countries: str) -> dict[str, Any]:
         "filters": [
             {"field": "country", "operator": "one_of", "values": countries},
             {"field": "postal_consent", "operator": "is", "values": ["yes"]},
+            {"field": ":name_postal", "operator": "not_on_list", "values": [RETURNED_MAIL]},
         ],
     }
 

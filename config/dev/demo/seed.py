@@ -7,9 +7,9 @@ secrets. `manage.py seed_demo --help` describes the format of the plan.
 import codecs
 import csv
 import tempfile
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import timedelta
-from itertools import chain
+from itertools import chain, islice
 from typing import Any
 from uuid import UUID, uuid4, uuid5
 
@@ -22,6 +22,7 @@ from config.dev.demo.contacts import CONSENT_FIELDS, make_contacts
 from exports.actions.change_contract import ApprovalResult, decide_contract, propose_contract
 from exports.conf import get_settings
 from exports.contacts.fields import add_field, get_fields
+from exports.contacts.lists import create_list
 from exports.contracts.contract import Contract
 from exports.contracts.versions import find_contract, load_versions
 from exports.credentials import Secret, encrypt
@@ -32,8 +33,11 @@ from exports.models import (
     ClientScope,
     ClientToken,
     Contact,
+    ContactImport,
     Destination,
     DestinationSecret,
+    IdentifierList,
+    ImportTarget,
     Membership,
     Schedule,
     Subscription,
@@ -41,10 +45,11 @@ from exports.models import (
 )
 from exports.models.base import ClockTimestamp
 from exports.notifications.subscribe import issue_secret, subscribe
-from exports.states import TERMINAL, Approval, FieldType
+from exports.states import TERMINAL, Approval, FieldType, ListKind
 
 _ACTOR = "user:demo"
 _REASON = "Set up for the demo."
+_LISTED_INTERVAL = 30
 _TOKEN_LIFETIME = timedelta(days=1)  # Each start of the demo issues new tokens.
 
 SAMPLE_COLUMNS = ("external_id", "email", "given_name", "family_name", "phone", "company", "country", "notes")
@@ -65,6 +70,8 @@ def seed(plan: Mapping[str, Any]) -> dict[str, Any]:
             seed_user(spec, tenants.values())
     for tenant in tenants.values():
         seed_contacts(tenant, plan["contacts_per_tenant"])
+    for spec in plan.get("lists", ()):
+        seed_list(spec, tenants[spec["tenant"]], plan["contacts_per_tenant"])
     # Proposing and approving a contract manage their own transactions.
     destinations = {each["name"]: seed_destination(each, tenants[each["tenant"]]) for each in plan["destinations"]}
     tokens = {each["name"]: seed_client(each["name"], tenants[each["tenant"]]) for each in plan["clients"]}
@@ -93,15 +100,27 @@ def seed_contacts(tenant: Tenant, count: int) -> None:
             add_field(tenant.id, key, label, FieldType.BOOLEAN)
     if count == 0 or Contact.objects.filter(tenant=tenant).exists():
         return
+    result = _import_rows(tenant, make_contacts(tenant.slug, count), name="crm-contacts.csv")
+    assert result.added == count, result.status  # noqa: S101
+
+
+def seed_list(spec: Mapping[str, Any], tenant: Tenant, count: int) -> None:
+    """Create a list that is missing, and put a share of the tenant's `count` contacts on it."""
+    if not IdentifierList.objects.filter(tenant=tenant, name=spec["name"]).exists():
+        target = create_list(tenant.id, spec["name"], ListKind(spec["kind"]), _ACTOR)
+        rows = islice(make_contacts(tenant.slug, count), 0, None, _LISTED_INTERVAL)
+        result = _import_rows(tenant, rows, name=f"{spec['name']}.csv", target=ImportTarget.LIST, target_list=target)
+        assert result.added, result.status  # noqa: S101
+
+
+def _import_rows(tenant: Tenant, rows: Iterator[dict[str, str]], **options: Any) -> ContactImport:
     with tempfile.TemporaryFile() as file:
-        rows = make_contacts(tenant.slug, count)
         first = next(rows)
         writer = csv.DictWriter(codecs.getwriter("utf-8")(file), list(first))
         writer.writeheader()
         writer.writerows(chain([first], rows))
         file.seek(0)
-        result = import_file(tenant.id, file, created_by=_ACTOR, name="crm-contacts.csv")
-    assert result.added == count, result.status  # noqa: S101
+        return import_file(tenant.id, file, created_by=_ACTOR, **options)
 
 
 def seed_user(spec: Mapping[str, Any], tenants: Iterable[Tenant]) -> None:

@@ -1,16 +1,21 @@
-"""Benchmarks what privacy requests cost: builds and daily imports with and without them, and recording one.
+"""Benchmarks what privacy requests and a list cost: builds and daily imports with and without them, and recording one.
 
-A tenth of the contacts object. Afterwards the requests are removed, so that other parts can reuse the contacts.
+A tenth of the contacts object. The list has as many phone numbers as there are contacts, and a tenth of the contacts
+are on it. Afterwards both are removed, so that other parts can reuse the contacts.
 """
 
 import time
 from collections.abc import Iterator
 from concurrent.futures import Executor
+from functools import partial
+from io import BytesIO
+from typing import Any
 from uuid import UUID, uuid4
 
 from exports.contacts.links import BATCH_SIZE
 from exports.files.builder import build
-from exports.models import Contact, ContactImport, PrivacyRequest, RequestKind, Tenant
+from exports.imports.runner import import_file
+from exports.models import Contact, ContactImport, ImportMode, ImportTarget, PrivacyRequest, RequestKind, Tenant
 from exports.privacy.requests import record_objections, record_request
 from exports.privacy.subjects import Subject
 from exports.stop_signal import StopSignal
@@ -19,9 +24,12 @@ from tests.bench.contacts import load_contacts, time_import, upload, vacuum
 from tests.bench.crm_file import EXPORTED, get_crm_file
 from tests.bench.results import Figure, compare, measure_seconds
 from tests.support.contracts import make_contract
+from tests.support.factories import ListFactory
+from tests.support.lists import not_on
 from tests.support.roles import run_as
 
 OBJECTOR_STEP = 10
+REGISTER = "Do not call"
 SAMPLED_CONTACTS = 5
 MAX_BUILD_RATIO = 2
 MAX_IMPORT_RATIO = 1.3
@@ -35,32 +43,50 @@ def run(bench: Bench) -> Iterator[Figure]:
     with bench.start_child() as worker:
         upload(tenant, get_crm_file(bench.directory, count, day=0))  # an earlier part may have imported the other day
         worker.submit(time_import).result()
-        plain_builds, plain_imports = _time_daily_work(bench, tenant, worker, rows=count)
+        plain_builds, plain_imports = _time_daily_work(bench, tenant, worker, [], rows=count)
         try:
             objectors = range(0, count, OBJECTOR_STEP)
             seconds = measure_seconds(_record_objections, tenant, objectors)
+            list_seconds = _import_register(tenant, count)
             with bench.session() as admin:
-                admin.execute("VACUUM ANALYZE privacy_requests, privacy_identifiers, privacy_links")
-            builds, imports = _time_daily_work(bench, tenant, worker, rows=count - len(objectors))
+                admin.execute("VACUUM ANALYZE privacy_requests, privacy_identifiers, privacy_links, list_entries")
+            builds, imports = _time_daily_work(
+                bench, tenant, worker, [not_on(REGISTER)], rows=count - 2 * len(objectors)
+            )
             recordings = list(_time_recordings(tenant, count))
         finally:
             _remove_requests(bench)
-    with_requests = f"with {len(objectors):,} requests"
+    with_requests = f"with {len(objectors):,} requests and a list of {count:,} numbers"
     rounds = list(zip(builds, plain_builds, strict=True))
     yield compare(f"build {with_requests}", "times as long", rounds, at_most=MAX_BUILD_RATIO)
     rounds = list(zip(imports, plain_imports, strict=True))
     yield compare(f"daily import {with_requests}", "times as long", rounds, at_most=MAX_IMPORT_RATIO)
     yield Figure("recording a request, slowest", max(recordings), "s", at_most=MAX_RECORDING_SECONDS)
     yield Figure("recording objections in batches", len(objectors) / seconds, "per second", detail=f"{seconds:.1f} s")
+    yield Figure("importing a list", count / list_seconds, "numbers per second", detail=f"{list_seconds:.1f} s")
 
 
-def _time_daily_work(bench: Bench, tenant: Tenant, worker: Executor, rows: int) -> tuple[list[float], list[float]]:
+def _import_register(tenant: Tenant, count: int) -> float:
+    """Import `count` numbers, including those of the contacts that follow the objectors, and return the seconds."""
+    lines = (f"{'030' if n % OBJECTOR_STEP == 1 else '040'} {20_000_000 + n}\n" for n in range(count))
+    file = BytesIO("".join(lines).encode())
+    register = ListFactory.create(tenant=tenant, name=REGISTER)
+    options = {"target": ImportTarget.LIST, "target_list": register, "mode": ImportMode.FULL}
+    start = time.monotonic()
+    record = run_as("api", partial(import_file, tenant.id, file, created_by="bench", **options))
+    assert record.added == count, record.detail
+    return time.monotonic() - start
+
+
+def _time_daily_work(
+    bench: Bench, tenant: Tenant, worker: Executor, filters: list[Any], rows: int
+) -> tuple[list[float], list[float]]:
     """Return the seconds that each round's build took, and the mean of its two imports, to day 1 and back."""
     builds = []
     imports = []
     for _ in range(bench.rounds):
         vacuum(bench)
-        builds.append(worker.submit(_time_build, tenant.id, rows).result())
+        builds.append(worker.submit(_time_build, tenant.id, filters, rows).result())
         seconds = 0.0
         for day in (1, 0):
             upload(tenant, get_crm_file(bench.directory, bench.sizes.contacts, day))
@@ -70,9 +96,11 @@ def _time_daily_work(bench: Bench, tenant: Tenant, worker: Executor, rows: int) 
     return builds, imports
 
 
-def _time_build(tenant_id: UUID, rows: int) -> float:
+def _time_build(tenant_id: UUID, filters: list[Any], rows: int) -> float:
     start = time.monotonic()
-    file = run_as("worker", build, uuid4(), uuid4(), tenant_id, make_contract(columns=EXPORTED), StopSignal())
+    file = run_as(
+        "worker", build, uuid4(), uuid4(), tenant_id, make_contract(columns=EXPORTED, filters=filters), StopSignal()
+    )
     seconds = time.monotonic() - start
     file.delete()
     assert file.rows == rows, f"The file has {file.rows:,} rows instead of {rows:,}."
@@ -107,4 +135,5 @@ def _time_recordings(tenant: Tenant, count: int) -> Iterator[float]:
 
 def _remove_requests(bench: Bench) -> None:
     with bench.session() as admin:
-        admin.execute("TRUNCATE privacy_requests CASCADE")
+        admin.execute("TRUNCATE privacy_requests, list_entries CASCADE")
+        admin.execute("DELETE FROM contact_imports WHERE target = 'list'; DELETE FROM lists")

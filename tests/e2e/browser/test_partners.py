@@ -1,7 +1,6 @@
 """Setting up a partner in a browser, from an empty console to the first delivery."""
 
 from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -9,7 +8,6 @@ from typing import Any
 
 import pytest
 from django.contrib.auth.models import Group
-from django.db import connections
 
 from config.dev.partner import PartnerAccount
 from exports.credentials import new_key
@@ -18,7 +16,7 @@ from exports.worker.process import WorkerProcess
 from exports.worker.runner import run_wake_up
 from reconciliation.polling import poll_destination
 from tests.support.browser.contract_editor import set_up_partner
-from tests.support.browser.tab import BrowserTab
+from tests.support.browser.tab import BrowserTab, run_in_thread
 from tests.support.constants import ALIASES
 from tests.support.factories import ContactFactory, ContactFieldFactory, UserFactory
 from tests.support.roles import run_as
@@ -32,19 +30,6 @@ ADMINISTRATORS = "Export administrators"
 @pytest.fixture(autouse=True)
 def _set_up(settings: Any, tmp_path: Path) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(new_key(),), spool_dir=tmp_path / "spool")
-
-
-def run_in_thread(task: Callable[[], object]) -> None:
-    """Run a background task in another thread, because Playwright's event loop occupies the current thread."""
-
-    def run() -> None:
-        try:
-            task()
-        finally:
-            connections.close_all()
-
-    with ThreadPoolExecutor(1) as process:
-        process.submit(run).result(timeout=60)
 
 
 def test_new_partner_receives_an_export_after_setup_and_approval(

@@ -181,7 +181,12 @@ def _use_existing_ids(case: Any, known_ids: dict[str, list[str]], data: st.DataO
     if case.query and data.draw(usually):
         case.query = {name: case.query[name] for name in case.query.keys() - {"tenant", "default_country", "columns"}}
     if isinstance(case.body, dict) and data.draw(usually):
-        _make_body_valid(case, known_ids, data)
+        (_make_list_body_valid if "/lists/" in case.path else _make_body_valid)(case, known_ids, data)
+
+
+def _make_list_body_valid(case: Any, known_ids: dict[str, list[str]], _data: st.DataObject) -> None:
+    valid = {"export": known_ids["job_id"][0], "name": "Register"}
+    case.body |= {name: valid[name] for name in valid.keys() & case.body.keys()}
 
 
 def _make_body_valid(case: Any, known_ids: dict[str, list[str]], data: st.DataObject) -> None:
@@ -191,10 +196,6 @@ def _make_body_valid(case: Any, known_ids: dict[str, list[str]], data: st.DataOb
         case.body["email"] = "zoe@example.org"
         for name in ("contacts", "rejected_contacts", "phone", "street", "postal_code"):
             case.body.pop(name, None)
-    if "export" in case.body:
-        case.body["export"] = known_ids["job_id"][0]
-    if case.path.endswith("lists/"):
-        case.body["name"] = "Register"
     if "is_same_person" in case.body:
         case.body["contact"] = int(known_ids["match"][0])
     if "values" in case.body:

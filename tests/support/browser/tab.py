@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Literal
 
 import axe_playwright_python  # type: ignore[import-untyped] # only its bundled script is used
 from django.contrib.auth.models import User
+from django.db import connections
 
 from tests.support.console.pages import signed_in
 from tests.support.constants import PASSWORD
@@ -115,3 +118,16 @@ class BrowserTab:
     def style(self, selector: str, name: str) -> str:
         """Return a computed CSS property of the first element that matches `selector`."""
         return str(self.page.locator(selector).first.evaluate(f"element => getComputedStyle(element).{name}"))
+
+
+def run_in_thread(task: Callable[[], object]) -> None:
+    """Run a background task in another thread, because Playwright's event loop occupies the current thread."""
+
+    def run() -> None:
+        try:
+            task()
+        finally:
+            connections.close_all()
+
+    with ThreadPoolExecutor(1) as process:
+        process.submit(run).result(timeout=60)
