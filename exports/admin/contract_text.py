@@ -127,7 +127,7 @@ def describe_condition(entry: Entry, fields: Fields) -> str:
 def _describe_comparison(condition: Condition, fields: Fields) -> str:
     label = OPERATOR_LABELS[condition.operator]
     if kind := LIST_FIELDS.get(condition.field):
-        return f"{kind.label} {label} {condition.values[0]}"
+        return f"{kind.label} {label} {''.join(condition.values)}"
     values = join_values(condition.values)
     comparison = label.replace("…", values) if condition.operator in WITH_DAYS else f"{label} {values}".rstrip()
     or_empty = ", or is empty" if condition.include_empty else ""

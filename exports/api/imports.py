@@ -312,8 +312,6 @@ class ImportViewSet(FileViewSet):
 @extend_schema_view(
     list=extend_schema(operation_id="list_objection_files"),
     retrieve=extend_schema(operation_id="read_objection_file"),
-    confirm=extend_schema(operation_id="confirm_objection_file"),
-    cancel=extend_schema(operation_id="cancel_objection_file"),
 )
 class ObjectionFileViewSet(ImportViewSet):
     """API endpoints for files of objections. They are imports, but need the scope for privacy requests."""
@@ -329,3 +327,13 @@ class ObjectionFileViewSet(ImportViewSet):
         Its columns are `external_id`, `email`, `phone`, or `name` with `street` and `postal_code`.
         """
         return self.submit(tenant=self.tenant, target=ImportTarget.OBJECTIONS)
+
+    @schema.operation("confirm_objection_file", DECISION_RESPONSES, IMPORT_ID, request=ImportConfirmation)
+    def confirm(self, request: Request, import_id: str) -> Response:
+        """Confirm a file of objections that was sent through the API and is waiting for confirmation."""
+        return super().confirm(request, import_id)
+
+    @schema.operation("cancel_objection_file", DECISION_RESPONSES, IMPORT_ID)
+    def cancel(self, request: Request, import_id: str) -> Response:
+        """Cancel an unfinished file of objections that was sent through the API."""
+        return super().cancel(request, import_id)

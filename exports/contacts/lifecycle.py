@@ -132,14 +132,11 @@ def supersede_imports(record: ContactImport) -> None:
 
 
 def _find_earlier(record: ContactImport) -> QuerySet[ContactImport]:
-    return ContactImport.objects.filter(
-        tenant_id=record.tenant_id,
-        source=record.source,
-        sync=record.sync,
-        target=record.target,
-        target_list=record.target_list_id,
-        created_at__lt=record.created_at,
-    )
+    """Return the earlier imports of the same list, or else those with the same target and source."""
+    earlier = ContactImport.objects.filter(tenant_id=record.tenant_id, created_at__lt=record.created_at)
+    if record.target_list_id:
+        return earlier.filter(target_list=record.target_list_id)
+    return earlier.filter(target=record.target, source=record.source, sync=record.sync)
 
 
 def fail_open_imports(tenant_id: UUID, reason: str) -> None:

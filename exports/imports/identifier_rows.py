@@ -1,14 +1,14 @@
 """Reads a file whose rows only identify people: the entries of a list, or objections."""
 
 from collections import Counter
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager
 from itertools import chain
 from typing import IO, Final, NamedTuple
 
 import phonenumbers
 
-from exports.contacts.aliases import ALIASES, KNOWN_HEADERS, simplify
+from exports.contacts.aliases import ALIASES, KNOWN_HEADERS, count_known_headers, simplify
 from exports.contacts.fields import ContactDataError, get_fields
 from exports.contacts.identifiers import find_emails
 from exports.contacts.normalization import normalize_country
@@ -26,7 +26,6 @@ MIN_COUNTRY_SHARE: Final = 0.9
 
 _SAMPLED_CONTACTS: Final = 1_000
 _MIN_PHONE_DIGITS: Final = 7
-_UNNAMED: Final = "Column 1"
 
 
 class Row(NamedTuple):
@@ -65,18 +64,17 @@ class IdentifierImporter(Importer):
     def map_columns(self, table: Table, parts: Collection[str]) -> Report:
         """Return an empty report, whose settings map the table's columns to those of `parts` that it has."""
         columns = dict(self.settings.columns)
-        for name, part in columns.items():
-            if name not in table.header:
-                raise ContactDataError(f"The mapped column “{name}” is missing.")
-            if part and part not in parts:
-                raise ContactDataError(f"Cannot map a column to “{part}”. Choose from: {', '.join(parts)}.")
+        only_part = "" if "street" in parts else next(iter(parts))
+        is_header_certain = columns or self.settings.header_line or self.settings.is_json_lines
+        if not is_header_certain and _may_be_data(table.header, only_part):
+            _read_header_as_data(table)
+        _check_mapping(columns, table, parts)
         for part in [each for each in parts if each not in columns.values()]:
             columns |= dict.fromkeys(_find_named(table, part, columns), part)
         if IDENTIFYING_PARTS.isdisjoint(columns.values()):
             columns = _guess_columns(table, parts) | columns
-        if len(table.header) == 1 and set(parts) == {"external_id"} and not columns:
-            _read_header_as_data(table)
-            columns = {_UNNAMED: "external_id"}
+        if len(table.header) == 1 and not columns and only_part:
+            columns = {table.header[0]: only_part}
         settings = self.settings.replace(columns=columns)
         if "phone" in columns.values():
             country = settings.default_country or self._suggest_country()
@@ -135,6 +133,14 @@ def describe_invalid_phone(row: Row) -> str:
     return "the phone number has no country code, and the import has no default country"
 
 
+def _check_mapping(columns: Mapping[str, str], table: Table, parts: Collection[str]) -> None:
+    for name, part in columns.items():
+        if name not in table.header:
+            raise ContactDataError(f"The mapped column “{name}” is missing.")
+        if part and part not in parts:
+            raise ContactDataError(f"Cannot map a column to “{part}”. Choose from: {', '.join(parts)}.")
+
+
 def _find_named(table: Table, part: str, taken: Collection[str]) -> list[str]:
     named = [name for alias in _HEADERS[part] for name in table.header if simplify(name) == alias and name not in taken]
     return named if part in _REPEATABLE else named[:1]
@@ -162,12 +168,20 @@ def _is_phone(text: str) -> bool:
     return digits >= _MIN_PHONE_DIGITS and not is_date and not any(map(str.isalpha, text))
 
 
+def _may_be_data(header: Sequence[str], only_part: str) -> bool:
+    """Return whether the row that was taken for the header could identify someone, and so must not be lost."""
+    if count_known_headers(header):
+        return False
+    if only_part == "external_id" and len(header) == 1:
+        return header != ["Column 1"]  # an ID can look like anything, and a surplus entry does no harm
+    return any(find_emails(name) or sum(map(str.isdigit, name)) >= _MIN_PHONE_DIGITS for name in header)
+
+
 def _read_header_as_data(table: Table) -> None:
-    """Take an unknown header for a value. An ID can look like anything, and a surplus entry does no harm."""
-    if table.header != [_UNNAMED]:
-        table.notes.append("The file has no known header, so its first line was read as an entry.")
-        table.batches = chain([Batch([1], [table.header])], table.batches)
-        table.header = [_UNNAMED]
+    table.notes.append("The file has no known header, so its first line was read as data.")
+    table.batches = chain([Batch([1], [table.header])], table.batches)
+    table.sample = [table.header, *table.sample]
+    table.header = [f"Column {number}" for number in range(1, len(table.header) + 1)]
 
 
 def _join_cells(rows: Sequence[list[str]], indexes: Sequence[int]) -> list[str]:

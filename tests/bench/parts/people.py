@@ -71,7 +71,7 @@ def _import_register(tenant: Tenant, count: int) -> float:
     lines = (f"{'030' if n % OBJECTOR_STEP == 1 else '040'} {20_000_000 + n}\n" for n in range(count))
     file = BytesIO("".join(lines).encode())
     register = ListFactory.create(tenant=tenant, name=REGISTER)
-    options = {"target": ImportTarget.LIST, "target_list": register, "mode": ImportMode.FULL}
+    options: dict[str, Any] = {"target": ImportTarget.LIST, "target_list": register, "mode": ImportMode.FULL}
     start = time.monotonic()
     record = run_as("api", partial(import_file, tenant.id, file, created_by="bench", **options))
     assert record.added == count, record.detail

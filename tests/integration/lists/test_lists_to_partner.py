@@ -1,6 +1,7 @@
 """Lists in conditions: from the imported file to the partner's file."""
 
 from datetime import timedelta
+from typing import Any
 
 import pytest
 from django.utils import timezone
@@ -55,7 +56,7 @@ def test_any_number_lists_a_contact_and_invalid_values_fail_closed(centre: CallC
     job = centre.create(selection={"conditions": [not_on("Returned", "postal")]})
 
     assert centre.receive(job) == ["ann", "cy", "eve"]
-    counts = centre.call("get", f"exports/{job.id}/receipt/").json()["counts"]
+    counts = centre.call("get", f"exports/{job.id}/receipt/").json()["file"]["counts"]
     assert [(each["label"], each["count"]) for each in counts["exclusions"][1:3]] == [
         ("On Register", 9),
         ("On Returned", 1),
@@ -103,7 +104,12 @@ def test_file_is_rebuilt_if_its_list_changes_before_authorization(centre: CallCe
 
 def test_delta_removes_a_listed_contact_and_adds_it_again_without_notices(centre: CallCentre) -> None:
     path = centre.add_list("Register", "phone", "+49309999999\n")
-    terms = {"only_changes": True, "key_column": "external_id", "max_removed_percent": 100, "notices_to": "/privacy"}
+    terms: dict[str, Any] = {
+        "only_changes": True,
+        "key_column": "external_id",
+        "max_removed_percent": 100,
+        "notices_to": "/privacy",
+    }
     centre.change_contract(filters=[GERMAN, not_on("Register")], **terms)
     centre.deliver()
 
