@@ -31,6 +31,7 @@ from exports.contacts.field_types import TYPES
 from exports.contacts.fields import EXTERNAL_ID
 from exports.files.conditions import Fields, compose_entry
 from exports.models import IdentifierList
+from exports.states import Operator
 
 _HINTS: Final = (
     {name: each.example for name, each in TYPES.items()}
@@ -83,6 +84,15 @@ class ConditionForm(RowForm):
     def check_record(self, record: Condition) -> None:
         """Check that the condition's operator and values suit the type of its contact field."""
         compose_entry(record, self.contact_fields)
+
+
+class ContractConditionForm(ConditionForm):
+    """A condition of a contract, in which a list can only leave contacts out."""
+
+    def __init__(self, **kwargs: Any) -> None:
+        super().__init__(**kwargs)
+        offered = {key: label for key, label in OPERATOR_LABELS.items() if key is not Operator.ON_LIST}
+        self.fields["operator"].choices = offered  # type: ignore[attr-defined]
 
 
 class GroupingFormSet(RowFormSet):
@@ -152,6 +162,7 @@ def _nest(rows: Iterable[tuple[str, Row]]) -> list[Row]:
 
 
 ConditionFormSet = make_formset(ConditionForm, MAX_CONDITIONS, GroupingFormSet)
+ContractConditionFormSet = make_formset(ContractConditionForm, MAX_CONDITIONS, GroupingFormSet)
 
 
 def make_rule_inputs(fields: Fields, stored: Row | None) -> dict[str, forms.Field]:

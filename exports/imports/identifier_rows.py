@@ -65,7 +65,7 @@ class IdentifierImporter(Importer):
         """Return an empty report, whose settings map the table's columns to those of `parts` that it has."""
         columns = dict(self.settings.columns)
         only_part = "" if "street" in parts else next(iter(parts))
-        is_header_certain = columns or self.settings.header_line or self.settings.is_json_lines
+        is_header_certain = columns.keys() & table.header or self.settings.header_line or self.settings.is_json_lines
         if not is_header_certain and _may_be_data(table.header, only_part):
             _read_header_as_data(table)
         _check_mapping(columns, table, parts)

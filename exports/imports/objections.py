@@ -6,6 +6,7 @@ from dataclasses import astuple
 from typing import Final
 from uuid import UUID
 
+from exports.contacts.aliases import simplify
 from exports.contacts.fields import ContactDataError
 from exports.contacts.identifiers import find_emails, get_hasher
 from exports.contacts.lifecycle import supersede_imports
@@ -39,6 +40,7 @@ class ObjectionImporter(IdentifierImporter):
                 "No column identifies a person. Use the headers external_id, email, phone, "
                 "or name, street and postal_code."
             )
+        self._ignore_doubtful_id(table, report)
         before = self._count_excluded()
         for batch in self.read_rows(table, report):
             self._record([(line, _read_subject(line, row, report)) for line, row in batch], report)
@@ -57,6 +59,14 @@ class ObjectionImporter(IdentifierImporter):
         detail = f"New requests: {report.counts['added']:,}."
         AuditEntry.objects.record(record.created_by, "Imported objections", record, detail)
         supersede_imports(record)
+
+    def _ignore_doubtful_id(self, table: Table, report: Report) -> None:
+        """Beside other identifiers, "ID" may number the objections, and would then name strangers to partners."""
+        columns = report.settings.columns
+        if len(IDENTIFYING_PARTS.intersection(columns.values())) > 1:
+            for name in [each for each in columns if simplify(each) == "id" and each not in self.settings.columns]:
+                columns[name] = ""
+                table.notes.append(f"The column “{name}” was ignored. If it has contact IDs, name it external_id.")
 
     def _record(self, rows: Sequence[tuple[int, Subject]], report: Report) -> None:
         record = self.record

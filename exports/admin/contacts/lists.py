@@ -29,7 +29,15 @@ from exports.contacts.lists import (
 )
 from exports.contacts.locks import is_lock_timeout
 from exports.imports.lists import import_recipients
-from exports.models import AuthorizedFile, IdentifierList, ImportMode, ImportSource, ImportTarget
+from exports.models import (
+    AuthorizedFile,
+    CreationRequest,
+    ExportJob,
+    IdentifierList,
+    ImportMode,
+    ImportSource,
+    ImportTarget,
+)
 from exports.queries.keyset import Keyset
 from exports.states import ListKind, Status
 
@@ -55,7 +63,7 @@ class NewListForm(IdentifierFileForm, ListSettingsForm):
     field_order = ("kind", "file", "name", "default_country", "max_age_days")
 
     kind = forms.ChoiceField(
-        label="Each entry is a", choices=[(each.value, each.label) for each in ListKind], widget=forms.RadioSelect
+        label="Kind of entries", choices=[(each.value, each.label) for each in ListKind], widget=forms.RadioSelect
     )
     file = forms.FileField(required=False, help_text=_FILE_HELP)
     name = forms.CharField(
@@ -85,26 +93,25 @@ class FillForm(IdentifierFileForm, ModeForm):
     file = forms.FileField(help_text=_FILE_HELP)
 
 
-class FileChoiceField(forms.ModelChoiceField):  # type: ignore[type-arg] # generic to the type checker only
-    def label_from_instance(self, obj: AuthorizedFile) -> str:
-        job = obj.job
-        return f"{job.destination.name}, {job.delivery_authorized_at:%Y-%m-%d}: {obj.rows:,} rows ({job.id.hex[:8]})"
-
-
 class RecipientsForm(ModeForm):
-    field_order = ("file", "mode")
+    field_order = ("export", "mode")
+
+    export = forms.ChoiceField(help_text=f"The latest {MAX_OFFERED_EXPORTS} completed exports, without deltas.")
 
     def __init__(self, target: IdentifierList, **kwargs: Any) -> None:
         super().__init__(**kwargs)
-        files = AuthorizedFile.objects.filter(job__tenant_id=target.tenant_id, job__status=Status.COMPLETED)
-        files = files.filter(counts__added=None).order_by("-job__delivery_authorized_at")
-        self.fields["file"] = FileChoiceField(
-            files.filter(pk__in=files[:MAX_OFFERED_EXPORTS]).select_related("job__destination"),
-            label="Export",
-            empty_label="Choose an export",
-            help_text=f"The latest {MAX_OFFERED_EXPORTS} completed exports, without deltas.",
-        )
-        self.order_fields(self.field_order)
+        completed = ExportJob.objects.filter(tenant_id=target.tenant_id, status=Status.COMPLETED)
+        jobs = list(completed.order_by("-created_at", "-id").prefetch_related("destination")[:MAX_OFFERED_EXPORTS])
+        files = AuthorizedFile.objects.filter(attempt_id__in=[job.attempt_id for job in jobs], counts__added=None)
+        rows = dict(files.values_list("job_id", "rows"))
+        names = dict(CreationRequest.objects.filter(job_id__in=rows).values_list("job_id", "name"))
+        self.jobs = {str(job.id): job for job in jobs if job.id in rows}
+        labels = {
+            key: f"{names.get(job.id) or job.id.hex[:8]} · {job.destination.name} · {job.created_at:%Y-%m-%d} · "
+            f"{rows[job.id]:,} rows"
+            for key, job in self.jobs.items()
+        }
+        self.fields["export"].choices = {"": "Choose an export"} | labels  # type: ignore[attr-defined]
 
 
 class ListIndexView(ConsoleView):
@@ -237,7 +244,7 @@ class AddRecipientsView(ListFormView):
 
     def change(self, form: RecipientsForm, actor: str) -> None:
         data = form.cleaned_data
-        import_recipients(self.target, data["file"].job, data["mode"], ImportSource.CONSOLE, actor)
+        import_recipients(self.target, form.jobs[data["export"]], data["mode"], ImportSource.CONSOLE, actor)
 
 
 class ListSettingsView(ListFormView):

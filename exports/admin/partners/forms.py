@@ -10,7 +10,7 @@ from typing import Any, ClassVar, Final
 from django import forms
 from django.http import QueryDict
 
-from exports.admin.conditions import ConditionFormSet, make_rule_inputs, read_rule
+from exports.admin.conditions import ContractConditionFormSet, make_rule_inputs, read_rule
 from exports.admin.contract_text import describe_choice, describe_host_key, get_label
 from exports.admin.partners.formsets import ColumnFormSet, ControlFileFormSet
 from exports.contracts.base import Terms
@@ -30,7 +30,7 @@ from exports.sftp.keys import InvalidCredentialError, KeyType, check_private_key
 SECRET_INPUTS: Final = ("password", "private_key", "passphrase", "certificate")
 MAX_PASTED_LENGTH: Final = 20_000
 
-_FORMSETS: Final = {"filters": ConditionFormSet, "columns": ColumnFormSet, "control_files": ControlFileFormSet}
+_FORMSETS: Final = {"filters": ContractConditionFormSet, "columns": ColumnFormSet, "control_files": ControlFileFormSet}
 _KEY_TEXT: Final = {"rows": 3, "autocomplete": "off", "spellcheck": "false"}
 
 

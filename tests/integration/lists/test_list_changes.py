@@ -62,6 +62,17 @@ def test_command_reports_unusable_rows_and_never_guesses_a_country_without_evide
     assert target.size == 2
 
 
+def test_file_without_a_header_keeps_its_first_line_after_confirmation(centre: CallCentre) -> None:
+    path = centre.add_list("Staff", "id", "external_id\nann\n")
+    waiting = centre.run_import(f"{path}imports/?mode=full", "bob\nzed\n")
+
+    centre.call("post", f"imports/{waiting['id']}/confirmation/", {"preview_digest": waiting["preview_digest"]})
+    run_imports()
+
+    assert centre.receive_where(not_on("Staff", "id")) == ["ann", "cy"]
+    assert "bob" not in str(list(ContactImport.objects.values()))
+
+
 def test_list_in_use_cannot_be_deleted(centre: CallCentre) -> None:
     paths = {name: centre.add_list(name, "phone", numbers(3)) for name in ("Active", "Proposed", "Weekly", "Once")}
     centre.change_contract(filters=[not_on("Active")])
@@ -103,8 +114,8 @@ def test_contact_manager_fills_and_deletes_a_list_in_the_console(centre: CallCen
     manager, operator = (sign_in_as(role, centre.tenant) for role in ("Contact managers", "Export operators"))
     page = submit_form(manager, "/admin/lists/new/", kind="phone", name="Called")["Location"]
     assert "already exists" in text_of(submit_form(manager, "/admin/lists/new/", kind="id", name="Called"))
-    export = get_choices(manager.get(f"{page}recipients/"), "file")[-1]
-    submit_form(manager, f"{page}recipients/", file=export, mode="merge")
+    export = get_choices(manager.get(f"{page}recipients/"), "export")[-1]
+    submit_form(manager, f"{page}recipients/", export=export, mode="merge")
     run_imports()
     submit_form(manager, f"{page}upload/", file=SimpleUploadedFile("short.csv", b"030 1111111\n"), mode="full")
     run_imports()

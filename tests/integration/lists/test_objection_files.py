@@ -17,7 +17,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 OBJECTIONS = """\
 ID,Email,Phone,First name,Last name,Street,Postcode
-,,030 3333333,,,,
+ann,,030 3333333,,,,
 ,mistyped,,Bob,Ost,Ring 2,10115
 ,stranger@example.org,,,,,
 ,stranger@example.org,,,,,
