@@ -8,6 +8,7 @@ import pytest
 from django.contrib.auth.models import User
 from playwright.sync_api import sync_playwright
 
+from config.dev.directory import StackDirectory
 from tests.support.browser.chromium import find_chromium
 from tests.support.browser.tab import BrowserTab
 from tests.support.dependencies import skip_or_fail
@@ -15,6 +16,7 @@ from tests.support.factories import UserFactory
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
+    from pathlib import Path
 
     from playwright.sync_api import Browser
 
@@ -70,3 +72,11 @@ def open_tab(chromium: Browser, live_server_url: str) -> Iterator[Callable[..., 
 def operator(open_tab: Callable[..., BrowserTab], tenant: Tenant) -> BrowserTab:
     """Return a browser tab that is signed in as the export operator `olga`."""
     return open_tab(UserFactory.create(tenants=[tenant], role="Export operators", username="olga"))
+
+
+@pytest.fixture
+def directory(tmp_path: Path) -> Iterator[Path]:
+    """Return the directory for `make_run()`, and remove it afterwards."""
+    path = tmp_path / "run data"
+    yield path
+    StackDirectory(path).remove()

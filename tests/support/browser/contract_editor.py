@@ -52,7 +52,7 @@ def set_up_partner(
 
     for index, label in enumerate(columns):
         page.get_by_role("button", name="Add column").click()
-        page.locator(f"#columns-{index}").get_by_label("Field").select_option(label=label)
+        page.locator(f"#columns-{index}").get_by_label("Field", exact=True).select_option(label=label)
     for number, (label, comparison, value) in enumerate(conditions, start=1):
         page.get_by_role("button", name="Add condition").click()
         row = page.get_by_role("group", name=f"Condition {number}")

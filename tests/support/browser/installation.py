@@ -1,0 +1,100 @@
+"""Starts a new installation with `make run`, and operates it in a browser."""
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+from playwright.sync_api import Page
+
+from tests.support.constants import PASSWORD
+from tests.support.installation import TIMEOUT_SECONDS, run_service
+from tests.support.processes import Process
+from tests.support.servers.stack_process import find_processes
+from tests.support.sftp.partner import TestPartner
+from tests.support.totp import generate_totp_code
+
+_COUNT_ACTIONS = """
+const count = () => sessionStorage.actions = Number(sessionStorage.actions ?? 0) + 1;
+document.addEventListener("input", count, true);
+document.addEventListener("click", ({ target }) => target.closest("a, button, summary") && count(), true);
+"""
+
+
+class ActionCounter:
+    """Counts a user's actions in a page: each link or button that is clicked, and each input that is filled in."""
+
+    def __init__(self, page: Page) -> None:
+        self.counts: dict[str, int] = {}
+        self._page = page
+        page.add_init_script(_COUNT_ACTIONS)
+
+    @contextmanager
+    def counting(self, task: str) -> Iterator[None]:
+        self._page.evaluate("sessionStorage.actions = 0")
+        yield
+        self.counts[task] = self._page.evaluate("Number(sessionStorage.actions)")
+
+
+@contextmanager
+def make_run(directory: Path, port: int, log: Path) -> Iterator[Process]:
+    # --old-file keeps make from reinstalling packages while other tests use them.
+    command = ["make", "--old-file=.venv/.has-demo", "run", f"RUN_DIR={directory}"]
+    environment = {"WEB_BIND": f"127.0.0.1:{port}", "EXPORT_ALLOWED_NETWORKS": "127.0.0.0/8"}
+    with run_service(command, environment, log) as service:
+        service.wait_for("Serving until Ctrl-C.", TIMEOUT_SECONDS)
+        yield service
+    assert find_processes(directory) == []
+
+
+def press(page: Page, name: str) -> None:
+    page.get_by_role("button", name=name, exact=True).click()
+
+
+def navigate(page: Page, section: str, link: str) -> None:
+    page.get_by_role("navigation", name="Console").get_by_role("link", name=section, exact=True).click()
+    page.get_by_role("link", name=link).first.click()
+
+
+def create_first_user(page: Page) -> None:
+    page.get_by_label("Organization").fill("Acme")
+    page.get_by_label("Username").fill("ann")
+    page.get_by_label("Email address").fill("ann@example.org")
+    page.get_by_label("Password", exact=True).fill(PASSWORD)
+    page.get_by_label("Password confirmation").fill(PASSWORD)
+    page.get_by_label("Allow self-approval").check()
+    press(page, "Create account")
+
+    page.get_by_role("link", name="Activate").click()
+    page.get_by_role("textbox", name="Code").fill(generate_totp_code(page.locator("code.id").inner_text()))
+    press(page, "Add authenticator")
+    page.get_by_role("heading", name="Recovery Codes").wait_for()
+
+
+def import_contacts(page: Page, content: str, id_column: str = "") -> None:
+    navigate(page, "Imports", "Import contacts")
+    page.locator("input[type=file]").set_input_files(
+        {"name": "crm.csv", "mimeType": "text/csv", "buffer": content.encode()}
+    )
+    page.get_by_label("Add, update, and delete missing contacts").check()
+    press(page, "Continue")
+    if id_column:
+        page.get_by_label("ID column").select_option(id_column)
+    for button in ("Preview", "Confirm import"):
+        press(page, button)
+    page.get_by_text("Completed", exact=True).first.wait_for()
+
+
+def approve_contract(page: Page) -> None:
+    page.get_by_role("button", name="Approve").wait_for()
+    page.get_by_label("Reason").fill("Matches the agreement")
+    press(page, "Approve")
+    page.get_by_text("is in force").wait_for()
+
+
+def send_now(page: Page, partner: TestPartner) -> bytes:
+    """End the cancellation window of the export on the page, and return the file that arrives at the partner."""
+    before = set(partner.root.iterdir())
+    press(page, "Send now")
+    page.get_by_text("Delivered.").first.wait_for()
+    (file,) = set(partner.root.iterdir()) - before
+    return file.read_bytes()
