@@ -3,16 +3,19 @@
 import time
 from collections.abc import Iterator
 from dataclasses import astuple, dataclass
+from datetime import timedelta
 from pathlib import Path
 
 import psutil
 import redis
 
+from exports.models import Destination, ExportJob
+from exports.models.base import ClockTimestamp
 from tests.bench import deployment
 from tests.bench.bench import Bench
 from tests.bench.results import Figure
 from tests.bench.workload import create_destination, run_partner
-from tests.support.factories import TenantFactory
+from tests.support.factories import ExportFactory, TenantFactory
 
 PARTNERS = (4, 500)
 WARM_UP_SECONDS = 15
@@ -34,13 +37,16 @@ class _Counters:
 
 
 def run(bench: Bench) -> Iterator[Figure]:
-    """Run `manage.py serve` with a few and with many partners, all of which send acknowledgment files."""
+    """Run `manage.py serve` with a few and with many partners, which send acknowledgment files and owe none."""
     tenant = TenantFactory.create()
     created = 0
     with run_partner() as partner:
         for count in PARTNERS:
             for number in range(created, count):
-                create_destination(partner, tenant, file_name=f"{number}-{{key}}.csv", acknowledgment_name="{name}.ack")
+                terms = {"file_name": f"{number}-{{key}}.csv", "acknowledgment_name": "{name}.ack"}
+                ExportFactory.create(destination=create_destination(partner, tenant, **terms), completed=True)
+            ExportJob.objects.update(delivery_authorized_at=ClockTimestamp() - timedelta(days=30))
+            Destination.objects.update(polled_at=ClockTimestamp() - timedelta(hours=2))
             created = count
             yield from _measure(bench, f"{count} partners")
 
