@@ -5,6 +5,7 @@ from uuid import UUID
 from celery import shared_task
 from django.db import connection
 
+from exports.network import before_remote_wait
 from reconciliation import polling
 
 POLL_EXPIRY_SECONDS = 10.0
@@ -25,7 +26,14 @@ def start_polls() -> None:
 @shared_task(name="reconciliation.poll_destination", ignore_result=True)
 def poll_destination(destination_id: str) -> None:
     """Poll one partner's server and do any pending work, such as collecting acknowledgments."""
+    # The worker has many threads. None keeps a database connection while it is idle, or while a server is silent.
+    before_remote_wait.set(_disconnect_once)
     try:
         polling.poll_destination(UUID(destination_id))
     finally:
-        connection.close()  # The worker has many threads, most of which are usually idle.
+        connection.close()
+
+
+def _disconnect_once() -> None:
+    connection.close()
+    before_remote_wait.set(lambda: None)

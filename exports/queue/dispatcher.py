@@ -35,8 +35,11 @@ CHANNEL = "outbox"
 """The channel on which the database announces new wake-ups."""
 IDLE_SECONDS = 1.0
 """How long an idle dispatcher waits for a notification before it reads the outbox anyway."""
-MIN_THROTTLE_SECONDS = 0.002
-"""The first pause while the broker's queue is full. Further pauses double, up to EXPORT_DISPATCH_POLL_MS."""
+MIN_THROTTLE_SECONDS = 0.001
+"""The shortest pause while the broker's queue is full.
+
+The pause adapts to the workers' speed: it grows whenever the queue is still full, and shrinks whenever it has room.
+"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,12 +111,12 @@ def run(stopped: threading.Event) -> None:
                 record_heartbeats([name])
                 last_heartbeat = time.monotonic()
             last_tenant = result.last_tenant
-            if result.is_throttled:
+            if result.is_throttled or result.published >= get_settings().dispatch_depth / 2:
+                factor = 2 if result.is_throttled else 0.75
+                throttle = min(max(throttle * factor, MIN_THROTTLE_SECONDS), get_settings().dispatch_poll_ms / 1000)
                 listener.wait(0)  # Discard the notifications, or they would accumulate.
                 stopped.wait(throttle)
-                throttle = min(throttle * 2, get_settings().dispatch_poll_ms / 1000)
             else:
-                throttle = MIN_THROTTLE_SECONDS
                 listener.wait(0 if result.published else min(IDLE_SECONDS, get_settings().heartbeat_seconds))
         except broker.TRANSIENT_ERRORS as error:
             logger.warning("dispatch_failed", extra={"error": type(error).__name__, "detail": str(error)})

@@ -24,6 +24,8 @@ logger = logging.getLogger(__name__)
 
 REPORT_SECONDS: Final = 1.0
 """The minimum interval between progress updates in the database."""
+MAX_IDLE_SECONDS: Final = 2.0
+"""How long the thread keeps its database connection without work, so that it does not reconnect between exports."""
 
 
 @dataclass(slots=True)
@@ -98,9 +100,9 @@ class StopWatcher:
 
     def _wait_for_work(self) -> None:
         with self._changed:
-            if not self._watched and not self._ended:
-                connection.close()  # Release the connection while idle.
-                self._changed.wait()
+            if not self._watched and not self._ended and not self._changed.wait(MAX_IDLE_SECONDS):
+                connection.close()
+                self._changed.wait_for(lambda: self._watched)
 
     def _poll_stop_requests(self, watched: _Attempts) -> None:
         close_old_connections()

@@ -26,6 +26,9 @@ _ISOLATION = "database/test_isolation_level.py"
 _LOST_ACCESS = "accounts/test_lost_access.py"
 _RECOVERY = "accounts/test_account_recovery.py"
 _STALLS = "operations/test_stalls.py"
+_JOBS = "resilience/test_jobs.py"
+_POLLING = "reconciliation/test_polling.py"
+_SLOW = "resilience/test_neighbours.py::test_partner_with_its_share_of_slow_exports_waits_for_one_to_end"
 GUARDS = [
     ("actions.team", "check_actors_finally()", "pass", _LOST_ACCESS),
     ("actions.team", "not user.has_perm(permission)", "False", _LOST_ACCESS),
@@ -67,8 +70,27 @@ GUARDS = [
     ("queries.contract_overlaps", "self.destination.tenant_id == tenant_id", "True", _APPROVAL),
     ("database.sessions", "%s, false)", "%s, true)", _ISOLATION),
     ("database.sessions", "initial_level != ISOLATION_LEVEL", "False", _ISOLATION),
+    ("queue.jobs", "not local_lock.acquire(blocking=False)", "not (local_lock := threading.Lock()).acquire()", _JOBS),
+    ("queue.jobs", "WHERE process_id = job.running_in", "WHERE false", _JOBS),
+    ("queue.jobs", "AND seen_at >", "AND 'infinity' >", _JOBS),
+    ("queue.holds", "{HoldCause.REFUSED: 40.0}", "{HoldCause.REFUSED: 40.0, HoldCause.UNREACHABLE: 15.0}", _POLLING),
+    ("queue.holds", "holds.filter(is_disabled, ", "holds.filter(", _POLLING),
+    (
+        "queue.holds",
+        "[:MAX_HOLDS_PER_RUN]",
+        "",
+        "resilience/test_neighbours.py::test_exports_with_one_start_time_are_woken_in_bounded_batches",
+    ),
+    ("worker.runner", "worker.threads.has_room_for(job.destination_id)", "True", _SLOW),
+    ("worker.threads", "self._leave_if_slow(helper)", "False", _SLOW),
+    ("reconciliation.polling", "if not is_locked", "if False", _POLLING),
+    ("reconciliation.polling", "is_delivering or ", "", _POLLING),
+    ("reconciliation.polling", "responds, _may_await(within=RESPONSE_POLL_INTERVAL)", "responds", _POLLING),
 ]
-"""Single guards: the module in `exports`, the guard, its faulty replacement, and the integration tests that notice."""
+"""Single guards: the module, the guard, its faulty replacement, and the integration tests that notice.
+
+The prefix `exports.` of a module is omitted.
+"""
 
 
 def read_source(module: str) -> str:
@@ -98,7 +120,8 @@ def test_removing_any_condition_fails_the_unit_tests(module: str, source: str, t
 def test_removing_a_guard_fails_the_integration_tests(
     module: str, guard: str, mutation: str, tests: str, tmp_path: Path
 ) -> None:
-    source = read_source(f"exports.{module}")
+    module = module if module.startswith("reconciliation.") else f"exports.{module}"
+    source = read_source(module)
     assert guard in source
 
-    assert_detected(f"exports.{module}", source.replace(guard, mutation), tmp_path, f"tests/integration/{tests}")
+    assert_detected(module, source.replace(guard, mutation), tmp_path, f"tests/integration/{tests}")

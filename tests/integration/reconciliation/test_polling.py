@@ -216,14 +216,20 @@ def test_polling_writes_nothing_if_the_partner_uses_direct_uploads(partner: Part
     assert partner.directory.stat().st_mtime_ns == untouched
 
 
-def test_concurrent_polls_open_one_connection() -> None:
-    with SilentServer(hangs_up=True) as silent:
-        destination = DestinationFactory.create(approved=True, contract__password="unused", terms={"port": silent.port})
+def test_partner_has_one_poll_at_a_time_even_if_the_next_is_due() -> None:
+    with SilentServer() as silent:
+        terms = {"port": silent.port, "timeout_seconds": 5}
+        destination = DestinationFactory.create(approved=True, contract__password="unused", terms=terms)
         start_outage(destination)
         pass_time(destination, seconds=12)
-        for each in [BackgroundCall(lambda: poll(destination)) for _ in range(3)]:
-            each.result()
+        first = BackgroundCall(lambda: poll(destination))
+        assert silent.called.wait(20)
+        pass_time(destination, minutes=1)
+
+        poll(destination)
+
         assert len(silent.connections) == 1
+    first.result()
 
 
 # Orphaned files

@@ -1,5 +1,7 @@
 """No partner or tenant keeps another's exports waiting. The processes are real, and have the default settings."""
 
+import time
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -10,18 +12,22 @@ from config.dev.partner import PartnerAccount
 from exports.models import ExportJob, Hold
 from exports.queue import holds
 from exports.states import EventKind, HoldCause, Status
-from exports.worker.threads import MAX_IDLE_CONNECTIONS
-from tests.support import neighbours
+from exports.worker import threads
+from exports.worker.runner import run_wake_up
+from tests.support import neighbours, transitions
 from tests.support.constants import ALIASES
 from tests.support.factories import DestinationFactory, ExportFactory, Recipient, RecipientFactory
 from tests.support.queries import reload
 from tests.support.roles import run_as
 from tests.support.services import Services
+from tests.support.sftp.silent_server import SilentServer
 from tests.support.waiting import wait_until
+from tests.support.worker import LocalWorker, Message
 
-pytestmark = [pytest.mark.processes, pytest.mark.django_db(transaction=True, databases=ALIASES)]
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
+@pytest.mark.processes
 def test_silent_and_slow_partners_do_not_keep_other_exports_from_starting(
     recipient: Recipient, services: Services, tmp_path: Path, superuser_connection: psycopg.Connection[Any]
 ) -> None:
@@ -38,11 +44,31 @@ def test_silent_and_slow_partners_do_not_keep_other_exports_from_starting(
         assert (len(silent.connections), neighbours.count_outages()) == (8, 0), "the silent partners are still awaited"
         assert {reload(job).status for job in uploads} == {Status.DELIVERING}
         ((connected,),) = superuser_connection.execute(sessions)
-        assert connected <= MAX_IDLE_CONNECTIONS + 4
+        assert connected <= threads.MAX_IDLE_CONNECTIONS + 4
+
+
+def test_partner_with_its_share_of_slow_exports_waits_for_one_to_end(
+    local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(threads, "MAX_SLOW_EXPORTS", 2)
+    pool = local_worker.worker().threads
+    with SilentServer() as silent:
+        destination = neighbours.create_partner(silent.port, timeout_seconds=5)
+        first, second = ExportFactory.create_batch(2, destination=destination)
+        run_as("worker", pool.run, partial(run_wake_up, first.id, Message().acknowledge, local_worker.worker()))
+        local_worker.run(second)
+
+        assert (reload(first).status, reload(second).status) == (Status.RUNNING, Status.QUEUED)
+        assert [hold.cause for hold in Hold.objects.all()] == [HoldCause.FULL]
+        transitions.cancel(first)
+    pool.join(deadline=time.monotonic() + 20)
 
 
 @pytest.mark.soak
-def test_silent_partners_stay_on_hold_and_have_one_poll_each(recipient: Recipient, services: Services) -> None:
+@pytest.mark.processes
+def test_silent_partners_stay_on_hold_and_have_one_poll_each(
+    recipient: Recipient, services: Services, superuser_connection: psycopg.Connection[Any]
+) -> None:
     services.start("worker", "dispatcher", "beat", "partners")
     with neighbours.silent_partners(8) as silent:
         wait_until(lambda: neighbours.count_outages() == 8, 60)
@@ -51,9 +77,12 @@ def test_silent_partners_stay_on_hold_and_have_one_poll_each(recipient: Recipien
         wait_until(recipient.file_path(bystander).exists, 5)
 
         assert silent.count_open() <= 8
+        polls = "SELECT FROM pg_stat_activity WHERE usename = 'exports_acknowledger' AND query ~ 'destination_secrets'"
+        wait_until(lambda: not superuser_connection.execute(polls).fetchall(), 5)
         assert Hold.objects.filter(cause=HoldCause.UNREACHABLE).count() == neighbours.count_outages() == 8
 
 
+@pytest.mark.processes
 def test_export_waits_for_at_most_20_of_another_tenants_backlog(
     recipient: Recipient, partner: PartnerAccount, services: Services
 ) -> None:
@@ -78,6 +107,7 @@ def test_exports_with_one_start_time_are_woken_in_bounded_batches() -> None:
 
 
 @pytest.mark.soak
+@pytest.mark.processes
 def test_exports_with_one_start_time_do_not_delay_recovery(
     recipient: Recipient, partner: PartnerAccount, services: Services
 ) -> None:
