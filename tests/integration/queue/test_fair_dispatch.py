@@ -44,6 +44,12 @@ def count_unpublished() -> int:
     return OutboxMessage.objects.filter(published_at=None).count()
 
 
+@pytest.fixture(autouse=True)
+def long_queue(settings: Any) -> None:
+    """Let the broker hold whole batches, because no worker consumes them in these tests."""
+    settings.EXPORTS = replace(settings.EXPORTS, dispatch_depth=500)
+
+
 @pytest.fixture
 def depth(settings: Any) -> int:
     """Set a small limit on the broker's queue length (EXPORT_DISPATCH_DEPTH), and return the limit."""

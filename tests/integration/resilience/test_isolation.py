@@ -149,7 +149,7 @@ def test_queued_exports_are_re_enqueued_if_the_broker_loses_data(
 def test_delivery_resumes_within_30_seconds_after_redis_loses_its_data(
     recipient: Recipient, services: Services, empty_broker: redis.Redis
 ) -> None:
-    worker = services.start("worker", "beat", "dispatcher")
+    worker = services.start("worker", "beat", "dispatcher", EXPORT_DISPATCH_DEPTH="100")
     wait_until(lambda: empty_broker.get(broker_loss.RUN_ID_KEY) not in (None, b"waking"))
     worker.send(signal.SIGSTOP)
     jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(12)]

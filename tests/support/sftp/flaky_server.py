@@ -132,14 +132,16 @@ def run_asyncssh(login: type[asyncssh.SSHServer] = PasswordServer, **options: An
     thread = threading.Thread(target=loop.run_forever, daemon=True)
     thread.start()
 
+    accepted: list[asyncssh.SSHServerConnection] = []
+
     async def listen() -> Any:
-        return await asyncssh.create_server(login, "127.0.0.1", 0, **options)
+        return await asyncssh.create_server(login, "127.0.0.1", 0, acceptor=accepted.append, **options)
 
     server = asyncio.run_coroutine_threadsafe(listen(), loop).result(30)
     try:
         yield server.get_port()
     finally:
-        asyncio.run_coroutine_threadsafe(_stop(server), loop).result(30)
+        asyncio.run_coroutine_threadsafe(_stop(server, accepted), loop).result(30)
         loop.call_soon_threadsafe(loop.stop)
         thread.join(10)
         loop.close()
@@ -158,8 +160,11 @@ def run_flaky_server(root: Path, behaviour: Behaviour) -> Iterator[TestPartner]:
         each.close()  # Dropped connections leave files open.
 
 
-async def _stop(server: Any) -> None:
+async def _stop(server: Any, accepted: list[asyncssh.SSHServerConnection]) -> None:
     server.close()
+    for connection in accepted:  # A worker may still have them in its pool.
+        connection.abort()
+        await connection.wait_closed()
     tasks = asyncio.all_tasks() - {asyncio.current_task()}
     for task in tasks:
         task.cancel()
