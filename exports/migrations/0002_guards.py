@@ -562,6 +562,13 @@ LANGUAGE sql STABLE AS $keys$
     JOIN public.destination_contracts c ON c.id = d.active_contract_id
     WHERE r.contact_id = ANY (contact_ids)
       AND (SELECT s.state FROM public.exports_delta_files(d.id) s WHERE s.id = r.file_id) IN ('Applied', 'InDoubt')
+      -- An erased contact is live only if its ID was reused. The keys that its new holder was sent under are theirs.
+      AND NOT EXISTS (
+          SELECT FROM public.contacts holder, public.exports_rows_of_key(r.key_hash, r.key) same
+          WHERE holder.id = r.contact_id AND holder.external_id IS NOT NULL AND same.contact_id = holder.id
+            AND same.row_hash IS NOT NULL AND NOT EXISTS (
+                SELECT FROM public.delta_files carrier JOIN public.authorized_files built USING (attempt_id)
+                WHERE carrier.id = same.file_id AND built.revision < holder.first_revision))
 $keys$;
 
 CREATE FUNCTION exports_pending_removals(contact_ids bigint[]) RETURNS SETOF uuid LANGUAGE sql STABLE AS $pending$
@@ -582,6 +589,8 @@ LANGUAGE sql AS $erase$
         SELECT f.destination_id, r.key, r.ctid AS row_id
         FROM public.delta_rows r JOIN public.delta_files f ON f.id = r.file_id
         WHERE r.contact_id = ANY (contact_ids)
+          AND ((f.destination_id, r.key) IN (SELECT destination_id, key FROM sent)
+               OR NOT EXISTS (SELECT FROM public.contacts WHERE id = r.contact_id AND external_id IS NOT NULL))
         UNION
         -- Earlier rows of other contacts under the same key would otherwise become its latest row again.
         SELECT f.destination_id, sent.key, r.row_id
@@ -1098,7 +1107,7 @@ CREATE FUNCTION exports_erase(erasure uuid) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $erase$
 DECLARE
     request public.privacy_requests;
-    erased bigint[] := ARRAY(SELECT contact_id FROM public.privacy_links WHERE request_id = erasure AND state = 'Confirmed');
+    erased bigint[] := ARRAY(SELECT contact_id FROM public.privacy_links WHERE request_id = erasure AND confirmed_at IS NOT NULL);
     pending_removals bigint;
 BEGIN
     IF session_user <> 'exports_worker' THEN

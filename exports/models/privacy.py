@@ -77,6 +77,11 @@ class PrivacyRequest(models.Model):
         return sorted(each.contact_id for each in self.links.all() if each.state == LinkState.CONFIRMED)
 
     @property
+    def ever_confirmed_ids(self) -> list[int]:
+        """The numbers of the confirmed contacts, including those whose IDs have since been reused."""
+        return sorted(each.contact_id for each in self.links.all() if each.confirmed_at)
+
+    @property
     def confirmed_at(self) -> datetime:
         """When a contact was last confirmed, or else when the request was recorded."""
         return max([self.created_at, *(each.confirmed_at for each in self.links.all() if each.confirmed_at)])

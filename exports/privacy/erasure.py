@@ -73,5 +73,5 @@ def find_pending_removals(request: PrivacyRequest) -> list[Destination]:
     if request.kind != RequestKind.ERASURE or request.erased_at or request.lifted_at:
         return []
     query = "SELECT exports_pending_removals(%(contact_ids)s::bigint[])"
-    rows = execute(query, {"contact_ids": request.contact_ids})
+    rows = execute(query, {"contact_ids": request.ever_confirmed_ids})
     return list(Destination.objects.filter(id__in={row[0] for row in rows} - set(request.dismissed_removals)))

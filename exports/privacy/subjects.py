@@ -165,8 +165,7 @@ def find_shared(request: PrivacyRequest, hashes: Iterable[int]) -> set[int]:
     The person's own contacts count as one name. A value that was entered is never shared.
     """
     entered = request.identifiers.filter(source=ENTERED).values_list("hash", flat=True)
-    own = [each.contact_id for each in request.links.all() if each.confirmed_at]
-    contacts = Contact.all_objects.alias(lookup_hashes=LookupHashes()).exclude(id__in=own)
+    contacts = Contact.all_objects.alias(lookup_hashes=LookupHashes()).exclude(id__in=request.ever_confirmed_ids)
     names = Count(Coalesce("name_hash", "id"), distinct=True)
     return {
         each

@@ -21,6 +21,7 @@ from config.dev.postgres import find_postgres_programs
 from config.dev.stack import Stack
 from exports.actions.create_export import create_export
 from exports.contacts.lifecycle import submit_import
+from exports.contacts.store import save_contacts
 from exports.files.deltas import compose_comparison
 from exports.imports.runner import import_file
 from exports.models import (
@@ -152,6 +153,25 @@ def test_database_dump_contains_no_personal_data_after_erasure(
     process_requests()
     assert find_in_dump(stack) == set()
     assert PrivacyRequest.objects.get().status == "Completed"
+
+
+def test_erasure_forgets_the_persons_key_even_if_a_stranger_gets_their_id(
+    stack: Stack, partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    recipient = RecipientFactory.create(account=partner, terms=DELTAS | {"send_empty": True})
+    import_person(recipient)
+    deliver(recipient, local_worker)
+    erase(recipient.tenant, email=PERSON["email"])
+    collect_notices(recipient)
+    save_contacts(recipient.tenant.id, {PERSON["external_id"]: {"family_name": "Roe", "email": "sam@example.org"}})
+    process_requests()
+
+    changes = recipient.file_path(deliver(recipient, local_worker)).read_text().splitlines()
+    process_requests()
+
+    assert set(changes) == {"email,op", f"{DIGEST},r", f"{sha256(b'sam@example.org').hexdigest()},a"}
+    assert find_in_dump(stack) == {PERSON["external_id"]}
+    assert recipient.file_path(deliver(recipient, local_worker)).read_text() == "email,op\n"
 
 
 def test_erasure_completes_once_the_pending_removal_is_dismissed(

@@ -202,6 +202,16 @@ def test_placeholder_address_links_and_names_no_one(crm: Crm, name: str) -> None
     assert crm.send() == set()
 
 
+def test_objector_with_a_placeholder_address_is_the_only_removal_row(crm: Crm, partner: PartnerAccount) -> None:
+    columns = ["external_id", {"format": "change", "header": "op", "value": "a/c/r"}]
+    terms = TERMS | {"only_changes": True, "key_column": "external_id", "columns": columns}
+    ContractFactory.create(destination=crm.recipient.destination, account=partner, active=True, terms=terms)
+    crm.upload(*(f"P{number},,,noemail@example.com" for number in range(40)))
+    crm.send()
+    crm.object(external_id="P0")
+    assert crm.recipient.file_path(deliver(crm.recipient, crm.worker)).read_text() == "external_id,op\nP0,r\n"
+
+
 def test_possible_matches_are_released_while_their_address_is_shared(crm: Crm) -> None:
     rows = [f"P{number},Person,{number},office@example.org" for number in range(10)]
     crm.upload(*rows[:9])
