@@ -19,6 +19,7 @@ from tests.support.factories import (
     SyncFactory,
     TenantFactory,
 )
+from tests.support.monitoring import ALL_COMPONENTS, set_heartbeats
 from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
@@ -100,6 +101,7 @@ def test_cannot_confirm_an_import_with_an_outdated_preview(manager: RoleClient) 
 
     assert "Nothing was done" in text_of(manager.post(url, stale_page | {"action": "confirm"}, follow=True))
 
+    set_heartbeats(*ALL_COMPONENTS)
     assert "Import waiting" in text_of(manager.get("/admin/"))
     submit_form(manager, url, action="cancel")
     assert (ContactImport.objects.get().status, ContactImportChunk.objects.count()) == ("Canceled", 0)
@@ -110,6 +112,7 @@ def test_cannot_confirm_an_import_with_an_outdated_preview(manager: RoleClient) 
 
 
 def test_overview_shows_a_failed_import_until_it_is_dismissed(manager: RoleClient) -> None:
+    set_heartbeats(*ALL_COMPONENTS)
     url = upload(manager, "id,notes\n1,a\n1,b\n")
     submit_form(manager, f"{url}mapping/")
     run_imports()

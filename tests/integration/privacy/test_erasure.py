@@ -126,7 +126,7 @@ def test_database_dump_contains_no_personal_data_after_erasure(
         selection=Selection(id=uuid.uuid4(), tenant=full.tenant, conditions=[condition], unknown_count=0),
     )
     submit_import(
-        ContactImport(source=ImportSource.API, tenant=full.tenant, mode=ImportMode.MERGE, created_by=OFFICER),
+        ContactImport(source=ImportSource.CONSOLE, tenant=full.tenant, mode=ImportMode.MERGE, created_by=OFFICER),
         make_csv(),
     )
     assert find_in_dump(stack) == VALUES
