@@ -48,7 +48,7 @@ def get_crm_file(directory: Path, count: int, day: int) -> Path:
 
     The files for consecutive days differ in 1% of their rows.
     """
-    path = directory / f"crm-{count}-{day}.csv"
+    path = directory / f"crm-{count}-day-{day}.csv"
     if not path.exists():
         draft = path.with_suffix(".part")
         with draft.open("w", newline="", encoding="utf-8") as file:

@@ -13,21 +13,24 @@ from pathlib import Path
 from django.test import override_settings
 
 from config import startup
-from exports.contacts.phones import normalize_phone
-from exports.models import Contact, ContactImport, ExportJob, Tenant
+from config.processes import PROCESSES
+from exports.contacts.lifecycle import cancel_import
+from exports.models import Contact, ContactImport, ExportJob, ImportStatus, Tenant
 from tests.bench import deployment
 from tests.bench.bench import Bench
 from tests.bench.contacts import get_tenant, time_import, upload, vacuum
 from tests.bench.crm_file import FORMATTED, HEADER, deliver_with_script, get_crm_file
 from tests.bench.results import Figure, compare, get_peak_memory, measure_seconds, percentile
 from tests.bench.workload import create_destination, deliver, run_partner
-from tests.support.factories import UserFactory
+from tests.support.factories import TenantFactory, UserFactory
 from tests.support.roles import RoleClient
+from tests.support.waiting import wait_until
 
 SAMPLED_CONTACTS = 20
-SAMPLED_PHONES = 10_000
-MAX_RATIO_TO_COPY = 2
-MIN_SPEEDUP_OVER_SCRIPT = 2
+MAX_FIRST_RATIO_TO_COPY = 10
+MAX_RATIO_TO_COPY = 0.9
+MIN_SPEEDUP_OVER_SCRIPT = 2.5
+MAX_BYSTANDER_SECONDS = 5
 MAX_MEMORY_MIB = 300
 MAX_PAGE_MS = 300
 
@@ -48,6 +51,7 @@ def run(bench: Bench) -> Iterator[Figure]:
     detail = f"{small_peak:.0f} MiB after {small_count:,} rows"
     yield Figure("worker's peak memory", peak, "MiB", at_most=MAX_MEMORY_MIB, detail=detail)
     yield from _measure_pages(tenant, count)
+    yield _measure_bystander(bench)
 
 
 def _measure_first_import(bench: Bench, tenant: Tenant, worker: Executor) -> Figure:
@@ -57,9 +61,30 @@ def _measure_first_import(bench: Bench, tenant: Tenant, worker: Executor) -> Fig
     upload(tenant, file)
     seconds = worker.submit(time_import).result()
     vacuum(bench)
-    sample = measure_seconds(lambda: [normalize_phone(f"030 {20_000_000 + n}", "DE") for n in range(SAMPLED_PHONES)])
-    detail = f"{seconds:.1f} s, including about {sample * count / SAMPLED_PHONES:.1f} s of phone parsing"
-    return Figure(f"first import of {count:,} contacts", seconds / copy_seconds, "times COPY", detail=detail)
+    rounds = [(seconds, copy_seconds)]
+    return compare(f"first import of {count:,} contacts", "times COPY", rounds, at_most=MAX_FIRST_RATIO_TO_COPY)
+
+
+def _measure_bystander(bench: Bench) -> Figure:
+    """Time a one-row import in the real `imports` process, while the first imports of two other tenants run there."""
+    one_row = bench.directory / "one-row.csv"
+    one_row.write_text("id\n1\n")
+    unfinished = ContactImport.objects.filter(finished_at=None)
+    with bench.process("imports", ["-m", *PROCESSES["imports"].get_arguments("")], "api") as worker:
+        wait_until(lambda: "ready." in worker.read_output(), deployment.START_SECONDS)
+        for tenant in TenantFactory.create_batch(2):
+            upload(tenant, get_crm_file(bench.directory, bench.sizes.contacts, day=0))
+        wait_until(lambda: unfinished.filter(rows_read__gt=0).count() == 2, deployment.START_SECONDS)
+        bystander = TenantFactory.create()
+        upload(bystander, one_row)
+        wait_until(lambda: not unfinished.filter(tenant=bystander).exists(), deployment.START_SECONDS)
+        running = [record for record in unfinished.all() if cancel_import(record, "benchmark")]
+    record = ContactImport.objects.get(tenant=bystander, status=ImportStatus.COMPLETED)
+    assert record.finished_at is not None
+    assert record.waited is not None
+    seconds = (record.finished_at - record.queued_at).total_seconds()
+    detail = f"{record.waited.total_seconds():.2f} s in the queue; {len(running)} long imports were still running"
+    return Figure("one-row import beside two long ones", seconds, "s", at_most=MAX_BYSTANDER_SECONDS, detail=detail)
 
 
 def _measure_daily_job(bench: Bench, tenant: Tenant, worker: Executor) -> Iterator[Figure]:
