@@ -90,7 +90,8 @@ Parser = Callable[[str], str | None]
 
 def normalize_text(text: str) -> str:
     """Normalize text for comparison in filters: trim it, lowercase it and convert it to Unicode NFC."""
-    return _normalize_unicode("NFC", text.strip().lower())
+    text = text.strip().lower()
+    return text if text.isascii() else _normalize_unicode("NFC", text)
 
 
 def normalize_email(text: str) -> str | None:

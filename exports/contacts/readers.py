@@ -200,15 +200,22 @@ class CsvReader(Reader):
         for block in blocks:
             self.ends_mid_line = not block[-1].endswith(("\r", "\n"))
             lines = unparsed + block
-            reader = csv.reader(lines, delimiter=delimiter, strict=True)
+            remaining = iter(lines)
+            reader = csv.reader(remaining, delimiter=delimiter, strict=True)
             numbers, rows = batch = Batch([], [])
             parsed = 0
             with suppress(csv.Error):
-                for cells in reader:
-                    if cells:
+                while parsed < len(lines):
+                    if '"' in lines[parsed]:
+                        before = reader.line_num
+                        rows.append(next(reader))
                         numbers.append(first_line + parsed)
-                        rows.append(cells)
-                    parsed = reader.line_num
+                        parsed += reader.line_num - before
+                        continue
+                    if text := next(remaining).rstrip("\r\n"):  # splitting is three times as fast as `csv`
+                        rows.append(text.split(delimiter))
+                        numbers.append(first_line + parsed)
+                    parsed += 1
             if max(map(len, rows), default=0) > MAX_COLUMNS:
                 line = next(line for line, cells in zip(*batch, strict=True) if len(cells) > MAX_COLUMNS)
                 raise ContactDataError(f"Line {line} has more than {MAX_COLUMNS:,} columns.")

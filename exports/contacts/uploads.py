@@ -7,6 +7,9 @@ from functools import partial
 from typing import IO, Any, Final
 from uuid import UUID
 
+from django.db import connection
+
+from exports.compat.driver_connection import open_driver_connection
 from exports.contacts.fields import ContactDataError
 from exports.models import ContactImportChunk
 from exports.sql import execute
@@ -14,6 +17,7 @@ from exports.sql import execute
 CHUNK_BYTES: Final = 1024 * 1024
 _EXCERPT_INDEX: Final = -1
 
+_SELECT: Final = "SELECT data FROM contact_import_chunks WHERE contact_import_id = %s AND index = %s"
 _INSERT: Final = """
 INSERT INTO contact_import_chunks (contact_import_id, index, data) VALUES (%(id)s, %(index)s, %(data)b) RETURNING index
 """
@@ -51,7 +55,7 @@ def read_excerpt(import_id: UUID) -> dict[str, Any]:
 
 class _ChunkReader(io.RawIOBase):
     def __init__(self, import_id: UUID, size: int) -> None:
-        self._chunks = ContactImportChunk.objects.filter(contact_import_id=import_id).values_list("data", flat=True)
+        self._import_id = import_id
         self._size = size
         self._position = 0
         self._index = -1
@@ -73,11 +77,16 @@ class _ChunkReader(io.RawIOBase):
             return 0
         index, start = divmod(self._position, CHUNK_BYTES)
         if index != self._index:
-            chunk = self._chunks.filter(index=index).first()
-            if chunk is None:  # if this were treated as EOF, a full import would delete the remaining contacts
+            with connection.wrap_database_errors:  # Django's cursors would fetch the chunk in hexadecimal
+                row = (
+                    open_driver_connection(connection)
+                    .execute(_SELECT, [self._import_id, index], binary=True)
+                    .fetchone()
+                )
+            if row is None:  # if this were treated as EOF, a full import would delete the remaining contacts
                 raise ContactDataError("The uploaded file no longer exists.")
             self._index = index
-            self._chunk = bytes(chunk)
+            self._chunk = row[0]
         data = self._chunk[start : start + len(buffer)]
         buffer[: len(data)] = data
         self._position += len(data)

@@ -6,11 +6,11 @@ longer than reading the file, and contacts are locked only briefly.
 """
 
 import pickle
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from hashlib import blake2b
-from itertools import islice
-from operator import itemgetter
+from itertools import compress, islice
+from operator import itemgetter, not_
 from typing import IO, Final, NamedTuple
 from uuid import UUID
 
@@ -145,7 +145,8 @@ class Pipeline:
             ContactDataError: Two different rows have the same ID.
         """
         checks = Checks(self._tenant_id, self._indexes)
-        # A thread parses each batch while PostgreSQL writes the previous one.
+        # A thread parses each batch while PostgreSQL writes the previous one, and checks its foreign keys.
+        execute("SET CONSTRAINTS ALL IMMEDIATE", prepare=False)
         with ThreadPoolExecutor(1, "import-parser") as parser:
             previous = None
             for rows, percent in _read_spool(spool):
@@ -156,6 +157,7 @@ class Pipeline:
                 previous = _Parsing(lines, changes, result, percent)
             if previous:
                 self._write(previous, writer, checks)
+        execute("SET CONSTRAINTS ALL DEFERRED", prepare=False)
         self._delete_missing(writer)
         self._report.risks += checks.find_risks(self._report, len(self._existing), self._imported)
 
@@ -163,26 +165,32 @@ class Pipeline:
         self._checkpoint(self._rows_read, self._percent)
 
     def _find_changed(self, batch: Batch, stored: RowHashes) -> list[_Row]:
-        """Return the rows with unknown hashes, and count the others. This loop is most of a daily import's work."""
-        changed = []
-        unchanged = {}
-        start_hash, find, imported = self._row_hash.copy, stored.find, self._imported
-        texts = map(_CELL_SEPARATOR.join, map(self._get_cells, batch.rows))
-        for line, text in zip(batch.lines, texts, strict=True):
-            state = start_hash()
+        """Return the rows with unknown hashes, and count the others. This is most of a daily import's work."""
+        texts = list(map(_CELL_SEPARATOR.join, map(self._get_cells, batch.rows)))
+        hashes = []
+        for text in texts:
+            state = self._row_hash.copy()
             state.update(text.encode("utf-8", "surrogatepass"))
-            number = find(row_hash := state.digest())
-            if number is None:
-                changed.append((line, row_hash, text))
-            elif number in imported:
-                self._skip_duplicate(line, is_identical=True)
-            else:
-                imported.add(number)
-                unchanged[number] = line
+            hashes.append(state.digest())
+        numbers = stored.find(hashes)
+        known = BitMap64(list(filter(None, numbers)))
+        unchanged = known - self._imported
+        if len(unchanged) + numbers.count(0) < len(numbers) or unchanged.intersect(stored.invalid):
+            self._inspect_known(zip(numbers, batch.lines, strict=True), stored)
+        self._imported |= known
         self._report.counts["unchanged"] += len(unchanged)
-        if stored.invalid and (invalid := BitMap64(unchanged) & stored.invalid):
-            self._count_stored_invalid({number: unchanged[number] for number in invalid})
-        return changed
+        return list(compress(zip(batch.lines, hashes, texts, strict=True), map(not_, numbers)))
+
+    def _inspect_known(self, rows: Iterable[tuple[int, int]], stored: RowHashes) -> None:
+        """Report the duplicates and invalid values among rows with known hashes, given as (contact number, line)."""
+        lines: dict[int, int] = {}
+        for number, line in rows:
+            if number in lines or number in self._imported:
+                self._skip_duplicate(line, is_identical=True)
+            elif number:
+                lines[number] = line
+        if invalid := {number: line for number, line in lines.items() if number in stored.invalid}:
+            self._count_stored_invalid(invalid)
 
     def _count_stored_invalid(self, lines: dict[int, int]) -> None:
         """Count the invalid values in unchanged rows. `lines` maps contact numbers to line numbers."""

@@ -1,7 +1,7 @@
 """Recognizes unchanged rows by their hashes, without parsing them and without a query per batch."""
 
 from collections import defaultdict
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import Final
 from uuid import UUID
 
@@ -10,7 +10,8 @@ from pyroaring import BitMap64
 from exports.sql import execute
 
 HASH_BYTES: Final = 16
-_ENTRY_BYTES: Final = HASH_BYTES + 8
+_NUMBER_BYTES: Final = 8
+_ENTRY_BYTES: Final = HASH_BYTES + _NUMBER_BYTES
 _PREFIX_BYTES: Final = 2
 _PAGE_SIZE: Final = 20_000
 
@@ -49,8 +50,10 @@ class RowHashes:
                 return
             on_page()
 
-    def find(self, row_hash: bytes) -> int | None:
-        """Return the number of the contact that was imported from this row."""
-        bucket = self._buckets.get(row_hash[:_PREFIX_BYTES], b"")
-        start = bucket.find(row_hash)
-        return None if start < 0 else int.from_bytes(bucket[start + HASH_BYTES : start + _ENTRY_BYTES])
+    def find(self, row_hashes: Iterable[bytes]) -> list[int]:
+        """Return the number of the contact that was imported from each row, or 0."""
+        get_bucket = self._buckets.get
+        return [
+            int.from_bytes(get_bucket(row_hash[:_PREFIX_BYTES], b"").partition(row_hash)[2][:_NUMBER_BYTES])
+            for row_hash in row_hashes
+        ]
