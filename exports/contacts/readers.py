@@ -6,7 +6,7 @@ import io
 import json
 import re
 from collections import Counter
-from collections.abc import Generator, Iterable, Iterator, Sequence
+from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
 from contextlib import ExitStack, closing, contextmanager, suppress
 from functools import partial
 from itertools import chain, islice
@@ -109,13 +109,14 @@ class Reader:
         ends_mid_line: Whether the file's last line has no line break.
     """
 
-    def __init__(self, file: IO[bytes], settings: ImportSettings) -> None:
+    def __init__(self, file: IO[bytes], settings: ImportSettings, on_wait: Callable[[], None]) -> None:
         self.layout: list[str] = []
         self.notes: list[str] = []
         self.hidden_lines: list[int] = []
         self.ends_mid_line = False
         self._file = file
         self._settings = settings
+        self._on_wait = on_wait
         self._size = file.seek(0, io.SEEK_END)
 
     def read(self) -> Generator[Batch, None, None]:
@@ -132,7 +133,7 @@ def is_packed(file: IO[bytes]) -> bool:
 
 
 @contextmanager
-def open_reader(file: IO[bytes], settings: ImportSettings) -> Iterator[Reader]:
+def open_reader(file: IO[bytes], settings: ImportSettings, on_wait: Callable[[], None]) -> Iterator[Reader]:
     """Recognize the format of a seekable file by its content, and unpack the file if it is an archive."""
     if file.seek(0, io.SEEK_END) > MAX_FILE_BYTES:
         raise ContactDataError(TOO_LARGE)
@@ -140,7 +141,7 @@ def open_reader(file: IO[bytes], settings: ImportSettings) -> Iterator[Reader]:
         if is_packed(file):
             content = stack.enter_context(TemporaryFile())
             failure = "The file is not a readable XLSX workbook, ZIP or gzip archive. It may be damaged or incomplete."
-            for part in _run_parser("exports.contacts.archives.unpack", file, failure):
+            for part in _run_parser("exports.contacts.archives.unpack", file, failure, on_wait):
                 content.write(base64.b64decode(part))
             if content.tell():
                 file = content
@@ -149,11 +150,11 @@ def open_reader(file: IO[bytes], settings: ImportSettings) -> Iterator[Reader]:
             if re.match(signature, start):
                 raise ContactDataError(message)
         if start.startswith(ZIP_SIGNATURES) and not settings.is_json_lines:
-            yield WorkbookReader(file, settings)
+            yield WorkbookReader(file, settings, on_wait)
         elif settings.sheet:
             raise ContactDataError("A sheet was chosen, but the file is not an XLSX workbook.")
         else:
-            yield JsonLinesReader(file, settings) if settings.is_json_lines else CsvReader(file, settings)
+            yield (JsonLinesReader if settings.is_json_lines else CsvReader)(file, settings, on_wait)
 
 
 def _read_start(file: IO[bytes]) -> bytes:
@@ -161,10 +162,15 @@ def _read_start(file: IO[bytes]) -> bytes:
     return file.read(_SIGNATURE_BYTES)
 
 
-def _run_parser(function: str, file: IO[bytes], failure: str, *arguments: object) -> Generator[Any, None, None]:
+def _run_parser(
+    function: str, file: IO[bytes], failure: str, on_wait: Callable[[], None], *arguments: object
+) -> Generator[Any, None, None]:
     file.seek(0)
     try:
-        yield from run_isolated(function, file, failure, arguments=arguments)
+        with closing(run_isolated(function, file, failure, on_wait, arguments=arguments)) as values:
+            for value in values:
+                on_wait()
+                yield value
     except IsolatedError as error:
         raise ContactDataError(str(error)) from None
 
@@ -273,6 +279,7 @@ class JsonLinesReader(Reader):
     def _read_rows(self) -> Iterator[Row]:
         keys: dict[str, None] = {}
         for _, record in self._read_objects():
+            self._on_wait()
             if record.keys() <= keys.keys():
                 continue
             keys |= dict.fromkeys(record)
@@ -311,7 +318,9 @@ class WorkbookReader(Reader):
 
     def read(self) -> Generator[Batch, None, None]:
         failure = "The file is not a readable XLSX workbook, or it is too large. Save it again, or as CSV."
-        messages = _run_parser("exports.contacts.workbooks.read_sheet", self._file, failure, self._settings.sheet)
+        messages = _run_parser(
+            "exports.contacts.workbooks.read_sheet", self._file, failure, self._on_wait, self._settings.sheet
+        )
         with closing(messages):
             yield from batched(self._read_rows(messages))
 

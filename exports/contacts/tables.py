@@ -169,15 +169,18 @@ def _is_separated(above: Row, below: Row) -> bool:
 
 
 @contextmanager
-def open_table(file: IO[bytes], settings: ImportSettings, *, needs_header: bool = True) -> Iterator[Table]:
+def open_table(
+    file: IO[bytes], settings: ImportSettings, *, needs_header: bool = True, on_wait: Callable[[], None] = lambda: None
+) -> Iterator[Table]:
     """Start reading a seekable CSV, XLSX or JSON Lines file, which may be in a ZIP or gzip archive.
 
     If `needs_header` is false, the file may start with data. Its columns are then named `Column 1` and so on.
+    `on_wait` is called during work that yields no rows, such as unpacking. It can stop that work by raising.
 
     Raises:
         ContactDataError: The file is empty, too large or malformed. Reading the rows can raise this too.
     """
-    with open_reader(file, settings) as reader, closing(reader.read()) as batches:
+    with open_reader(file, settings, on_wait) as reader, closing(reader.read()) as batches:
         first = Batch([], [])
         while len(first.rows) < MAX_SAMPLE_ROWS and (batch := next(batches, None)):
             first.extend(batch)

@@ -7,6 +7,7 @@ from functools import partial
 from typing import IO, Any, Final
 from uuid import UUID
 
+import psycopg
 from django.db import connection
 
 from exports.compat.driver_connection import open_driver_connection
@@ -77,12 +78,9 @@ class _ChunkReader(io.RawIOBase):
             return 0
         index, start = divmod(self._position, CHUNK_BYTES)
         if index != self._index:
-            with connection.wrap_database_errors:  # Django's cursors would fetch the chunk in hexadecimal
-                row = (
-                    open_driver_connection(connection)
-                    .execute(_SELECT, [self._import_id, index], binary=True)
-                    .fetchone()
-                )
+            # Django's own cursors would fetch the chunk in hexadecimal.
+            with connection.wrap_database_errors, psycopg.Cursor(open_driver_connection(connection)) as cursor:
+                row = cursor.execute(_SELECT, [self._import_id, index], binary=True).fetchone()
             if row is None:  # if this were treated as EOF, a full import would delete the remaining contacts
                 raise ContactDataError("The uploaded file no longer exists.")
             self._index = index

@@ -27,7 +27,7 @@ class ContactImporter(Importer):
     def open(self, file: IO[bytes] | None) -> AbstractContextManager[Table]:
         if file is None:
             raise ContactDataError("The database sync has been deleted.")
-        return open_table(file, self.settings)
+        return open_table(file, self.settings, on_wait=self.check_stop)
 
     def needs_mapping(self) -> bool:
         return self.record.needs_review and self.settings.id_column is None
@@ -81,7 +81,7 @@ class FieldImporter(Importer):
     def apply(self, table: Table) -> Report:
         report = Report(self.settings)
         # The table is read from the store, so a write during the scan would be lost.
-        wait_for_lock(lock_store, self.record.tenant_id, MAX_IMPORT_WAIT_SECONDS, lambda: self.checkpoint(0, 0))
+        wait_for_lock(lock_store, self.record.tenant_id, MAX_IMPORT_WAIT_SECONDS, self.check_stop)
         with changing_field(self.record.tenant_id, self.settings):
             _save_rows(self, table, report)
         report.risks.clear()  # the user asked for this change, and always sees its preview
@@ -95,7 +95,7 @@ def _save_rows(importer: Importer, table: Table, report: Report) -> None:
     pipeline = Pipeline(tenant_id, table, report, is_full=is_full, checkpoint=importer.checkpoint)
     with TemporaryFile() as spool:
         pipeline.scan(spool)
-        wait_for_lock(lock_store, tenant_id, MAX_IMPORT_WAIT_SECONDS, pipeline.report_progress)
+        wait_for_lock(lock_store, tenant_id, MAX_IMPORT_WAIT_SECONDS, importer.check_stop)
         with changing_contacts(tenant_id) as linker:
             pipeline.apply(spool, ContactWriter(tenant_id, report.settings.parse_options, linker))
 

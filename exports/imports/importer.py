@@ -16,15 +16,22 @@ class Importer(ABC):
 
     `exports.imports.runner` provides the rest: the stored file, the lease, the transaction, the preview, the
     confirmation, and recording a failure. An importer raises ContactDataError to fail the import with a message.
-
-    Args:
-        checkpoint: Must be called after each batch. It raises an exception if the import has to stop.
     """
 
     def __init__(self, record: ContactImport, checkpoint: Progress) -> None:
         self.record = record
         self.settings = ImportSettings.model_validate(record.settings)
-        self.checkpoint = checkpoint
+        self._checkpoint = checkpoint
+        self._progress = (0, 0)
+
+    def checkpoint(self, rows_read: int, percent: int) -> None:
+        """Report progress, which must be done after each batch. Raises an exception if the import has to stop."""
+        self._progress = (rows_read, percent)
+        self.check_stop()
+
+    def check_stop(self) -> None:
+        """Like `checkpoint()`, for a wait or for work that reads no rows."""
+        self._checkpoint(*self._progress)
 
     @abstractmethod
     def open(self, file: IO[bytes] | None) -> AbstractContextManager[Table]:

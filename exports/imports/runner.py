@@ -158,7 +158,7 @@ def _import_transaction(importer: Importer) -> Iterator[None]:
     tenant_id = importer.record.tenant_id
     get_store(tenant_id)  # created outside the transaction, because other writers would wait for an uncommitted row
     with transaction.atomic():
-        wait_for_lock(lock_fields, tenant_id, MAX_IMPORT_WAIT_SECONDS, lambda: importer.checkpoint(0, 0))
+        wait_for_lock(lock_fields, tenant_id, MAX_IMPORT_WAIT_SECONDS, importer.check_stop)
         execute(_CONFIGURE, {})
         yield
 

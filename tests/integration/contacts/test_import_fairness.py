@@ -1,5 +1,7 @@
 """Long imports leave room for short ones, and a queued import says what it waits for."""
 
+import gzip
+import io
 import threading
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -9,6 +11,7 @@ import pytest
 from django.db import connections
 
 from exports import metrics
+from exports.contacts.lifecycle import submit_import
 from exports.contacts.store import changing_contacts
 from exports.imports import background
 from exports.models import ContactImport, Tenant
@@ -83,3 +86,16 @@ def test_short_import_is_not_stuck_behind_long_ones(monkeypatch: pytest.MonkeyPa
     assert all("1" in read_values(tenant, "email") for tenant in (*slow, small))
     assert count_waits() == waits + 6  # the long import was queued twice
     assert "Time in the queue" in read_page(short)
+
+
+def test_import_gives_way_while_its_file_is_unpacked(tenant: Tenant, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(background, "MAX_SHORT_SECONDS", 0)
+    monkeypatch.setattr(background, "_long_slots", threading.BoundedSemaphore(0))
+    record = ContactImport(tenant=tenant, source="api")
+    submit_import(record, io.BytesIO(gzip.compress(b"\n")))  # it would fail before its first row
+
+    with role("api"):
+        background.run_queued_imports()
+
+    record.refresh_from_db()
+    assert (record.status, record.is_long) == ("Queued", True)
