@@ -56,8 +56,10 @@ def freeze_gc() -> None:
     """Exclude all existing objects from garbage collection.
 
     Otherwise, the garbage collector would pause all threads for up to 100 ms while it scans these objects.
+    Also collect less often: at the default threshold, an import spends a tenth of its time scanning live rows.
     """
     gc.freeze()
+    gc.set_threshold(20_000)
 
 
 def _report(process: str, problems: list[str]) -> None:
