@@ -44,10 +44,11 @@ _REPETITIVE_TYPES: Final = (FieldType.BOOLEAN, FieldType.COUNTRY, FieldType.DATE
 
 Values = list[str | None]
 
+# IS TRUE keeps the planner from reading all of the tenant's contacts, which it takes for none during a first import.
 _SELECT: Final = """
 SELECT id, external_id IS NOT NULL, originals, normalized, row_hash,
        id_hash, email_hashes, phone_hashes, postal_hash, name_hash
-FROM contacts WHERE id_hash = ANY (%(hashes)b::bigint[]) AND tenant_id = %(tenant_id)s
+FROM contacts WHERE id_hash = ANY (%(hashes)b::bigint[]) AND (tenant_id = %(tenant_id)s) IS TRUE
 """
 _INPUT_ROWS: Final = """
 json_to_recordset(%(rows)s::json) AS given (
