@@ -47,7 +47,7 @@ def split_terms(text: str) -> list[str]:
 
     The terms are case-folded, and their accents are removed.
     """
-    terms = []
+    terms: list[str] = []
     for word in text.split():  # most words are ASCII letters, which need neither the pattern nor Unicode tables
         terms += [word.lower()] if word.isascii() and word.isalnum() else _WORD.findall(fold(word))
     return [term[:MAX_TERM_LENGTH] for term in terms]
