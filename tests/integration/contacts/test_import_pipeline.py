@@ -30,7 +30,7 @@ from exports.contacts.lifecycle import cancel_import, confirm_import, submit_imp
 from exports.credentials import new_key
 from exports.imports.pipeline import Pipeline
 from exports.imports.runner import import_file
-from exports.management.commands import import_contacts
+from exports.management import import_command
 from exports.models import Contact, ContactImport, ContactImportChunk, ContactStore, FeedEvent, Tenant
 from exports.notifications.messages import summarize_events
 from tests.support.contacts import delete, import_text, read_values, run_imports
@@ -353,7 +353,7 @@ def test_import_command_shows_a_progress_bar_only_on_a_terminal(
     assert "%|" not in capsys.readouterr().err
 
     monkeypatch.setattr(sys.stderr, "isatty", lambda: True)
-    monkeypatch.setattr(import_contacts, "tqdm", partial(tqdm, mininterval=0, miniters=1))  # draws every update
+    monkeypatch.setattr(import_command, "tqdm", partial(tqdm, mininterval=0, miniters=1))  # draws every update
     import_text(tenant, make_csv("345"))
     assert "3 rows: 100%|" in capsys.readouterr().err
 
