@@ -66,7 +66,7 @@ FAULTS: dict[str, tuple[AbstractContextManager[Any], str]] = {
         "I14: no record shows",
     ),
     "files contain every tenant's contacts": (
-        patch.object(ContactQuery, "_in_scope", lambda _: sql.SQL("contact.external_id IS NOT NULL")),
+        patch.object(ContactQuery, "_is_live", lambda _: sql.SQL("contact.external_id IS NOT NULL")),
         "I1[13]",
     ),
     "yes is read as no": (patch.dict(normalization._BOOLEANS, {"yes": "false"}), "I1[13]"),

@@ -19,6 +19,7 @@ from exports import failpoints
 from exports.actions.change_contract import ApprovalResult
 from exports.actions.create_export import Created, create_export
 from exports.actions.holds import EndHoldRequest, end_hold
+from exports.contacts.conditions import POSTAL_ADDRESS
 from exports.contacts.store import delete_contacts, save_contacts
 from exports.contracts.contract import Contract
 from exports.credentials import Secret
@@ -57,7 +58,7 @@ from tests.support.factories import (
 )
 from tests.support.oracle.crm import Record
 from tests.support.oracle.partner import PUBLIC_KEY
-from tests.support.oracle.terms import Column, Group, Narrowing, Terms
+from tests.support.oracle.terms import SEPARATOR, Column, Group, Mailing, Terms
 from tests.support.queries import get_export
 from tests.support.recovery import requeue
 from tests.support.roles import RoleClient, run_as
@@ -241,8 +242,7 @@ class Driver:
         """
         body: dict[str, Any] = {"id": request_id, "kind": "Erasure" if is_erasure else "Objection", **subject}
         if answers is not None:
-            body["contacts"] = [number for number, each in self.ids.items() if answers.get(each) is True]
-            body["rejected_contacts"] = [number for number, each in self.ids.items() if answers.get(each) is False]
+            body["contacts"], body["rejected_contacts"] = self._split(answers)
         response = self.call("post", "privacy-requests/", body, expect=(201, 409) if answers is None else (201,))
         return self._get_ids(response["matches"]) if response["code"] == 409 else set()
 
@@ -251,6 +251,22 @@ class Driver:
         request = PrivacyRequest.objects.get(id=request_id)  # REST would also list the disclosures, which is slow.
         undecided = request.links.exclude(state__in=(LinkState.CONFIRMED, LinkState.REJECTED))
         return request.status, self._get_ids(undecided.values(number=F("contact_id")))
+
+    def list_matches(self, request_id: UUID) -> set[str]:
+        """Return a request's matches that have not been rejected."""
+        matches = self.call("get", f"privacy-requests/{request_id}/")["matches"]
+        return self._get_ids(each for each in matches if each["state"] != LinkState.REJECTED)
+
+    def escalate(self, objection_id: UUID, answers: Mapping[str, bool]) -> UUID:
+        objection = PrivacyRequest.objects.get(id=objection_id)
+        return run_as(
+            "api", requests.escalate_to_erasure, objection, USER, requests.Decisions(*self._split(answers))
+        ).id
+
+    def _split(self, answers: Mapping[str, bool]) -> tuple[list[int], list[int]]:
+        """Return the numbers of the confirmed contacts, and those of the rejected ones."""
+        confirmed = {key for key, is_same_person in answers.items() if is_same_person}
+        return self._get_numbers(confirmed), self._get_numbers(answers.keys() - confirmed)
 
     def decide(self, request_id: UUID, contact_id: str, *, is_same_person: bool) -> None:
         (number,) = self._get_numbers([contact_id])
@@ -345,12 +361,16 @@ class Driver:
             *map(self._describe_column, terms.columns),
             {"header": "brand", "format": "constant", "value": terms.brand},
         ]
+        if terms.has_code:
+            columns.append({"header": "code", "format": "per_export"})
         if "change" in terms.headers:
             columns.append({"header": "change", "format": "change", "value": "added/changed/removed"})
         return {name: value for name, value in vars(terms).items() if name in SAME_TERMS} | {
             "columns": columns,
             "filters": _describe_groups(terms.filters),
+            "one_row_per": _describe_rule(terms.one_row_per),
             "only_changes": terms.is_delta,
+            "omit_removals": terms.is_delta and not terms.has_removals,
             "key_column": terms.key.header if terms.is_delta else "",
             "rejection_name": "{name}.rejected" if terms.may_reject else "",
             "trailer_record": "END {rows}" if terms.has_trailer else "",
@@ -359,25 +379,25 @@ class Driver:
         }
 
     def _describe_column(self, column: Column) -> dict[str, Any]:
-        key = self.keys.get(column.field, column.field)
-        return {
-            "field": key,
-            "header": column.header,
-            "format": column.format,
-            "value": "Y/N" * (column.format == "boolean"),
-        }
+        key, *joined = (self.keys.get(each, each) for each in column.fields)
+        described = column._asdict() | {"field": key, "joined_with": joined, "header": column.header}
+        return described | {"separator": SEPARATOR, "value": "Y/N" if column.format == "boolean" else ""}
 
     # Exports
 
-    def create_export(self, index: int, narrowing: Narrowing) -> UUID:
-        if not narrowing:  # REST would take as long as the export itself.
-            created = run_as("api", create_export, self.destinations[index], USER)
+    def create_export(self, index: int, mailing: Mailing) -> UUID:
+        body: dict[str, Any] = {"column_values": {"code": mailing.code}} if mailing.code else {}
+        if not mailing.is_narrowed:  # REST would take as long as the export itself.
+            created = run_as("api", create_export, self.destinations[index], USER, **body)
             assert isinstance(created, Created), created
             return created.job.id
-        selection: dict[str, Any] = {"conditions": _describe_groups(narrowing.groups)}
-        if narrowing.ids is not None:
-            selection["external_ids"] = sorted(narrowing.ids)
-        body = {"destination_id": self.destinations[index].id, "selection": selection}
+        selection = {
+            "conditions": _describe_groups(mailing.groups),
+            "external_ids": mailing.ids and sorted(mailing.ids),
+            "one_row_per": _describe_rule(mailing.one_row_per),
+        }
+        body["selection"] = {name: value for name, value in selection.items() if value}
+        body["destination_id"] = self.destinations[index].id
         return UUID(self.call("post", "exports/", body)["id"])
 
     def create_replacement(self, job_id: UUID) -> UUID | None:
@@ -477,6 +497,13 @@ def _describe_groups(groups: Iterable[Group]) -> list[dict[str, Any]]:
         for group in groups
     ]
     return [conditions[0] if len(conditions) == 1 else {"any_of": conditions} for conditions in entries]
+
+
+def _describe_rule(rule: tuple[str, str] | None) -> dict[str, str] | None:
+    if rule is None:
+        return None
+    key, prefer = rule
+    return {"field": POSTAL_ADDRESS if key == "postal" else key} | ({"prefer": prefer} if prefer else {})
 
 
 def _interrupt() -> None:

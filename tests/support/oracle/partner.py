@@ -17,7 +17,7 @@ from uuid import UUID
 from pysequoia import Tsk, decrypt
 
 from tests.support.oracle.crm import Person, Record
-from tests.support.oracle.terms import ATTRIBUTES, Narrowing, Row, Selection, Terms
+from tests.support.oracle.terms import ATTRIBUTES, Mailing, Row, Selection, Terms
 
 PRIVATE_KEY = Tsk.generate("files@partner.example")
 PUBLIC_KEY = str(PRIVATE_KEY.extract_certificate())
@@ -47,7 +47,7 @@ class Export:
     id: UUID
     delivery_key: str
     terms: Terms = field(repr=False)
-    narrowing: Narrowing = field(repr=False)
+    mailing: Mailing = field(repr=False)
     status: str
     copies: dict[str, Copy] = field(default_factory=dict, repr=False)
     removed: set[str] = field(default_factory=set)
@@ -56,6 +56,10 @@ class Export:
     is_left_behind: bool = False
     is_corrected: bool = False
     is_expired: bool = False
+
+    @property
+    def records(self) -> list[Record]:
+        return [each.record for each in self.copies.values()]
 
     @property
     def counts_as_received(self) -> bool:
@@ -203,7 +207,7 @@ class Partner:
 
     def load(self, export: Export, selection: Selection, *, was_notified_since_build: bool) -> None:
         """Apply a file to the list, and check that the list is now the selection (invariant I12)."""
-        if not self.terms.is_delta and not export.narrowing:
+        if not self.terms.is_delta and not export.mailing.is_narrowed:
             self.held = {}
         self.held = {key: copy for key, copy in self.held.items() if key not in export.removed} | export.copies
         if not self.terms.is_delta:
@@ -237,7 +241,9 @@ class Partner:
         assert data["identifiers"], "I11: a notice names nobody"
         named = set()
         for cells in data["identifiers"]:
-            assert not cells.keys() & {"brand", *(each.header for each in ATTRIBUTES)}, f"I11: a notice has {cells}"
+            assert not cells.keys() & {"brand", "code", *(each.header for each in ATTRIBUTES)}, (
+                f"I11: a notice has {cells}"
+            )
             copies = [each for each in self._find_copies(cells) if each.export.terms.account == account]
             received = [each for each in copies if each.export.counts_as_received]
             assert received, f"I11: a notice reveals {cells} to an account that never had it"

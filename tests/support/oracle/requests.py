@@ -6,7 +6,8 @@ mistaken for the person. Between them, the application may do as it likes, and t
 """
 
 from collections.abc import Collection, Iterable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from typing import Any
 from uuid import UUID, uuid4
 
 from tests.support.oracle.crm import Person, Record
@@ -30,8 +31,15 @@ class Request:
     promised: set[str] = field(default_factory=set)
     settled: set[str] = field(default_factory=set)
     rejected: set[str] = field(default_factory=set)
+    is_escalated: bool = False
     _names: set[str] = field(default_factory=set, repr=False)
     _details: set[str] = field(default_factory=set, repr=False)
+
+    def escalate(self) -> "Request":
+        """Return an erasure that promises all that this objection does. Every match must be confirmed again."""
+        self.is_escalated = True
+        sets: dict[str, Any] = {name: set(value) for name, value in vars(self).items() if isinstance(value, set)}
+        return replace(self, is_erasure=True, **sets | {"settled": set()})
 
     def follow(self, records: Iterable[Record], new_ids: Collection[str]) -> None:
         """Extend the promise to the person's records that keep a promised one's ID, or its name and a contact detail.

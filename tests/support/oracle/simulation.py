@@ -17,11 +17,14 @@ from tests.support.audit import find_violations
 from tests.support.oracle.crm import Crm, Habits, Person, Record
 from tests.support.oracle.driver import Driver, Hooks, Outcome, Result, Servers
 from tests.support.oracle.partner import Export, Partner, check_full_file, parse
+from tests.support.oracle.requests import Request
 from tests.support.oracle.store import Store
 from tests.support.oracle.terms import (
     ATTRIBUTES,
     CONTACT_DETAILS,
-    Narrowing,
+    NOTE_LINES,
+    ONE_ROW_RULES,
+    Mailing,
     Selection,
     Terms,
     change_terms,
@@ -93,7 +96,7 @@ class Company:
             (self.change_contract, 6, True),
             (self.try_terms, 4, True),
             (self.record_request, 7, len(requests) < MAX_REQUESTS),
-            (self.ask_for_erasure, 1, self._list_objections()),
+            (self.ask_for_erasure, 2, self._list_objections()),
             (self.review, 5, requests),
             (self.send_notices, 3, requests),
             (self.lift, len(requests), True),
@@ -116,7 +119,7 @@ class Company:
     def ask_for_erasure(self) -> None:
         self.store.ask_for_erasure(self.rng.choice(self._list_objections()))
 
-    def _list_objections(self) -> list[Any]:
+    def _list_objections(self) -> list[Request]:
         requests = self.store.requests
         exempt = {each.person for each in requests if each.is_erasure} | self.store.crm.crowd
         return [each for each in requests if each.person not in exempt]
@@ -187,15 +190,17 @@ class Company:
         """Build files under contracts that nobody has. This covers conditions and formats much faster than exports."""
         excluded = self.store.find_excluded()
         for _ in range(5):
-            columns = (*self.rng.sample(CONTACT_DETAILS, 3), *self.rng.sample(ATTRIBUTES, 5))
+            columns = (*self.rng.sample(CONTACT_DETAILS, 3), *self.rng.sample(ATTRIBUTES, 5), *NOTE_LINES)
             filters = draw_groups(self.rng, self.rng.choice((1, 1, 2)))
-            fixed = {"is_delta": False, "packaging": "none", "other_columns": columns, "filters": filters}
+            rule = self.rng.choice((None, self.rng.choice(ONE_ROW_RULES)))
+            fixed: dict[str, Any] = {"is_delta": False, "takes_code": False, "packaging": "none"}
+            fixed |= {"other_columns": columns, "filters": filters, "one_row_per": rule}
             terms = draw_terms(self.rng, **fixed, **self.fixed_terms)
             self.log(f"{terms}")
             content, counts = self.product.build_file(terms)
-            selection = select(self.store.live.values(), excluded, terms, Narrowing())
+            selection = select(self.store.live.values(), excluded, terms, Mailing())
             check_full_file(parse(content, terms), selection)
-            _check_counts(counts, selection, terms)
+            _check_counts(counts, selection, terms, selection.matching)
 
     def resend_all(self) -> None:
         self.product.resend_all(0)
@@ -207,22 +212,24 @@ class Company:
     def export(self) -> None:
         index = self._choose_partner()
         terms = self.partners[index].terms
-        narrowing = Narrowing()
+        mailing = Mailing(code=f"W{self.rng.randrange(100)}" if terms.has_code else "")
         if terms.has_unique_names and not terms.is_delta and self.store.live and self.rng.random() < 0.4:
-            ids = frozenset(self.rng.choices(list(self.store.live), k=12))
-            narrowing = self.rng.choice(
-                (Narrowing(ids=ids), *(Narrowing(draw_groups(self.rng, 1), each) for each in (ids, None)))
-            )
-        self._run(index, self.product.create_export(index, narrowing), narrowing)
+            options: dict[str, Any] = {
+                "groups": draw_groups(self.rng, self.rng.choice((1, 1, 2))),
+                "ids": frozenset(self.rng.choices(list(self.store.live), k=12)),
+                "one_row_per": None if terms.one_row_per else self.rng.choice(ONE_ROW_RULES),
+            }
+            mailing = replace(mailing, **dict(self.rng.sample(list(options.items()), self.rng.choice((1, 2)))))
+        self._run(index, self.product.create_export(index, mailing), mailing)
 
     def replace_export(self) -> None:
         index, export = self.rng.choice(self._find_exports(lambda export: export.status != "Completed"))
         self.log(f"replace {export}")
         # An erasure removes the person from lists of IDs for good, which the oracle does not track.
-        if (export.narrowing.ids or set()) & self.store.erased_ids:
+        if (export.mailing.ids or set()) & self.store.erased_ids:
             return
         if job_id := self.product.create_replacement(export.id):
-            self._run(index, job_id, export.narrowing)
+            self._run(index, job_id, export.mailing)
             self.counts["replacements"] += 1
 
     def reconcile(self) -> None:
@@ -251,16 +258,16 @@ class Company:
             if condition(export) and not export.is_expired
         ]
 
-    def _run(self, index: int, job_id: UUID, narrowing: Narrowing) -> None:
+    def _run(self, index: int, job_id: UUID, mailing: Mailing) -> None:
         """Run an export with a random outcome, perhaps while contacts change, and judge its file and its status."""
         partner = self.partners[index]
         outcome = self.rng.choice(
             [each for each in self.outcomes if each is not Outcome.REJECTED or partner.terms.may_reject]
         )
-        self.log(f"partner {index}: export {job_id}, {outcome.name}, {narrowing}")
+        self.log(f"partner {index}: export {job_id}, {outcome.name}, {mailing}")
         run = Run()
-        result = self.product.run_export(index, job_id, outcome, self._make_hooks(run, partner, narrowing))
-        export = Export(job_id, result.delivery_key, partner.terms, narrowing, result.status)
+        result = self.product.run_export(index, job_id, outcome, self._make_hooks(run, partner, mailing))
+        export = Export(job_id, result.delivery_key, partner.terms, mailing, result.status)
         export.contract_size = run.builds[-1].contract_size if run.builds else 0
         if result.content is None:
             is_replacement = any(each.delivery_key == export.delivery_key for each in partner.exports)
@@ -269,7 +276,8 @@ class Company:
         else:
             partner.read(export, result.content, run.builds[-1])
             self.log(f"file: {list(export.copies.values())}, removals {export.removed}, {result.status}")
-            _check_counts(result.counts, run.builds[-1], partner.terms)
+            _check_counts(result.counts, run.builds[-1], partner.terms, export.records)
+            assert result.counts["removed"] == len(export.removed), "I13: the build miscounted the removals"
             self._check_timing(export, run, result, outcome)
             if not run.interruptions:
                 self._check_hold(index, export, run.builds[0], was_held=result.was_held)
@@ -279,11 +287,11 @@ class Company:
         self.counts[outcome.name.lower()] += 1
         partner.exports.append(export)
 
-    def _make_hooks(self, run: Run, partner: Partner, narrowing: Narrowing) -> Hooks:
+    def _make_hooks(self, run: Run, partner: Partner, mailing: Mailing) -> Hooks:
         store = self.store
 
         def note_build() -> None:
-            run.builds.append(select(store.live.values(), store.find_excluded(), partner.terms, narrowing))
+            run.builds.append(select(store.live.values(), store.find_excluded(), partner.terms, mailing))
             run.doubts = len(partner.doubts)
 
         def note_authorization() -> None:
@@ -318,7 +326,7 @@ class Company:
 
     def _check_timing(self, export: Export, run: Run, result: Result, outcome: Outcome) -> None:
         """Check that the file was current when it was authorized, and had no objector when it was published."""
-        records = [copy.record for copy in export.copies.values()]
+        records = export.records
         for record in records:
             current = run.authorizable.get(record.id)
             assert current, f"I11: {record} was deleted or excluded before authorization"
@@ -351,6 +359,7 @@ class Company:
             or len(export.copies) + len(export.removed) > (terms.max_contacts or 1_000)
             or (terms.check_size_change and larger > 2 * smaller)
             or (has_many_invalid and index not in self.accepted_invalid_values)
+            or (terms.too_long == "hold" and bool(terms.count_cut_values(export.records)))
             or (has_many_removals and is_list_certain)
         )
         is_allowed = is_required or has_many_invalid or (bool(export.removed) and not is_list_certain)
@@ -392,12 +401,21 @@ def _count_invalid(selection: Selection, terms: Terms) -> Counter[str]:
     return Counter(key for record in selection.matching for key in keys if record.get(key).is_invalid)
 
 
-def _check_counts(counts: dict[str, Any], selection: Selection, terms: Terms) -> None:
-    """Check that everything that a build left out or blanked is counted (invariant I13)."""
-    found = counts["selected"], counts["suppressed"], counts["empty_keys"] + counts["duplicate_keys"], counts["invalid"]
-    selected = len(selection.matching)
-    expected = selected, selection.suppressed, selected - len(selection.rows), dict(_count_invalid(selection, terms))
-    assert found == expected, f"I13: the build counted {found}, not {expected}"
+def _check_counts(counts: dict[str, Any], selection: Selection, terms: Terms, written: list[Record]) -> None:
+    """Check that a build has counted everything that it left out, blanked or cut (invariant I13)."""
+    found = counts | {
+        "waterfall": [(each["step"], each["count"]) for each in counts["exclusions"] if each["count"]],
+        "unusable keys": counts["empty_keys"] + counts["duplicate_keys"],
+    }
+    expected = {
+        "selected": len(selection.matching),
+        "waterfall": selection.waterfall,
+        "unusable keys": len(selection.matching) - len(selection.rows),
+        "invalid": _count_invalid(selection, terms),
+        "cut": terms.count_cut_values(written),
+    }
+    for name, value in expected.items():
+        assert found[name] == value, f"I13: the build counted {found[name]} as {name}, not {value}"
 
 
 def run_history(servers: Servers, seed: int, steps: int, counts: Counter[str], log: list[str]) -> None:

@@ -99,9 +99,17 @@ class Store:
         self._record(record, is_erasure=record.person not in self.crm.crowd and self.rng.random() < 0.45)
 
     def ask_for_erasure(self, objection: Request) -> None:
-        """Let an objector ask for erasure too, naming their newest record."""
-        if own := [each for each in self.latest.values() if each.person is objection.person]:
-            self._record(own[-1], is_erasure=True)
+        """Let an objector ask for erasure too. The officer turns the objection into one, or records a new request."""
+        own = [each for each in self.latest.values() if each.person is objection.person]
+        if objection.is_escalated or self.rng.random() < 0.3:
+            if own:
+                self._record(own[-1], is_erasure=True)
+            return
+        self.log(f"officer: erase {objection}")
+        request = objection.escalate()
+        answers = {key: self._answer(request, key) for key in sorted(self.product.list_matches(objection.id))}
+        request.id = self.product.escalate(objection.id, answers)
+        self._add(request, set())
 
     def _record(self, record: Record, *, is_erasure: bool) -> None:
         is_by_officer = self.rng.random() < 0.5
@@ -127,9 +135,12 @@ class Store:
         if not entered:
             request.settled.add(record.id)
         request.promised.add(record.id)
+        self._add(request, set(self.latest))
+
+    def _add(self, request: Request, new_ids: set[str]) -> None:
         self.requests.append(request)
-        self.counts["erasures" if is_erasure else "objections"] += 1
-        self._see_effect(request, set(self.latest))
+        self.counts["erasures" if request.is_erasure else "objections"] += 1
+        self._see_effect(request, new_ids)
 
     def review(self, request: Request) -> str:
         """Let the officer decide every undecided match. Return the request's status."""

@@ -1,7 +1,7 @@
 """Random contracts, and the rows that they allow according to ground truth. This module imports no application code."""
 
 import operator
-import re
+from collections import Counter
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
 from datetime import UTC, date, datetime
@@ -119,27 +119,45 @@ FORMATS: dict[str, Callable[[Any], str]] = {
 class Column(NamedTuple):
     field: str
     format: str = "as_stored"
+    joined_with: tuple[str, ...] = ()
+    line: int | None = None
+    max_length: int | None = None
 
     @property
     def header(self) -> str:
-        return self.field if self.format == "as_stored" else f"{self.field} {self.format}"
+        return " ".join(str(part) for part in (*self.fields, self.format, self.line, self.max_length) if part)
 
     @property
     def fields(self) -> tuple[str, ...]:
-        return (self.field,)
+        return self.field, *self.joined_with
 
     def write(self, record: Record, terms: "Terms") -> str:
+        """Return the cell's text before it is cut."""
         cell = record.get(self.field)
-        if self.format == "as_stored":
-            text = cell.text
+        if self.line:
+            lines = cell.text.split("\n")[self.line - 1 :]
+            has_next = any((each.field, each.line) == (self.field, self.line + 1) for each in terms.columns)
+            text = ", ".join(lines[:1] if has_next else lines)
+        elif self.format == "as_stored":
+            text = SEPARATOR.join(record.get(key).text for key in self.fields if record.get(key).text)
         else:
             text = "" if cell.meaning is None else FORMATS[self.format](cell.meaning)
-        return re.sub("\n", {"keep": "\n", "space": " ", "comma": ", "}[terms.line_breaks], text)
+        text = text.replace("\n", {"keep": "\n", "space": " ", "comma": ", "}[terms.line_breaks])
+        return terms.escape(text)
 
 
+SEPARATOR = " / "
 ID = Column("external_id")
 KEYS = (ID, Column("email"), Column("email", "sha256"), Column("phone", "e164"))
-POSTAL = tuple(map(Column, ("given_name", "family_name", "street", "postal_code")))
+POSTAL_LAYOUTS = (
+    tuple(map(Column, ("given_name", "family_name", "street", "postal_code"))),
+    (
+        Column("given_name", joined_with=("family_name",), max_length=12),
+        Column("street", line=1),
+        Column("street", line=2),
+    ),
+    (Column("family_name", max_length=6), Column("street", joined_with=("postal_code", "country"))),
+)
 CONTACT_DETAILS = (
     *KEYS,
     Column("email", "normalized"),
@@ -150,7 +168,14 @@ ATTRIBUTES = (
     *(Column("last_gift", name) for name in FORMATS if "yyyy" in name),
     Column("consent", "boolean"),
     Column("tags"),
+    Column("notes", max_length=6),
+    Column("notes", joined_with=("amount", "tags")),
 )
+NOTE_LINES = (Column("notes", line=1), Column("notes", line=2))
+ONE_ROW_RULES = [
+    (key, prefer) for key in ("postal", "postal", "email", "phone", "notes") for prefer in ("", "amount", "last_gift")
+]
+"""Pairs of what the rows must not share, and the field whose highest value wins."""
 
 
 @dataclass(frozen=True)
@@ -158,16 +183,20 @@ class Terms:
     """A contract. Most attributes have the name and meaning of the application's term.
 
     Attributes:
-        key: The column that identifies a row in a delta. Every file has it, unless `is_postal` is set.
-        is_postal: Whether a full file identifies people only by name and postal address.
+        key: The column that identifies a row in a delta. Every file has it, unless it has a `postal_layout`.
+        postal_layout: If set, a full file identifies people only by these columns.
+        takes_code: Whether a full file has the column `code`, whose text is entered for each export.
     """
 
     is_delta: bool
     key: Column
-    is_postal: bool
+    postal_layout: tuple[Column, ...]
     other_columns: tuple[Column, ...]
     filters: tuple[Group, ...]
+    one_row_per: tuple[str, str] | None
     brand: str
+    takes_code: bool
+    too_long: str
     has_removals: bool
     reports_rejections: bool
     account: int
@@ -191,13 +220,18 @@ class Terms:
     @property
     def columns(self) -> list[Column]:
         """The columns with contact data. The file also has the constant `brand`, and perhaps the marker `change`."""
-        if self.is_postal and not self.is_delta:
-            return [*POSTAL, *(each for each in self.other_columns if each not in (*CONTACT_DETAILS, *POSTAL))]
+        if self.postal_layout and not self.is_delta:
+            return [*self.postal_layout, *(each for each in self.other_columns if each in (*ATTRIBUTES, *NOTE_LINES))]
         return list(dict.fromkeys([self.key, *self.other_columns]))
 
     @property
+    def has_code(self) -> bool:
+        return self.takes_code and not self.is_delta
+
+    @property
     def headers(self) -> list[str]:
-        return [*(each.header for each in self.columns), "brand", *["change"] * (self.is_delta and self.has_removals)]
+        marker = ["change"] * (self.is_delta and self.has_removals)
+        return [*(each.header for each in self.columns), "brand", *["code"] * self.has_code, *marker]
 
     @property
     def has_unique_names(self) -> bool:
@@ -207,24 +241,35 @@ class Terms:
     def may_reject(self) -> bool:
         return self.reports_rejections and self.has_unique_names
 
-    def write_row(self, record: Record) -> Row:
+    def escape(self, text: str) -> str:
+        return "'" + text if self.spreadsheet_safe and text.startswith(tuple("=+-@")) else text
+
+    def write_row(self, record: Record, code: str) -> Row:
         """Return a record's row, without the change marker."""
-        row = {column.header: column.write(record, self) for column in self.columns} | {"brand": self.brand}
-        if self.spreadsheet_safe:
-            return {header: "'" + text if text.startswith(tuple("=+-@")) else text for header, text in row.items()}
-        return row
+        row = {column.header: column.write(record, self)[: column.max_length] for column in self.columns}
+        return row | {"brand": self.brand} | ({"code": code} if self.has_code else {})
+
+    def count_cut_values(self, records: Iterable[Record]) -> Counter[str]:
+        limited = [(each, each.max_length) for each in self.columns if each.max_length]
+        return Counter(
+            column.header for record in records for column, limit in limited if len(column.write(record, self)) > limit
+        )
 
     def identifies(self, record: Record) -> bool:
         """Return whether a partner could find the person by their row: by ID, a contact detail, or name and street."""
         cells = [record.get(column.field) for column in self.columns if column in CONTACT_DETAILS]
-        has_postal_row = set(POSTAL) <= set(self.columns) and bool(record.name and record.postal)
+        keys = {key for column in self.columns for key in column.fields}
+        has_postal_row = {"family_name", "street"} <= keys and bool(record.name and record.postal)
         return ID in self.columns or has_postal_row or any(cell.detail and cell.meaning for cell in cells)
 
 
 CHOICES: dict[str, tuple[Any, ...]] = {
     "is_delta": (True, False),
     "key": (*KEYS, ID, KEYS[1]),
-    "is_postal": (False, False, True),
+    "postal_layout": (*[()] * 6, *POSTAL_LAYOUTS),
+    "one_row_per": (*[None] * 40, *ONE_ROW_RULES),
+    "takes_code": (False, False, True),
+    "too_long": ("hold", "cut", "cut"),
     "brand": ("acme", "100% acme"),
     "has_removals": (True, True, True, False),
     "reports_rejections": (True, True, True, False),
@@ -256,7 +301,11 @@ def draw_term(rng: Random, name: str) -> Any:
         return draw_groups(rng, rng.choice((0, 0, 1)))
     if name == "other_columns":
         details = rng.sample(CONTACT_DETAILS, rng.choice((0, 1, 2)))
-        return (*details, *rng.choice(((), (), POSTAL)), *rng.sample(ATTRIBUTES, rng.choice((0, 2, 4))))
+        return (
+            *details,
+            *rng.choice((*[()] * 5, *POSTAL_LAYOUTS, NOTE_LINES)),
+            *rng.sample(ATTRIBUTES, rng.choice((0, 2, 4))),
+        )
     return rng.choice(CHOICES[name])
 
 
@@ -270,14 +319,17 @@ def change_terms(rng: Random, terms: Terms) -> Terms:
 
 
 @dataclass(frozen=True)
-class Narrowing:
-    """An export's own selection, inside its contract's."""
+class Mailing:
+    """An export's own terms: its selection inside the contract's, and its campaign code."""
 
     groups: tuple[Group, ...] = ()
     ids: frozenset[str] | None = None
+    one_row_per: tuple[str, str] | None = None
+    code: str = ""
 
-    def __bool__(self) -> bool:
-        return bool(self.groups) or self.ids is not None
+    @property
+    def is_narrowed(self) -> bool:
+        return bool(self.groups or self.one_row_per) or self.ids is not None
 
 
 class Selected(NamedTuple):
@@ -291,31 +343,56 @@ class Selection:
 
     Attributes:
         rows: What the partner should hold, by delta key, or by contact ID for a full file.
-        matching: The records that meet all conditions and are not left out because of a privacy request.
-        contract_size: The same number, without the export's own selection.
-        suppressed: The number of records that meet all conditions, but are left out because of a privacy request.
+        matching: The records that no step leaves out. For a delta, some may have an empty or repeated key.
+        contract_size: The number of records that the contract allows, before "one row per".
+        waterfall: The name of each step that leaves records out, with their number.
     """
 
     rows: dict[str, Selected]
     matching: list[Record]
     contract_size: int
-    suppressed: int
+    waterfall: list[tuple[str, int]]
 
 
-def select(records: Iterable[Record], excluded: set[str], terms: Terms, narrowing: Narrowing) -> Selection:
+def select(records: Iterable[Record], excluded: set[str], terms: Terms, mailing: Mailing) -> Selection:
     """Apply a contract to records, which are ordered from the oldest contact to the newest."""
-    covered = [each for each in records if _meets(each, terms.filters)]
-    chosen = [each for each in covered if _meets(each, narrowing.groups)]
-    if narrowing.ids is not None:
-        chosen = [each for each in chosen if each.id in narrowing.ids]
-    matching = [each for each in chosen if each.id not in excluded]
+    remaining = list(records)
+    waterfall = []
+
+    def keep(step: str, kept: list[Record]) -> None:
+        if len(kept) < len(remaining):
+            waterfall.append((step, len(remaining) - len(kept)))
+        remaining[:] = kept
+
+    for group in terms.filters:
+        keep("contract_condition", _meeting(group, remaining))
+    contract_size = sum(each.id not in excluded for each in remaining)
+    for group in mailing.groups:
+        keep("export_condition", _meeting(group, remaining))
+    keep("listed_ids", [each for each in remaining if mailing.ids is None or each.id in mailing.ids])
+    keep("privacy_requests", [each for each in remaining if each.id not in excluded])
+    if rule := terms.one_row_per or mailing.one_row_per:
+        keep("one_row_per", [each for each in remaining if _wins(each, remaining, *rule)])
     rows: dict[str, Selected] = {}
-    for record in matching:
-        row = terms.write_row(record)
+    for record in remaining:
+        row = terms.write_row(record, mailing.code)
         if key := row[terms.key.header] if terms.is_delta else record.id:
             rows.setdefault(key, Selected(record, row))
-    return Selection(rows, matching, sum(each.id not in excluded for each in covered), len(chosen) - len(matching))
+    return Selection(rows, remaining, contract_size, waterfall)
 
 
-def _meets(record: Record, groups: Iterable[Group]) -> bool:
-    return all(any(condition.holds(record) for condition in group) for group in groups)
+def _meeting(group: Group, records: list[Record]) -> list[Record]:
+    return [each for each in records if any(condition.holds(each) for condition in group)]
+
+
+def _wins(record: Record, records: list[Record], key: str, prefer: str) -> bool:
+    """Return whether a record is the one that represents all those with its address or value."""
+
+    def get_value(each: Record) -> object:
+        return each.postal if key == "postal" else each.get(key).meaning
+
+    if not get_value(record):
+        return True
+    rivals = [each for each in records if get_value(each) == get_value(record)]
+    rated = [each for each in rivals if prefer and each.get(prefer).meaning is not None]
+    return record is max(rated, key=lambda each: each.get(prefer).meaning, default=rivals[0])
