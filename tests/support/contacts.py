@@ -1,15 +1,17 @@
 """Helpers for importing, reading and deleting contacts."""
 
-from io import StringIO
+from io import BytesIO, StringIO
 from pathlib import Path
 from tempfile import TemporaryDirectory
+from typing import Any
 
 from django.core.management import call_command
 
 from exports.contacts.fields import get_fields
+from exports.contacts.lifecycle import submit_import
 from exports.contacts.store import delete_contacts
 from exports.imports import background
-from exports.models import Contact, Tenant
+from exports.models import Contact, ContactImport, Tenant
 from tests.support.console.pages import submit_form
 from tests.support.roles import RoleClient, role
 
@@ -27,6 +29,13 @@ def read_values(tenant: Tenant, key: str, *, normalized: bool = False) -> dict[s
     field = get_fields(tenant.id)[key]
     read = Contact.get_normalized if normalized else Contact.get_original
     return {str(contact): read(contact, field) for contact in Contact.objects.filter(tenant=tenant)}
+
+
+def queue(tenant: Tenant, content: str, **values: Any) -> ContactImport:
+    """Submit an import as the REST API does."""
+    record = ContactImport(tenant=tenant, source="api", created_by="client:crm", **values)
+    submit_import(record, BytesIO(content.encode()))
+    return record
 
 
 def run_imports() -> None:

@@ -23,7 +23,6 @@ from exports.models import (
     Hold,
     Tenant,
 )
-from tests.integration.holds.test_safety_checks import release, run
 from tests.support.console.pages import sign_in_as, signed_in, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text, read_values, run_imports
@@ -37,6 +36,7 @@ from tests.support.factories import (
     UserFactory,
 )
 from tests.support.roles import RoleClient
+from tests.support.safety_checks import release, run
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)

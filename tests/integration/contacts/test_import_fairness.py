@@ -15,9 +15,8 @@ from exports.contacts.lifecycle import submit_import
 from exports.contacts.store import changing_contacts
 from exports.imports import background
 from exports.models import ContactImport, Tenant
-from tests.integration.contacts.test_import_pipeline import queue
 from tests.support.console.pages import sign_in_as, text_of
-from tests.support.contacts import read_values
+from tests.support.contacts import queue, read_values
 from tests.support.factories import TenantFactory
 from tests.support.roles import role
 from tests.support.waiting import wait_until

@@ -26,14 +26,14 @@ from exports.contacts import store
 from exports.contacts.fields import get_fields
 from exports.contacts.identifiers import get_hasher
 from exports.contacts.lease import Progress
-from exports.contacts.lifecycle import cancel_import, confirm_import, submit_import
+from exports.contacts.lifecycle import cancel_import, confirm_import
 from exports.credentials import new_key
 from exports.imports.pipeline import Pipeline
 from exports.imports.runner import import_file
 from exports.management import import_command
 from exports.models import Contact, ContactImport, ContactImportChunk, ContactStore, FeedEvent, Tenant
 from exports.notifications.messages import summarize_events
-from tests.support.contacts import delete, import_text, read_values, run_imports
+from tests.support.contacts import delete, import_text, queue, read_values, run_imports
 from tests.support.factories import ContactFactory
 from tests.support.privacy import erase
 from tests.support.roles import role
@@ -52,12 +52,6 @@ def get_ids(tenant: Tenant) -> str:
 
 def get_latest() -> ContactImport:
     return ContactImport.objects.latest("created_at")
-
-
-def queue(tenant: Tenant, content: str, **values: Any) -> ContactImport:
-    record = ContactImport(tenant=tenant, source="api", created_by="client:crm", **values)
-    submit_import(record, io.BytesIO(content.encode()))
-    return record
 
 
 def confirm_latest() -> None:

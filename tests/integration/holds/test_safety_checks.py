@@ -9,30 +9,12 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from config.dev.partner import PartnerAccount
-from exports.actions.holds import EndHoldRequest, end_hold
-from exports.models import ContactStore, ExportJob, Hold
-from exports.states import Status
+from exports.models import ContactStore
 from tests.support.factories import ContactFactory, ExportFactory, RecipientFactory
-from tests.support.queries import reload
-from tests.support.recovery import recover
-from tests.support.roles import run_as
+from tests.support.safety_checks import release, run
 from tests.support.worker import LocalWorker
 
 uses_database = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
-
-
-def run(local_worker: LocalWorker, job: ExportJob) -> list[tuple[str, int, int]]:
-    """Run an export. If a safety check puts it on hold, return the findings."""
-    local_worker.run(job)
-    recover()
-    hold = Hold.objects.filter(job_id=job.id, ended_at=None).first()
-    assert reload(job).status == (Status.QUEUED if hold else Status.COMPLETED)
-    return [(each["check"], each["value"], each["reference"]) for each in hold.findings] if hold else []
-
-
-def release(job: ExportJob) -> None:
-    hold = Hold.objects.get(job_id=job.id, ended_at=None)
-    run_as("api", end_hold, EndHoldRequest(hold_id=hold.id, ended_by="user:omar", reason="Expected."))
 
 
 @uses_database
