@@ -12,6 +12,7 @@ from exports.states import HoldCause, Status
 from tests.support.console.pages import sign_in_as, text_of
 from tests.support.constants import ALIASES
 from tests.support.export_series import ExportSeries
+from tests.support.monitoring import ALL_COMPONENTS, set_heartbeats
 from tests.support.recovery import recover
 from tests.support.roles import run_as
 from tests.support.sftp.servers import make_key, public_line
@@ -33,6 +34,7 @@ def test_export_is_delivered_after_the_new_host_key_is_approved(
     recover()
     author, approver = (sign_in_as("Export administrators", series.recipient.tenant) for _ in range(2))
     url = f"/admin/exports/destination/{job.destination_id}/host-key/"
+    set_heartbeats(*ALL_COMPONENTS)  # Outages would fill the overview.
     for page in ("", f"exports/exportjob/{job.id}/change/", f"exports/destination/{job.destination_id}/change/"):
         assert url in author.get(f"/admin/{page}").content.decode(), page
     assert "Confirm the current key's fingerprint" in text_of(author.get(url))
