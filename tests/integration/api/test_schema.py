@@ -43,6 +43,8 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
 DOCUMENT = json.loads(json.dumps(SchemaGenerator().get_schema(public=True), default=str))  # type: ignore[no-untyped-call]
+HARD_TO_GUESS = {"tenant", "default_country", "columns", "encoding"}
+"""The query parameters whose generated values are almost never valid."""
 OPERATIONS = [(path, method) for path, methods in DOCUMENT["paths"].items() for method in methods]
 INVALID_TOKENS = ("", "Token ", "Token x", "Bearer abc", "Token " + "é" * 9, "Token a b")
 CHECKS = [
@@ -82,7 +84,7 @@ def client(tenant: Tenant) -> ApiTestClient:
 
 @pytest.fixture
 def known_ids(destination: Destination, tenant: Tenant) -> dict[str, list[str]]:
-    """Create exports and other objects in various states, and return their IDs keyed by API parameter name."""
+    """Create exports and other objects in various states, and return their IDs keyed by API parameter or resource."""
     jobs = [ExportFactory.create(destination=destination) for _ in range(3)]
     jobs += [
         ExportFactory.create(destination=destination, running=True),
@@ -102,9 +104,11 @@ def known_ids(destination: Destination, tenant: Tenant) -> dict[str, list[str]]:
         "request_id": [str(suppress(tenant, external_id=str(match)).id)],
         "match": [str(match.id)],
         "import_id": [str(ImportFactory.create(tenant=tenant).id)],
-        "file_id": [str(ImportFactory.create(tenant=tenant, target="objections").id)],
-        "list_id": [str(ListFactory.create(tenant=tenant).id) for _ in range(10)],
+        "objection-files": [str(ImportFactory.create(tenant=tenant, target="objections").id)],
+        "list_id": [str(ListFactory.create(tenant=tenant).id)],
         "external_id": [str(ContactFactory.create(tenant=tenant))],
+        "DELETE contacts": [str(ContactFactory.create(tenant=tenant))],
+        "DELETE lists": [str(ListFactory.create(tenant=tenant).id)],
         "job_id": [str(job.id) for job in jobs],
         "destination": [str(each.id) for each in destinations],
     }
@@ -175,11 +179,11 @@ def _use_existing_ids(case: Any, known_ids: dict[str, list[str]], data: st.DataO
     usually = st.integers(0, 4)
     for name in case.path_parameters or {}:
         if data.draw(usually):
-            case.path_parameters[name] = data.draw(
-                st.sampled_from(known_ids["file_id" if "objection-files" in case.path else name])
-            )
+            resource = case.path.split("/")[3]
+            own = known_ids.get(f"{case.method.upper()} {resource}") or known_ids.get(resource)
+            case.path_parameters[name] = data.draw(st.sampled_from(own or known_ids[name]))
     if case.query and data.draw(usually):
-        case.query = {name: case.query[name] for name in case.query.keys() - {"tenant", "default_country", "columns"}}
+        case.query = {name: case.query[name] for name in case.query.keys() - HARD_TO_GUESS}
     if isinstance(case.body, dict) and data.draw(usually):
         (_make_list_body_valid if "/lists/" in case.path else _make_body_valid)(case, known_ids, data)
 

@@ -63,7 +63,7 @@ def test_any_number_lists_a_contact_and_invalid_values_fail_closed(centre: CallC
     ]
     assert counts["unmatched_invalid"] == 2
     assert [(each["name"], each["version"]) for each in counts["lists"]] == [("Register", 1), ("Returned", 1)]
-    assert "Phone number is not on list Register" in str(centre.explain("m0"))
+    assert [each["step_label"] for each in centre.explain("m0")] == ["On Register"]
 
 
 @pytest.mark.parametrize("filters", [[on("Register")], [{"any_of": [not_on("Register"), GERMAN]}]])
