@@ -27,6 +27,7 @@ from tests.support.factories import ApiTestClientFactory, ExportFactory
 from tests.support.processes import Process
 from tests.support.queries import reload
 from tests.support.services import Services
+from tests.support.workbooks import make_workbook
 
 pytestmark = [pytest.mark.processes, pytest.mark.django_db(transaction=True, databases=ALIASES)]
 
@@ -117,6 +118,29 @@ def test_unfinished_requests_delay_neither_cancellations_nor_uploads(
     assert (cancellation.status, reload(job).status) == (201, Status.CANCELED)
     assert (by_api.status, in_console.status) == (201, 302)
     assert list(map(hash_stored_file, ContactImport.objects.all())) == [hashlib.sha256(CONTACTS).hexdigest()] * 2
+
+
+def test_uploads_of_a_crafted_workbook_do_not_delay_a_cancellation(web_port: int, tenant: Tenant) -> None:
+    job = ExportFactory.create(destination__tenant=tenant)
+    crm = ApiTestClientFactory.create(tenants=[tenant], scopes=["cancel"])
+    session = sign_in_as("Contact managers", tenant).session.session_key
+    workbook = make_workbook("<row/>" * 1_000_000)  # small, but it takes seconds to parse
+    body, content_type = urllib3.encode_multipart_formdata(
+        {"csrfmiddlewaretoken": CSRF_TOKEN, "mode": "merge", "file": ("contacts.xlsx", workbook)}
+    )
+    head = format_head("/admin/imports/new/", len(body), content_type)
+    upload = head.replace(b"Cookie: ", f"Cookie: sessionid={session}; ".encode()) + body
+    http = urllib3.HTTPConnectionPool(LOOPBACK, web_port, timeout=TIMEOUT_SECONDS, retries=False)
+
+    with ExitStack() as stack:
+        clients = [stack.enter_context(connect(web_port, upload)) for _ in range(CLIENTS)]
+        path = f"{EXPORTS_URL}{job.id}/cancellation-requests/"
+        cancellation = http.request("POST", path, json={"request_id": str(uuid.uuid4())}, headers=crm.headers)
+        statuses = {client.recv(12)[-3:] for client in clients}
+
+    assert (cancellation.status, reload(job).status) == (201, Status.CANCELED)
+    assert statuses == {b"302"}
+    assert ContactImport.objects.filter(status="Queued").count() == CLIENTS
 
 
 def test_large_body_is_rejected_before_it_is_received_unless_the_sender_may_upload(

@@ -1,4 +1,4 @@
-"""Browser tests for the notification and bulk reconciliation forms, with and without JavaScript."""
+"""Browser tests for the notification, bulk reconciliation and upload forms, with and without JavaScript."""
 
 from collections.abc import Callable
 from pathlib import Path
@@ -8,8 +8,10 @@ import pytest
 from exports.actions import bulk_action
 from exports.models import Destination, ExportJob, Subscription, Tenant
 from exports.states import Status
+from tests.support import samples
 from tests.support.browser.tab import BrowserTab
 from tests.support.constants import ALIASES
+from tests.support.contacts import run_imports
 from tests.support.factories import DestinationFactory, ExportFactory, UserFactory
 from tests.support.roles import run_as
 
@@ -72,3 +74,20 @@ def test_user_can_reconcile_exports_from_an_uploaded_list(
     page.reload()
     page.get_by_text("Done: all 3 exports.").wait_for()
     assert ExportJob.objects.filter(status=Status.COMPLETED).count() == 2
+
+
+def test_uploaded_workbook_can_be_mapped_once_a_worker_has_read_it(
+    open_tab: Callable[..., BrowserTab], tenant: Tenant, tmp_path: Path
+) -> None:
+    (path := tmp_path / "crm.xlsx").write_bytes(samples.xlsx_file([["ID", "Street"], [1, "NULL"]]))
+    mia = open_tab(UserFactory.create(tenants=[tenant], role="Contact managers"))
+    page = mia.open("/admin/imports/new/")
+    page.locator("input[type=file]").set_input_files(path)
+    page.get_by_role("button", name="Continue").click()
+    page.get_by_role("button", name="Cancel import").wait_for()
+
+    run_imports()
+
+    page.get_by_role("link", name="Map columns").click()
+    assert page.get_by_label("Read as empty").input_value() == "NULL"
+    mia.check_accessibility("mapping")

@@ -156,10 +156,10 @@ def test_interrupted_database_sync_deletes_no_contacts(manager: RoleClient, crm:
         assert run_now(manager).status == "Failed"
 
         assert Contact.objects.count() == 2_200
-        assert "Could not read from 127.0.0.1" in text_of(manager.get("/admin/"))
+        assert "Could not read from 127.0.0.1" in text_of(manager.get("/admin/attention/"))
         crm.execute("UPDATE people SET notes = NULL WHERE id = 2100")
         assert run_now(manager).unchanged == 2_200
-        assert "Could not read" not in text_of(manager.get("/admin/"))
+        assert "Could not read" not in text_of(manager.get("/admin/attention/"))
 
 
 def test_database_sync_rejects_huge_rows_instead_of_exhausting_memory(manager: RoleClient, crm: CrmDatabase) -> None:
