@@ -4,6 +4,7 @@ The "New export" page and the schedule pages share them.
 """
 
 import uuid
+from functools import cached_property
 from typing import Any, Final
 from urllib.parse import quote
 
@@ -65,7 +66,7 @@ def describe_selection(selection: Selection) -> list[str]:
 class PartnerField(DestinationField):
     """A form field for choosing a partner.
 
-    Each label includes the tenant, because partners of different tenants may have the same name.
+    If the partners belong to several tenants, each label includes the tenant, because they may have the same name.
     """
 
     def __init__(self, **options: Any) -> None:
@@ -74,8 +75,11 @@ class PartnerField(DestinationField):
         self.error_messages["invalid_choice"] = _("This partner is not available. Choose another.")
 
     def label_from_instance(self, obj: Destination) -> str:
-        """Return the names of the partner and its tenant."""
-        return f"{obj.name} ({obj.tenant.name})"
+        return f"{obj.name} ({obj.tenant.name})" if self._has_several_tenants else obj.name
+
+    @cached_property
+    def _has_several_tenants(self) -> bool:
+        return self.queryset is not None and len(self.queryset.order_by().values("tenant_id").distinct()[:2]) > 1
 
 
 class SelectionForm(ActionForm):

@@ -237,7 +237,7 @@ def _get_changeable_field(tenant_id: UUID, settings: ImportSettings) -> ContactF
     field = ContactField.objects.filter(tenant_id=tenant_id, key__in=settings.columns).first()
     if field is None:
         raise ContactDataError(_OUTDATED)
-    if settings.field_role is None:  # A role changes nothing in files.
+    if settings.field_role is None:  # A role changes no cell of a file.
         _require_unused(field)
     return field
 

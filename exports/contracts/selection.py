@@ -166,9 +166,9 @@ class SelectionTerms(Terms):
     column, unless there is one.
     """
     key_column: Line = ""
-    """For deltas: the header of the column by which the partner identifies a contact."""
+    """The column by which the partner identifies a contact."""
     omit_removals: bool = Field(default=False, title="Do not tell the partner about removals")
-    """For deltas without a change marker. The partner then keeps contacts that are no longer selected."""
+    """The file then has no change marker, and the partner keeps contacts that are no longer selected."""
 
     send_empty: bool = Field(default=False, title="Send empty files")
     """Send a file even if no contacts are selected. By default, such an export is held for review."""
@@ -248,7 +248,7 @@ class SelectionTerms(Terms):
     def _find_delta_conflicts(self) -> Iterator[tuple[str, str]]:
         keys = [column for column in self.columns if column.title == self.key_column]
         if len(keys) != 1 or not keys[0].has_contact_data:
-            yield "key_column", "Deltas need a key. Enter the header of exactly one column with a contact field."
+            yield "key_column", "Changes need a key. Choose a column with a contact field and a header of its own."
         elif keys[0].joined_with or keys[0].line or keys[0].max_length:
             yield "key_column", "The key column must hold one whole field, without a maximum length."
         if self.per_export_headers:

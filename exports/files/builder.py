@@ -122,7 +122,7 @@ def build(
         contract: The contract that defines the contact selection and the file format.
         stop: A signal that stops the build within 100 ms, even if the query is waiting for a lock.
         contract_id: The ID of the contract version. If given, the SQL for a full file is cached,
-            unless the export has a selection of its own or uses a list.
+            unless the export has a selection of its own, merges contacts or uses a list.
         name: The name that the file will have on the partner's server.
         day: The date for header and trailer records. Defaults to today in the contract's time zone.
         conditions: Additional conditions that narrow the contract's selection.
@@ -140,11 +140,12 @@ def build(
     copy = _CopyReader(contract, name, day or today, stop)
     try:
         uses_lists = bool(find_list_conditions([*contract.filters, *conditions]))
-        settings = SETTINGS | (LARGE_MEMORY if contract.one_row_per or one_row_per or uses_lists else {})
+        is_merged = bool(contract.one_row_per or one_row_per)
+        settings = SETTINGS | (LARGE_MEMORY if is_merged or uses_lists else {})
         if contract.only_changes:
             query = ContactQuery.load(tenant_id, contract, conditions, numbers, one_row_per)
             statements = _compose_delta_build(query, job_id, attempt_id)
-        elif contract_id is None or conditions or numbers is not None or one_row_per or uses_lists:
+        elif contract_id is None or conditions or numbers is not None or is_merged or uses_lists:
             query = ContactQuery.load(tenant_id, contract, conditions, numbers, one_row_per)
             statements = _compose_full_build(_compose_full_queries(query), settings, attempt_id)
         else:

@@ -29,7 +29,7 @@ from exports.files.conditions import (
 from exports.files.counts import StepKind
 from exports.files.list_conditions import compose_is_invalid, compose_versions
 from exports.sql import execute
-from exports.states import ColumnFormat, FieldType
+from exports.states import ColumnFormat
 
 SUPPRESSED: Final = sql.SQL("SELECT exports_suppressed_contacts({tenant})")
 """An SQL query that returns the primary keys of a tenant's suppressed contacts."""
@@ -239,12 +239,11 @@ class ContactQuery:
         is_scan = count_selected or len(self.steps) > 1
         exceptions = sql.SQL("contact.has_invalid OR contact.id = ANY (ARRAY({}))").format(self._suppressed())
         columns = self.contract.columns
-        typed = {key: get_field(key, self.fields) for column in columns for key in column.field_keys}
-        typed = {key: field for key, field in typed.items() if field.type != FieldType.TEXT}
+        sent = {key: get_field(key, self.fields) for column in columns for key in column.field_keys}
         count = sql.SQL("count(*) FILTER (WHERE step IS NULL AND {} = ANY (invalid))")
-        invalid = {key: count.format(key) for key in typed}
+        invalid = {key: count.format(key) for key in sent}
         formatted = {column.field for column in columns if column.format is not ColumnFormat.AS_STORED}
-        keys = [sql.SQL("CASE WHEN {} THEN {} END").format(is_invalid_sql(field), key) for key, field in typed.items()]
+        keys = [sql.SQL("CASE WHEN {} THEN {} END").format(is_invalid_sql(field), key) for key, field in sent.items()]
         exclusion = sql.SQL("jsonb_build_object('step', {}, 'label', {}, 'count', count(*) FILTER (WHERE step = {}))")
         in_contract = sql.SQL("count(*) FILTER (WHERE is_allowed AND (step IS NULL OR step >= {}))")
         return _STATISTICS.format(

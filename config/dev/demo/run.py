@@ -202,7 +202,7 @@ def make_plan(stack: Stack) -> dict[str, Any]:
 
 
 def make_postal_terms(file_name: str, *countries: str) -> dict[str, Any]:
-    """Return the terms of a postal contract that selects consenting contacts in `countries`, unless mail came back."""
+    """Return the terms for one letter to each consenting household in `countries`, unless mail came back."""
     return {
         "file_name": file_name,
         "columns": [
@@ -219,6 +219,7 @@ def make_postal_terms(file_name: str, *countries: str) -> dict[str, Any]:
             {"field": "postal_consent", "operator": "is", "values": ["yes"]},
             {"field": ":name_postal", "operator": "not_on_list", "values": [RETURNED_MAIL]},
         ],
+        "one_row_per": {"field": "postal-address"},
     }
 
 

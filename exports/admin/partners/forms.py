@@ -219,7 +219,7 @@ class SelectionStepForm(StepForm):
     The user can define the columns by choosing a preset or pasting a header row.
     """
 
-    groups = {SelectionTerms: "Deltas and safety checks"}
+    groups = {SelectionTerms: "Changes and safety checks"}
     custom_terms = ("one_row_per",)
 
     preset = forms.ChoiceField(
@@ -230,7 +230,13 @@ class SelectionStepForm(StepForm):
 
     def __init__(self, data: QueryDict | None, **kwargs: Any) -> None:
         super().__init__(data, **kwargs)
-        self.fields["key_column"].widget.attrs["list"] = "headers"
+        titles = [
+            row["header"].value() or row["field"].value()
+            for row in self.formsets["columns"]
+            if row["field"].value() in kwargs["contact_fields"]
+        ]
+        choices = {title: title for title in (*titles, self["key_column"].value()) if title}
+        self.fields["key_column"].widget = forms.Select(choices={"": "Choose a column"} | choices)
         self.fields.update(make_rule_inputs(kwargs["contact_fields"], self.terms.get("one_row_per")))
 
     def clean(self) -> None:

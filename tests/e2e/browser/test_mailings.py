@@ -141,9 +141,10 @@ def add_print_shop(tab: BrowserTab, partner: TestPartner) -> None:
         for line in (1, 2):
             get_column(line + 1).get_by_label("Format").select_option(label=f"Line {line}")
             get_column(line + 1).get_by_label("Maximum length").fill("35")
-        page.get_by_text("Deltas and safety checks").click()
+        page.get_by_text("Changes and safety checks").click()
         page.get_by_label("If values exceed a maximum length").select_option(label="Cut them")
         expect(page.locator("#preview")).to_contain_text(",".join(APPEAL_HEADER))
+        expect(page.locator("#preview")).to_contain_text(re.compile("Marsh|Okafor|Lindqvist|Nair"))
         tab.check_accessibility("contract-columns")
 
     columns = ["ID", "Given name", "Street", "Street", "Postal code", "Entered for each export"]
@@ -240,20 +241,20 @@ def send_deltas(tab: BrowserTab, actions: ActionCounter, partner: TestPartner, d
     page = tab.page
 
     def send_only_changes() -> None:
-        page.get_by_text("Deltas and safety checks").click()
+        page.get_by_text("Changes and safety checks").click()
         page.get_by_label("Send only changes").check()
-        page.get_by_label("Key column").fill("external_id")
+        page.get_by_label("Key column").select_option("external_id")
 
     def open_review() -> None:
         navigate(page, "Exports", "New export")
         with page.expect_navigation():
-            page.get_by_label("Partner").select_option(label="Adline (Acme)")
+            page.get_by_label("Partner").select_option(label="Adline")
 
     with actions.counting("the delta's contract and schedule"):
         add_partner(page, partner, "Adline", ["ID", "Family name"], send_only_changes)
         navigate(page, "Schedules", "Add a schedule")
         with page.expect_navigation():
-            page.get_by_label("Partner", exact=True).select_option(label="Adline (Acme)")
+            page.get_by_label("Partner", exact=True).select_option(label="Adline")
         page.get_by_label("Name").fill("Nightly changes")
         page.get_by_label("Time", exact=True).fill(f"{datetime.now(UTC) + timedelta(hours=12):%H:%M}")
         press(page, "Save")

@@ -281,6 +281,20 @@ def test_contract_editor_prefills_columns_from_a_header_row_or_preset(
     assert (contract.columns[0].format, contract.delimiter, len(contract.filters)) == ("sha256", ",", 1)
 
 
+def test_sending_only_changes_adds_a_change_marker_unless_removals_are_omitted(
+    ann: RoleClient, destination: Destination
+) -> None:
+    activate(destination, columns=["email"])
+    step = url(destination, "selection")
+
+    submit_form(ann, step, only_changes="on", key_column="email")
+    assert fields_of(ann.get(step))["columns-1-field"] == ":change"
+    assert "Remove that column first." in text_of(submit_form(ann, step, omit_removals="on"))
+
+    submit_form(ann, step, **columns("email"))
+    assert "the partner is not told about removals" in ann.get(url(destination, "review")).context["effect"]
+
+
 def test_previewing_real_contacts_requires_permission(destination: Destination) -> None:
     user = UserFactory.create(tenants=[destination.tenant], role="Export viewers")
     user.user_permissions.add(Permission.objects.get(codename="add_destinationcontract"))

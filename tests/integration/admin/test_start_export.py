@@ -42,7 +42,7 @@ def test_confirming_twice_creates_one_export(operator: RoleClient, approved_dest
 
     shown = text_of(review_page)
     assert "The contract selects 4 contacts" in shown
-    assert "you have 60 seconds to cancel it" in shown
+    assert "it waits 60 seconds for a cancellation" in shown
     assert "contacts-….csv" in shown
     assert "This contact is fictitious." in shown
     assert not ExportJob.objects.exists()

@@ -100,6 +100,15 @@ def test_notice_repeats_joined_and_cut_cells_as_they_were_sent(german_partner: G
     assert "von" not in str(list(FormerIdentifiers.objects.values_list("originals")))
 
 
+def test_invalid_text_in_a_joined_column_is_counted(german_partner: GermanPartner) -> None:
+    save_contacts(german_partner.tenant.id, {"ann": {"family_name": "#N/A"}})
+    german_partner.change_contract(columns=[FULL_NAME], max_invalid_percent=100)
+
+    receipt = german_partner.api_client.get(f"{german_partner.deliver().id}/receipt/").json()
+
+    assert receipt["file"]["counts"]["invalid"] == {"family_name": 1}
+
+
 def test_long_values_hold_the_export_and_are_cut_once_it_is_released(german_partner: GermanPartner) -> None:
     german_partner.change_contract(columns=["external_id", SHORT_CITY])
     job = german_partner.create()
