@@ -11,7 +11,7 @@ from django.contrib.auth.models import Group
 
 from config.dev.partner import PartnerAccount
 from exports.credentials import new_key
-from exports.models import Destination, ExportJob, Tenant
+from exports.models import ContractDraft, Destination, ExportJob, Tenant
 from exports.worker.process import WorkerProcess
 from exports.worker.runner import run_wake_up
 from reconciliation.polling import poll_destination
@@ -93,3 +93,21 @@ def test_new_partner_receives_an_export_after_setup_and_approval(
     (file,) = partner.directory.iterdir()
     assert file.name == f"contacts-{job.delivery_key}.csv"
     assert file.read_text() == "family_name,postal_code\nMüller,01067\n"
+
+
+def test_key_column_appears_with_changes_and_follows_the_headers(
+    open_tab: Callable[..., BrowserTab], approved_destination: Destination
+) -> None:
+    ann = open_tab(UserFactory.create(tenants=[approved_destination.tenant], role=ADMINISTRATORS))
+    page = ann.open(f"{PARTNERS}{approved_destination.id}/contract/selection/")
+    page.get_by_text("Changes and safety checks").click()
+    assert page.get_by_label("Key column").is_hidden()
+
+    page.locator("#columns-0").get_by_label("Header in the file").fill("URN")
+    page.get_by_label("Send only changes").check()
+    page.get_by_label("Key column").select_option("URN")
+    with page.expect_navigation():
+        page.get_by_role("button", name="Continue").click()
+
+    changes = ContractDraft.objects.get().changes
+    assert (changes["key_column"], changes["columns"][-1]["format"]) == ("URN", "change")

@@ -58,7 +58,9 @@ def make_plan(seed: int, count: int, destinations: Sequence[str]) -> list[Step]:
             version = rng.choice((1, 1, 2))
             request = str(uuid.UUID(int=rng.getrandbits(128), version=4))
             if action == "create":  # The console derives the export's ID from the form's request ID.
-                job = request if client == API else str(uuid.uuid5(uuid.UUID(request), f"{destination} None None"))
+                job = (
+                    request if client == API else str(uuid.uuid5(uuid.UUID(request), f"{destination} None None  {{}}"))
+                )
             operation = Operation(action, job, request if action != "read" else "", destination, version)
             if action == "replace":
                 operation = Operation(action, request, request, job)
