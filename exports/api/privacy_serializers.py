@@ -39,7 +39,7 @@ class PrivacyRequestBody(SubjectBody):
         child=serializers.IntegerField(),
         required=False,
         max_length=MAX_MATCHES,
-        help_text="The `number` of each match that is this person. Implies `external_id`, unless that is rejected.",
+        help_text="The `number` of each match that is this person. Implies `external_id`, if linked and not rejected.",
     )
     rejected_contacts = serializers.ListField(
         child=serializers.IntegerField(),

@@ -21,6 +21,7 @@ from exports.conf import get_settings
 from exports.contacts.fields import get_roles
 from exports.contacts.normalization import fold
 from exports.contacts.phones import find_phones
+from exports.contacts.values import SPREADSHEET_ERRORS
 from exports.credentials import Secret, decrypt, encrypt
 from exports.models import Contact, ContactField, ContactStore
 from exports.states import FieldRole, FieldType, IdentifierKind
@@ -129,7 +130,8 @@ class IdentifierReader:
                 emails += hasher.hash_emails(text)
             elif field_type == FieldType.PHONE:
                 phones += hasher.hash_phones(text, country)
-        given, family, postal_code, street = ["" if index is None else originals[index] or "" for index in self._parts]
+        parts = [None if index is None else originals[index] for index in self._parts]
+        given, family, postal_code, street = ["" if not text or text in SPREADSHEET_ERRORS else text for text in parts]
         return Identifiers(
             hasher.hash_id(external_id),
             sorted(set(emails)),

@@ -23,6 +23,7 @@ from exports.models import (
     ImportMode,
     ImportSource,
     ImportStatus,
+    ImportTarget,
 )
 from exports.models.base import ClockTimestamp
 from exports.models.imports import PAUSED_STATUSES
@@ -122,12 +123,15 @@ def supersede_previews(record: ContactImport) -> None:
 def supersede_imports(record: ContactImport) -> None:
     """End the problems of earlier imports that the completed `record` makes up for.
 
-    A merge of a file counts only as its sender's retry of a failed merge.
+    A merge of a file counts only as its sender's retry of a failed merge. Objections and additions to a list are not
+    sent again with the next day's file, so only the same request makes up for them.
     """
     supersede_previews(record)
     failed = _find_earlier(record).filter(status=ImportStatus.FAILED, is_dismissed=False)
     if record.mode == ImportMode.MERGE and not record.sync_id:
         failed = failed.filter(mode=ImportMode.MERGE, created_by=record.created_by)
+        if record.target != ImportTarget.CONTACTS:
+            failed = failed.filter(request_digest=record.request_digest).exclude(request_digest="")
     failed.update(is_dismissed=True)
 
 

@@ -75,7 +75,7 @@ LATERAL (SELECT source, kind, hash FROM privacy_identifiers WHERE request_id = r
 """
 _LOAD_LINKS: Final = """
 SELECT request, l.* FROM unnest(%(ids)b::uuid[]) request,
-LATERAL (SELECT contact_id, state, first_revision, last_revision, confirmed_at IS NOT NULL
+LATERAL (SELECT contact_id, state, first_revision, last_revision, confirmed_at IS NOT NULL, rejected_name
          FROM privacy_links WHERE request_id = request OFFSET 0) l
 """
 _ADD_IDENTIFIERS: Final = """
@@ -89,14 +89,16 @@ WHERE request_id = ANY (%(0)s::uuid[])
 """
 _SAVE_LINKS: Final = """
 INSERT INTO privacy_links AS link
-    (request_id, contact_id, state, first_revision, last_revision, excluded_at, confirmed_at)
+    (request_id, contact_id, state, first_revision, last_revision, excluded_at, confirmed_at, rejected_name)
 SELECT request_id, contact_id, state, first_revision, last_revision,
        CASE WHEN state IN ('Confirmed', 'Linked', 'Possible') THEN clock_timestamp() END,
-       CASE WHEN was_confirmed THEN clock_timestamp() END
-FROM unnest(%(0)s::uuid[], %(1)s::bigint[], %(2)s::text[], %(3)s::bigint[], %(4)s::bigint[], %(5)s::boolean[])
-     given (request_id, contact_id, state, first_revision, last_revision, was_confirmed)
+       CASE WHEN was_confirmed THEN clock_timestamp() END, rejected_name
+FROM unnest(%(0)s::uuid[], %(1)s::bigint[], %(2)s::text[], %(3)s::bigint[], %(4)s::bigint[], %(5)s::boolean[],
+            %(6)s::bigint[])
+     given (request_id, contact_id, state, first_revision, last_revision, was_confirmed, rejected_name)
 ON CONFLICT (request_id, contact_id) DO UPDATE
 SET state = excluded.state, first_revision = excluded.first_revision, last_revision = excluded.last_revision,
+    rejected_name = excluded.rejected_name,
     excluded_at = CASE WHEN excluded.excluded_at IS NOT NULL THEN coalesce(link.excluded_at, excluded.excluded_at) END,
     confirmed_at = CASE WHEN excluded.state = 'Confirmed' THEN excluded.confirmed_at ELSE link.confirmed_at END
 """

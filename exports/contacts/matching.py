@@ -39,6 +39,10 @@ class Record(NamedTuple):
     first_revision: int
     is_live: bool
 
+    @property
+    def name(self) -> int | None:
+        return dict(self.identifiers).get(IdentifierKind.NAME)
+
 
 class Link(NamedTuple):
     """How a contact relates to a request. See `PrivacyLink`."""
@@ -47,6 +51,7 @@ class Link(NamedTuple):
     first_revision: int
     last_revision: int | None = None
     was_confirmed: bool = False
+    rejected_name: int | None = None
 
 
 @dataclass
@@ -127,6 +132,7 @@ class Person:
         The links are updated by the call that returns False.
         """
         known = self.get_known(directory.shared)
+        self._reopen_rejections(directory, known)
         candidates = self._list_candidates(directory)
         # A linked contact's ID is learned, so this finds all earlier links. Their names tell later matches apart.
         linked = {
@@ -168,7 +174,9 @@ class Person:
 
         If the contact's ID was reused, the decision is about its new holder. What the earlier holder taught stays.
         """
-        self.links[record.number] = self.links[record.number]._replace(state=LinkState.REJECTED)
+        self.links[record.number] = self.links[record.number]._replace(
+            state=LinkState.REJECTED, rejected_name=record.name
+        )
         links = {directory.records[number].id_hash: link for number, link in self.links.items()}
         confirmed = {source for source, link in links.items() if link.was_confirmed}
         rejected = {
@@ -193,6 +201,14 @@ class Person:
         common = get_kinds(known & record.identifiers)
         return [kind for kind in IdentifierKind if kind in common]
 
+    def _reopen_rejections(self, directory: Directory, known: AbstractSet[Identifier]) -> None:
+        """Judge a rejected contact again once it takes the person's name, as after a merge or a corrected import."""
+        for number, link in self.links.items():
+            if link.state is LinkState.REJECTED:
+                name = directory.records[number].name
+                if name != link.rejected_name and (IdentifierKind.NAME, name) in known:
+                    self.links[number] = link._replace(state=LinkState.FORMER, rejected_name=None)
+
     def _list_candidates(self, directory: Directory) -> list[Record]:
         numbers = {number for lookup in self.list_lookups() for number in directory.holders[lookup]}
         numbers |= {number for each in self.get_hashes(IdentifierKind.ID) if (number := directory.numbers[each])}
@@ -205,6 +221,8 @@ class Person:
         common = get_kinds(known & record.identifiers)
         if IdentifierKind.EMAIL in common or IdentifierKind.PHONE in get_kinds(entered & record.identifiers):
             return LinkState.POSSIBLE
+        if (IdentifierKind.ID, record.id_hash) in entered and record.id_hash not in self.sources:
+            return LinkState.POSSIBLE  # Either the ID or the name was entered wrongly.
         if IdentifierKind.ID in common or entered & record.former_emails:
             return LinkState.FORMER
         return None

@@ -40,6 +40,7 @@ class Table:
         sample: The first rows, shortened for display.
         layout: Words for the user on the file's format.
         notes: Remarks for the user about the whole table. The list is complete after `read()`.
+        hidden_rows: The number of a workbook's rows that were left out as hidden. It is known after `read()`.
     """
 
     header: list[str]
@@ -48,6 +49,7 @@ class Table:
     sample: Sequence[list[str]] = ()
     notes: list[str] = field(default_factory=list)
     layout: Sequence[str] = ()
+    hidden_rows: int = 0
 
     def read(self, settings: ImportSettings, log: RowLog, tag_columns: Collection[str] = ()) -> Iterator[Batch]:
         """Yield the data rows in non-empty batches. Each row has one cell per column.
@@ -103,6 +105,7 @@ class _Sheet(Table):
         for line in self.reader.hidden_lines:
             log.skip(line, "the row is hidden")
         if count := len(self.reader.hidden_lines):
+            self.hidden_rows = count
             self.notes.append(f"Hidden or filtered rows were not imported: {count:,}. To import them, unhide them.")
 
     def _drop_footer(self, id_index: int, log: RowLog) -> Iterator[Batch]:

@@ -172,7 +172,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         | update(PRIVACY_PROGRESS),
         "privacy_identifiers": insert(ALL) | {"DELETE": ALL},
         "privacy_links": insert(ALL)
-        | update("state first_revision last_revision excluded_at confirmed_at")
+        | update("state first_revision last_revision excluded_at confirmed_at rejected_name")
         | {"DELETE": ALL},
         "privacy_notices": update("export_ids due_at problem dismissed_by dismissed_reason closed_at"),
         "former_identifiers": READ,

@@ -6,6 +6,7 @@ an invalid value of that kind, because nobody can tell whether that value is lis
 
 from collections.abc import Iterable, Mapping
 from typing import Final
+from uuid import UUID
 
 from psycopg import sql
 
@@ -13,10 +14,12 @@ from exports.contacts.conditions import LIST_FIELDS, Condition
 from exports.contacts.fields import EXTERNAL_ID, get_roles, is_invalid_sql, original_sql
 from exports.errors import SelectionError
 from exports.models import ContactField, IdentifierList
+from exports.sql import execute
 from exports.states import FieldRole, FieldType, ListKind, Operator
 
 # The planner chooses between an index lookup for each contact and a hash table of the list, but only for an equality.
 _CONTAINS: Final = sql.SQL("EXISTS (SELECT FROM list_entries entry WHERE entry.list_id = {} AND entry.hash = {})")
+_COUNT: Final = sql.SQL("SELECT count(*) FROM contacts contact WHERE tenant_id = {} AND external_id IS NOT NULL AND {}")
 _HASHES: Final = {
     ListKind.ID: "contact.id_hash",
     ListKind.POSTAL: "contact.postal_hash",
@@ -74,6 +77,15 @@ def compose_versions(conditions: Iterable[Condition], fields: Mapping[str, Conta
     """Return the value of `BuildCounts.lists` for the given list conditions, as of the statement's snapshot."""
     names = {each.id: each.name for each in (get_list(condition, fields) for condition in conditions)}
     return _VERSIONS.format(ids=list(names), names=list(names.values())) if names else sql.NULL
+
+
+def count_listed(tenant_id: UUID) -> dict[str, int]:
+    """Return how many of a tenant's contacts are on each of its lists, by the list's name."""
+    counts = {}
+    for target in IdentifierList.objects.filter(tenant_id=tenant_id).order_by("name"):
+        query = _COUNT.format(tenant_id, _compose_is_listed(target))
+        ((counts[target.name],),) = execute(query.as_string(), prepare=False)
+    return counts
 
 
 def _compose_is_listed(target: IdentifierList) -> sql.Composed:

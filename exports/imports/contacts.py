@@ -13,6 +13,7 @@ from exports.contacts.mapping import describe_missing_columns, find_guessed_colu
 from exports.contacts.store import ContactWriter, changing_contacts
 from exports.contacts.tables import Table, open_table
 from exports.contacts.values import ARRAY_SUFFIX
+from exports.files.list_conditions import count_listed
 from exports.imports.importer import Importer
 from exports.imports.pipeline import Pipeline
 from exports.imports.report import Report, Risk
@@ -82,9 +83,14 @@ class FieldImporter(Importer):
         report = Report(self.settings)
         # The table is read from the store, so a write during the scan would be lost.
         wait_for_lock(lock_store, self.record.tenant_id, MAX_IMPORT_WAIT_SECONDS, self.check_stop)
+        listed = count_listed(self.record.tenant_id)
         with changing_field(self.record.tenant_id, self.settings):
             _save_rows(self, table, report)
         report.risks.clear()  # the user asked for this change, and always sees its preview
+        for name, count in count_listed(self.record.tenant_id).items():
+            if (released := listed.get(name, 0) - count) > 0:
+                summary = f"Contacts that would no longer be on the list “{name}”: {released:,}."
+                report.risks.append(Risk(summary, "Exports that leave out this list would send them."))
         return report
 
 

@@ -12,6 +12,7 @@ from exports.contacts.aliases import ALIASES, KNOWN_HEADERS, count_known_headers
 from exports.contacts.fields import ContactDataError, get_fields
 from exports.contacts.identifiers import find_emails
 from exports.contacts.normalization import normalize_country
+from exports.contacts.phones import find_phones
 from exports.contacts.readers import ABSENT, Batch
 from exports.contacts.tables import Table, open_table
 from exports.contacts.values import describe_unreadable
@@ -26,6 +27,7 @@ MIN_COUNTRY_SHARE: Final = 0.9
 
 _SAMPLED_CONTACTS: Final = 1_000
 _MIN_PHONE_DIGITS: Final = 7
+_CELL_SEPARATOR: Final = "; "
 
 
 class Row(NamedTuple):
@@ -43,7 +45,21 @@ class Row(NamedTuple):
 
     @property
     def full_name(self) -> str:
-        return f"{self.given_name} {self.family_name}".strip() if self.family_name else self.name
+        """Beside only one of the two parts, `name` is the full name or else the other part, as in "Vorname, Name"."""
+        given, family = self.given_name, self.family_name
+        if given and family:
+            return f"{given} {family}"
+        if self.name.casefold().startswith(f"{given} ".casefold()) or (
+            family and self.name.casefold().endswith(f" {family}".casefold())
+        ):
+            return self.name
+        return " ".join(filter(None, (given, self.name, family)))
+
+    @property
+    def phones(self) -> list[str]:
+        """The numbers in E.164. Each cell is read alone, so that its notation cannot spoil the others."""
+        cells = self.phone.split(_CELL_SEPARATOR)
+        return list(dict.fromkeys(number for cell in cells for number in find_phones(cell, self.country)))
 
 
 _HEADERS: Final = {part: ALIASES.get(part, ["name", "fullname"]) for part in Row._fields}
@@ -71,7 +87,9 @@ class IdentifierImporter(Importer):
         _check_mapping(columns, table, parts)
         for part in [each for each in parts if each not in columns.values()]:
             columns |= dict.fromkeys(_find_named(table, part, columns), part)
-        if IDENTIFYING_PARTS.isdisjoint(columns.values()):
+        # A surplus entry on a list does little harm, but a guessed column of objections could name strangers.
+        certain = {part for name, part in columns.items() if not self.is_doubtful_id(name)}
+        if only_part or IDENTIFYING_PARTS.isdisjoint(certain):
             columns = _guess_columns(table, parts) | columns
         if len(table.header) == 1 and not columns and only_part:
             columns = {table.header[0]: only_part}
@@ -82,6 +100,10 @@ class IdentifierImporter(Importer):
             if country:
                 table.notes.append(f"Phone numbers without a country code were read as numbers of {country}.")
         return Report(settings)
+
+    def is_doubtful_id(self, header: str) -> bool:
+        """Return whether a column may merely number the rows."""
+        return simplify(header) == "id" and header not in self.settings.columns
 
     def read_rows(self, table: Table, report: Report) -> Iterator[list[tuple[int, Row]]]:
         """Yield batches of (line, row). A row's `country` is an ISO alpha-2 code, or empty if it is unknown."""
@@ -99,12 +121,13 @@ class IdentifierImporter(Importer):
             self.rows_read += len(rows)
             self.checkpoint(self.rows_read, table.get_percent())
 
-    def check_unreadable(self, report: Report) -> None:
+    def check_unreadable(self, table: Table, report: Report) -> None:
         """Ask for confirmation if many rows were left out, because those people would still be exported."""
-        count = report.counts["unreadable"]
-        total = max(self.rows_read, count)
+        count = report.counts["unreadable"] + table.hidden_rows
+        total = max(self.rows_read + table.hidden_rows, count)
         if 100 * count > MAX_UNREADABLE_PERCENT * total:
-            report.risks.append(Risk(f"{count:,} of {total:,} rows cannot be used.", "They would be left out."))
+            cause = "are hidden or cannot be used" if table.hidden_rows else "cannot be used"
+            report.risks.append(Risk(f"{count:,} of {total:,} rows {cause}.", "They would be left out."))
 
     def _suggest_country(self) -> str:
         """Return the country of the last import that had the same target, or else the one that contacts are in."""
@@ -171,7 +194,7 @@ def _is_phone(text: str) -> bool:
 def _may_be_data(header: Sequence[str], only_part: str) -> bool:
     """Return whether the row that was taken for the header could identify someone, and so must not be lost."""
     if count_known_headers(header):
-        return False
+        return any(find_emails(name) or _is_phone(name) for name in header)
     if only_part == "external_id" and len(header) == 1:
         return header != ["Column 1"]  # an ID can look like anything, and a surplus entry does no harm
     return any(find_emails(name) or sum(map(str.isdigit, name)) >= _MIN_PHONE_DIGITS for name in header)
@@ -188,7 +211,9 @@ def _join_cells(rows: Sequence[list[str]], indexes: Sequence[int]) -> list[str]:
     if not indexes:
         return [""] * len(rows)
     columns = [[cells[index].replace(ABSENT, "").strip() for cells in rows] for index in indexes]
-    return columns[0] if len(columns) == 1 else ["; ".join(filter(None, each)) for each in zip(*columns, strict=True)]
+    if len(columns) == 1:
+        return columns[0]
+    return [_CELL_SEPARATOR.join(filter(None, each)) for each in zip(*columns, strict=True)]
 
 
 def _accept_text(line: int, row: Row, report: Report) -> bool:

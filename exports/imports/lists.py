@@ -27,7 +27,7 @@ from exports.models import (
 )
 from exports.models.base import ClockTimestamp
 from exports.queries.exported_contacts import list_contact_numbers
-from exports.states import ListKind, Status
+from exports.states import IdentifierKind, ListKind, Status
 
 MAX_REMOVED_PERCENT: Final = 10
 """The share of a list's entries that a replacement may lack without confirmation."""
@@ -115,13 +115,13 @@ class ListFileImporter(IdentifierImporter, ListImporter):
                     entries.add(hashes)
                 else:
                     report.reject(line, describe_invalid_phone(row) if row.phone else _UNUSABLE_ROWS[kind])
-        self.check_unreadable(report)
+        self.check_unreadable(table, report)
         return report
 
 
 def _hash_row(row: Row, kind: ListKind, hasher: Hasher) -> list[int]:
     if kind is ListKind.PHONE:
-        return hasher.hash_phones(row.phone, row.country)
+        return [hasher.hash(IdentifierKind.PHONE, number) for number in row.phones]
     if kind is ListKind.EMAIL:
         return hasher.hash_emails(row.email)
     if kind is ListKind.ID:

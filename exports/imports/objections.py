@@ -2,23 +2,22 @@
 
 import json
 from collections.abc import Sequence
-from dataclasses import astuple
+from dataclasses import astuple, replace
 from typing import Final
 from uuid import UUID
 
-from exports.contacts.aliases import simplify
 from exports.contacts.fields import ContactDataError
 from exports.contacts.identifiers import find_emails, get_hasher
 from exports.contacts.lifecycle import supersede_imports
-from exports.contacts.phones import find_phones
 from exports.contacts.tables import Table
 from exports.ids import derive_id
 from exports.imports.identifier_rows import IDENTIFYING_PARTS, IdentifierImporter, Row, describe_invalid_phone
 from exports.imports.report import Report, Risk
 from exports.models import AuditEntry, Contact, PrivacyRequest, RequestKind
 from exports.privacy.requests import record_objections
-from exports.privacy.subjects import Subject
+from exports.privacy.subjects import SharedValueError, Subject
 from exports.sql import execute
+from exports.states import IdentifierKind
 
 MAX_EXCLUDED_PERCENT: Final = 10
 MIN_CHECKED_EXCLUSIONS: Final = 20
@@ -44,7 +43,7 @@ class ObjectionImporter(IdentifierImporter):
         before = self._count_excluded()
         for batch in self.read_rows(table, report):
             self._record([(line, _read_subject(line, row, report)) for line, row in batch], report)
-        self.check_unreadable(report)
+        self.check_unreadable(table, report)
         excluded = self._count_excluded() - before
         total = Contact.objects.filter(tenant_id=self.record.tenant_id).count()
         table.notes.append(f"Contacts that these objections newly leave out: {excluded:,} of {total:,}.")
@@ -64,7 +63,7 @@ class ObjectionImporter(IdentifierImporter):
         """Beside other identifiers, "ID" may number the objections, and would then name strangers to partners."""
         columns = report.settings.columns
         if len(IDENTIFYING_PARTS.intersection(columns.values())) > 1:
-            for name in [each for each in columns if simplify(each) == "id" and each not in self.settings.columns]:
+            for name in list(filter(self.is_doubtful_id, columns)):
                 columns[name] = ""
                 table.notes.append(f"The column “{name}” was ignored. If it has contact IDs, name it external_id.")
 
@@ -78,12 +77,18 @@ class ObjectionImporter(IdentifierImporter):
         }
         _drop_recorded(new)
         report.counts["unchanged"] += len(rows) - len(new)
-        objections = [(self._make_request(key, line), subject) for key, (line, subject) in new.items()]
-        for (line, _), error in zip(new.values(), record_objections(record.tenant_id, objections), strict=True):
-            if error:
-                report.reject(line, str(error).removesuffix("."))
-            else:
-                report.counts["added"] += 1
+        while new:
+            objections = [(self._make_request(key, line), subject) for key, (line, subject) in new.items()]
+            for key, error in zip(list(new), record_objections(record.tenant_id, objections), strict=True):
+                line, subject = new.pop(key)
+                if isinstance(error, SharedValueError):  # The rest of the row may still identify the person.
+                    report.remark(line, f"Ignored a value: {error.reason}.")
+                    is_email = error.kind is IdentifierKind.EMAIL
+                    new[key] = line, replace(subject, email="") if is_email else replace(subject, phone="")
+                elif error:
+                    report.reject(line, str(error).removesuffix("."))
+                else:
+                    report.counts["added"] += 1
 
     def _make_request(self, request_id: UUID, line: int) -> PrivacyRequest:
         return PrivacyRequest(
@@ -110,7 +115,7 @@ def _drop_recorded(rows: dict[UUID, tuple[int, Subject]]) -> None:
 
 def _read_subject(line: int, row: Row, report: Report) -> Subject:
     """Return a row's usable values. One mistyped value must not void an objection that the others identify."""
-    emails, phones = find_emails(row.email), find_phones(row.phone, row.country)
+    emails, phones = find_emails(row.email), row.phones
     has_address = bool(row.street and row.postal_code)
     if row.email and not emails:
         report.remark(line, "Ignored a value: the email address is not valid.")

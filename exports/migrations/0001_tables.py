@@ -886,6 +886,7 @@ class Migration(migrations.Migration):
                 ("last_revision", models.BigIntegerField(null=True)),
                 ("excluded_at", models.DateTimeField(null=True)),
                 ("confirmed_at", models.DateTimeField(null=True)),
+                ("rejected_name", models.BigIntegerField(null=True)),
             ],
             options={
                 "db_table": "privacy_links",

@@ -133,6 +133,8 @@ class PrivacyLink(models.Model):
     """Since when the link leaves the contact out of exports, or NULL if it does not."""
     confirmed_at = models.DateTimeField(null=True)
     """When the contact was confirmed. This stays if its ID is reused, because earlier files still need notices."""
+    rejected_name = models.BigIntegerField(null=True)
+    """The hash of the name that a rejected contact had when it was rejected."""
 
     class Meta:
         db_table = "privacy_links"

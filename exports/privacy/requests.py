@@ -46,7 +46,7 @@ class Decisions:
     confirmed: Collection[int] = ()
     rejected: Collection[int] = ()
     confirms_id: bool = False
-    """Whether the contact with the entered ID is confirmed too, unless it is rejected."""
+    """Whether the contact with the entered ID is confirmed too, if it is linked and not rejected."""
 
 
 def record_request(request: PrivacyRequest, subject: Subject, decisions: Decisions | None = None) -> bool:
@@ -237,10 +237,12 @@ def _link(directory: StoredDirectory, people: Iterable[Person]) -> None:
 
 
 def _decide_automatically(request: PrivacyRequest, person: Person, directory: StoredDirectory) -> Decisions:
-    """Apply rule 4. An only match is uncertain if it merely once had the address, or lacks an entered name."""
+    """Apply rule 4. An only match is uncertain if it merely once had the address, or lacks an entered name or ID."""
     has_name = IdentifierKind.NAME in get_kinds(person.sources[ENTERED])
     states = [link.state for link in person.links.values()]
-    if states in ([], [LinkState.LINKED]) or (states == [LinkState.POSSIBLE] and not has_name):
+    ids = {value for kind, value in person.sources[ENTERED] if kind is IdentifierKind.ID}
+    has_other_id = ids and any(directory.records[number].id_hash not in ids for number in person.links)
+    if not has_other_id and (states in ([], [LinkState.LINKED]) or (states == [LinkState.POSSIBLE] and not has_name)):
         return Decisions(confirmed=list(person.links))
     if request.kind == RequestKind.ERASURE:
         raise ConfirmationRequiredError(list_matches(person, directory))
@@ -255,7 +257,8 @@ def _apply(decisions: Decisions, person: Person, directory: StoredDirectory) -> 
         raise SubjectError("A selected contact does not match the person. Search again.")
     if decisions.confirms_id:
         entered = person.sources[ENTERED]
-        confirmed |= {each for each in person.links if (IdentifierKind.ID, directory.records[each].id_hash) in entered}
+        linked = (number for number, link in person.links.items() if link.state is LinkState.LINKED)
+        confirmed |= {each for each in linked if (IdentifierKind.ID, directory.records[each].id_hash) in entered}
     for number in confirmed - rejected:
         person.confirm(directory.records[number])
     for number in rejected:

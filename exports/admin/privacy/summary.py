@@ -46,7 +46,7 @@ def summarize(request: PrivacyRequest, *, has_pending_removals: bool) -> Notice:
 def _describe_effect(request: PrivacyRequest, *, is_decided: bool) -> str:
     is_erasure = request.kind == RequestKind.ERASURE
     if not request.contact_ids:
-        later = "imports skip the person" if is_erasure else "the person is left out if they are imported"
+        later = "imports skip or list the person" if is_erasure else "the person is left out if they are imported"
         return f"No contact is this person now, and {later}" if is_decided else "No contact is known to be this person"
     if not is_erasure:
         return "This person is left out of every export"

@@ -5,14 +5,26 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.core.management import CommandError
 
 from exports.contacts.conditions import Condition
+from exports.contacts.field_changes import request_role
+from exports.contacts.fields import get_fields
 from exports.files.selections import build_selection, save_selection
-from exports.models import AuditEntry, ContactImport, ContactImportChunk, IdentifierList, ListEntry, Tenant
+from exports.imports.runner import import_file
+from exports.models import (
+    AuditEntry,
+    ContactImport,
+    ContactImportChunk,
+    IdentifierList,
+    ImportTarget,
+    ListEntry,
+    Tenant,
+)
 from tests.support.console.pages import get_choices, sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text, run_imports
 from tests.support.factories import ContractFactory, ListFactory, ScheduleFactory
 from tests.support.lists import CallCentre, not_on
 from tests.support.transitions import cancel
+from tests.support.workbooks import make_workbook, text_row
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -71,6 +83,35 @@ def test_file_without_a_header_keeps_its_first_line_after_confirmation(centre: C
 
     assert centre.receive_where(not_on("Staff", "id")) == ["ann", "cy"]
     assert "bob" not in str(list(ContactImport.objects.values()))
+
+
+def test_every_column_of_phone_numbers_is_listed(centre: CallCentre) -> None:
+    centre.add_list("Register", "phone", "Phone,Cell\n+49 30 1111111,+49 30 2222222\n")
+    assert centre.receive_where(not_on("Register")) == ["cy"]
+
+
+def test_workbook_with_many_hidden_entries_waits(centre: CallCentre) -> None:
+    centre.add_list("Register", "phone")
+    hidden = text_row("+49 30 1111111").replace("<row>", '<row hidden="1">')
+    file = SimpleUploadedFile("register.xlsx", make_workbook(text_row("phone") + hidden + text_row("+49 30 9999999")))
+    target = IdentifierList.objects.get()
+
+    record = import_file(centre.tenant.id, file, created_by="cron", target=ImportTarget.LIST, target_list=target)
+
+    assert (record.status, record.detail) == (
+        "Waiting",
+        "1 of 2 rows are hidden or cannot be used. They would be left out.",
+    )
+
+
+def test_preview_of_a_role_change_says_who_would_leave_a_list(centre: CallCentre) -> None:
+    centre.add_list("Gone away", "name_postal", "name,street,postal_code\nBob Öst,Ring 2,10115\n")
+    record = request_role(get_fields(centre.tenant.id)["given_name"], None, "user:mia")
+    run_imports()
+
+    page = text_of(sign_in_as("Contact managers", centre.tenant).get(f"/admin/imports/{record.id}/"))
+
+    assert "Contacts that would no longer be on the list “Gone away”: 1." in page
 
 
 def test_list_in_use_cannot_be_deleted(centre: CallCentre) -> None:

@@ -145,7 +145,7 @@ def test_unfilled_outdated_or_failed_list_holds_only_the_exports_that_use_it(cen
     ]
     assert centre.receive(centre.create()) == ["ann", "bob", "cy"]
 
-    centre.run_import(f"{path}imports/", "+49301111111\n")
+    centre.run_import(f"{path}imports/?mode=full", "+49301111111\n")
     assert centre.receive_where(not_on("Register")) == ["bob", "cy"]
     assert centre.call("get", path).json()["version"] == 1
 

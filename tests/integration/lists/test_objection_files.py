@@ -4,14 +4,16 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.core.management import CommandError
 
+from exports.contacts.store import save_contacts
 from exports.models import PrivacyRequest, Tenant
 from exports.privacy.requests import lift_request
 from tests.support.console.pages import sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text, run_imports
 from tests.support.factories import ApiTestClientFactory, TenantFactory
-from tests.support.lists import CallCentre
-from tests.support.privacy import collect_notices
+from tests.support.lists import CallCentre, not_on
+from tests.support.privacy import collect_notices, erase
+from tests.support.transitions import cancel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -39,6 +41,51 @@ def test_each_row_records_a_request_once_and_partners_are_notified(centre: CallC
     assert centre.receive(centre.create()) == ["ann", "cy"]
     assert centre.run_import("objection-files/", OBJECTIONS)["added"] == 1
     assert centre.receive(centre.create()) == ["ann"]
+
+
+@pytest.mark.parametrize(
+    "content",
+    [
+        "Vorname,Name,Straße,PLZ\nBob,Öst,Ring 2,10115\n",
+        "Name,Surname,Street,Postcode\nBob,Öst,Ring 2,10115\n",
+        "Name,First name,Street,Postcode\nBob Öst,Bob,Ring 2,10115\n",
+        "ID,Caller's number\ncy,+49 30 2222222\n",
+        "phone,mobile\n49302222222.0,491712345678.0\n",
+        "+49 30 2222222,Account\n+49 30 9999999,Account\n",
+    ],
+)
+def test_file_leaves_out_the_person_that_its_author_means(centre: CallCentre, content: str) -> None:
+    assert centre.run_import("objection-files/", content)["status"] == "Completed"
+    assert centre.receive(centre.create()) == ["ann", "cy"]
+
+
+def test_shared_value_does_not_void_a_row_that_identifies_the_person(centre: CallCentre) -> None:
+    staff = {f"p{number}": {"email": "none@example.org", "country": "DE"} for number in range(10)}
+    save_contacts(centre.tenant.id, staff)
+
+    result = centre.run_import("objection-files/", "external_id,email\np0,none@example.org\n")
+
+    assert (result["status"], result["added"], len(result["problems"])) == ("Completed", 1, 1)
+    assert set(centre.receive(centre.create())) == {"ann", "bob", "cy", *staff} - {"p0"}
+
+
+@pytest.mark.parametrize("is_list", [False, True])
+def test_failed_addition_holds_exports_until_the_same_file_is_repeated(centre: CallCentre, *, is_list: bool) -> None:
+    path = "objection-files/"
+    if is_list:
+        path = centre.add_list("Register", "phone", "+49 30 9999999\n") + "imports/"
+        centre.change_contract(filters=[{"field": "country", "values": ["DE"]}, not_on("Register")])
+    monday, tuesday = "phone\n+49 30 1111111\n", "phone\n+49 30 8888888\n"
+    centre.call("post", path, monday)
+    erase(centre.tenant, external_id="someone")
+
+    centre.run_import(path, tuesday)
+    held = centre.create()
+    assert "An unattended import failed" in centre.run_until_held(held)[0]
+
+    cancel(held)
+    centre.run_import(path, monday)
+    assert centre.receive(centre.create()) == ["bob", "cy"]
 
 
 def test_file_of_objections_needs_the_privacy_scope(centre: CallCentre) -> None:

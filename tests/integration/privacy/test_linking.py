@@ -301,9 +301,61 @@ def test_rejection_drops_what_was_linked_only_through_the_contact(crm: Crm) -> N
     assert (crm.send(), crm.named()) == (set(), [])
 
     crm.decide(request, "S", is_same_person=False)
-    crm.upload(f"A,{PAT}", f"S,{PAT}", "T,Sam,Lee,,,+49301234567", f"U,{PAT}")
+    crm.upload(f"A,{PAT}", "S,Sammy,Lee,p@example.org", "T,Sam,Lee,,,+49301234567", f"U,{PAT}")
 
     assert crm.send() == {"S", "T"}
+
+
+def test_rejected_namesake_stays_released(crm: Crm) -> None:
+    crm.upload(f"A,{PAT}", f"N,{PAT}")
+    crm.decide(crm.object(external_id="A"), "N", is_same_person=False)
+    crm.upload(f"A,{PAT}", f"N,{PAT},,+49301234567")
+    assert crm.send() == {"N"}
+
+
+def test_objector_is_left_out_when_their_id_returns_from_a_rejected_stranger(crm: Crm) -> None:
+    crm.upload(f"A,{PAT}")
+    request = crm.object(external_id="A")
+    crm.upload("A,Sam,Roe,sam@example.org")
+    crm.decide(request, "A", is_same_person=False)
+    assert crm.send() == {"A"}
+
+    crm.upload(f"A,{PAT}")
+
+    assert crm.send() == set()
+    crm.decide(request, "A", is_same_person=True)
+    assert crm.named() == []
+
+
+def test_objector_is_left_out_when_merged_into_a_rejected_contact(crm: Crm) -> None:
+    crm.upload(f"A,{PAT}", "S,Sam,Lee,p@example.org")
+    crm.decide(crm.object(external_id="A"), "S", is_same_person=False)
+    crm.upload(f"S,{PAT}")
+    assert crm.send() == set()
+
+
+def test_placeholder_does_not_make_the_earlier_holder_of_an_id_the_same_person(crm: Crm) -> None:
+    others = [f"P{number},Person,{number},noemail@example.com" for number in range(10)]
+    crm.upload("A,Sam,Roe,noemail@example.com,sam@example.org", *others)
+    crm.send()
+    crm.upload("A,Pat,Lee,noemail@example.com", *others)
+
+    crm.post(kind="Erasure", external_id="A")
+
+    assert crm.named() == []
+
+
+def test_only_match_is_not_erased_if_it_has_another_id_than_was_entered(crm: Crm) -> None:
+    crm.upload("S,Sam,Lee,p@example.org")
+    crm.post(status=409, kind="Erasure", external_id="A", email="p@example.org")
+    assert crm.send() == {"S"}
+
+
+def test_spreadsheet_error_is_not_another_name(crm: Crm) -> None:
+    crm.upload("A,Pat,Lee")
+    crm.object(external_id="A")
+    crm.upload("A,#N/A,#N/A")
+    assert crm.send() == set()
 
 
 def test_chain_of_referrals_ends_after_twenty_links(crm: Crm) -> None:
@@ -352,3 +404,12 @@ def test_search_by_name_tells_namesakes_apart(crm: Crm) -> None:
         assert ("1 High St" in page, "2 Low Rd" in page, "Record objection" in page) == (True, False, False)
     assert "Record objection" in search(external_id="A", postal_code="sw1a1aa")
     assert "Enter a name, postal code" in search(street="1 High St")
+
+
+def test_entered_id_with_another_name_is_left_out_but_not_named(crm: Crm) -> None:
+    crm.upload("A,Sam,Roe,sam@example.org")
+    crm.send()
+    request = crm.object(external_id="A", name="Pat Lee")
+    assert (crm.send(), crm.named()) == (set(), [])
+    crm.decide(request, "A", is_same_person=False)
+    assert crm.send() == {"A"}

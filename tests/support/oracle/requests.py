@@ -21,7 +21,7 @@ class Request:
         entered: The email address, phone number or postal address that the person gave, if any.
         promised: The IDs of the person's records that invariant I15 covers.
         settled: The IDs of the person's records that the client or the privacy officer has had a chance to confirm.
-        rejected: The IDs of the records that the officer said are someone else's.
+        rejected: The IDs and names of the records that the officer said are someone else's.
     """
 
     person: Person
@@ -30,7 +30,7 @@ class Request:
     id: UUID = field(default_factory=uuid4, repr=False)
     promised: set[str] = field(default_factory=set)
     settled: set[str] = field(default_factory=set)
-    rejected: set[str] = field(default_factory=set)
+    rejected: set[tuple[str, str]] = field(default_factory=set)
     is_escalated: bool = False
     _names: set[str] = field(default_factory=set, repr=False)
     _details: set[str] = field(default_factory=set, repr=False)
@@ -70,12 +70,14 @@ class Request:
 
         Sharing a home, a landline, a name or a placeholder is no excuse. Sharing an email address is.
         """
-        if stranger.id in self.rejected:
+        if (stranger.id, stranger.name) in self.rejected:
             return False
         suspects = {self.person}
         while True:
             known = [each for each in history if each.person in suspects]
-            others = [each for each in history if each.person not in suspects and each.id not in self.rejected]
+            others = [
+                each for each in history if each.person not in suspects and (each.id, each.name) not in self.rejected
+            ]
             if not (lookalikes := {each.person for each in others if self._resembles(each, known)}):
                 break
             suspects |= lookalikes

@@ -165,7 +165,7 @@ class Store:
             request.promised.add(contact_id)
             request.settled.add(contact_id)
         else:
-            request.rejected.add(contact_id)
+            request.rejected.add((contact_id, self.latest[contact_id].name))
         return is_same_person
 
     def _see_effect(self, request: Request, new_ids: set[str]) -> None:
