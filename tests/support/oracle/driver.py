@@ -6,6 +6,7 @@ import shutil
 import uuid
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field
+from datetime import timedelta
 from enum import Enum, auto
 from pathlib import Path
 from typing import Any
@@ -13,6 +14,7 @@ from uuid import UUID
 
 from django.db import connection
 from django.db.models import F
+from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
 from exports import failpoints
@@ -33,6 +35,7 @@ from exports.models import (
     ClientScope,
     ConnectionTest,
     ContactField,
+    ContactImport,
     Destination,
     ExportJob,
     Hold,
@@ -48,6 +51,7 @@ from exports.stop_signal import StopSignal
 from reconciliation.actions import DecisionResult
 from reconciliation.polling import poll_destination
 from tests.support import contracts, decisions, privacy
+from tests.support.contacts import run_imports
 from tests.support.database.cleanup import empty_tables
 from tests.support.factories import (
     ApiTestClientFactory,
@@ -65,7 +69,7 @@ from tests.support.roles import RoleClient, run_as
 from tests.support.worker import LocalWorker
 
 USER = "user:oracle"
-MAX_ATTEMPTS = 8
+MAX_ATTEMPTS = 12
 TYPED_FIELDS = {
     "consent": FieldType.BOOLEAN,
     "amount": FieldType.NUMBER,
@@ -165,12 +169,14 @@ class Driver:
         self.destinations: list[Destination] = []
         self.terms: dict[int, Terms] = {}
         self.contracts: dict[int, Contract] = {}
+        self._list_ids: dict[str, str] = {}
         self.ids: dict[int, str] = {}
         """The ID of every contact that was ever stored, by contact number."""
 
     def call(self, method: str, path: str, body: object = None, *, expect: Collection[int] = (200, 201)) -> Any:
         """Send a REST request, and return the response's JSON with the status code added as `code`."""
-        arguments = {} if body is None else {"data": body, "content_type": "application/json"}
+        media_type = "text/csv" if isinstance(body, bytes) else "application/json"
+        arguments = {} if body is None else {"data": body, "content_type": media_type}
         response = getattr(self.client, method)(f"/api/v1/{path}", headers=self.headers, **arguments)
         assert response.status_code in expect, (method, path, body, response.status_code, response.content)
         return (response.json() if response.content else {}) | {"code": response.status_code}
@@ -196,15 +202,10 @@ class Driver:
 
     def import_file(self, records: list[Record], *, is_full: bool) -> dict[str, int]:
         """Import a CSV file, and return the import's counts."""
-        text = io.StringIO()
         keys = sorted(records[0].cells)
-        csv.writer(text).writerows(
-            [
-                ["external_id", *(self.keys.get(key, key) for key in keys)],
-                *([each.id, *(each.cells[key].text for key in keys)] for each in records),
-            ]
-        )
-        file = io.BytesIO(text.getvalue().encode())
+        header = ["external_id", *(self.keys.get(key, key) for key in keys)]
+        rows = [[each.id, *(each.cells[key].text for key in keys)] for each in records]
+        file = io.BytesIO(_write_csv([header, *rows]))
         mode = ImportMode.FULL if is_full else ImportMode.MERGE
         done = run_as("api", import_file, self.tenant.id, file, mode=mode, created_by=USER, is_confirmed=True)
         assert done.status == "Completed", done.detail
@@ -227,6 +228,25 @@ class Driver:
         query = " UNION ".join(_MENTIONS.format(table=table) for table in connection.introspection.table_names())
         parameters = {"patterns": [f"%{value}%" for value in values], "tenant": str(self.tenant.id)}
         return {table for (table,) in execute(query, parameters, prepare=False)}
+
+    # Lists
+
+    def fill_list(self, kind: str, source: list[list[str]] | UUID, *, is_full: bool) -> None:
+        """Fill a list from a file's rows or an export's recipients, creating it if necessary."""
+        if kind not in self._list_ids:
+            self._list_ids[kind] = self.call("post", "lists/", {"name": kind, "kind": kind})["id"]
+        path, mode = f"lists/{self._list_ids[kind]}", "full" if is_full else "merge"
+        if isinstance(source, UUID):
+            queued = self.call("post", f"{path}/recipients/", {"export": source, "mode": mode})
+        else:
+            queued = self.call("post", f"{path}/imports/?mode={mode}", _write_csv(source))
+        run_imports()
+        record = ContactImport.objects.get(id=queued["id"])
+        if record.status == "Waiting":
+            self.call("post", f"imports/{record.id}/confirmation/", {"preview_digest": record.preview_digest})
+            run_imports()
+            record.refresh_from_db()
+        assert record.status == "Completed", record.detail
 
     # Privacy requests
 
@@ -283,7 +303,9 @@ class Driver:
         run_as("api", requests.lift_request, PrivacyRequest.objects.get(id=request_id), USER, "Consented again")
 
     def process_requests(self) -> None:
-        """Run the privacy job for this tenant's requests."""
+        """Run the privacy job for this tenant only, because its partners must act on notices at once."""
+        others = PrivacyRequest.objects.exclude(tenant=self.tenant).exclude(process_at=None)
+        others.update(process_at=timezone.now() + timedelta(days=1))
         privacy.process_requests(tenant=self.tenant)
 
     def collect_notices(self, index: int) -> list[tuple[int, bytes]]:
@@ -367,7 +389,7 @@ class Driver:
             columns.append({"header": "change", "format": "change", "value": "added/changed/removed"})
         return {name: value for name, value in vars(terms).items() if name in SAME_TERMS} | {
             "columns": columns,
-            "filters": _describe_groups(terms.filters),
+            "filters": _describe_groups(terms.groups),
             "one_row_per": _describe_rule(terms.one_row_per),
             "only_changes": terms.is_delta,
             "omit_removals": terms.is_delta and not terms.has_removals,
@@ -504,6 +526,12 @@ def _describe_rule(rule: tuple[str, str] | None) -> dict[str, str] | None:
         return None
     key, prefer = rule
     return {"field": POSTAL_ADDRESS if key == "postal" else key} | ({"prefer": prefer} if prefer else {})
+
+
+def _write_csv(rows: list[list[str]]) -> bytes:
+    text = io.StringIO()
+    csv.writer(text).writerows(rows)
+    return text.getvalue().encode()
 
 
 def _interrupt() -> None:

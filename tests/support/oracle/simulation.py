@@ -16,6 +16,7 @@ from uuid import UUID
 from tests.support.audit import find_violations
 from tests.support.oracle.crm import Crm, Habits, Person, Record
 from tests.support.oracle.driver import Driver, Hooks, Outcome, Result, Servers
+from tests.support.oracle.lists import Lists, list_entries, write_file
 from tests.support.oracle.partner import Export, Partner, check_full_file, parse
 from tests.support.oracle.requests import Request
 from tests.support.oracle.store import Store
@@ -24,12 +25,15 @@ from tests.support.oracle.terms import (
     CONTACT_DETAILS,
     NOTE_LINES,
     ONE_ROW_RULES,
+    Group,
     Mailing,
     Selection,
     Terms,
     change_terms,
     draw_groups,
+    draw_list_group,
     draw_terms,
+    find_lists,
     select,
 )
 from tests.support.privacy import expire_retention_period
@@ -50,6 +54,7 @@ class Run:
 
     Attributes:
         builds: What the file had to say at each build.
+        lists: The lists that the last build used.
         doubts: The number of the partner's doubts at the last build.
         authorizable: The records that were live and not excluded at the last authorization.
         unpublishable: The IDs that were excluded or erased when the upload ended.
@@ -57,6 +62,8 @@ class Run:
     """
 
     builds: list[Selection] = field(default_factory=list)
+    lists: Lists = field(default_factory=dict)
+    has_stale_list: bool = False
     doubts: int = 0
     interruptions: int = 0
     authorizable: dict[str, Record] = field(default_factory=dict)
@@ -79,12 +86,14 @@ class Company:
         self.outcomes = [*[Outcome.DELIVERED] * 12, Outcome.REJECTED, *rng.sample(FAULTS, rng.choice((0, 2, 3))) * 2]
         self.disabled = [each for each in (self.lift, self.resend_all) if rng.random() < 0.3]
         self.fixed_terms: dict[str, Any] = {"encoding": "utf-8"} if crm.habits.has_invisible_characters else {}
+        self.lists: dict[str, frozenset[object]] = {}
         self.partners: list[Partner] = []
         self.accepted_invalid_values: set[int] = set()
         self.reported: dict[str, set[Person]] = defaultdict(set)
         for is_delta in (True, False):
-            self.partners.append(Partner(draw_terms(rng, is_delta=is_delta, **self.fixed_terms)))
+            self.partners.append(Partner(self._choose_terms(partial(draw_terms, rng, is_delta=is_delta))))
             self.log(f"partner {len(self.partners) - 1}: {self.partners[-1].terms}")
+            self._create_lists(self.partners[-1].terms.groups)
             product.add_partner(self.partners[-1].terms)
 
     def list_steps(self) -> dict[Step, int]:
@@ -95,6 +104,7 @@ class Company:
             (self.change_contacts, 28, True),
             (self.change_contract, 6, True),
             (self.try_terms, 4, True),
+            (self.change_list, 2, self.lists),
             (self.record_request, 7, len(requests) < MAX_REQUESTS),
             (self.ask_for_erasure, 2, self._list_objections()),
             (self.review, 5, requests),
@@ -174,17 +184,56 @@ class Company:
             partner.expire(may_forget=not self.product.list_tasks())
         self.check_disclosures()
 
+    # Lists
+
+    def change_list(self) -> None:
+        self._fill_list(self.rng.choice(list(self.lists)))
+
+    def _create_lists(self, groups: tuple[Group, ...]) -> None:
+        for kind in find_lists(groups):
+            if kind not in self.lists:
+                self._fill_list(kind)
+
+    def _fill_list(self, kind: str) -> None:
+        """Add to a list or replace it, from a file or from the recipients of a recent export."""
+        live = self.store.live
+        is_full = self.rng.random() < 0.4
+        source: list[list[str]] | UUID
+        source, entries = write_file(self.rng.choices(self.store.history, k=6), kind)
+        for _, export in self._find_exports(lambda each: each.status == "Completed" and not each.terms.is_delta)[-1:]:
+            recipients = [live[each.id] for each in export.records if each.id in live]
+            found = {entry for each in recipients for entry in list_entries(each, kind)}
+            # What a list takes from a deleted contact, or from a reused ID, is not specified.
+            is_intact = [each.person for each in recipients] == [each.person for each in export.records]
+            if found and is_intact and self.rng.random() < 0.3:
+                source, entries = export.id, found
+        self.log(f"{'replace' if is_full else 'extend'} the list {kind} with {source}")
+        self.product.fill_list(kind, source, is_full=is_full)
+        self.lists[kind] = frozenset(entries).union(() if is_full else self.lists.get(kind, ()))
+
     # Contracts
 
     def change_contract(self) -> None:
         index = self._choose_partner()
         old = self.partners[index].terms
-        new = replace(change_terms(self.rng, old), **self.fixed_terms)
+        new = self._choose_terms(partial(change_terms, self.rng, old))
+        if self.rng.random() < 0.7:
+            new = replace(new, is_delta=index == 0)
         is_new_list = (new.account, new.folder) != (old.account, old.folder) and self.rng.random() < 0.5
         changes = {name: value for name, value in vars(new).items() if value != getattr(old, name)}
         self.log(f"partner {index}: {changes}{', new list' * is_new_list}")
+        self._create_lists(new.groups)
         self.product.change_contract(index, new, is_new_list=is_new_list)
         self.partners[index].change_terms(new, is_new_list=is_new_list)
+
+    def _choose_terms(self, draw: Callable[[], Terms]) -> Terms:
+        """Draw a few contracts, and return the first whose conditions leave enough rows for something to go wrong."""
+        records = list(self.store.live.values())
+        for _ in range(3):
+            terms = replace(draw(), **self.fixed_terms)
+            if 3 * len(select(records, set(), {}, replace(terms, not_on_list=""), Mailing()).rows) > len(records):
+                break
+        return terms
 
     def try_terms(self) -> None:
         """Build files under contracts that nobody has. This covers conditions and formats much faster than exports."""
@@ -197,8 +246,9 @@ class Company:
             fixed |= {"other_columns": columns, "filters": filters, "one_row_per": rule}
             terms = draw_terms(self.rng, **fixed, **self.fixed_terms)
             self.log(f"{terms}")
+            self._create_lists(terms.groups)
             content, counts = self.product.build_file(terms)
-            selection = select(self.store.live.values(), excluded, terms, Mailing())
+            selection = select(self.store.live.values(), excluded, self.lists, terms, Mailing())
             check_full_file(parse(content, terms), selection)
             _check_counts(counts, selection, terms, selection.matching)
 
@@ -215,12 +265,16 @@ class Company:
         mailing = Mailing(code=f"W{self.rng.randrange(100)}" if terms.has_code else "")
         if terms.has_unique_names and not terms.is_delta and self.store.live and self.rng.random() < 0.4:
             options: dict[str, Any] = {
-                "groups": draw_groups(self.rng, self.rng.choice((1, 1, 2))),
+                "groups": (*draw_groups(self.rng, self.rng.choice((0, 1))), self._draw_export_group()),
                 "ids": frozenset(self.rng.choices(list(self.store.live), k=12)),
                 "one_row_per": None if terms.one_row_per else self.rng.choice(ONE_ROW_RULES),
             }
             mailing = replace(mailing, **dict(self.rng.sample(list(options.items()), self.rng.choice((1, 2)))))
+        self._create_lists(mailing.groups)
         self._run(index, self.product.create_export(index, mailing), mailing)
+
+    def _draw_export_group(self) -> Group:
+        return draw_list_group(self.rng) if self.rng.random() < 0.6 else draw_groups(self.rng, 1)[0]
 
     def replace_export(self) -> None:
         index, export = self.rng.choice(self._find_exports(lambda export: export.status != "Completed"))
@@ -291,15 +345,19 @@ class Company:
         store = self.store
 
         def note_build() -> None:
-            run.builds.append(select(store.live.values(), store.find_excluded(), partner.terms, mailing))
+            run.builds.append(select(store.live.values(), store.find_excluded(), self.lists, partner.terms, mailing))
+            run.lists = {kind: self.lists[kind] for kind in find_lists((*partner.terms.groups, *mailing.groups))}
             run.doubts = len(partner.doubts)
 
         def note_authorization() -> None:
+            run.has_stale_list = any(self.lists[kind] != entries for kind, entries in run.lists.items())
             excluded = store.find_excluded()
             run.authorizable = {key: each for key, each in store.live.items() if key not in excluded}
 
         def note_upload() -> None:
             run.unpublishable = self.product.list_excluded()
+            if run.interruptions:  # The file may have an address that a match has dropped since.
+                run.unpublishable.update(*(self.product.read_request(each.id)[1] for each in store.requests))
             run.promised = [each for each in store.latest.values() if any(one.covers(each) for one in store.requests)]
 
         hooks: Hooks = [("build.before", note_build), ("authorize.before", note_authorization)]
@@ -318,7 +376,9 @@ class Company:
         in_file = [each.record.person for key, each in run.builds[-1].rows.items() if held.get(key) != each.row]
         if run.interruptions > 4:
             return
-        if len(self.store.requests) <= MAX_REQUESTS and self.rng.random() < (0.3 if "before" in moment else 0.8):
+        if run.lists and self.rng.random() < 0.4:
+            self._fill_list(self.rng.choice(list(run.lists)))
+        elif len(self.store.requests) <= MAX_REQUESTS and self.rng.random() < (0.3 if "before" in moment else 0.8):
             self.store.record_request(in_file)
             self._let_partners_act()
         else:
@@ -327,6 +387,7 @@ class Company:
     def _check_timing(self, export: Export, run: Run, result: Result, outcome: Outcome) -> None:
         """Check that the file was current when it was authorized, and had no objector when it was published."""
         records = export.records
+        assert not run.has_stale_list, "I11: a list had changed before authorization"
         for record in records:
             current = run.authorizable.get(record.id)
             assert current, f"I11: {record} was deleted or excluded before authorization"
@@ -353,7 +414,7 @@ class Company:
         has_many_removals = 100 * min(len(export.removed), len(partner.held)) > terms.max_removed_percent * len(
             partner.held
         )
-        is_list_certain = partner.is_list_certain and not self.store.erased_ids
+        is_list_certain = partner.is_list_certain and not (partner.doubts or self.store.erased_ids)
         is_required = (
             (not selected and not terms.send_empty)
             or len(export.copies) + len(export.removed) > (terms.max_contacts or 1_000)
@@ -406,12 +467,16 @@ def _check_counts(counts: dict[str, Any], selection: Selection, terms: Terms, wr
     found = counts | {
         "waterfall": [(each["step"], each["count"]) for each in counts["exclusions"] if each["count"]],
         "unusable keys": counts["empty_keys"] + counts["duplicate_keys"],
+        "added or changed": (counts["added"] or 0) + counts["changed"],
     }
+    formatted = {each.field for each in terms.columns if each.format != "as_stored"}
     expected = {
         "selected": len(selection.matching),
         "waterfall": selection.waterfall,
         "unusable keys": len(selection.matching) - len(selection.rows),
         "invalid": _count_invalid(selection, terms),
+        "blanked": {key: count for key, count in _count_invalid(selection, terms).items() if key in formatted},
+        "added or changed": len(written) * terms.is_delta,
         "cut": terms.count_cut_values(written),
     }
     for name, value in expected.items():

@@ -11,6 +11,7 @@ from random import Random
 from typing import Any, NamedTuple
 
 from tests.support.oracle.crm import Cell, Record, as_text, list_attributes
+from tests.support.oracle.lists import COLUMNS, Lists, cannot_be_checked, list_entries
 
 Row = dict[str, str]
 """One row of a file, by column header."""
@@ -56,7 +57,18 @@ class Condition(NamedTuple):
     operands: tuple[Cell, ...]
     include_empty: bool
 
-    def holds(self, record: Record) -> bool:
+    @classmethod
+    def of_list(cls, kind: str, name: str = "not_on_list") -> "Condition":
+        return cls(f":{kind}", name, (Cell(kind),), include_empty=False)
+
+    @property
+    def list_kind(self) -> str:
+        return self.field[1:] if self.field.startswith(":") else ""
+
+    def holds(self, record: Record, lists: Lists) -> bool:
+        if kind := self.list_kind:
+            is_listed = bool(list_entries(record, kind) & lists[kind])
+            return is_listed if self.operator == "on_list" else not (is_listed or cannot_be_checked(record, kind))
         cell = record.get(self.field)
         if not cell.text:
             return self.include_empty or self.operator in ("empty", "has_none")
@@ -88,6 +100,16 @@ def draw_condition(rng: Random) -> Condition:
 
 def draw_groups(rng: Random, how_many: int) -> tuple[Group, ...]:
     return tuple(tuple(draw_condition(rng) for _ in range(rng.choice((1, 1, 2, 3)))) for _ in range(how_many))
+
+
+def draw_list_group(rng: Random) -> Group:
+    """Return a condition on a list, perhaps in a group, which only an export may have."""
+    condition = Condition.of_list(rng.choice(list(COLUMNS)), rng.choice(("on_list", "not_on_list")))
+    return rng.choice(((condition,), (draw_condition(rng), condition)))
+
+
+def find_lists(groups: Iterable[Group]) -> list[str]:
+    return [condition.list_kind for group in groups for condition in group if condition.list_kind]
 
 
 def _write_plainly(meaning: object) -> str:
@@ -185,6 +207,7 @@ class Terms:
     Attributes:
         key: The column that identifies a row in a delta. Every file has it, unless it has a `postal_layout`.
         postal_layout: If set, a full file identifies people only by these columns.
+        not_on_list: The kind of list that the contract excludes, if any.
         takes_code: Whether a full file has the column `code`, whose text is entered for each export.
     """
 
@@ -193,6 +216,7 @@ class Terms:
     postal_layout: tuple[Column, ...]
     other_columns: tuple[Column, ...]
     filters: tuple[Group, ...]
+    not_on_list: str
     one_row_per: tuple[str, str] | None
     brand: str
     takes_code: bool
@@ -223,6 +247,10 @@ class Terms:
         if self.postal_layout and not self.is_delta:
             return [*self.postal_layout, *(each for each in self.other_columns if each in (*ATTRIBUTES, *NOTE_LINES))]
         return list(dict.fromkeys([self.key, *self.other_columns]))
+
+    @property
+    def groups(self) -> tuple[Group, ...]:
+        return (*self.filters, (Condition.of_list(self.not_on_list),)) if self.not_on_list else self.filters
 
     @property
     def has_code(self) -> bool:
@@ -268,6 +296,7 @@ CHOICES: dict[str, tuple[Any, ...]] = {
     "key": (*KEYS, ID, KEYS[1]),
     "postal_layout": (*[()] * 6, *POSTAL_LAYOUTS),
     "one_row_per": (*[None] * 40, *ONE_ROW_RULES),
+    "not_on_list": (*[""] * 12, *COLUMNS),
     "takes_code": (False, False, True),
     "too_long": ("hold", "cut", "cut"),
     "brand": ("acme", "100% acme"),
@@ -354,7 +383,7 @@ class Selection:
     waterfall: list[tuple[str, int]]
 
 
-def select(records: Iterable[Record], excluded: set[str], terms: Terms, mailing: Mailing) -> Selection:
+def select(records: Iterable[Record], excluded: set[str], lists: Lists, terms: Terms, mailing: Mailing) -> Selection:
     """Apply a contract to records, which are ordered from the oldest contact to the newest."""
     remaining = list(records)
     waterfall = []
@@ -364,11 +393,11 @@ def select(records: Iterable[Record], excluded: set[str], terms: Terms, mailing:
             waterfall.append((step, len(remaining) - len(kept)))
         remaining[:] = kept
 
-    for group in terms.filters:
-        keep("contract_condition", _meeting(group, remaining))
+    for group in terms.groups:
+        keep("contract_condition", _meeting(group, remaining, lists))
     contract_size = sum(each.id not in excluded for each in remaining)
     for group in mailing.groups:
-        keep("export_condition", _meeting(group, remaining))
+        keep("export_condition", _meeting(group, remaining, lists))
     keep("listed_ids", [each for each in remaining if mailing.ids is None or each.id in mailing.ids])
     keep("privacy_requests", [each for each in remaining if each.id not in excluded])
     if rule := terms.one_row_per or mailing.one_row_per:
@@ -381,8 +410,8 @@ def select(records: Iterable[Record], excluded: set[str], terms: Terms, mailing:
     return Selection(rows, remaining, contract_size, waterfall)
 
 
-def _meeting(group: Group, records: list[Record]) -> list[Record]:
-    return [each for each in records if any(condition.holds(each) for condition in group)]
+def _meeting(group: Group, records: list[Record], lists: Lists) -> list[Record]:
+    return [each for each in records if any(condition.holds(each, lists) for condition in group)]
 
 
 def _wins(record: Record, records: list[Record], key: str, prefer: str) -> bool:
