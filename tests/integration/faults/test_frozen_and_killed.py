@@ -84,7 +84,9 @@ def test_suspended_worker_does_not_publish_a_failed_export(point: str, spool: Pa
 
     assert (reload(job).status, reload(job).failure_reason) == (Status.FAILED, FailureReason.NOT_DELIVERED)
     assert get_transitions(job) == TAKEN_OVER
-    assert '"not_owner"' in get_evidence(job)[-1]
+    *_, refusal, clean_up = get_evidence(job)
+    assert '"not_owner"' in refusal
+    assert '"cleaned_up"' in clean_up
     assert (recipient.list_files(), list(spool.iterdir())) == ([], [])
 
 

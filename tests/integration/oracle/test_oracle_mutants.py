@@ -89,7 +89,7 @@ FAULTS: dict[str, tuple[AbstractContextManager[Any], str]] = {
     ),
     "an erasure keeps former identifiers": (
         patch_function("exports_erase", "f.contact_id = l.contact_id", "false"),
-        "I15: after the erasure",
+        "I15: after the erasure|.*erased_values_kept",
     ),
 }
 

@@ -298,7 +298,10 @@ def test_baseline_keeps_an_erased_contact_until_the_partner_acknowledges_removal
 def test_erasure_can_skip_waiting_for_a_delta_acknowledgment(
     series: ExportSeries,
 ) -> None:
-    assert erase_keys(Contact.objects.get(external_id=ONE).id, series.recipient.destination.id) == []
+    number = Contact.objects.get(external_id=ONE).id
+    delete(series.recipient.tenant, ONE)
+
+    assert erase_keys(number, series.recipient.destination.id) == []
     assert [row.key for row in DeltaRow.objects.all()] == [ZERO]
 
 

@@ -302,6 +302,11 @@ class Driver:
     def lift(self, request_id: UUID) -> None:
         run_as("api", requests.lift_request, PrivacyRequest.objects.get(id=request_id), USER, "Consented again")
 
+    def dismiss_removals(self, request_id: UUID) -> None:
+        for destination in self.destinations:
+            request = PrivacyRequest.objects.get(id=request_id)
+            run_as("api", requests.dismiss_removal, request, destination, USER, "Informed by telephone")
+
     def process_requests(self) -> None:
         """Run the privacy job for this tenant only, because its partners must act on notices at once."""
         others = PrivacyRequest.objects.exclude(tenant=self.tenant).exclude(process_at=None)

@@ -44,7 +44,7 @@ STEPS_PER_HISTORY = 100
 MAX_REQUESTS = 4
 """The number of requests in force per tenant. More would leave few people in the files."""
 FAULTS = (Outcome.UNKNOWN_ARRIVED, Outcome.UNKNOWN_LOST, Outcome.FAILED, Outcome.LEFT_BEHIND, Outcome.LOST_BY_PARTNER)
-MOMENTS = (*["authorize.before"] * 3, "authorize.after", "delivery.after_intent")
+MOMENTS = (*["authorize.before", "authorize.after"] * 2, "delivery.after_intent")
 """The failpoints at which something else can happen during an export."""
 
 
@@ -72,7 +72,7 @@ class Run:
 
 
 class Company:
-    """A tenant with its CRM and partners. Each public method is a step."""
+    """A tenant with its CRM and partners. `list_steps` names the methods that are steps."""
 
     def __init__(
         self, product: Driver, crm: Crm, rng: Random, log: Callable[[str], None], counts: Counter[str]
@@ -135,8 +135,10 @@ class Company:
         return [each for each in requests if each.person not in exempt]
 
     def review(self) -> None:
+        self._review(self.rng.choice(self.store.requests))
+
+    def _review(self, request: Request) -> None:
         """Let the officer finish a request. If it is an erasure and is then complete, nothing of the person is left."""
-        request = self.rng.choice(self.store.requests)
         self.log(f"review {request}")
         self.store.review(request)
         self.send_notices()
@@ -177,6 +179,14 @@ class Company:
         ids = self.store.latest.keys()
         for partner, records in zip(self.partners, self.product.get_disclosures(ids), strict=True):
             partner.check_disclosures(records, ids)
+
+    def finish(self) -> None:
+        """End the history. Few erasures complete by themselves, so the officer stops waiting for one's removal rows."""
+        self.send_notices()
+        self.check_disclosures()
+        for request in [each for each in self.store.requests if each.is_erasure][:1]:
+            self.product.dismiss_removals(request.id)
+            self._review(request)
 
     def expire(self) -> None:
         """Note that the retention period has ended, and check what is left."""
@@ -361,7 +371,7 @@ class Company:
             run.promised = [each for each in store.latest.values() if any(one.covers(each) for one in store.requests)]
 
         hooks: Hooks = [("build.before", note_build), ("authorize.before", note_authorization)]
-        if self.rng.random() < 0.25:
+        if self.rng.random() < 0.3:
             moment = self.rng.choice(MOMENTS)
             hooks.insert(0, (moment, partial(self._interfere, run, partner, moment)))
         return [*hooks, ("delivery.after_close", note_upload)]
@@ -512,8 +522,7 @@ def run_history(servers: Servers, seed: int, steps: int, counts: Counter[str], l
         counts.update(["steps", step.__name__])
     log.append("the end")
     for company in companies:
-        company.send_notices()
-        company.check_disclosures()
+        company.finish()
     violations = find_violations()
     assert not violations, violations
 
