@@ -32,5 +32,11 @@ def test_invariants_hold_in_a_long_random_run(servers: Servers) -> None:
     report = ", ".join(f"{label}: {counts[label]}" for label in REPORTED)
     print(f"\nEXPORT_TEST_SEED={seed}\n{report}\n{dict(sorted(counts.items()))}")  # noqa: T201 - shown with -s
     exercised = {"erasures", "notices", "removal rows", "replacements", "rebuilds", "stopped publications", "holds"}
-    exercised |= {"decisions", "searches for erased values", "correct", "change_list", *(each.name.lower() for each in Outcome)}
+    exercised |= {
+        "decisions",
+        "searches for erased values",
+        "correct",
+        "change_list",
+        *(each.name.lower() for each in Outcome),
+    }
     assert steps < MIN_STEPS_FOR_COVERAGE or set(+counts) >= exercised
