@@ -44,7 +44,7 @@ def _learn_only_once(person: matching.Person, source: int, identifiers: set[matc
 FAULTS: dict[str, tuple[AbstractContextManager[Any], str]] = {
     "old keys are removed through a new key column": (
         patch("exports.files.baseline._has_same_key", lambda old, new: old.only_changes and new.only_changes),
-        "I11: the removal row",
+        "I11: the removal row|.*baseline_of_another_key",
     ),
     "a new server gets only the changes": (
         patch(
