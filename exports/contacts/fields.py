@@ -78,28 +78,28 @@ def add_field(
         )
 
 
-def original_sql(field: ContactField, table: str = "contact") -> sql.Composable:
+def original_sql(field: ContactField) -> sql.Composable:
     """Return an SQL expression for a contact field's original value, before normalization. An empty value is NULL.
 
-    `table` is the query's alias for the `contacts` table.
+    Like the other expressions here, it needs the alias `contact` for the `contacts` table.
     """
-    return _element_sql("originals", field, table)
+    return _element_sql("originals", field)
 
 
-def normalized_sql(field: ContactField, table: str = "contact") -> sql.Composable:
+def normalized_sql(field: ContactField) -> sql.Composable:
     """Return the SQL expression for a contact field's normalized value.
 
     The expression is NULL if the stored value is empty or invalid. `external_id` is used unchanged.
     """
-    return _element_sql("normalized", field, table)
+    return _element_sql("normalized", field)
 
 
-def is_invalid_sql(field: ContactField, table: str = "contact") -> sql.Composable:
+def is_invalid_sql(field: ContactField) -> sql.Composable:
     """Return an SQL condition that is true if a field's value could not be parsed."""
-    return sql.SQL("({} IS NULL AND {} IS NOT NULL)").format(normalized_sql(field, table), original_sql(field, table))
+    return sql.SQL("({} IS NULL AND {} IS NOT NULL)").format(normalized_sql(field), original_sql(field))
 
 
-def _element_sql(array: str, field: ContactField, table: str) -> sql.Composable:
+def _element_sql(array: str, field: ContactField) -> sql.Composable:
     if field.key == EXTERNAL_ID:
-        return sql.Identifier(table, EXTERNAL_ID)
-    return sql.SQL("{}[{}]").format(sql.Identifier(table, array), sql.Literal(field.position))
+        return sql.Identifier("contact", EXTERNAL_ID)
+    return sql.SQL("{}[{}]").format(sql.Identifier("contact", array), sql.Literal(field.position))

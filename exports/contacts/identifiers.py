@@ -23,7 +23,7 @@ from exports.contacts.normalization import fold
 from exports.contacts.phones import find_phones
 from exports.contacts.values import SPREADSHEET_ERRORS
 from exports.credentials import Secret, decrypt, encrypt
-from exports.models import Contact, ContactField, ContactStore
+from exports.models import ContactField, ContactStore
 from exports.states import FieldRole, FieldType, IdentifierKind
 
 MAX_SCANNED_LENGTH: Final = 2_000
@@ -46,10 +46,6 @@ class Identifiers(NamedTuple):
     phone_hashes: list[int]
     postal_hash: int | None
     name_hash: int | None
-
-    @classmethod
-    def of(cls, contact: Contact) -> "Identifiers":
-        return cls(*(getattr(contact, name) for name in cls._fields))
 
 
 class Hasher:
