@@ -25,6 +25,7 @@ from exports.models.base import ClockTimestamp
 from exports.models.imports import PAUSED_STATUSES
 
 THREADS: Final = 3
+"""Must equal the thread count of the `imports` process in `config.processes`."""
 MAX_SHORT_SECONDS: Final = 10
 MAX_INTERRUPTIONS: Final = 2
 MAX_PAUSE: Final = timedelta(days=7)

@@ -29,7 +29,7 @@ from exports.imports.contacts import ContactImporter, FieldImporter
 from exports.imports.importer import Importer
 from exports.imports.lists import ListFileImporter, RecipientImporter
 from exports.imports.objections import ObjectionImporter
-from exports.imports.report import Report, Risk
+from exports.imports.report import UNREADABLE, Report, Risk
 from exports.models import ContactImport, IdentifierList, ImportMode, ImportSource, ImportStatus, ImportTarget
 from exports.sql import execute
 
@@ -168,7 +168,7 @@ def _apply(importer: Importer, table: Table) -> tuple[Report, dict[str, Any]]:
     report = importer.apply(table)
     values = report.as_fields(table, get_hasher(importer.record.tenant_id))
     if report.counts["unreadable"] and not report.imported:
-        first = next(each for each in values["problems"] if each["message"].startswith("Unreadable"))
+        first = next(each for each in values["problems"] if each["message"].startswith(UNREADABLE))
         raise ContactDataError(f"No row could be read. Line {first['line']}: {first['message']}")
     return report, values
 
