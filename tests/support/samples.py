@@ -62,9 +62,9 @@ def csv_cell(value: str, delimiter: str = ",") -> str:
     return value
 
 
-def csv_file(rows: Iterable[Row], *, header: Row | None = COLUMNS, delimiter: str = ",", end: str = "\n") -> str:
+def csv_file(rows: Iterable[Row], *, delimiter: str = ",", end: str = "\n") -> str:
     """Return the expected content of a CSV file, computed without the code under test."""
-    lines = [] if header is None else [delimiter.join(header)]
+    lines = [delimiter.join(COLUMNS)]
     lines += [delimiter.join(csv_cell(value, delimiter) for value in row) for row in rows]
     return "".join(line + end for line in lines)
 

@@ -5,19 +5,14 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from django.contrib.auth.models import Group
 from django.db import connections
 from django.urls import URLResolver, get_resolver, resolve
 
-from exports.models import Tenant
 from tests.support.console.crawler import Page, list_pages, resolve_url
 from tests.support.console.page_data import PageData
-from tests.support.console.pages import signed_in
+from tests.support.console.pages import sign_in_with_all_roles
 from tests.support.console.query_plans import CapturedQuery, capture_queries, find_full_scans
 from tests.support.constants import ALIASES
-from tests.support.factories import (
-    UserFactory,
-)
 from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -41,12 +36,6 @@ def list_url_names() -> Iterator[str]:
             pending += each.url_patterns
         elif each.name is not None:
             yield str(each.name)
-
-
-def sign_in_with_all_roles(tenant: Tenant) -> RoleClient:
-    user = UserFactory.create(tenants=[tenant])
-    user.groups.set(Group.objects.all())
-    return signed_in(user)
 
 
 def capture_page_queries(web_client: RoleClient, page: Page) -> list[CapturedQuery]:

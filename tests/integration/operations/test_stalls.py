@@ -5,7 +5,6 @@ from typing import Any
 from unittest.mock import patch
 
 import pytest
-from django.contrib.auth.models import Group
 from django.core.mail import EmailMessage
 
 from exports.actions import run_schedules
@@ -17,7 +16,7 @@ from exports.queue import jobs
 from exports.states import HoldCause
 from reconciliation import polling
 from tests.support.alerts import check_firing, read_labels, scrape_metrics
-from tests.support.console.pages import EXPORTS, sign_in_as, signed_in, text_of
+from tests.support.console.pages import EXPORTS, sign_in_as, sign_in_with_all_roles, text_of
 from tests.support.constants import ALIASES
 from tests.support.factories import (
     BackgroundJobFactory,
@@ -28,11 +27,10 @@ from tests.support.factories import (
     ScheduleFactory,
     SyncFactory,
     TenantFactory,
-    UserFactory,
 )
 from tests.support.monitoring import ALL_COMPONENTS, set_heartbeats
 from tests.support.privacy import deliver, suppress
-from tests.support.roles import RoleClient, run_as
+from tests.support.roles import run_as
 from tests.support.stalls import CREATE_WORK, STOPPED_PROCESSES, ago
 from tests.support.transitions import backdate_creation
 from tests.support.worker import LocalWorker
@@ -46,12 +44,6 @@ SECRET = "zoe@example.org"
 @pytest.fixture(autouse=True)
 def _healthy_processes() -> None:
     set_heartbeats(*ALL_COMPONENTS)
-
-
-def sign_in_with_all_roles(tenant: Tenant) -> RoleClient:
-    user = UserFactory.create(tenants=[tenant])
-    user.groups.set(Group.objects.all())
-    return signed_in(user)
 
 
 def read_overview(tenant: Tenant) -> str:

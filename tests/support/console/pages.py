@@ -8,9 +8,11 @@ from html.parser import HTMLParser
 from typing import Any
 
 import pytest
+from django.contrib.auth.models import Group
 
 from exports.access import GROUPS
 from exports.actions import bulk_action
+from exports.models import Tenant
 from tests.support.factories import UserFactory
 from tests.support.roles import RoleClient, run_as
 
@@ -37,6 +39,12 @@ def signed_in(user: Any) -> RoleClient:
 def sign_in_as(group: str, *tenants: Any, **values: Any) -> RoleClient:
     """Create a user with a role in the given tenants, and return a signed-in test client."""
     return signed_in(UserFactory.create(tenants=tenants, role=group, **values))
+
+
+def sign_in_with_all_roles(tenant: Tenant) -> RoleClient:
+    user = UserFactory.create(tenants=[tenant])
+    user.groups.set(Group.objects.all())
+    return signed_in(user)
 
 
 def text_of(response: Any) -> str:
