@@ -56,7 +56,6 @@ class PeriodicThread:
         self._thread = threading.Thread(target=self._run, name=name, daemon=True)
 
     def start(self) -> Self:
-        """Start the thread."""
         self._thread.start()
         return self
 

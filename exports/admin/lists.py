@@ -45,7 +45,6 @@ class KeysetChangeList(CursorChangeList):
     page: Page[Model]
 
     def get_title(self) -> str:
-        """Return the model admin's `list_title`, which is empty by default."""
         return str(self.model_admin.list_title)
 
     def load_page(self, request: HttpRequest, rows: QuerySet[Model]) -> list[Model]:

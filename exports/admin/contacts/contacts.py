@@ -77,15 +77,12 @@ class ContactView(ConsoleView):
 
     @cached_property
     def contact(self) -> Contact:
-        """The contact identified by the URL."""
         return get_object_or_404(tenant_scope(self.request).narrow(Contact.all_objects.all()), id=self.kwargs["pk"])
 
     def get_title(self) -> str:
-        """Return the contact's ID."""
         return str(self.contact)
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return a breadcrumb that links to the contact list."""
         return [(_("Contacts"), reverse("admin:exports_contact_changelist"))]
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:

@@ -95,11 +95,9 @@ class FieldFormView(ConsoleFormView):
         return get_object_or_404(fields, id=self.kwargs["pk"]) if self.kwargs else None
 
     def get_title(self) -> str:
-        """Return a title that names the contact field being edited, or the tenant to which a field is being added."""
         return self.field.label if self.field else _("Add a field to {}").format(self.tenant)
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return a breadcrumb that links to the list of contact fields."""
         return [(_("Fields"), reverse("admin:fields"))]
 
     def get_initial(self) -> dict[str, Any]:
@@ -171,15 +169,12 @@ class DeleteFieldView(ConsoleFormView):
 
     @cached_property
     def field(self) -> ContactField:
-        """The contact field identified by the URL."""
         return get_object_or_404(tenant_scope(self.request).narrow(ContactField.objects.all()), id=self.kwargs["pk"])
 
     def get_title(self) -> str:
-        """Return a title with the field's label."""
         return _("Delete the field {} and its values?").format(self.field.label)
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return a breadcrumb that links to the list of contact fields."""
         return [(_("Fields"), reverse("admin:fields"))]
 
     def form_valid(self, form: forms.Form) -> HttpResponse:

@@ -94,12 +94,10 @@ class ImportsMixin(ConsoleMixin):
     kwargs: dict[str, Any]
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return a breadcrumb that links to the import list."""
         return [(_("Imports"), reverse("admin:imports"))]
 
     @cached_property
     def record(self) -> ContactImport:
-        """The `ContactImport` whose ID is in the URL."""
         return get_object_or_404(tenant_scope(self.request).narrow(ContactImport.objects.all()), id=self.kwargs["pk"])
 
 
@@ -132,7 +130,6 @@ class UploadView(ImportsMixin, ConsoleFormView):
     form_class = UploadForm
 
     def get_title(self) -> str:
-        """Return a title that names the tenant into which the contacts will be imported."""
         return _("Import contacts into {}").format(self.tenant)
 
     def form_valid(self, form: UploadForm) -> HttpResponse:
@@ -204,11 +201,9 @@ class MappingView(ImportsMixin, ConsoleFormView):
         return super().dispatch(request, *args, **kwargs)
 
     def get_title(self) -> str:
-        """Return a title that names the import's source: an uploaded file or a database sync."""
         return _("Map the columns of {}").format(ImportSummary(self.record).name)
 
     def get_cancel_url(self) -> str:
-        """Return the URL of the import's page."""
         return ImportSummary(self.record).url
 
     def get_form_kwargs(self) -> dict[str, Any]:
@@ -230,7 +225,6 @@ class ImportView(ImportsMixin, ConsoleView):
     template_name = "admin/exports/contacts/import.html"
 
     def get_title(self) -> str:
-        """Return the import's name."""
         return ImportSummary(self.record).name
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:

@@ -137,7 +137,6 @@ class SyncMixin(ImportsMixin):
 
     @cached_property
     def sync(self) -> DatabaseSync:
-        """The sync identified by the URL."""
         return get_object_or_404(tenant_scope(self.request).narrow(DatabaseSync.objects.all()), id=self.kwargs["pk"])
 
 
@@ -164,7 +163,6 @@ class SyncFormView(SyncMixin, ConsoleFormView):
         return response
 
     def get_title(self) -> str:
-        """Return the name of the database sync, or "Connect a database to <tenant>" for a new sync."""
         return self.sync.name if self.kwargs else _("Connect a database to {}").format(self.tenant)
 
     def get_form_kwargs(self) -> dict[str, Any]:
@@ -207,7 +205,6 @@ class DeleteSyncView(SyncMixin, ConsoleFormView):
     is_dangerous = True
 
     def get_title(self) -> str:
-        """Return a title that names the sync."""
         return _("Delete {}?").format(self.sync)
 
     def form_valid(self, _form: forms.Form) -> HttpResponse:

@@ -52,7 +52,6 @@ class AddSubscriptionView(ConsoleFormView):
     title = gettext_lazy("Add a notification")
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return a breadcrumb that links to the notification list."""
         return [(_("Notifications"), reverse("admin:exports_subscription_changelist"))]
 
     def get_form_kwargs(self) -> dict[str, Any]:
@@ -75,11 +74,9 @@ class SubscriptionView(AddSubscriptionView):
 
     @cached_property
     def subscription(self) -> Subscription:
-        """The notification subscription identified by the URL."""
         return get_object_or_404(find_subscriptions(self.request), pk=self.kwargs["pk"])
 
     def get_title(self) -> str:
-        """Return a page title that includes the notification channel, such as Slack or a webhook."""
         return str(self.subscription)
 
     def get_form_kwargs(self) -> dict[str, Any]:
@@ -126,7 +123,6 @@ class BaseWebhookView(ConsoleFormView):
         return get_object_or_404(find_subscriptions(self.request), pk=self.kwargs["pk"], channel=Channel.WEBHOOK)
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return breadcrumbs that link to the notification list and the webhook's page."""
         return [
             (_("Notifications"), reverse("admin:exports_subscription_changelist")),
             (str(self.webhook), reverse("admin:exports_subscription_change", args=[self.webhook.pk])),
@@ -184,7 +180,6 @@ class RedeliverView(BaseWebhookView):
         return get_object_or_404(events, number=self.kwargs["number"])
 
     def get_title(self) -> str:
-        """Return a title that names the event."""
         return _("Redeliver event {}: {}").format(self.event.number, _get_title(self.event.kind))
 
     def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature

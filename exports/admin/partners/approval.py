@@ -181,7 +181,6 @@ class VersionView(PartnerMixin, ConsoleFormView):
         return found.describe(self.destination.tenant_id) if found else ""
 
     def get_title(self) -> str:
-        """Return a title that includes the partner's name and the contract's version number."""
         return f"Contract with {self.destination.name}, version {self.version.version}"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:

@@ -66,7 +66,6 @@ class PartnerMixin(ConsoleMixin):
         return get_fields(self.destination.tenant_id)
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return breadcrumbs that link to the partner."""
         return get_breadcrumbs(self.destination)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:

@@ -105,7 +105,6 @@ class EditorMixin(PartnerMixin):
         return may_count(self.request, contract, find_contract(self.destination.active_contract_id))
 
     def get_title(self) -> str:
-        """Return a title that names the partner."""
         return f"Contract with {self.destination.name}"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:

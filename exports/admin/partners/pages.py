@@ -56,11 +56,9 @@ class PartnerView(PartnerMixin, ConsoleView):
     template_name = "admin/exports/partner/partner.html"
 
     def get_title(self) -> str:
-        """Return a title that names the partner."""
         return self.destination.name
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return a breadcrumb that links to the partner list."""
         return get_breadcrumbs()
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:

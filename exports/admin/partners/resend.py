@@ -32,7 +32,6 @@ class ResendView(PartnerMixin, ConsoleFormView):
     submit_label = "Resend all contacts"
 
     def get_title(self) -> str:
-        """Return a title that names the partner."""
         return f"Resend all contacts to {self.destination.name}"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:

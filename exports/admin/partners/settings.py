@@ -54,11 +54,9 @@ class AddPartnerView(ConsoleFormView):
     submit_label = "Continue"
 
     def get_title(self) -> str:
-        """Return the page title, which includes the tenant's name."""
         return f"Add a partner of {self.tenant.name}"
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return a breadcrumb that links to the partner list."""
         return get_breadcrumbs()
 
     def get_initial(self) -> dict[str, Any]:
@@ -99,7 +97,6 @@ class SettingsView(PartnerMixin, ConsoleFormView):
     form_class = SettingsForm
 
     def get_title(self) -> str:
-        """Return a title that names the partner."""
         return f"Settings of {self.destination.name}"
 
     def get_initial(self) -> dict[str, Any]:

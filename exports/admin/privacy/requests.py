@@ -97,11 +97,9 @@ class RequestMixin(ConsoleMixin):
         return matches
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return a breadcrumb that links to the list of privacy requests."""
         return [(_("Privacy requests"), reverse("admin:privacy_requests"))]
 
     def get_success_url(self) -> str:
-        """Return the URL of the privacy request's page."""
         return reverse("admin:privacy_request", args=[self.privacy_request.id])
 
 
@@ -117,7 +115,6 @@ class RequestView(RequestMixin, ConsoleView):
     template_name = "admin/exports/privacy/request.html"
 
     def get_title(self) -> str:
-        """Return the privacy request's display name."""
         return str(self.privacy_request)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
@@ -199,7 +196,6 @@ class ActionView(RequestMixin, ConsoleFormView):
     effect: Promise
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return breadcrumbs that link to the list of privacy requests and to this privacy request's page."""
         return [*super().get_breadcrumbs(), (str(self.privacy_request), self.get_success_url())]
 
 
@@ -267,7 +263,6 @@ class DismissView(ActionView):
         return get_object_or_404(Destination, tenant=self.privacy_request.tenant_id, id=self.kwargs["destination_id"])
 
     def get_title(self) -> str:
-        """Return a title made of the submit button's label and the partner's name."""
         return f"{self.submit_label}: {self.destination}"
 
 

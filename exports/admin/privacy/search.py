@@ -93,7 +93,6 @@ class SearchView(ConsoleFormView):
     title = _("Find a person")
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return a breadcrumb that links to the list of privacy requests."""
         return [(str(_("Privacy requests")), reverse("admin:privacy_requests"))]
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:

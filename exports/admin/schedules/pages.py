@@ -39,7 +39,6 @@ class AddScheduleView(SelectionFormView):
     audit_action = "Created schedule"
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return a breadcrumb that links to the schedule list."""
         return [(_("Schedules"), reverse("admin:exports_schedule_changelist"))]
 
     def form_valid(self, form: ScheduleForm) -> HttpResponse:
@@ -67,7 +66,6 @@ class ScheduleView(AddScheduleView):
 
     @cached_property
     def schedule(self) -> Schedule:
-        """The schedule identified by the URL."""
         schedules = Schedule.objects.select_related("destination", "selection")
         in_scope = tenant_scope(self.request).narrow(schedules, "destination__tenant_id")
         return get_object_or_404(in_scope, id=self.kwargs["schedule_id"])

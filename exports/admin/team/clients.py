@@ -81,12 +81,10 @@ class BaseClientView(ConsoleFormView):
 
     @cached_property
     def client(self) -> Client:
-        """The API client whose ID is in the URL."""
         clients = tenant_scope(self.request).narrow(Client.objects.all(), "tenants").distinct()
         return get_object_or_404(clients, id=self.kwargs["client_id"])
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return breadcrumbs that link to the list of API clients and to this client's page."""
         return [
             (_("API clients"), reverse("admin:exports_client_changelist")),
             (self.client.name, reverse("admin:exports_client_change", args=[self.client.id])),
@@ -102,7 +100,6 @@ class AddClientView(ConsoleFormView):
     title = gettext_lazy("Add an API client")
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return a breadcrumb that links to the list of API clients."""
         return [(_("API clients"), reverse("admin:exports_client_changelist"))]
 
     def get_form_kwargs(self) -> dict[str, Any]:
@@ -126,11 +123,9 @@ class ClientView(BaseClientView):
     form_class = ClientForm
 
     def get_title(self) -> str:
-        """Return the client's name."""
         return self.client.name
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return a breadcrumb that links to the list of API clients."""
         return super().get_breadcrumbs()[:1]
 
     def get_form_kwargs(self) -> dict[str, Any]:
@@ -283,11 +278,9 @@ class RevokeTokenView(BaseClientView):
 
     @cached_property
     def token(self) -> ClientToken:
-        """The API token identified by the URL."""
         return get_object_or_404(self.client.tokens, prefix=self.kwargs["prefix"])
 
     def get_title(self) -> str:
-        """Return the page title, which includes the first characters of the API token."""
         return _("Revoke token {}").format(self.token)
 
     def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature

@@ -54,7 +54,6 @@ class InviteView(ConsoleFormView):
     submit_label = gettext_lazy("Create invitation")
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return breadcrumbs that link to the Team page."""
         return [(_("Team"), reverse("admin:team"))]
 
     def get_form_kwargs(self) -> dict[str, Any]:
@@ -93,15 +92,12 @@ class InvitationView(ConsoleView):
 
     @cached_property
     def invitation(self) -> Invitation:
-        """The invitation identified by the URL."""
         return get_object_or_404(find_invitations(tenant_scope(self.request)), id=self.kwargs["invitation_id"])
 
     def get_title(self) -> str:
-        """Return a page title that contains the invitee's email address."""
         return _("Invitation for {}").format(self.invitation.email)
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return breadcrumbs that link to the Team page."""
         return [(_("Team"), reverse("admin:team"))]
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:

@@ -67,15 +67,12 @@ class BaseMemberView(ConsoleFormView):
 
     @cached_property
     def member(self) -> User:
-        """The user identified by the URL."""
         return get_object_or_404(find_members(tenant_scope(self.request)), id=self.kwargs["user_id"])
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return breadcrumbs that link to the Team page and the user."""
         return [(_("Team"), reverse("admin:team")), (self.member.username, self.get_cancel_url())]
 
     def get_cancel_url(self) -> str:
-        """Return the URL of the team member's page."""
         return reverse("admin:team_member", args=[self.member.id])
 
 
@@ -87,11 +84,9 @@ class MemberView(BaseMemberView):
     form_class = MemberForm
 
     def get_title(self) -> str:
-        """Return the username."""
         return self.member.username
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return breadcrumbs that link to the Team page."""
         return super().get_breadcrumbs()[:1]
 
     def get_form_kwargs(self) -> dict[str, Any]:

@@ -74,11 +74,9 @@ class TenantFormView(ConsoleFormView):
         return get_object_or_404(tenants, id=self.kwargs["tenant_id"]) if self.kwargs else None
 
     def get_title(self) -> str:
-        """Return the title for adding or editing a tenant."""
         return _("Edit tenant") if self.instance else _("Add a tenant")
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return breadcrumbs that link to the list page."""
         return [(_("Tenants"), reverse("admin:exports_tenant_changelist"))]
 
     def get_form_kwargs(self) -> dict[str, Any]:
