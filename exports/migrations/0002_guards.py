@@ -12,8 +12,8 @@ Each kind of violation has its own SQLSTATE:
 
 The table owner is exempt from these checks so that fixtures can be loaded. Unknown roles, including
 superusers, are rejected. Table names are schema-qualified so that temporary tables cannot shadow them.
-The triggers have no WHEN clauses. PostgreSQL would parse such a clause for every statement, which takes
-more time than the clause saves.
+The triggers on the protocol tables have no WHEN clauses. PostgreSQL would parse such a clause for every
+statement, which takes more time than the clause saves.
 """
 
 from django.db import migrations

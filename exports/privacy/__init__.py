@@ -1,1 +1,1 @@
-"""Privacy features: suppressions, erasure, records of disclosures, and privacy notices."""
+"""Privacy requests, erasure, records of disclosures, and privacy notices."""
