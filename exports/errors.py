@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+INTERNAL_ERROR = "An internal error occurred ({}). It is retried; see the log."
+
 
 class ExportError(Exception):
     """The export operation failed."""
@@ -53,4 +55,4 @@ def redact(error: Exception) -> RedactedError:
 
 def describe_internal_error(error: Exception) -> str:
     """Return the text to record on the item of background work that raised `error`."""
-    return f"An internal error occurred ({type(error).__name__}). It is retried; see the log."
+    return INTERNAL_ERROR.format(type(error).__name__)

@@ -18,6 +18,7 @@ from django.db.models.functions import Coalesce, Greatest, Now
 from django.utils import timezone
 
 from exports.access import TenantScope
+from exports.errors import INTERNAL_ERROR
 from exports.imports.background import describe_wait
 from exports.models import (
     BackgroundJob,
@@ -44,6 +45,7 @@ from exports.queries.exports import visible_exports
 from exports.queries.rewinds import find_open_rewind
 from exports.queue.broker import is_broker_ready
 from exports.queue.heartbeats import BEAT, MAX_PROCESS_AGE_SECONDS, QUEUES, ComponentStatus, read_heartbeats
+from exports.queue.jobs import find_export_problem
 from exports.states import TERMINAL, HoldCause, Status
 
 MAX_STALLS: Final = 25
@@ -197,6 +199,11 @@ def _blame(stall: Stall, problem: str) -> Stall:
     return replace(stall, cause=Cause.FAILED, reason=problem) if problem else stall
 
 
+def _blame_exception(stall: Stall, exports: Q) -> Stall:
+    error_type = find_export_problem(ExportJob.objects.filter(exports))
+    return _blame(stall, error_type and INTERNAL_ERROR.format(error_type))
+
+
 def _blame_rewind(stall: Stall) -> Stall:
     if stall.cause is Cause.UNKNOWN and find_open_rewind():
         return replace(stall, cause=Cause.HOLD, reason="It waits for the review of a database rewind.")
@@ -215,7 +222,8 @@ def _find_exports(scope: TenantScope) -> Iterator[Stall]:
             if is_busy is None:
                 is_busy = _find_attempts(TenantScope(None)).filter(lease_expires_at__gt=Now()).exists()
             reason = "The partner's limit of concurrent exports is reached." if held else "The workers are busy."
-            yield replace(stall, cause=Cause.BUSY, reason=reason) if held or is_busy else stall
+            stall = replace(stall, cause=Cause.BUSY, reason=reason) if held or is_busy else stall
+            yield _blame_exception(stall, Q(destination_id=waiting.destination.id, status=Status.QUEUED))
 
 
 def _find_attempts(scope: TenantScope) -> QuerySet[ExportJob]:
@@ -242,7 +250,7 @@ def _find_expired_attempts(scope: TenantScope) -> Iterator[Stall]:
         reason = "Its worker stopped, and recovery has not taken it over."
         if job.status == Status.DELIVERING:
             reason += " Recovery may be waiting for the partner's server."
-        yield Stall(Work.RECOVERY, job, job.destination.name, job.due, reason=reason)
+        yield _blame_exception(Stall(Work.RECOVERY, job, job.destination.name, job.due, reason=reason), Q(id=job.id))
 
 
 def _find_schedules(scope: TenantScope) -> Iterator[Stall]:
@@ -295,8 +303,9 @@ def _find_imports(scope: TenantScope) -> Iterator[Stall]:
 
 
 def _find_syncs(scope: TenantScope) -> Iterator[Stall]:
-    for sync in _list_overdue(scope.narrow(DatabaseSync.objects.filter(tenant__is_active=True)), F("next_run_at")):
-        yield Stall(Work.SYNCS, sync, sync.name, sync.due)
+    syncs = scope.narrow(DatabaseSync.objects.filter(tenant__is_active=True, next_run_at__lte=Now()))
+    for sync in _list_overdue(syncs, F("next_run_at"), or_failed=~Q(problem="")):
+        yield _blame(Stall(Work.SYNCS, sync, sync.name, sync.due), sync.problem)
 
 
 def _find_privacy_requests(scope: TenantScope) -> Iterator[Stall]:

@@ -7,7 +7,6 @@ These files are called responses. A response counts as proof of a delivery only 
 - The file appeared after the delivery.
 """
 
-import re
 from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -15,10 +14,10 @@ from datetime import datetime, timedelta
 from typing import Final
 from uuid import UUID
 
-from django.db.models import Exists, OuterRef, Q, QuerySet
+from django.db.models import Q, QuerySet
 
 from exports.contracts.contract import Account, ResponseFile
-from exports.contracts.versions import find_contract
+from exports.delivery.responses import read_hashes
 from exports.delivery.session import SftpSession
 from exports.delivery.verdicts.evidence import (
     AboutToPublish,
@@ -33,10 +32,10 @@ from exports.delivery.verdicts.evidence import (
 from exports.delivery.verdicts.facts import Case
 from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, evaluate
 from exports.failpoints import failpoint
-from exports.models import DestinationContract, ExportAttemptEvent, ExportJob
-from exports.models.base import EvidenceJSON
+from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import find_same_name_exports, load_case, load_cases, read_expected_file
-from exports.states import EventKind, Status
+from exports.queries.responses import find_awaiting_response, has_response
+from exports.states import Status
 from reconciliation.managers import outcomes
 
 MAX_EXPORTS_PER_POLL: Final = 500
@@ -44,15 +43,8 @@ MAX_EXPORTS_PER_POLL: Final = 500
 
 If more exports are waiting, the poll takes a random sample, so that every export is eventually checked.
 """
-MAX_RESPONSE_BYTES: Final = 16_384
-"""The size limit for reading a partner's acknowledgment or rejection file.
-
-A file within the limit is searched for SHA-256 hashes. The content of a larger file is ignored.
-"""
 COLLECTOR: Final = "rule:acknowledgment"
 """The value that this module writes to the `observed_by` and `reconciled_by` fields."""
-
-_HASH: Final = re.compile(rb"(?<![0-9A-Za-z])[0-9A-Fa-f]{64}(?![0-9A-Za-z])")
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,30 +57,8 @@ class AwaitedResponse:
 
 
 def find_unacknowledged(destination_id: UUID, since: datetime) -> list[ExportJob]:
-    """Return the exports that the partner may still acknowledge or reject.
-
-    An export with an unknown outcome always qualifies. A completed export qualifies until the partner sends
-    a final response, or until the contract's response deadline passes. If more than `MAX_EXPORTS_PER_POLL`
-    exports qualify, a random sample of that size is returned.
-
-    The `since` argument is the time of the last successful poll. Deadlines are compared with that time rather
-    than the current time, so that a rejection is not missed after a pause or an outage.
-    """
-    version_ids: dict[tuple[int, bool], list[str]] = defaultdict(list)
-    for version_id in DestinationContract.objects.filter(destination_id=destination_id).values_list("id", flat=True):
-        contract = find_contract(version_id)
-        if contract is not None and (contract.acknowledgment_name or contract.rejection_name):
-            version_ids[contract.acknowledgment_hours, bool(contract.rejection_name)].append(str(version_id))
-    claims = ExportAttemptEvent.objects.filter(
-        job_id=OuterRef("id"), attempt_id=OuterRef("attempt_id"), kind=EventKind.CLAIMED
-    )
-    awaited = Q(status=Status.OUTCOME_UNKNOWN)
-    for (hours, may_reject), ids in version_ids.items():
-        # A partner can acknowledge receipt and reject the content later.
-        has_final_response = _has_response(accepted=False) if may_reject else _has_response()
-        is_recent = Q(status=Status.COMPLETED, delivery_authorized_at__gt=since - timedelta(hours=hours))
-        awaited |= is_recent & Exists(claims.filter(detail__in=ids)) & ~has_final_response
-    return list(ExportJob.objects.filter(awaited, destination_id=destination_id).order_by("?")[:MAX_EXPORTS_PER_POLL])
+    """Return a random sample of at most `MAX_EXPORTS_PER_POLL` of the exports that await a response."""
+    return list(find_awaiting_response(destination_id, since).order_by("?")[:MAX_EXPORTS_PER_POLL])
 
 
 def list_awaited_responses(jobs: list[ExportJob], now: datetime) -> dict[Account, list[AwaitedResponse]]:
@@ -123,13 +93,6 @@ def collect_responses(session: SftpSession, responses: list[AwaitedResponse]) ->
                 _append(session, each, result)
 
 
-def _has_response(**fields: object) -> Exists:
-    """Return a filter for exports that have `Acknowledged` evidence with the given field values."""
-    events = ExportAttemptEvent.objects.filter(job_id=OuterRef("id"), attempt_id=OuterRef("attempt_id"))
-    evidence = events.filter(kind=EventKind.DELIVERY_EVIDENCE).alias(record=EvidenceJSON("detail"))
-    return Exists(evidence.filter(Q(record__contains={"kind": "acknowledged", **fields})))
-
-
 def _list_awaited(job: ExportJob, case: Case, now: datetime) -> Iterator[ResponseFile]:
     """Yield the acknowledgments and rejections that are still expected from the partner for an export.
 
@@ -158,7 +121,7 @@ def _append(session: SftpSession, awaited: AwaitedResponse, stat: StatResult) ->
     job = awaited.job
     case = awaited.case
     file = awaited.file
-    hashes = set() if file.disappears else _read_hashes(session, awaited, stat)
+    hashes = set() if file.disappears else read_hashes(session, file, stat, case.files[:1])
     is_stale = _is_stale(session, awaited, hashes)
     if session.is_broken:
         return
@@ -189,22 +152,6 @@ def _append_to_failed_original(replacement: ExportJob, file: ResponseFile) -> No
             observed_by=COLLECTOR,
             detail=encode(Acknowledged(binding=Binding.ATTEMPT, accepted=file.accepted, name=file.name)),
         )
-
-
-def _read_hashes(session: SftpSession, awaited: AwaitedResponse, stat: StatResult) -> set[str]:
-    """Return the SHA-256 hashes that appear in a partner's acknowledgment or rejection file.
-
-    Some partners write no such file and instead move the exported file to another folder. In that case,
-    return the hash of the exported file.
-
-    The content of an acknowledgment or rejection file is never stored, because it may include contact data.
-    """
-    data = awaited.case.files[0]
-    file = awaited.file
-    if stat.size == data.size and session.inspect(file.name, file.folder).sha256 == data.sha256:
-        return {data.sha256}
-    content = session.read(file.name, file.folder, MAX_RESPONSE_BYTES) or b""
-    return {found.decode().lower() for found in _HASH.findall(content)}
 
 
 def _is_stale(session: SftpSession, awaited: AwaitedResponse, hashes: set[str]) -> bool:
@@ -272,7 +219,7 @@ def _find_other_candidates(awaited: AwaitedResponse) -> QuerySet[ExportJob]:
         return ExportJob.objects.authorized_for_key(job.original_id).exclude(id=job.id)
     candidates = Q(delivery_authorized_at__gt=job.delivery_authorized_at)
     if not awaited.file.disappears:
-        candidates |= ~Q(_has_response(binding=Binding.ATTEMPT))
+        candidates |= ~Q(has_response(binding=Binding.ATTEMPT))
     return find_same_name_exports(job, contract).exclude(status=Status.FAILED).filter(candidates)
 
 

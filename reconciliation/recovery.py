@@ -29,6 +29,7 @@ from exports.failpoints import failpoint
 from exports.models import DatabaseRewind, ExportAttemptEvent, ExportJob
 from exports.models.base import ClockTimestamp
 from exports.queries.delivery_case import load_case
+from exports.queue.jobs import record_export_problem
 from exports.sql import execute
 from exports.states import Status, WriteResult
 from reconciliation.managers import outcomes
@@ -62,7 +63,7 @@ class Result(StrEnum):
         WAITING: The partner's server has not responded yet.
         CHANGED: Before the takeover could be applied, the lease was renewed or the attempt ended.
         SKIPPED: A transient error, such as a lock timeout, prevented the takeover.
-        FAILED: A permanent database error prevented the takeover. This indicates a bug.
+        FAILED: A permanent error prevented the takeover. This indicates a bug.
     """
 
     REQUEUED = "requeued"
@@ -181,12 +182,13 @@ class _Run:
                 case Failure.NOT_APPLIED:
                     return Result.SKIPPED
                 case Failure.ERROR:
-                    logger.exception("takeover_failed")
-                    return Result.FAILED
+                    return _record_failure(job, error)
                 case Failure.NO_RESPONSE:
                     raise
                 case failure:
                     assert_never(failure)
+        except Exception as error:  # noqa: BLE001 - one export must not keep the others from being recovered
+            return _record_failure(job, error)
         if result not in (Result.WAITING, Result.CHANGED):
             logger.info("attempt_taken_over", extra={"result": result})
         return result
@@ -270,6 +272,12 @@ _STATUS_BY_RESULT = {
     Result.NOT_DELIVERED: Status.FAILED,
     Result.OUTCOME_UNKNOWN: Status.OUTCOME_UNKNOWN,
 }
+
+
+def _record_failure(job: ExportJob, error: Exception) -> Result:
+    logger.error("takeover_failed", exc_info=error)
+    record_export_problem(job, error)
+    return Result.FAILED
 
 
 def _was_checked(case: Case) -> bool:

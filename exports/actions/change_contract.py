@@ -165,7 +165,7 @@ def decide_contract(
         choices = list_baseline_choices(versions) if is_approval else ()
         if choices and baseline not in choices:
             return ApprovalResult.BASELINE_NOT_CHOSEN
-        if is_approval and _overlaps(version):
+        if is_approval and _overlaps(version, has_access=not is_test_deferred):
             return ApprovalResult.OVERLAPS
         is_risky = is_approval and has_overwrite_risk(version)
         if is_risky and not accepts_overwrite_risk:
@@ -238,7 +238,7 @@ def has_overwrite_risk(version: DestinationContract) -> bool:
     return any(ConnectionReport.model_validate(report).refuses_taken_names is False for report in reports)
 
 
-def _overlaps(version: DestinationContract) -> bool:
+def _overlaps(version: DestinationContract, *, has_access: bool) -> bool:
     """Return whether a version overlaps another destination's contract.
 
     Approvals for the same account wait until this transaction ends, so that they cannot overlook each other.
@@ -248,7 +248,7 @@ def _overlaps(version: DestinationContract) -> bool:
         return False
     lock = {"account": f"approval {contract.account}"}
     execute("SELECT pg_advisory_xact_lock(hashtextextended(%(account)s, 0))", lock, prepare=False)
-    if found := find_overlap(version.destination_id, contract):
+    if found := find_overlap(version.destination, contract, has_access=has_access):
         # The approver is not told about another tenant's partner, so the log is the only way to find it.
         ids = {"destination_id": str(version.destination_id), "other_destination_id": str(found.destination.id)}
         logger.warning("contract_overlaps", extra=ids)

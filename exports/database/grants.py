@@ -212,6 +212,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "destinations": update("wake_requested_at"),
         "destination_contracts": READ,
         "contract_decisions": READ,
+        "connection_tests": READ,
         "destination_secrets": READ,
         "overwrite_agreements": READ,
         "holds": insert(HOLD) | update(f"{HOLD_END} {HOLD_REASON}"),

@@ -11,6 +11,7 @@ is gone. If the connection breaks, the delivery continues over a new connection.
 
 import time
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 from functools import partial
 from typing import BinaryIO, Final
 from uuid import UUID
@@ -27,6 +28,7 @@ from exports.delivery.delivery_connection import (
 )
 from exports.delivery.final_names import NOT_OBSERVED, FinalNames
 from exports.delivery.preflight import EarlierFile, PartnerRefusedError, remove_earlier_files, require_visibility
+from exports.delivery.responses import find_earlier_acknowledgment
 from exports.delivery.reused_names import find_existing_responses
 from exports.delivery.session import SftpSession
 from exports.delivery.temporary_files import (
@@ -213,6 +215,7 @@ class PartnerDelivery:
             refusal = None
         else:
             observed, refusal = self._temporaries.create_first(session, self._unpublished)
+        self._check_earlier_acknowledgment(session)
         if session.is_broken:
             return None
         if refusal is not None:
@@ -233,6 +236,12 @@ class PartnerDelivery:
         if reason is NotPublishedReason.ORIGINAL_DELIVERED:
             self._recorder.append_to_original(FoundByReplacement(files=observed))
         return reason
+
+    def _check_earlier_acknowledgment(self, session: SftpSession) -> None:
+        """Record an acknowledgment of the original, whose file the partner may have collected by now."""
+        if not self._case.original_acknowledged and (record := find_earlier_acknowledgment(session, self._case)):
+            self._recorder.append_to_original(record)
+            self._case = replace(self._case, original_acknowledged=True)
 
     def _hash_existing_file(self, session: SftpSession, observed: dict[str, StatResult]) -> None:
         """Hash any file on the server that has the same name as the data file.
@@ -294,6 +303,7 @@ class PartnerDelivery:
         if failures := [each.text for each in observed.values() if each.found is Found.NO_RESPONSE]:
             raise RetryableError("stat", failures[0], is_refusal=not session.is_broken)
         if not self._finals.before:
+            self._check_earlier_acknowledgment(session)
             self._existing_responses = find_existing_responses(session, self._contract, self._case.files[0].name)
         return observed
 

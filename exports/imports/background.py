@@ -5,6 +5,7 @@ import takes: a small file can delete a million contacts, and a sync depends on 
 a short one. If it turns out long while the other threads run long ones, it is rolled back and waits for them.
 """
 
+import logging
 import threading
 import time
 import uuid
@@ -18,11 +19,14 @@ from django.utils import timezone
 from exports import metrics
 from exports.contacts.lease import ImportStoppedError, lease_expiry
 from exports.contacts.lifecycle import finish_imports, start_sync
+from exports.errors import describe_internal_error
 from exports.imports.runner import run_import
 from exports.leases import claim_next, earliest, time_until
 from exports.models import ContactImport, DatabaseSync, ImportSource, ImportStatus
 from exports.models.base import ClockTimestamp
 from exports.models.imports import PAUSED_STATUSES
+
+logger = logging.getLogger(__name__)
 
 THREADS: Final = 3
 """Must equal the thread count of the `imports` process in `config.processes`."""
@@ -80,12 +84,17 @@ def schedule_imports() -> None:
     abandoned = ContactImport.objects.filter(status__in=PAUSED_STATUSES, created_at__lt=ClockTimestamp() - MAX_PAUSE)
     finish_imports(abandoned, ImportStatus.FAILED, detail=f"The import was not confirmed within {MAX_PAUSE.days} days.")
     now = timezone.now()
-    with transaction.atomic():
-        due = DatabaseSync.objects.filter(next_run_at__lte=now, tenant__is_active=True)
-        for sync in due.select_for_update(skip_locked=True, no_key=True, of=("self",)):
-            start_sync(sync, f"schedule:{sync.id}")
-            sync.next_run_at = sync.get_next_run(now)
-            sync.save(update_fields=["next_run_at"])
+    due = DatabaseSync.objects.filter(next_run_at__lte=now, tenant__is_active=True)
+    for sync_id in list(due.order_by("next_run_at").values_list("id", flat=True)):
+        row = due.filter(id=sync_id)
+        try:
+            with transaction.atomic():
+                if sync := row.select_for_update(skip_locked=True, no_key=True, of=("self",)).first():
+                    start_sync(sync, f"schedule:{sync.id}")
+                    row.update(next_run_at=sync.get_next_run(now), problem="")
+        except Exception as error:
+            logger.exception("sync_not_queued", extra={"sync_id": str(sync_id)})
+            row.update(problem=describe_internal_error(error))
 
 
 def get_time_until_due() -> timedelta | None:

@@ -743,6 +743,7 @@ class Migration(migrations.Migration):
                 ("cron_line", models.CharField(blank=True, max_length=100)),
                 ("time_zone", models.TextField()),
                 ("next_run_at", models.DateTimeField(null=True)),
+                ("problem", models.TextField(db_default="", default="")),
                 ("tenant", models.ForeignKey(on_delete=models.PROTECT, related_name="+", to="exports.tenant")),
             ],
             options={

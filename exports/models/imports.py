@@ -92,6 +92,8 @@ class DatabaseSync(models.Model):
     cron_line = models.CharField(max_length=100, blank=True)
     time_zone = models.TextField()
     next_run_at = models.DateTimeField(null=True)
+    problem = models.TextField(default="", db_default="")
+    """The internal error that keeps the due run from being queued, if any."""
 
     class Meta:
         db_table = "database_syncs"

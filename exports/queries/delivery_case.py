@@ -11,7 +11,15 @@ from exports.contracts.contract import Contract
 from exports.contracts.delivery import ControlContent
 from exports.contracts.versions import find_contract
 from exports.delivery.verdicts.control_files import list_files
-from exports.delivery.verdicts.evidence import Acknowledged, Binding, Evidence, decode
+from exports.delivery.verdicts.evidence import (
+    AboutToPublish,
+    Acknowledged,
+    Binding,
+    Evidence,
+    HistoryLost,
+    Unreadable,
+    decode,
+)
 from exports.delivery.verdicts.facts import Case, ExpectedFile
 from exports.models import AuthorizedFile, DestinationContract, ExportAttemptEvent, ExportJob
 from exports.states import EventKind, Status
@@ -95,6 +103,19 @@ def build_case(job: ExportJob, contract: Contract, file: ExpectedFile, evidence:
         original_acknowledged=original is not None and any(map(_is_acknowledgment, load_evidence(original))),
         may_overwrite=job.overwrite_agreement_ref is not None or contract.overwrites,
     )
+
+
+def add_earlier_files(job: ExportJob, case: Case) -> Case:
+    """Add what a replacement needs to recognize an acknowledgment of the deliveries that it would repeat."""
+    if job.replaces_job_id is None:
+        return case
+    earlier = ExportJob.objects.authorized_for_key(job.original_id).order_by("delivery_authorized_at")
+    evidence = [record for each in earlier for record in load_evidence(each)]
+    if not any(isinstance(record, AboutToPublish | HistoryLost | Unreadable) for record in evidence):
+        return case
+    stale = next((record.existing_responses for record in evidence if isinstance(record, AboutToPublish)), {})
+    files = tuple(filter(None, map(read_expected_file, earlier)))
+    return replace(case, earlier_files=files, stale_responses=frozenset(stale))
 
 
 def read_expected_file(job: ExportJob) -> ExpectedFile | None:

@@ -16,6 +16,7 @@ from exports.delivery.connections import SessionPool
 from exports.delivery.preflight import PartnerRefusedError
 from exports.delivery.publishing import PartnerDelivery
 from exports.delivery.reused_names import stat_final_names
+from exports.delivery.session import SftpSession
 from exports.delivery.verdicts.evidence import Found, NotPublished, NotPublishedReason
 from exports.delivery.verdicts.facts import ExpectedFile
 from exports.errors import BuildInterruptedError, BuildStoppedError, ExportBuildError
@@ -23,10 +24,11 @@ from exports.failpoints import failpoint
 from exports.files.builder import build
 from exports.files.selections import get_conditions, get_rule
 from exports.files.spool import ExportFile
-from exports.queries.delivery_case import build_case
+from exports.queries.contract_overlaps import find_overlap, was_approved_untested
+from exports.queries.delivery_case import add_earlier_files, build_case
 from exports.queue.holds import hold_for_review, hold_uncollected
 from exports.sftp.connection import ConnectError
-from exports.states import Authorization, FailureReason
+from exports.states import Authorization, FailureReason, HoldCause
 from exports.stop_signal import StopReason
 from exports.worker.attempt import Attempt
 from exports.worker.contact_bitmap import record_piece, split_bitmap
@@ -66,7 +68,7 @@ def prepare(attempt: Attempt) -> Prepared | None:
     delivery: PartnerDelivery | None = None
     is_authorized = False
     try:
-        if _hold_if_name_taken(attempt):
+        if _hold_if_overlapping(attempt) or _hold_if_name_taken(attempt):
             return None
         file = _build(attempt)
         failpoint("build.after")  # Placed after the assignment, so that `finally` deletes the file.
@@ -93,6 +95,32 @@ def prepare(attempt: Attempt) -> Prepared | None:
     return Prepared(file, delivery) if is_authorized and file and delivery else None
 
 
+def _open_session(attempt: Attempt, pool: SessionPool) -> SftpSession:
+    try:
+        return pool.open(attempt.stop)
+    except ConnectError:
+        if attempt.stop.is_set:
+            raise BuildStoppedError from None
+        raise
+
+
+def _hold_if_overlapping(attempt: Attempt) -> bool:
+    """Pause the partner if its contract was approved untested and overlaps another. Return whether it was paused.
+
+    Such a contract has not been compared with those of other tenants. It must sign in first, so that a tenant without
+    access to the account learns nothing, and reserves none of the account's sequence numbers.
+    """
+    if not attempt.read(partial(was_approved_untested, attempt.contract_id)):
+        return False
+    pool = SessionPool(attempt.contract_id, attempt.contract)
+    pool.release(_open_session(attempt, pool))
+    found = attempt.read(lambda: find_overlap(attempt.job.destination, attempt.contract, has_access=True))
+    if found:
+        attempt.hold(HoldCause.PAUSED, found.describe(attempt.job.tenant_id))
+        _release(attempt)
+    return found is not None
+
+
 def _hold_if_name_taken(attempt: Attempt) -> bool:
     """Put the export on hold if its file name is already in use on the partner's server.
 
@@ -105,12 +133,7 @@ def _hold_if_name_taken(attempt: Attempt) -> bool:
         return False
     name = attempt.final_name
     pool = SessionPool(attempt.contract_id, attempt.contract)
-    try:
-        session = pool.open(attempt.stop)
-    except ConnectError:
-        if attempt.stop.is_set:
-            raise BuildStoppedError from None
-        raise
+    session = _open_session(attempt, pool)
     is_taken = Found.PRESENT in stat_final_names(session, attempt.contract, name)
     pool.release(session)
     if is_taken:
@@ -162,7 +185,7 @@ def _hold_if_unsafe(attempt: Attempt, file: ExportFile) -> bool:
 def _plan_delivery(attempt: Attempt, file: ExportFile) -> PartnerDelivery:
     contract = attempt.contract
     data = ExpectedFile(attempt.final_name, file.bytes, file.sha256.hex(), file.rows)
-    case = attempt.read(lambda: build_case(attempt.job, contract, data))
+    case = attempt.read(lambda: add_earlier_files(attempt.job, build_case(attempt.job, contract, data)))
     pool = SessionPool(attempt.contract_id, contract)
     return PartnerDelivery(
         case,

@@ -12,6 +12,7 @@ from functools import partial
 from typing import assert_never
 from uuid import UUID
 
+from django.db import InterfaceError, OperationalError
 from structlog.contextvars import bound_contextvars
 
 from exports import metrics
@@ -20,6 +21,7 @@ from exports.failpoints import failpoint
 from exports.files.spool import SpoolError, require_space
 from exports.models import ExportJob, Selection
 from exports.queue.holds import hold_full
+from exports.queue.jobs import record_export_problem
 from exports.queue.policy import Allow, BuiltInReason, PolicyHold, Reject, decide
 from exports.states import Claim, Status, WriteResult
 from exports.worker.attempt import Attempt
@@ -51,8 +53,18 @@ def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerPro
     # Link the export's log entries to the web request that created it.
     request = {} if job.web_request_id is None else {"request_id": job.web_request_id}
     with bound_contextvars(job_id=str(job_id), tenant_id=str(job.tenant_id), **request):
-        selection = Selection.objects.get(id=job.selection_id) if job.selection_id else None
-        decision = decide(job, selection)
+        try:
+            selection = Selection.objects.get(id=job.selection_id) if job.selection_id else None
+            decision = decide(job, selection)
+        except (OperationalError, InterfaceError):
+            raise
+        except Exception as error:
+            # A few messages that are redelivered forever would fill the broker's short queue, and stop all tenants.
+            # The sweeper wakes the export again.
+            logger.exception("wake_up_failed")
+            record_export_problem(job, error)
+            _acknowledge(acknowledge)
+            return
         metrics.policy_decisions.labels(type(decision).__name__).inc()
         match decision:
             case Allow():

@@ -177,7 +177,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
         contract = find_contract(self.version.id)
         if contract is None or not (self.is_proposed and self.is_ready):
             return ""
-        found = find_overlap(self.destination.id, contract)
+        found = find_overlap(self.destination, contract, has_access=is_tested(self.version))
         return found.describe(self.destination.tenant_id) if found else ""
 
     def get_title(self) -> str:

@@ -73,6 +73,10 @@ class Case:
 
     If the contract does not reuse file names, only a replacement for this export can send such a file.
     """
+    earlier_files: tuple[ExpectedFile, ...] = ()
+    """For a replacement that is about to be sent, the files that may have been published under its delivery key."""
+    stale_responses: frozenset[str] = frozenset()
+    """The paths of the responses that existed before the first of `earlier_files` was published."""
 
     @property
     def is_fenced(self) -> bool:

@@ -5,16 +5,21 @@ from typing import Any
 
 import pytest
 
+from config.dev.partner import PartnerAccount
 from exports.actions import change_contract
 from exports.actions.change_contract import OVERWRITE_RISK_ACCEPTED, ApprovalResult
-from exports.models import ConnectionTest, ContractDecision, Destination, DestinationContract
+from exports.delivery.verdicts.evidence import Acknowledged, Binding
+from exports.models import ConnectionTest, ContractDecision, Destination, DestinationContract, Hold
 from tests.support import decisions
 from tests.support.console.pages import sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
-from tests.support.contracts import approve, get_active_version_id, make_contract, propose
+from tests.support.contracts import approve, finish_test, get_active_version_id, make_contract, propose
 from tests.support.database.sessions import BackgroundCall, session
-from tests.support.factories import DestinationFactory, ExportFactory
+from tests.support.export_series import ExportSeries
+from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, TenantFactory
+from tests.support.transitions import append_evidence
 from tests.support.waiting import WAIT_TIMEOUT_SECONDS, wait_until
+from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -107,3 +112,67 @@ def test_approver_must_accept_a_server_that_overwrites_files(destination: Destin
     assert approver.post(url, {"do": "approve", "reason": "Agreed."}).status_code == 400
     assert submit_form(approver, url, do="approve", reason="Agreed.", accepts_overwrite_risk="on").status_code == 302
     assert ContractDecision.objects.get().reason == f"Agreed.\n{OVERWRITE_RISK_ACCEPTED}"
+
+
+def test_former_version_counts_while_a_completed_export_awaits_its_acknowledgment(destination: Destination) -> None:
+    terms = {"file_name": "c.csv", "acknowledgment_name": "/done/{name}", "host": "sftp.example.org", "user": "us"}
+    other = DestinationFactory.create(approved=True, terms=terms | {"port": 22})
+    completed = ExportFactory.create(destination=other, completed=True)
+    assert approve(propose_terms(other, {})) is ApprovalResult.RECORDED
+    version = propose_terms(destination, terms)
+
+    assert approve(version) is ApprovalResult.OVERLAPS
+    append_evidence(completed, Acknowledged(binding=Binding.ATTEMPT))
+    assert approve(version) is ApprovalResult.RECORDED
+
+
+def redirect_credential(terms: dict[str, Any], password: str = "guessed") -> DestinationContract:
+    """Approve, in a new tenant's console, a version that points a stored credential at another account."""
+    destination = DestinationFactory.create(tenant=TenantFactory.create(contacts=2))
+    first = ContractFactory.create(destination=destination, password=password, active=True)
+    contract = make_contract(**terms | {"credential_id": first.terms["credential_id"]})
+    version = propose(destination, contract=contract, is_tested=False)
+    approver = sign_in_as(ADMINISTRATORS, destination.tenant)
+    assert "same account" not in text_of(approver.get(get_url(version)))
+    assert submit_form(approver, get_url(version), do="approve", reason="Agreed.").status_code == 302
+    return version
+
+
+def test_tenant_without_access_to_an_account_neither_blocks_nor_detects_its_contracts(destination: Destination) -> None:
+    intruder = redirect_credential(ONE_PATH)
+    finish_test(intruder, "The password was rejected.")
+
+    assert approve(propose_terms(destination, ONE_PATH)) is ApprovalResult.RECORDED
+    redirect_credential(ONE_PATH)
+
+
+def test_untested_version_blocks_other_tenants_once_its_test_has_passed(destination: Destination) -> None:
+    finish_test(redirect_credential(ONE_PATH))
+
+    assert approve(propose_terms(destination, ONE_PATH)) is ApprovalResult.OVERLAPS
+
+
+def test_untested_version_does_not_overwrite_another_tenants_file(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    series = ExportSeries(partner, local_worker, **ONE_PATH | {"folder": "/"})
+    path = series.path(series.deliver())
+    path.write_text("the first tenant's file")
+    newcomer = redirect_credential(series.recipient.contract.terms, partner.password).destination
+
+    job = series.run(ExportFactory.create(destination=newcomer))
+
+    assert (job.delivery_authorized_at, path.read_text()) == (None, "the first tenant's file")
+    assert "Another contract uses the same account" in Hold.objects.get(destination=newcomer).reason
+    series.deliver()
+
+
+def test_tenant_without_access_to_an_account_takes_none_of_its_sequence_numbers(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    series = ExportSeries(partner, local_worker, file_name="c_{nnn}.csv")
+    intruder = redirect_credential(series.recipient.contract.terms).destination
+
+    series.run(ExportFactory.create(destination=intruder))
+
+    assert series.path(series.deliver()).name == "c_001.csv"

@@ -9,11 +9,20 @@ from django.core.mail import EmailMessage
 
 from exports.actions import run_schedules
 from exports.management.job_command import find_job
-from exports.models import BackgroundJob, ContactImport, Destination, Hold, PrivacyNotice, Subscription, Tenant
+from exports.models import (
+    BackgroundJob,
+    ContactImport,
+    DatabaseSync,
+    Destination,
+    Hold,
+    PrivacyNotice,
+    Subscription,
+    Tenant,
+)
 from exports.notifications import sending
 from exports.privacy import processing
 from exports.queue import jobs
-from exports.states import HoldCause
+from exports.states import HoldCause, Status
 from reconciliation import polling
 from tests.support.alerts import check_firing, read_labels, scrape_metrics
 from tests.support.console.pages import EXPORTS, sign_in_as, sign_in_with_all_roles, text_of
@@ -30,9 +39,10 @@ from tests.support.factories import (
 )
 from tests.support.monitoring import ALL_COMPONENTS, set_heartbeats
 from tests.support.privacy import deliver, suppress
+from tests.support.queries import reload
 from tests.support.roles import run_as
 from tests.support.stalls import CREATE_WORK, STOPPED_PROCESSES, ago
-from tests.support.transitions import backdate_creation
+from tests.support.transitions import backdate_creation, expire_lease
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -229,3 +239,46 @@ def test_exception_of_a_poll_is_reported_only_to_the_partners_tenant(approved_de
 
     assert f"{approved_destination.name} Its last run ended" in read_overview(approved_destination.tenant)
     assert is_all_clear(TenantFactory.create())
+
+
+def test_exception_of_a_sync_is_recorded_on_it_and_stops_no_other(caplog: pytest.LogCaptureFixture) -> None:
+    broken = SyncFactory.create(next_run_at=ago(2), cron_line="0 * * * *", time_zone="Removed/Zone")
+    other = SyncFactory.create(next_run_at=ago(1))
+
+    run_as("api", jobs.run, find_job("exports.schedule_imports"))
+
+    assert ContactImport.objects.get().sync == other
+    assert "An internal error occurred" in read_overview(broken.tenant)
+    assert is_all_clear(other.tenant)
+    assert "get_next_run" in read_tracebacks(caplog)
+    DatabaseSync.objects.update(time_zone="UTC")
+    run_as("api", jobs.run, find_job("exports.schedule_imports"))
+    assert read_stalls() == set()
+
+
+def test_exception_of_a_takeover_is_recorded_on_it_and_stops_no_other(caplog: pytest.LogCaptureFixture) -> None:
+    broken, other = ExportFactory.create(delivering=True), ExportFactory.create(running=True)
+    expire_lease(broken, seconds=130)
+    expire_lease(other, seconds=125)
+
+    with patch("reconciliation.recovery.load_case", side_effect=ValueError):
+        run_as("worker", jobs.run, find_job("reconciliation.recover"))
+
+    assert reload(other).status == Status.QUEUED
+    assert INTERNAL_ERROR in read_overview(broken.tenant)
+    assert read_stalls() == {("failed", "recovery")}
+    assert "takeover_failed" in read_tracebacks(caplog)
+
+
+def test_exception_before_the_claim_is_recorded_on_its_export(
+    local_worker: LocalWorker, caplog: pytest.LogCaptureFixture
+) -> None:
+    job = ExportFactory.create()
+    backdate_creation(job, 125)
+
+    with patch("exports.worker.runner.decide", side_effect=ValueError):
+        local_worker.run(job)
+
+    assert INTERNAL_ERROR in read_overview(job.tenant)
+    assert read_stalls() == {("failed", "exports")}
+    assert "wake_up_failed" in read_tracebacks(caplog)

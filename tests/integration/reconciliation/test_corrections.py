@@ -21,7 +21,7 @@ from tests.support.console.pages import EXPORTS, sign_in_as, submit_form, text_o
 from tests.support.constants import ALIASES
 from tests.support.export_series import ExportSeries
 from tests.support.factories import ExportFactory, OverwriteAgreementFactory
-from tests.support.queries import reload
+from tests.support.queries import get_file_hash, reload
 from tests.support.roles import run_as
 from tests.support.worker import LocalWorker, paused_at
 
@@ -96,3 +96,44 @@ def test_replacement_cannot_overwrite_a_file_that_has_control_files(series: Expo
     assert series.run(queued).status == Status.REJECTED
     refused = decisions.request_replacement(reload(original), overwrite_agreement_ref=ref)
     assert refused == ReplacementRefused(OVERWRITES_CONTROL_FILES)
+
+
+def fail_and_replace(series: ExportSeries) -> tuple[ExportJob, ExportJob]:
+    """Return an export that was reconciled to `Failed`, and its queued replacement. The partner acknowledges files."""
+    series.change_contract(acknowledgment_name="{name}.ack")
+    original = series.run_and_lose_file()
+    decisions.reconcile(original, Status.FAILED)
+    return reload(original), replace(original)
+
+
+@pytest.mark.parametrize(("point", "has_hash"), [("build.before", True), ("authorize.after", False)])
+def test_replacement_sends_nothing_if_the_collected_original_was_acknowledged(
+    series: ExportSeries, point: str, *, has_hash: bool
+) -> None:
+    original, replacement = fail_and_replace(series)
+
+    with paused_at(point) as pause:
+        running = series.local_worker.start(replacement)
+        pause.wait()
+        series.path(original, ".ack").write_text(get_file_hash(original) if has_hash else "")
+    assert running.result(60)
+
+    assert list(series.account.directory.iterdir()) == [series.path(original, ".ack")]
+    assert reload(replacement).failure_reason == FailureReason.ORIGINAL_DELIVERED
+    page = sign_in_as(STAFF, original.tenant).get(f"{EXPORTS}{original.id}/correct/")
+    assert "The records prove that it arrived." in text_of(page)
+
+
+def test_acknowledgment_of_other_bytes_does_not_stop_a_replacement(series: ExportSeries) -> None:
+    original, replacement = fail_and_replace(series)
+    series.path(original, ".ack").write_text("0" * 64)
+
+    assert series.path(series.deliver(replacement)).exists()
+
+
+def test_acknowledgment_that_predates_the_original_does_not_stop_a_replacement(series: ExportSeries) -> None:
+    series.change_contract(acknowledgment_name="{name}.ack", file_name="c_{nnn}.csv")
+    (series.account.directory / "c_001.csv.ack").touch()
+    original = series.run_and_lose_file()
+
+    assert series.path(series.deliver(replace(original))).name == "c_001.csv"

@@ -6,9 +6,10 @@ import time
 import uuid
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
+from unittest.mock import patch
 
 import pytest
-from django.db import DatabaseError
+from django.db import DatabaseError, OperationalError
 from prometheus_client import REGISTRY
 
 from exports import failpoints
@@ -235,11 +236,19 @@ class BrokenPolicy:
         raise ZeroDivisionError
 
 
-def test_crash_in_the_export_policy_leaves_the_message_unacknowledged(
+def test_crash_in_the_export_policy_frees_the_queue_and_leaves_the_export_to_the_sweeper(
     recipient: Recipient, local_worker: LocalWorker, settings: Any
 ) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, policy=f"{__name__}.BrokenPolicy")
     job = ExportFactory.create(destination=recipient.destination)
-    with pytest.raises(ZeroDivisionError):
+    assert local_worker.run(job)
+    assert reload(job).status == Status.QUEUED
+
+
+def test_database_outage_in_the_export_policy_leaves_the_message_unacknowledged(
+    recipient: Recipient, local_worker: LocalWorker
+) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
+    with patch("exports.worker.runner.decide", side_effect=OperationalError), pytest.raises(OperationalError):
         local_worker.run(job)
     assert local_worker.message.acknowledged == 0

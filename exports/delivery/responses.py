@@ -1,0 +1,48 @@
+"""Reads a partner's acknowledgment and rejection files."""
+
+import re
+from collections.abc import Sequence
+from typing import Final
+
+from exports.contracts.contract import ResponseFile
+from exports.delivery.session import SftpSession
+from exports.delivery.verdicts.evidence import Acknowledged, Binding, Found, StatResult
+from exports.delivery.verdicts.facts import Case, ExpectedFile
+
+MAX_RESPONSE_BYTES: Final = 16_384
+"""The size limit for reading a partner's acknowledgment or rejection file.
+
+A file within the limit is searched for SHA-256 hashes. The content of a larger file is ignored.
+"""
+
+_HASH: Final = re.compile(rb"(?<![0-9A-Za-z])[0-9A-Fa-f]{64}(?![0-9A-Za-z])")
+
+
+def read_hashes(session: SftpSession, file: ResponseFile, stat: StatResult, sent: Sequence[ExpectedFile]) -> set[str]:
+    """Return the SHA-256 hashes that appear in a response. Its content is never stored, as it may quote contacts.
+
+    Some partners respond by moving the exported file. If the response is one of the files `sent`, return its hash.
+    """
+    same_size = {each.sha256 for each in sent if each.size == stat.size}
+    if same_size and (moved := same_size & {session.inspect(file.name, file.folder).sha256}):
+        return moved
+    content = session.read(file.name, file.folder, MAX_RESPONSE_BYTES) or b""
+    return {found.decode().lower() for found in _HASH.findall(content)}
+
+
+def find_earlier_acknowledgment(session: SftpSession, case: Case) -> Acknowledged | None:
+    """Look for the acknowledgment of a file that a replacement would repeat (invariant I8).
+
+    The result is evidence for the original. Polls cannot be relied on for it, because they skip failed exports.
+    """
+    for file in case.contract.list_responses(case.files[0].name) if case.earlier_files else ():
+        if not file.accepted or file.disappears or file.path in case.stale_responses:
+            continue
+        stat = session.stat_many([file.name], file.folder)[file.name]
+        if stat.found is not Found.PRESENT or not stat.is_file:
+            continue
+        hashes = read_hashes(session, file, stat, case.earlier_files)
+        meant = [each for each in case.earlier_files if not hashes or each.sha256 in hashes]
+        if meant and not session.is_broken:
+            return Acknowledged(binding=Binding.ATTEMPT if meant == [case.original] else Binding.KEY, name=file.name)
+    return None
