@@ -31,7 +31,7 @@ SLOW_RESPONSE: Final = timedelta(seconds=1)
 """A webhook receiver is throttled if it takes longer than this to respond.
 
 For example, after a 3-second response, the next message to that receiver is delayed by 3 seconds. A
-slow receiver therefore uses at most half of a worker's time.
+slow receiver therefore uses at most half of its tenant's thread.
 """
 
 

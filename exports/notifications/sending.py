@@ -11,6 +11,7 @@ import time
 from collections.abc import Sequence
 from datetime import datetime, timedelta
 from typing import cast
+from uuid import UUID
 
 from django.contrib.auth.models import User
 from django.core.mail import EmailMessage
@@ -24,7 +25,7 @@ from exports.conf import get_settings
 from exports.credentials import SecretError, decrypt
 from exports.errors import describe_internal_error, redact
 from exports.failpoints import failpoint
-from exports.leases import earliest, lease_next, run_until_idle, time_until
+from exports.leases import IS_UNLEASED, earliest, lease_next, time_until
 from exports.models import Channel, Destination, FeedEvent, RefusedEvent, Subscription
 from exports.models.base import ClockTimestamp
 from exports.notifications.connections import NotificationError, post
@@ -32,15 +33,12 @@ from exports.notifications.feed import number_events
 from exports.notifications.messages import as_chat, as_json, as_text, get_subject, summarize_events
 from exports.notifications.retries import find_refused, handle_failure, handle_success
 from exports.printable import make_printable
+from exports.queue.tenant_threads import TenantThreads, list_tenants
 
 logger = logging.getLogger(__name__)
 
 MAX_RUN_SECONDS = 20.0
-"""The time limit for one run of the task that sends notifications.
-
-Each run first assigns numbers to new events, and then sends only events that have a number. Events
-that occur during a run therefore wait for the next run.
-"""
+"""The time limit for one run of the task that sends notifications."""
 LEASE = timedelta(minutes=2)
 """How long a worker reserves a subscription while sending its notifications.
 
@@ -51,14 +49,20 @@ MAX_EVENTS_PER_MESSAGE = 10_000
 MAX_LOGGED_ATTEMPTS = 20
 AUTH_BACKEND = "django.contrib.auth.backends.ModelBackend"
 
+_threads = TenantThreads()
+
 
 def run() -> None:
     """Assign sequence numbers to new `FeedEvent` rows, then send the notifications that are due.
 
     Sending stops when no more notifications are due, or when `MAX_RUN_SECONDS` have passed.
     """
+    _threads.run(_find_due_tenants, send_next, MAX_RUN_SECONDS)
+
+
+def _find_due_tenants() -> list[UUID]:
     number_events()
-    run_until_idle(send_next, MAX_RUN_SECONDS)
+    return list_tenants(_find_due().filter(IS_UNLEASED), "tenant_id", "due_at")
 
 
 def get_time_until_due() -> timedelta | None:
@@ -71,12 +75,13 @@ def get_time_until_due() -> timedelta | None:
     )
 
 
-def send_next() -> bool:
-    """Send one notification for the most overdue subscription.
+def send_next(tenant_id: UUID | None = None) -> bool:
+    """Send one notification for the most overdue subscription of a tenant, or of any tenant.
 
     Return False if no subscription is due.
     """
-    subscription = _lease_subscription()
+    due = _find_due().filter(tenant_id=tenant_id) if tenant_id else _find_due()
+    subscription = lease_next(due.order_by("due_at"), LEASE)
     if subscription is None:
         return False
     refused = find_refused(subscription)
@@ -105,11 +110,9 @@ def find_active_subscriptions() -> QuerySet[Subscription]:
     return Subscription.objects.filter(Q(user=None) | Exists(members), is_active=True, tenant__is_active=True)
 
 
-def _lease_subscription() -> Subscription | None:
-    """Take a lease on the subscription whose next notification is the most overdue."""
+def _find_due() -> QuerySet[Subscription]:
     refused = RefusedEvent.objects.filter(subscription=OuterRef("id"), due_at__lte=ClockTimestamp())
-    due = find_active_subscriptions().filter(Q(newest__gt=F("cursor")) | Exists(refused), due_at__lte=ClockTimestamp())
-    return lease_next(due.order_by("due_at"), LEASE)
+    return find_active_subscriptions().filter(Q(newest__gt=F("cursor")) | Exists(refused), due_at__lte=ClockTimestamp())
 
 
 def _find_events(subscription: Subscription) -> list[FeedEvent]:

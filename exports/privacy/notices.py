@@ -100,16 +100,18 @@ def close_notice(notice: PrivacyNotice, content: Content, **values: str) -> bool
     return bool(unsent.update(closed_at=ClockTimestamp(), export_ids=content.export_ids, **values))
 
 
-def send_next_notice() -> bool:
-    """Try to send the next privacy notice that is due, and record the result.
-
-    The notice with the earliest due time is sent first. Return False if no notice is due.
-    """
-    unsent = PrivacyNotice.objects.filter(closed_at=None)
-    due = unsent.filter(due_at__lte=ClockTimestamp())
+def find_due_notices() -> QuerySet[PrivacyNotice]:
+    due = PrivacyNotice.objects.filter(closed_at=None, due_at__lte=ClockTimestamp())
     if rewind := find_open_rewind():
         # The rewind may have lost the lifting of an earlier request, or a change of the address for notices.
         due = due.filter(request__created_at__gt=rewind.detected_at)
+    return due
+
+
+def send_next_notice(tenant_id: UUID) -> bool:
+    """Try to send a tenant's most overdue privacy notice, and record the result. Return False if none is due."""
+    unsent = PrivacyNotice.objects.filter(closed_at=None)
+    due = find_due_notices().filter(destination__tenant_id=tenant_id)
     notice = claim_next(due.order_by("due_at"), due_at=ClockTimestamp() + LEASE)
     if notice is None:
         return False

@@ -9,17 +9,18 @@ from typing import Final
 from uuid import UUID
 
 from django.db import transaction
-from django.db.models import F
+from django.db.models import F, QuerySet
 from django.utils import timezone
 
 from exports.errors import describe_internal_error, redact
-from exports.leases import earliest, get_retry_delay, lock_next, run_until_idle, time_until
+from exports.leases import earliest, get_retry_delay, lock_next, time_until
 from exports.models import ExportAttemptEvent, PrivacyNotice, PrivacyRequest, RequestKind
 from exports.models.base import ClockTimestamp
 from exports.privacy.disclosures import Disclosure, find_confirmed_disclosures
 from exports.privacy.erasure import continue_erasure
-from exports.privacy.notices import send_next_notice
+from exports.privacy.notices import find_due_notices, send_next_notice
 from exports.queries.rewinds import find_disclosure_gaps, find_open_rewind
+from exports.queue.tenant_threads import TenantThreads, list_tenants
 from exports.states import EventKind, Status
 
 logger = logging.getLogger(__name__)
@@ -38,13 +39,24 @@ COMMIT_MARGIN: Final = timedelta(minutes=1)
 An export or correction that starts before the transaction commits may miss the request.
 """
 
+_threads = TenantThreads()
+
 
 def run() -> None:
     """Process all privacy requests that are due, and send pending notices to partners.
 
     Several workers can safely run this function at the same time.
     """
-    run_until_idle(lambda: _process_next_request() or send_next_notice(), MAX_RUN_SECONDS)
+    _threads.run(_find_due_tenants, lambda id_: _process_next_request(id_) or send_next_notice(id_), MAX_RUN_SECONDS)
+
+
+def _find_due_tenants() -> list[UUID]:
+    requests = list_tenants(_find_due_requests(), "tenant_id", "process_at")
+    return requests + list_tenants(find_due_notices(), "destination__tenant_id", "due_at")
+
+
+def _find_due_requests() -> QuerySet[PrivacyRequest]:
+    return PrivacyRequest.objects.filter(process_at__lte=ClockTimestamp())
 
 
 def get_time_until_due() -> timedelta | None:
@@ -54,8 +66,8 @@ def get_time_until_due() -> timedelta | None:
     )
 
 
-def _process_next_request() -> bool:
-    due = PrivacyRequest.objects.filter(process_at__lte=ClockTimestamp()).order_by("process_at")
+def _process_next_request(tenant_id: UUID) -> bool:
+    due = _find_due_requests().filter(tenant_id=tenant_id).order_by("process_at")
     with transaction.atomic():
         request = lock_next(due)
         if request is None:

@@ -10,6 +10,7 @@ from exports.actions import change_contract
 from exports.actions.change_contract import OVERWRITE_RISK_ACCEPTED, ApprovalResult
 from exports.delivery.verdicts.evidence import Acknowledged, Binding
 from exports.models import ConnectionTest, ContractDecision, Destination, DestinationContract, Hold
+from exports.states import Status
 from tests.support import decisions
 from tests.support.console.pages import sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
@@ -67,7 +68,7 @@ def test_former_version_counts_until_its_exports_are_resolved(destination: Desti
     version = propose_terms(destination, terms)
 
     assert approve(version) is ApprovalResult.OVERLAPS
-    decisions.reconcile(unknown)
+    decisions.reconcile(unknown, Status.FAILED)
     assert approve(version) is ApprovalResult.RECORDED
 
 
