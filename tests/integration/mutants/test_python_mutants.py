@@ -22,6 +22,7 @@ RULES = {
 
 _CORRECTIONS = "reconciliation/test_corrections.py"
 _APPROVAL = "contracts/test_approval_risks.py"
+_RECEIVERS = "resilience/test_slow_receivers.py"
 _ISOLATION = "database/test_isolation_level.py"
 _LOST_ACCESS = "accounts/test_lost_access.py"
 _RECOVERY = "accounts/test_account_recovery.py"
@@ -68,6 +69,7 @@ GUARDS = [
     ("actions.change_contract", "is_approval and _overlaps(", "False and _overlaps(", _APPROVAL),
     ("worker.preparing", "not attempt.read(partial(was_approved_untested, attempt.contract_id))", "True", _APPROVAL),
     ("delivery.responses", " or file.path in case.stale_responses", "", _CORRECTIONS),
+    ("queue.tenant_threads", "len(self._busy) < MAX_THREADS", "not self._busy", _RECEIVERS),
     ("actions.change_contract", "is_risky and not accepts_overwrite_risk", "False", _APPROVAL),
     ("queries.contract_overlaps", "self.destination.tenant_id == tenant_id", "True", _APPROVAL),
     ("database.sessions", "%s, false)", "%s, true)", _ISOLATION),
