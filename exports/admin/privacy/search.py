@@ -19,7 +19,7 @@ from exports.admin.access import audit, require_permission
 from exports.admin.privacy.disclosures import download_disclosures, get_disclosure_context
 from exports.admin.privacy.matches import ContactNumbersField, describe_contacts, describe_matches, preselect
 from exports.admin.views import Breadcrumbs, ConsoleFormView
-from exports.contacts.search import find_by_name
+from exports.contacts.search import find_by_name, split_terms
 from exports.ids import validate_request_id
 from exports.models import PrivacyRequest, RequestKind
 from exports.privacy.disclosures import find_disclosures
@@ -141,9 +141,14 @@ class SearchView(ConsoleFormView):
         """Return the context for choosing among the contacts with the entered name or postal code."""
         data = form.cleaned_data
         found = find_by_name(self.tenant.id, data["name"], data["postal_code"], MAX_CANDIDATES + 1)
+        words = split_terms(data["name"])
+        is_partial = not found and len(words) > 1
+        if is_partial:  # a letter is often signed with a title or an initial, as in "Mrs M Thornton"
+            found = find_by_name(self.tenant.id, words[-1], data["postal_code"], MAX_CANDIDATES + 1)
         self._audit("Searched for a person", [each.id for each in found[:MAX_CANDIDATES]])
         return {
             "candidates": describe_contacts(self.tenant.id, found[:MAX_CANDIDATES]),
+            "is_partial": is_partial,
             "has_more": len(found) > MAX_CANDIDATES,
             # The chosen contact supplies the name, which the person may have spelled differently.
             "kept": {name: data[name] for name in ("postal_code", "street", "email", "phone")},

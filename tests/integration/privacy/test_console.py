@@ -58,6 +58,27 @@ def test_privacy_search_page_shows_disclosures_and_offers_a_download(
     assert "Enter a valid email address" in text_of(officer.post(SEARCH, {"email": "n/a"}))
 
 
+def test_name_with_a_title_or_an_initial_finds_the_person(recipient: Recipient, officer: RoleClient) -> None:
+    for given_name, postal_code in [("Margaret", "YO4 2AB"), ("Peter", "LS1 1AA")]:
+        ContactFactory.create(
+            tenant=recipient.tenant, given_name=given_name, family_name="Thornton", postal_code=postal_code
+        )
+
+    page = text_of(officer.post(SEARCH, {"name": "Mrs M. Thornton", "postal_code": "yo42ab"}))
+
+    assert "Margaret Thornton" in page
+    assert "No contact has the whole name" in page
+    assert "Peter" not in page
+    exact = text_of(officer.post(SEARCH, {"name": "Margaret Thornton"}))
+    assert not any(text in exact for text in ("Peter", "whole name"))
+
+
+def test_errors_are_shown_once(recipient: Recipient, officer: RoleClient) -> None:
+    erase = f"{LIST}{suppress(recipient.tenant, external_id=ID).id}/erase/"
+    for url, data in [(SEARCH, {"email": "n/a"}), (erase, {"contacts": "x"})]:
+        assert text_of(officer.post(url, data)).count("Nothing was done") == 1
+
+
 def test_erasure_removes_the_selected_contacts_and_no_others(recipient: Recipient, officer: RoleClient) -> None:
     ContactFactory.create(tenant=recipient.tenant, external_id="spouse", email=ADDRESS)
     duplicate = ContactFactory.create(tenant=recipient.tenant, external_id="duplicate", email=ADDRESS)
