@@ -22,8 +22,8 @@ _ALIASES: Final[dict[str, str]] = {
     "country": "country country_code country_region cc mailing_country business_country_region"
     " work_country address_1_country home_country_region home_country land pays pais",
     "notes": "notes note comment comments remark remarks description notizen notiz",
-    "street": "street street_address mailing_street address address_line_1 address_1_street business_street"
-    " home_street strasse",
+    "street": "street street_address mailing_street address address_line_1 address_1 address_1_street"
+    " business_street home_street strasse",
     "postal_code": "postal_code postcode zip zip_code mailing_postal_code mailing_zip mailing_zip_postal_code"
     " address_1_postal_code business_postal_code home_postal_code plz postleitzahl",
     "city": "city town mailing_city address_1_city business_city home_city ort stadt ville",

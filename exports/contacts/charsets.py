@@ -64,6 +64,10 @@ _BYTE_ORDER_MARKS: Final = {
 _UNMARKED_UTF_16: Final = {"utf-16-le": re.compile(rb"([^\0]\0){2}"), "utf-16-be": re.compile(rb"(\0[^\0]){2}")}
 _COMMON_UTF_8: Final = re.compile(rb"[\xc2-\xc5\xce-\xd1\xd7-\xd9][\x80-\xbf]|[\xe0-\xf0][\x80-\xbf]{2}")
 _CELL_BOUNDARY: Final = re.compile(rb'[,;"\t\r\n]')
+_ISO_CONTROL: Final = re.compile(rb"[\x80-\x9f]")
+_POUND: Final = b"\xa3"
+_AMOUNT: Final = re.compile(rb"[ (+-]*[\x80\xa3][ -]*\d[\d. )]*|[\d. -]*\d ?\x80")
+"""A cell with an amount in euros or pounds, as most Windows encodings write it."""
 
 
 def find_encoding(name: str) -> str | None:
@@ -100,7 +104,8 @@ def detect_encoding(file: IO[bytes], declared: str | None) -> tuple[str, str]:
     if not invalid_bytes or (sequences and invalid_bytes <= sequences):
         return "utf-8", ""
     guess = _guess(block)
-    return guess, f"The encoding was guessed: {guess} ({ENCODINGS[guess]}). If letters look wrong, declare it."
+    advice = "If letters look wrong, import the file again and set the encoding in the format options."
+    return guess, f"The encoding was guessed: {guess} ({ENCODINGS[guess]}). {advice}"
 
 
 def _read_non_ascii_block(file: IO[bytes]) -> bytes:
@@ -113,6 +118,15 @@ def _read_non_ascii_block(file: IO[bytes]) -> bytes:
 
 def _guess(block: bytes) -> str:
     cells = list(dict.fromkeys(filterfalse(bytes.isascii, _CELL_BOUNDARY.split(block))))
-    text = b" ".join(cells[:_MAX_GUESSED_CELLS]) + b"\n"
-    guess = chardet.detect(text, max_bytes=_MAX_GUESSED_BYTES, include_encodings=_DETECTABLE, compat_names=False)
+    # A column of amounts says nothing about the language, but would outweigh the names.
+    words = list(filterfalse(_AMOUNT.fullmatch, cells))
+    if not words:
+        return "windows-1252"
+    candidates = list(_DETECTABLE)
+    if any(_POUND in cell and _AMOUNT.fullmatch(cell) for cell in cells):
+        candidates = [name for name, use in _DETECTABLE.items() if use == "Western European"]
+    elif _ISO_CONTROL.search(block):
+        candidates.remove("iso-8859-2")
+    text = b" ".join(words[:_MAX_GUESSED_CELLS]) + b"\n"
+    guess = chardet.detect(text, max_bytes=_MAX_GUESSED_BYTES, include_encodings=candidates, compat_names=False)
     return find_encoding(guess["encoding"] or "") or "windows-1252"

@@ -42,7 +42,7 @@ _HEADER_HINTS: Final = {
     FieldType.EMAIL: re.compile(
         r"(e_?mail|(^|_)mail|correo)s?(_?(address|adresse|home|work|other|private|value|\d+))*$"
     ),
-    FieldType.PHONE: re.compile(r"phone|mobil|^tel|fax|handy|^cell"),
+    FieldType.PHONE: re.compile(r"phone|mobil|^tel|_tel(_|$)|fax|handy|^cell"),
     FieldType.COUNTRY: re.compile(r"country|^land$|nationality"),
     FieldType.DATE: re.compile(r"(^|_)date(_|$)|datum$|_at$"),
     FieldType.TAGS: re.compile(r"(^|_)(tags?|labels|interests|categories|segments)$"),

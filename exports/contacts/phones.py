@@ -91,6 +91,8 @@ def _parse(text: str, country: str, *, is_strict: bool) -> str | None:
     if plan and plan.has_trunk_zero and "+" not in text and not text.lstrip(" ([").startswith("0"):
         number = _choose_reading(number, digits, plan.calling_code)
         is_strict = True
+    if number and number.italian_leading_zero:  # few plans have such numbers, but many placeholders do
+        is_strict = True
     # Without a reason for doubt, accept number ranges that were assigned after the library's release.
     if number is None or not _is_possible(number) or (is_strict and not phonenumbers.is_valid_number(number)):
         return None

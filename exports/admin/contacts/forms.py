@@ -198,13 +198,21 @@ class MappingForm(ParseForm):
         if self.errors:
             return
         targets = {name: self.cleaned_data[f"column_{index}"] for index, name in enumerate(self._header)}
+        id_column = self.cleaned_data["id_column"]
+        is_suggested = f"column_{self._header.index(id_column)}" not in self.changed_data
+        if (
+            is_suggested
+            and id_column not in self.settings.columns
+            and targets[id_column] != NEW_FIELD + FieldType.EMAIL
+        ):
+            targets[id_column] = ""  # the field was suggested before the user chose this column as the ID
         new_types = {
             name: FieldType(target.removeprefix(NEW_FIELD))
             for name, target in targets.items()
             if target.startswith(NEW_FIELD)
         }
         settings = self.settings.replace(
-            id_column=self.cleaned_data["id_column"],
+            id_column=id_column,
             null_marker=self.cleaned_data["null_marker"],
             columns=targets,
             field_types={},

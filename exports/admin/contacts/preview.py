@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from typing import Any, Final, NamedTuple
 
 from exports.contacts.fields import get_fields
+from exports.contacts.phones import MIN_NATIONAL_DIGITS, find_phones
 from exports.contacts.uploads import read_excerpt
 from exports.imports.report import EFFECTS, MAX_EXAMPLE_LENGTH, SKIPPED, UNREADABLE, Example, format_lines
 from exports.models import Contact, ContactField, ContactImport
@@ -93,7 +94,10 @@ class Preview:
 
     def _describe(self, example: Example, key: str, field: ContactField | None) -> str:
         if example.effect == "invalid":
-            expected = _EXPECTED.get(self._types.get(key) or (field.type if field else ""), "valid")
+            field_type = self._types.get(key) or (field.type if field else "")
+            if field_type == FieldType.PHONE and (problem := self._explain_phone(example.text)):
+                return f"“{example.text}” {problem}"
+            expected = _EXPECTED.get(field_type, "valid")
             return (
                 f"“{example.text}” is not {f'an amount in {field.currency}' if field and field.currency else expected}"
             )
@@ -102,6 +106,15 @@ class Preview:
         if old and old[:MAX_EXAMPLE_LENGTH] == example.text:
             return f"“{example.text}” is read differently now"
         return f"{old[:MAX_EXAMPLE_LENGTH] or 'empty'} → {example.text or 'empty'}"
+
+    def _explain_phone(self, text: str) -> str:
+        """Return why text that may well contain a real phone number is invalid, if the reason is known."""
+        country = self._record.settings.get("default_country") or ""
+        if len(find_phones(text, country)) > 1:
+            return "has several phone numbers"
+        if not country and "+" not in text and sum(map(str.isdigit, text)) >= MIN_NATIONAL_DIGITS:
+            return "needs a country code, or a default country in the mapping"
+        return ""
 
     def _group_problems(self) -> None:
         lines = defaultdict(list)

@@ -59,6 +59,37 @@ def test_column_mapping_recognizes_abbreviated_german_headers(manager: RoleClien
     assert (suggested["id_column"], suggested["column_1"]) == ("Kundennr.", "notes")
 
 
+def test_column_mapping_recognizes_british_headers(manager: RoleClient) -> None:
+    url = upload(manager, "id,Address 1,Home Tel,Hotel\n1,4 Elm Row,01904 620000,Room 12\n")
+    suggested = fields_of(manager.get(f"{url}mapping/"))
+    assert [suggested[f"column_{n}"] for n in (1, 2, 3)] == ["street", "new:phone", "new:text"]
+
+
+def test_column_that_is_chosen_as_the_id_does_not_also_become_a_field(manager: RoleClient, tenant: Tenant) -> None:
+    before = get_fields(tenant.id).keys()
+
+    preview_and_confirm(manager, upload(manager, "Client No,Town,Pet\n007,York,Rex\n"), id_column="Client No")
+
+    assert get_fields(tenant.id).keys() - before == {"pet"}
+    assert read_values(tenant, "pet") == {"007": "Rex"}
+
+
+@pytest.mark.parametrize(
+    ("text", "country", "problem"),
+    [
+        ("01904 620000", "", "needs a country code, or a default country in the mapping"),
+        ("01904 620000 / 01904 620001", "GB", "has several phone numbers"),
+        ("00000 000000", "GB", "is not a phone number"),
+    ],
+)
+def test_preview_says_why_a_phone_number_is_invalid(manager: RoleClient, text: str, country: str, problem: str) -> None:
+    url = upload(manager, f"id,phone\n1,{text}\n")
+    submit_form(manager, f"{url}mapping/", default_country=country)
+    run_imports()
+
+    assert f"“{text}” {problem}" in text_of(manager.get(url))
+
+
 def test_uploaded_file_is_imported_only_after_confirmation(manager: RoleClient, tenant: Tenant) -> None:
     url = upload(manager, CRM_FILE)
     suggested = fields_of(manager.get(f"{url}mapping/"))

@@ -133,6 +133,30 @@ def test_guessed_encoding_is_shown(manager: RoleClient, tenant: Tenant, text: st
     assert f"The encoding was guessed: {encoding}" in text_of(manager.get(url))
 
 
+@pytest.mark.parametrize(
+    ("names", "amount", "encoding"),
+    [
+        ("Zoë Siân Chloé Seán Noël Brontë Müller", "£{}.50", "windows-1252"),
+        ("Zoë Siân", "£{}", "windows-1252"),
+        ("Ann", "-£{}.00", "windows-1252"),
+        ("Chloé Müller", "£{}.50", "macintosh"),
+        ("Müller Weiß Jörg", "{} €", "windows-1252"),
+        ("Łukasz Świątek", "€{}", "windows-1250"),
+    ],
+)
+def test_amounts_do_not_mislead_the_guess_of_the_encoding(
+    tenant: Tenant, names: str, amount: str, encoding: str
+) -> None:
+    rows = [(str(n), name, amount.format(n)) for n, name in enumerate(names.split() * 40)]
+    content = "id,first name,notes\n" + "".join(f"{','.join(row)}\n" for row in rows)
+
+    output = import_text(tenant, content.encode(encoding))
+
+    assert read_values(tenant, "given_name") == {n: name for n, name, _ in rows}
+    assert read_values(tenant, "notes") == {n: text for n, _, text in rows}
+    assert "set the encoding in the format options" in output
+
+
 def test_encoding_can_be_declared_by_any_of_its_names(tenant: Tenant) -> None:
     import_text(tenant, "id,city\n1,Łódź\n".encode("cp852"), "--encoding=IBM852")
     assert post(tenant, "id,city\n2,Śląsk\n".encode("latin2"), "text/csv; charset=latin2").status_code == 201

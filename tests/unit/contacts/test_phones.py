@@ -49,6 +49,11 @@ def test_text_that_is_not_exactly_one_number_is_invalid(text: str) -> None:
     assert normalize_phone(text, "DE") is None
 
 
+@pytest.mark.parametrize(("text", "country"), [("00000 000000", "GB"), ("+49 000 0000000", ""), ("000-000-0000", "US")])
+def test_placeholder_of_zeros_is_invalid(text: str, country: str) -> None:
+    assert normalize_phone(text, country) is None
+
+
 @pytest.mark.parametrize("separator", [" / ", ", ", " oder ", "\n", " (office); ", " ::: ", " "])
 def test_every_number_in_a_cell_is_found(separator: str) -> None:
     assert find_phones(f"030 123456{separator}+49 171 2345678", "DE") == ["+4930123456", MOBILE]
