@@ -23,7 +23,6 @@ from exports.models import (
     ImportMode,
     ImportSource,
     ImportStatus,
-    ImportTarget,
 )
 from exports.models.base import ClockTimestamp
 from exports.models.imports import PAUSED_STATUSES
@@ -114,30 +113,33 @@ def dismiss_import(record: ContactImport, dismissed_by: str) -> bool:
 
 
 def supersede_previews(record: ContactImport) -> None:
-    """Cancel the unconfirmed imports that are out of date now that `record` has read all of the same source."""
-    if record.mode == ImportMode.FULL or record.sync_id:
-        outdated = _find_earlier(record).filter(_IS_UNCONFIRMED)
-        finish_imports(outdated, ImportStatus.CANCELED, detail="Superseded by a later import.")
+    """Cancel the unconfirmed imports whose place the waiting `record` takes, without ending a hold on exports."""
+    outdated = _find_covered(record).filter(mode=record.mode)
+    if not ContactImport.objects.filter(id=record.id, holds_exports=True).exists():
+        outdated = outdated.filter(holds_exports=False)
+    _cancel_unconfirmed(outdated)
 
 
 def supersede_imports(record: ContactImport) -> None:
-    """End the problems of earlier imports that the completed `record` makes up for.
+    """End the problems of earlier imports that the completed `record` makes up for."""
+    covered = _find_covered(record)
+    _cancel_unconfirmed(covered)
+    covered.filter(status=ImportStatus.FAILED, is_dismissed=False).update(is_dismissed=True)
 
-    A merge of a file counts only as its sender's retry of a failed merge. Objections and additions to a list are not
-    sent again with the next day's file, so only the same request makes up for them.
+
+def _cancel_unconfirmed(imports: QuerySet[ContactImport]) -> None:
+    finish_imports(imports.filter(_IS_UNCONFIRMED), ImportStatus.CANCELED, detail="Superseded by a later import.")
+
+
+def _find_covered(record: ContactImport) -> QuerySet[ContactImport]:
+    """Return the earlier imports whose data `record` repeats or replaces.
+
+    They have the same list, or else the same target and source. A merge of a file covers only the same request, because
+    the next day's file does not repeat an opt-out.
     """
-    supersede_previews(record)
-    failed = _find_earlier(record).filter(status=ImportStatus.FAILED, is_dismissed=False)
-    if record.mode == ImportMode.MERGE and not record.sync_id:
-        failed = failed.filter(mode=ImportMode.MERGE, created_by=record.created_by)
-        if record.target != ImportTarget.CONTACTS:
-            failed = failed.filter(request_digest=record.request_digest).exclude(request_digest="")
-    failed.update(is_dismissed=True)
-
-
-def _find_earlier(record: ContactImport) -> QuerySet[ContactImport]:
-    """Return the earlier imports of the same list, or else those with the same target and source."""
     earlier = ContactImport.objects.filter(tenant_id=record.tenant_id, created_at__lt=record.created_at)
+    if record.mode == ImportMode.MERGE and not record.sync_id:
+        earlier = earlier.filter(request_digest=record.request_digest).exclude(request_digest="")
     if record.target_list_id:
         return earlier.filter(target_list=record.target_list_id)
     return earlier.filter(target=record.target, source=record.source, sync=record.sync)

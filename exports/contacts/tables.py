@@ -21,6 +21,7 @@ from exports.contacts.values import MAX_HEADER_LENGTH
 
 MAX_FOOTER_ROWS: Final = 20
 MAX_FOOTER_CELLS: Final = 3
+MIN_PHONE_DIGITS: Final = 7
 
 _FOOTER_START: Final = re.compile(
     r"\W*(\d+ )?((grand )?totals?|sum|count|rows|records|contacts|generated|exported|report|copyright|confidential"
@@ -81,6 +82,7 @@ class _Sheet(Table):
     reader: Reader
     lines_above: Sequence[int]
     first_rows: Sequence[list[str]]
+    has_only_identifiers: bool
 
     def _read_data(self, settings: ImportSettings, log: RowLog, tag_columns: Collection[str]) -> Iterator[Batch]:
         for line in self.lines_above:
@@ -134,6 +136,8 @@ class _Sheet(Table):
         has_keyword = False
         for index, (_, cells) in reversed(list(enumerate(rows))):
             filled = _get_filled(cells)
+            if self.has_only_identifiers and _may_identify(filled):
+                break
             is_adjacent = start == index + 1
             if self._is_footer(cells, id_index):
                 is_keyword = bool(filled and _FOOTER_START.match(filled[0]))
@@ -164,6 +168,14 @@ class _Sheet(Table):
         return bool(is_remark or _FOOTER_START.match(filled[0]))
 
 
+def _may_identify(filled: Sequence[str]) -> bool:
+    """Return whether a row could hold an email address, a phone number, or a name with a postal address."""
+    # The digits in a cell such as "Generated on 2027-01-31" are no phone number.
+    digits = (sum(map(str.isdigit, cell)) for cell in filled if not _FOOTER_START.match(cell))
+    has_phone = max(digits, default=0) >= MIN_PHONE_DIGITS
+    return has_phone or any("@" in cell for cell in filled) or len(filled) >= MAX_FOOTER_CELLS
+
+
 def _is_separated(above: Row, below: Row) -> bool:
     """Return whether there is a blank line between two rows, or the upper row is itself blank."""
     line, cells = above
@@ -173,11 +185,16 @@ def _is_separated(above: Row, below: Row) -> bool:
 
 @contextmanager
 def open_table(
-    file: IO[bytes], settings: ImportSettings, *, needs_header: bool = True, on_wait: Callable[[], None] = lambda: None
+    file: IO[bytes],
+    settings: ImportSettings,
+    *,
+    has_only_identifiers: bool = False,
+    on_wait: Callable[[], None] = lambda: None,
 ) -> Iterator[Table]:
     """Start reading a seekable CSV, XLSX or JSON Lines file, which may be in a ZIP or gzip archive.
 
-    If `needs_header` is false, the file may start with data. Its columns are then named `Column 1` and so on.
+    A file that `has_only_identifiers` may start with data, in which case its columns are named `Column 1` and so on.
+    None of its rows that could identify someone is taken for a footer.
     `on_wait` is called during work that yields no rows, such as unpacking. It can stop that work by raising.
 
     Raises:
@@ -198,7 +215,7 @@ def open_table(
         header = _name_columns(first.rows[index])
         above, body = first.split(index)[0], first.split(index + 1)[1]
         if _is_data(header, _make_sample(body.rows, header), settings):
-            if needs_header:
+            if not has_only_identifiers:
                 raise ContactDataError(
                     f"Line {first.lines[index]} looks like a contact, not a header. "
                     "Add a first row with the column names, or specify the line of the header."
@@ -215,6 +232,7 @@ def open_table(
             reader=reader,
             lines_above=above.lines,
             first_rows=body.rows[:MAX_SAMPLE_ROWS],
+            has_only_identifiers=has_only_identifiers,
         )
 
 

@@ -9,7 +9,7 @@ import hashlib
 import json
 import re
 import select
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from datetime import date, datetime
 from functools import lru_cache
@@ -38,6 +38,7 @@ from exports.files.layout import begin_file, compose_copy, end_file
 from exports.files.packing import pack
 from exports.files.source import LARGE_MEMORY, ContactQuery
 from exports.files.spool import ExportFile, create_file, file_name
+from exports.sql import execute
 from exports.stop_signal import StopSignal
 
 BLOCK_BYTES: Final = 32 * 1024
@@ -71,6 +72,7 @@ BEGIN ISOLATION LEVEL REPEATABLE READ {access};
 LOCK TABLE contacts IN ACCESS SHARE MODE;
 {queries};
 COMMIT""")
+_LABELS: Final = "SELECT label FROM contact_fields WHERE tenant_id = %(tenant_id)s::uuid ORDER BY position"
 
 _NON_BLOCKING: Final = 1
 _UNTRANSLATABLE_CHARACTER: Final = "22P05"
@@ -149,7 +151,8 @@ def build(
             query = ContactQuery.load(tenant_id, contract, conditions, numbers, one_row_per)
             statements = _compose_full_build(_compose_full_queries(query), settings, attempt_id)
         else:
-            queries = _get_cached_queries(tenant_id, contract, contract_id, today)
+            labels = tuple(execute(_LABELS, {"tenant_id": tenant_id})) if contract.filters else ()
+            queries = _get_cached_queries(tenant_id, contract, contract_id, today, labels)
             statements = _compose_full_build(queries, settings, attempt_id)
         copy.check_stop()
         with create_file(job_id, attempt_id) as stream, _borrow_connection() as connection:
@@ -189,15 +192,17 @@ class _HashedFile:
 
 
 @lru_cache(maxsize=1_024)
-def _get_cached_queries(tenant_id: UUID, contract: Contract, _contract_id: UUID, _today: date) -> sql.SQL:
+def _get_cached_queries(
+    tenant_id: UUID, contract: Contract, _contract_id: UUID, _today: date, _labels: Hashable
+) -> sql.SQL:
     """Return the cached result of `_compose_full_queries()` for a contract version.
 
-    Caching is safe, because a contact field cannot be changed while a contract uses it.
+    Caching is safe, because a contact field's key and type cannot be changed while a contract uses it.
 
-    Two arguments serve only as cache keys. `_today` is needed because the SQL for a filter such as
-    "within 30 days" depends on the current date. `_contract_id` distinguishes versions with identical
-    terms. After a database restore, such versions may need different SQL, because a recreated contact
-    field can have a different position.
+    Three arguments serve only as cache keys. `_labels` name the conditions in the waterfall, and can change.
+    `_today` is needed because the SQL for a filter such as "within 30 days" depends on the current date.
+    `_contract_id` distinguishes versions with identical terms. After a database restore, such versions may need
+    different SQL, because a recreated contact field can have a different position.
     """
     return sql.SQL(_compose_full_queries(ContactQuery.load(tenant_id, contract)).as_string())
 

@@ -92,7 +92,7 @@ class Checks:
             key: _Watch(fields[key], _Shift(sql.SQL("{} IS NOT NULL").format(normalized_sql(fields[key]))))
             for key in keys
         }
-        self._identity = [each.position - 1 for each in fields.values() if _is_identity(each)]
+        self._identity = [each.position - 1 for each in fields.values() if _is_name_or_email(each)]
         self._strangers = 0
         last_number = Contact.all_objects.aggregate(last=Max("id", default=0))["last"]
         self._existed = sql.SQL("contact.id <= {}").format(last_number)
@@ -126,7 +126,7 @@ class Checks:
                 self._observe_conditions(watch, changes)
 
     def _is_someone_else(self, saved: Saved) -> bool:
-        """Return whether a contact keeps none of its names and addresses. A marriage keeps the given name."""
+        """Return whether a contact keeps none of its names and email addresses. A marriage keeps the given name."""
         pairs = [(old, saved.normalized[index]) for index in self._identity if (old := saved.before.normalized[index])]
         return sum(_is_replaced(old, new) for old, new in pairs) > 1 and all(old != new for old, new in pairs)
 
@@ -247,6 +247,11 @@ class Checks:
 
 
 def _is_identity(contact_field: ContactField) -> bool:
+    is_phone_or_street = contact_field.type == FieldType.PHONE or contact_field.role == FieldRole.STREET
+    return is_phone_or_street or _is_name_or_email(contact_field)
+
+
+def _is_name_or_email(contact_field: ContactField) -> bool:
     return contact_field.type == FieldType.EMAIL or contact_field.role in _NAME_ROLES
 
 

@@ -14,7 +14,7 @@ from exports.contacts.identifiers import find_emails
 from exports.contacts.normalization import normalize_country
 from exports.contacts.phones import find_phones
 from exports.contacts.readers import ABSENT, Batch
-from exports.contacts.tables import Table, open_table
+from exports.contacts.tables import MIN_PHONE_DIGITS, Table, open_table
 from exports.contacts.values import describe_unreadable
 from exports.imports.importer import Importer
 from exports.imports.report import Report, Risk
@@ -26,7 +26,6 @@ MIN_COUNTRY_SHARE: Final = 0.9
 """The share of contacts' phone numbers that one country must have to become the default for national numbers."""
 
 _SAMPLED_CONTACTS: Final = 1_000
-_MIN_PHONE_DIGITS: Final = 7
 _CELL_SEPARATOR: Final = "; "
 
 
@@ -75,7 +74,7 @@ class IdentifierImporter(Importer):
     def open(self, file: IO[bytes] | None) -> AbstractContextManager[Table]:
         if file is None:
             raise ContactDataError("The uploaded file no longer exists.")
-        return open_table(file, self.settings, needs_header=False)
+        return open_table(file, self.settings, has_only_identifiers=True)
 
     def map_columns(self, table: Table, parts: Collection[str]) -> Report:
         """Return an empty report, whose settings map the table's columns to those of `parts` that it has."""
@@ -188,7 +187,7 @@ def _holds(part: str, cells: Sequence[str]) -> bool:
 def _is_phone(text: str) -> bool:
     digits = sum(map(str.isdigit, text))
     is_date = len(text) == len("2027-01-31") and digits == len("20270131") and " " not in text
-    return digits >= _MIN_PHONE_DIGITS and not is_date and not any(map(str.isalpha, text))
+    return digits >= MIN_PHONE_DIGITS and not is_date and not any(map(str.isalpha, text))
 
 
 def _may_be_data(header: Sequence[str], only_part: str) -> bool:
@@ -197,7 +196,7 @@ def _may_be_data(header: Sequence[str], only_part: str) -> bool:
         return any(find_emails(name) or _is_phone(name) for name in header)
     if only_part == "external_id" and len(header) == 1:
         return header != ["Column 1"]  # an ID can look like anything, and a surplus entry does no harm
-    return any(find_emails(name) or sum(map(str.isdigit, name)) >= _MIN_PHONE_DIGITS for name in header)
+    return any(find_emails(name) or sum(map(str.isdigit, name)) >= MIN_PHONE_DIGITS for name in header)
 
 
 def _read_header_as_data(table: Table) -> None:

@@ -81,6 +81,8 @@ class ListImporter(Importer):
         if 100 * difference.deleted > MAX_REMOVED_PERCENT * target.size:
             summary = f"This would remove {difference.deleted:,} of the list’s {target.size:,} entries."  # noqa: RUF001
             report.risks.append(Risk(summary, "Is the new list complete?"))
+        elif replaces and not (report.imported or target.version):
+            report.risks.append(Risk("The list would count as filled, but has no entries.", "Is it really empty?"))
         return report
 
     def on_completed(self, report: Report) -> None:

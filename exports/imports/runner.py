@@ -4,6 +4,7 @@ The same transaction marks the import as completed. A preview runs the same code
 exactly what the import would do. What an import changes is up to its `Importer`.
 """
 
+import hashlib
 import logging
 import traceback
 import uuid
@@ -23,7 +24,7 @@ from exports.contacts.lifecycle import finish_imports, supersede_previews
 from exports.contacts.locks import MAX_IMPORT_WAIT_SECONDS, is_lock_timeout, lock_fields, wait_for_lock
 from exports.contacts.sync import download
 from exports.contacts.tables import Table
-from exports.contacts.uploads import open_upload, store_excerpt, store_upload
+from exports.contacts.uploads import CHUNK_BYTES, open_upload, store_excerpt, store_upload
 from exports.credentials import SecretError
 from exports.imports.contacts import ContactImporter, FieldImporter
 from exports.imports.importer import Importer
@@ -73,6 +74,7 @@ def import_file(
         name=name,
         mode=mode,
         settings=settings.as_json(),
+        request_digest=_hash_file(file) if mode == ImportMode.MERGE else "",
         status=ImportStatus.RUNNING,
         attempt_id=uuid.uuid4(),
         lease_expires_at=lease_expiry(),
@@ -82,6 +84,15 @@ def import_file(
     run_import(record, file, on_progress)
     record.refresh_from_db()
     return record
+
+
+def _hash_file(file: IO[bytes]) -> str:
+    digest = hashlib.sha256()
+    file.seek(0)
+    while block := file.read(CHUNK_BYTES):
+        digest.update(block)
+    file.seek(0)
+    return digest.hexdigest()
 
 
 def check_file(record: ContactImport, file: IO[bytes], on_progress: Progress) -> ContactImport:

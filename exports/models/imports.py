@@ -129,7 +129,7 @@ class ContactImport(models.Model):
     settings = models.JSONField(default=dict)
     """An `exports.contacts.import_settings.ImportSettings` object, serialized as JSON."""
     request_digest = models.TextField(default="")
-    """A digest of the API request. It distinguishes a retry from a different request with the same ID."""
+    """A digest of the API request, or of the file that a command merges. It identifies a repetition."""
     size = models.BigIntegerField(null=True)
     """The size of the stored file in bytes, or None if the file was never stored."""
     sample = models.JSONField(default=list)

@@ -150,15 +150,17 @@
     });
 
     // Requests are idempotent on the server; ignoring a double click only saves a round trip.
+    // Only the pressed button is locked, because the page stays open after a download.
     document.addEventListener("submit", (event) => {
         const form = event.target;
         if (form.getAttribute("method") !== "post") return;
-        if (form.dataset.sent) event.preventDefault();
-        form.dataset.sent = "yes";
-        setTimeout(() => delete form.dataset.sent, RESUBMIT_DELAY_MS);
+        const trigger = event.submitter ?? form;
+        if (trigger.dataset.sent) event.preventDefault();
+        trigger.dataset.sent = "yes";
+        setTimeout(() => delete trigger.dataset.sent, RESUBMIT_DELAY_MS);
     });
     // A page restored from the back/forward cache may be submitted again.
-    window.addEventListener("pageshow", () => [...document.forms].forEach((form) => delete form.dataset.sent));
+    window.addEventListener("pageshow", () => document.querySelectorAll("[data-sent]").forEach((each) => delete each.dataset.sent));
 
     document.querySelector(".error-summary")?.focus();
     document.querySelectorAll("form[data-preview]").forEach(enablePreview);

@@ -27,6 +27,15 @@ from tests.support.roles import run_as
 pytestmark = [pytest.mark.django_db(transaction=True, databases=ALIASES), pytest.mark.usefixtures("spool")]
 
 DONORS = {f"D{number:03}": f"+44 20 7946 {number * 37:04}" for number in range(200)}
+MEASURE_CUT_OFF = """
+(select) => {
+    const shown = select.offsetWidth;
+    Object.assign(select.style, { width: "max-content", maxWidth: "none" });
+    const needed = select.offsetWidth;
+    select.removeAttribute("style");
+    return needed - shown;
+}
+"""
 
 
 def make_register(numbers: range, header: str = "") -> FilePayload:
@@ -123,3 +132,4 @@ def check_where_the_list_appears(tab: BrowserTab) -> None:
     condition.get_by_label("Comparison").select_option(label="is on list")
     page.get_by_text("Not on Do not call").wait_for()
     tab.check_accessibility("list-new-export")
+    assert condition.get_by_label("Field").evaluate(MEASURE_CUT_OFF) <= 0

@@ -4,7 +4,7 @@ from collections.abc import Callable
 
 import pytest
 
-from exports.models import Contact, Destination, Tenant
+from exports.models import Contact, Destination, PrivacyRequest, Tenant
 from exports.privacy.subjects import find_suppressing_requests
 from tests.support.browser.tab import BrowserTab
 from tests.support.constants import ALIASES
@@ -62,3 +62,20 @@ def test_person_is_found_by_name_and_a_spouse_is_released(open_tab: Callable[...
     page.get_by_role("heading", name="Is this the same person?").wait_for(state="detached")
 
     assert [str(each) for each in Contact.objects.all() if find_suppressing_requests(each)] == ["C-1"]
+
+
+def test_person_can_be_erased_right_after_a_download(open_tab: Callable[..., BrowserTab], tenant: Tenant) -> None:
+    ContactFactory.create(tenant=tenant, email="zoe@example.org")
+    page = open_tab(UserFactory.create(tenants=[tenant], role="Privacy officers")).open(
+        "/admin/privacy-requests/search/"
+    )
+    page.get_by_label("Email address").fill("zoe@example.org")
+    page.keyboard.press("Enter")
+    page.locator("[name=confirms_erasure]").check()
+
+    with page.expect_download():
+        page.get_by_role("button", name="Download").first.click()
+    page.get_by_role("button", name="Erase permanently").click()
+
+    page.get_by_role("heading", name="Record a request").wait_for(state="detached")
+    assert PrivacyRequest.objects.get().kind == "Erasure"

@@ -108,6 +108,15 @@ def test_component_outage_is_shown_with_its_impact(missing: list[str], message: 
     assert message in text_of(viewer.get("/admin/health/"))
 
 
+def test_overview_links_to_the_items_that_outages_push_off_it(viewer: RoleClient, tenant: Tenant) -> None:
+    ProcessHeartbeat.objects.filter(process_id__in=["worker", "dispatcher"]).delete()
+    ExportFactory.create_batch(5, destination=DestinationFactory.create(approved=True, tenant=tenant), failed=True)
+    outages = overview(viewer).count("Check health")
+
+    assert outages > 1
+    assert f"Show all {outages + 5}" in overview(viewer)
+
+
 def test_overview_counts_match_the_lists_they_link_to(viewer: RoleClient, approved_destination: Destination) -> None:
     for destination in (approved_destination, DestinationFactory.create()):
         ExportFactory.create(destination=destination)

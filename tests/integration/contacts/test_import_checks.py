@@ -4,7 +4,9 @@ import csv
 import io
 import random
 from collections.abc import Callable, Iterable
+from contextlib import suppress
 from datetime import date, timedelta
+from unittest.mock import patch
 
 import pytest
 from django.contrib.auth.models import Permission
@@ -76,6 +78,8 @@ class Crm:
                 "First Name": self.fake.first_name(),
                 "Last Name": self.fake.last_name(),
                 "Email": self.fake.unique.email(),
+                "Phone": self.fake.numerify("+44 20 7946 ####"),
+                "Street": self.fake.street_name(),
                 "City": self.fake.city(),
                 "Notes": "call back" if self._last_id % 5 == 0 else "",
                 "Opt out": "Yes" if self._last_id % 10 in {1, 2, 3} else "",
@@ -91,6 +95,8 @@ class Crm:
         edits: list[Callable[[Person], Person]] = [
             lambda _: {"Email": self.fake.unique.email()},
             lambda _: {"Last Name": self.fake.last_name(), "Email": self.fake.unique.email()},
+            lambda _: {"Phone": self.fake.numerify("+44 20 7946 ####")},
+            lambda _: {"Street": self.fake.street_name(), "Phone": self.fake.numerify("+44 20 7946 ####")},
             lambda _: {"City": self.random.choice(["", self.fake.city()])},
             lambda person: {"Notes": "" if person["Notes"] else "call back"},
             lambda person: {"Opt out": "" if person["Opt out"] else "Yes"},
@@ -150,13 +156,15 @@ def set_column(header: str, text: str) -> Callable[[list[Person]], list[Person]]
     return lambda people: [person | {header: text} for person in people]
 
 
-def shift_emails(people: list[Person]) -> list[Person]:
-    return [person | {"Email": people[index - 1]["Email"]} for index, person in enumerate(people)]
+def shift_column(header: str) -> Callable[[list[Person]], list[Person]]:
+    return lambda people: [person | {header: people[index - 1][header]} for index, person in enumerate(people)]
 
 
 WRONG_FILES: dict[str, tuple[Callable[[list[Person]], list[Person]], str]] = {
     "another company": (lambda people: Crm(len(people), seed=1).people, "known IDs in this file would become other"),
-    "one column sorted": (shift_emails, "“Email” would change for all {size} contacts"),
+    "one column sorted": (shift_column("Email"), "“Email” would change for all {size} contacts"),
+    "phones sorted": (shift_column("Phone"), "“Phone” would change for all {size} contacts"),
+    "streets sorted": (shift_column("Street"), "“Street” would change for all {size} contacts"),
     "blank opt-outs": (set_column("Opt out", ""), "“Opt out” would be emptied for all {three_tenths} contacts"),
     "reworded opt-outs": (set_column("Opt out", "see note"), "“Opt out” would become invalid for all {three_tenths}"),
     "opt-outs reset": (
@@ -313,6 +321,46 @@ def test_failed_import_holds_only_its_tenants_exports_until_it_is_made_up_for(
     assert "An unattended import failed" in Hold.objects.get(ended_at=None).reason
     import_text(recipient.tenant, content, "--full")
     assert export(recipient, local_worker)[1] == []
+
+
+@pytest.mark.parametrize("is_command", [False, True])
+def test_failed_merge_holds_exports_until_the_same_one_is_repeated(
+    recipient: Recipient, local_worker: LocalWorker, *, is_command: bool
+) -> None:
+    headers = ApiTestClientFactory.create(tenants=[recipient.tenant], scopes=[ClientScope.IMPORT]).headers
+
+    def merge(content: str) -> None:
+        if is_command:
+            with suppress(CommandError):
+                import_text(recipient.tenant, content)
+        else:
+            RoleClient().post("/api/v1/imports/", content, "text/csv", headers=headers)
+            run_imports()
+
+    import_text(recipient.tenant, to_csv(Crm(10).people), "--full")
+    withdrawal = "id,Consent\n4,no\n"
+    with patch("exports.imports.pipeline.Pipeline.scan", side_effect=OSError):
+        merge(withdrawal)
+
+    merge("id,Consent\n5,no\n")
+    assert export(recipient, local_worker)[1] == ["import_failed"]
+    merge(withdrawal)
+    job, findings = export(recipient, local_worker)
+    assert (findings, recipient.file_path(job).read_text().split()[1:]) == ([], ["10", "6"])
+
+
+def test_waiting_merge_is_superseded_only_by_its_repetition(tenant: Tenant) -> None:
+    import_text(tenant, "id,city\n1,Bonn\n2,Ulm\n3,Kiel\n")
+    emptying = "id,city\n1,\n2,\n3,\n"
+    import_waiting(tenant, emptying)
+    first = ContactImport.objects.filter(id=get_latest().id)
+
+    import_text(tenant, "id,city\n1,Jena\n")
+    import_waiting(tenant, "id,city\n1,Jena\n", "--full")
+    assert first.get().status == "Waiting"
+
+    import_text(tenant, emptying, "--confirm")
+    assert first.get().status == "Canceled"
 
 
 def test_merge_of_no_rows_does_not_make_the_contacts_recent(tenant: Tenant) -> None:

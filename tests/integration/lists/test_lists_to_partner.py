@@ -4,13 +4,16 @@ from datetime import timedelta
 from typing import Any
 
 import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils import timezone
 from pydantic import ValidationError
 
 from exports import failpoints
+from exports.contacts.fields import get_fields
 from exports.contacts.store import save_contacts
-from exports.models import AuthorizedFile, IdentifierList, PrivacyNotice
+from exports.models import AuthorizedFile, ContactImport, IdentifierList, PrivacyNotice
 from exports.states import Status
+from tests.support.console.pages import sign_in_as, submit_form
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text, run_imports
 from tests.support.contracts import make_contract
@@ -30,6 +33,8 @@ def test_each_kind_of_list_matches_other_spellings_and_only_its_own_tenant(centr
         ("phone", "030 / 111 11 11\n(030) 9999999\n", "ann"),
         ("phone", "Registered;Number\n2026-01-31;0049302222222\n", "bob"),
         ("email", "'Cy@Example.org\u200b'\nnobody@example.org\n", "cy"),
+        ("email", "email,note\nnobody@example.org,x\nCy Lang <cy@example.org>,\n", "cy"),
+        ("phone", "phone,note\n030 9999999,x\n030 2222222 in the evening,\nGenerated on 2027-01-31,\n", "bob"),
         ("id", "bob\nzed\n", "bob"),
         ("postal", "Address,ZIP\nRING 2.,10 115\nKai 3,99999\n", "ann bob"),
         ("name_postal", "Name,Street,Postcode\nbob ost,Ring 2,10115\nCy Lang,Ring 2,10115\n", "bob"),
@@ -163,3 +168,44 @@ def test_recipients_of_an_export_stay_listed_under_a_new_id(centre: CallCentre) 
 
     assert (result["status"], result["added"]) == ("Completed", 2)
     assert centre.receive_where(not_on("Called")) == ["bob"]
+
+
+def test_empty_first_replacement_fills_a_list_only_if_it_is_confirmed(centre: CallCentre) -> None:
+    path = centre.add_list("Register", "phone")
+
+    waiting = centre.run_import(f"{path}imports/?mode=full", "phone\n")
+
+    held = centre.create(selection={"conditions": [not_on("Register")]})
+    assert "The list “Register” has not been filled yet." in centre.run_until_held(held)
+    cancel(held)
+    centre.call("post", f"imports/{waiting['id']}/confirmation/", {"preview_digest": waiting["preview_digest"]})
+    run_imports()
+    assert centre.receive_where(not_on("Register")) == ["ann", "bob", "cy"]
+
+
+def test_waiting_upload_does_not_end_the_hold_of_a_waiting_api_import(centre: CallCentre) -> None:
+    path = centre.add_list("Register", "phone", "+49309999999\n")
+    centre.run_import(f"{path}imports/?mode=full", "+49301111111\n")
+    manager = sign_in_as("Contact managers", centre.tenant)
+
+    submit_form(manager, f"/admin/{path}upload/", file=SimpleUploadedFile("new.csv", b"+49302222222\n"), mode="full")
+    run_imports()
+
+    held = centre.create(selection={"conditions": [not_on("Register")]})
+    assert "An import needed confirmation" in centre.run_until_held(held)[0]
+    cancel(held)
+    submit_form(manager, f"/admin/imports/{ContactImport.objects.get(name='new.csv').id}/", action="confirm")
+    run_imports()
+    assert centre.receive_where(not_on("Register")) == ["ann", "cy"]
+
+
+def test_waterfall_shows_a_changed_label_in_the_next_export(centre: CallCentre) -> None:
+    def read_label() -> str:
+        counts = centre.call("get", f"exports/{centre.deliver().id}/receipt/").json()["file"]["counts"]
+        return str(counts["exclusions"][0]["label"])
+
+    assert read_label() == "Country"
+    url = f"/admin/fields/{get_fields(centre.tenant.id)['country'].id}/"
+    submit_form(sign_in_as("Contact managers", centre.tenant), url, label="Market")
+
+    assert read_label() == "Market"

@@ -49,6 +49,8 @@ def test_each_row_records_a_request_once_and_partners_are_notified(centre: CallC
         "Vorname,Name,Straße,PLZ\nBob,Öst,Ring 2,10115\n",
         "Name,Surname,Street,Postcode\nBob,Öst,Ring 2,10115\n",
         "Name,First name,Street,Postcode\nBob Öst,Bob,Ring 2,10115\n",
+        "email,note\nnobody@example.org,x\nBob Öst <bob@example.org>,\n",
+        "name,email\nPat,nobody@example.org\nCount Bob,bob@example.org\nTotal,2\n",
         "ID,Caller's number\ncy,+49 30 2222222\n",
         "phone,mobile\n49302222222.0,491712345678.0\n",
         "+49 30 2222222,Account\n+49 30 9999999,Account\n",

@@ -38,8 +38,8 @@ def tables(encoding: str = "utf-8") -> st.SearchStrategy[list[list[str]]]:
     return rows.map(lambda pairs: [HEADER, *([str(number), *pair] for number, pair in enumerate(pairs))])
 
 
-def read(content: bytes, options: ImportSettings = AUTOMATIC, *, needs_header: bool = True) -> list[list[str]]:
-    with open_table(io.BytesIO(content), options, needs_header=needs_header) as table:
+def read(content: bytes, options: ImportSettings = AUTOMATIC, *, has_only_identifiers: bool = False) -> list[list[str]]:
+    with open_table(io.BytesIO(content), options, has_only_identifiers=has_only_identifiers) as table:
         batches = table.read(options.replace(id_column=table.header[0]), Mock())
         return [table.header, *(cells for batch in batches for cells in batch.rows)]
 
@@ -116,6 +116,6 @@ def test_workbook_and_compressed_json_lines_are_read_back_unchanged(depth: int) 
 def test_list_of_phone_numbers_is_read_with_or_without_a_header(header: str) -> None:
     numbers = ["+49 171 2345678", "030/123456"]
 
-    _, *rows = read((header + "\n".join(numbers)).encode(), needs_header=False)
+    _, *rows = read((header + "\n".join(numbers)).encode(), has_only_identifiers=True)
 
     assert rows == [[number] for number in numbers]
