@@ -1,7 +1,8 @@
 """Recognizes unchanged rows by their hashes, without parsing them and without a query per batch."""
 
-from collections import defaultdict
 from collections.abc import Callable, Iterable
+from itertools import repeat
+from struct import Struct
 from typing import Final
 from uuid import UUID
 
@@ -9,10 +10,9 @@ from pyroaring import BitMap64
 
 from exports.sql import execute
 
-HASH_BYTES: Final = 16
-_NUMBER_BYTES: Final = 8
-_ENTRY_BYTES: Final = HASH_BYTES + _NUMBER_BYTES
-_PREFIX_BYTES: Final = 2
+HASH_BYTES: Final = 12
+_ENTRY: Final = Struct(f">{HASH_BYTES}sq")
+"""A row's hash, followed by its contact's number."""
 _PAGE_SIZE: Final = 20_000
 
 # The unique index includes these columns, so this is an index-only scan.
@@ -26,8 +26,7 @@ FROM (SELECT external_id, id, row_hash, has_invalid FROM contacts
 class RowHashes:
     """The hashes of the rows that a tenant's contacts were imported from.
 
-    A dictionary would take 130 bytes per contact. This takes 24: each hash and its contact's number are appended to a
-    byte string that is chosen by the start of the hash.
+    They take about 120 bytes of memory per contact, but only until the file has been scanned.
 
     Attributes:
         numbers: All live contacts, with or without a hash.
@@ -37,23 +36,18 @@ class RowHashes:
     def __init__(self, tenant_id: UUID, on_page: Callable[[], None]) -> None:
         self.numbers = BitMap64()
         self.invalid = BitMap64()
-        self._buckets: defaultdict[bytes, bytes] = defaultdict(bytes)
+        self._numbers_by_hash: dict[bytes, int] = {}
         after = ""
         while True:
             page = execute(_READ_PAGE, {"tenant_id": tenant_id, "after": after, "limit": _PAGE_SIZE}, prepare=False)
             ((after, entries, numbers, invalid),) = page
             self.numbers.update(numbers or [])
             self.invalid.update(invalid or [])
-            for start in range(0, len(entries or b""), _ENTRY_BYTES):
-                self._buckets[entries[start : start + _PREFIX_BYTES]] += entries[start : start + _ENTRY_BYTES]
+            self._numbers_by_hash.update(_ENTRY.iter_unpack(entries or b""))
             if len(numbers or []) < _PAGE_SIZE:
                 return
             on_page()
 
     def find(self, row_hashes: Iterable[bytes]) -> list[int]:
         """Return the number of the contact that was imported from each row, or 0."""
-        get_bucket = self._buckets.get
-        return [
-            int.from_bytes(get_bucket(row_hash[:_PREFIX_BYTES], b"").partition(row_hash)[2][:_NUMBER_BYTES])
-            for row_hash in row_hashes
-        ]
+        return list(map(self._numbers_by_hash.get, row_hashes, repeat(0)))
