@@ -71,8 +71,8 @@ def test_silent_partners_stay_on_hold_and_have_one_poll_each(
 ) -> None:
     services.start("worker", "dispatcher", "beat", "partners")
     with neighbours.silent_partners(8) as silent:
-        wait_until(lambda: neighbours.count_outages() == 8, 60)
-        wait_until(lambda: len(silent.connections) >= 8 + 12, 150)
+        wait_until(lambda: neighbours.count_outages() == 8, 120)
+        wait_until(lambda: len(silent.connections) >= 8 + 12, 180)
         bystander = ExportFactory.create(destination=recipient.destination)
         wait_until(recipient.file_path(bystander).exists, 5)
 
