@@ -87,7 +87,7 @@ GUARDS = [
     ),
     ("worker.runner", "worker.threads.has_room_for(job.destination_id)", "True", _SLOW),
     ("worker.threads", "self._leave_if_slow(helper)", "False", _SLOW),
-    ("reconciliation.polling", "if not is_locked", "if False", _POLLING),
+    ("reconciliation.polling", "if is_locked:", "if True:", _POLLING),
     ("reconciliation.polling", "is_delivering or ", "", _POLLING),
     ("reconciliation.polling", "responds, _may_await(within=RESPONSE_POLL_INTERVAL)", "responds", _POLLING),
 ]
