@@ -37,8 +37,6 @@ def normalize_phone(text: str, country: str = "") -> str | None:
 
     A national number needs `country`, an ISO alpha-2 code. Labels and extensions are dropped.
     """
-    if _PLAIN.fullmatch(text) and (number := _parse_common(text.translate(_PUNCTUATION), country)):
-        return number
     numbers = _parse_all(text, country) if len(text) <= MAX_TEXT_LENGTH else []
     return numbers[0] if len(numbers) == 1 else None
 
@@ -50,6 +48,8 @@ def find_phones(text: str, country: str = "") -> list[str]:
 
 def _parse_all(text: str, country: str) -> list[str | None]:
     """Return one item for each part of `text` that should be a number. It is None if that part is invalid."""
+    if _PLAIN.fullmatch(text) and (number := _parse_common(text.translate(_PUNCTUATION), country)):
+        return [number]
     text = "".join(char for char in unicodedata.normalize("NFKC", text) if unicodedata.category(char) != "Cf")
     text = _EXTENSION.sub("", text.strip().removeprefix("'"))
     if match := _FLOAT.fullmatch(text):  # written by a program that took the number for a quantity

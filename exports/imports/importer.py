@@ -1,14 +1,19 @@
 """The interface between the lifecycle of an import and the data that it changes."""
 
+import time
 from abc import ABC, abstractmethod
 from contextlib import AbstractContextManager
-from typing import IO
+from typing import IO, Final
 
 from exports.contacts.import_settings import ImportSettings
 from exports.contacts.lease import Progress
 from exports.contacts.tables import Table
 from exports.imports.report import Report
 from exports.models import ContactImport
+from exports.sql import execute
+
+PING_SECONDS: Final = 10
+"""How often an import uses its connection while it only reads its file. PostgreSQL ends an idle transaction."""
 
 
 class Importer(ABC):
@@ -23,6 +28,7 @@ class Importer(ABC):
         self.settings = ImportSettings.model_validate(record.settings)
         self._checkpoint = checkpoint
         self._progress = (0, 0)
+        self._pinged_at = time.monotonic()
 
     def checkpoint(self, rows_read: int, percent: int) -> None:
         """Report progress, which must be done after each batch. Raises an exception if the import has to stop."""
@@ -32,6 +38,9 @@ class Importer(ABC):
     def check_stop(self) -> None:
         """Like `checkpoint()`, for a wait or for work that reads no rows."""
         self._checkpoint(*self._progress)
+        if time.monotonic() - self._pinged_at > PING_SECONDS:
+            execute("SELECT 1")
+            self._pinged_at = time.monotonic()
 
     @abstractmethod
     def open(self, file: IO[bytes] | None) -> AbstractContextManager[Table]:
