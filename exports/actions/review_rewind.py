@@ -7,7 +7,6 @@ permission.
 from collections.abc import Iterable, Iterator
 
 from django.db import transaction
-from django.utils.translation import gettext as _
 
 from exports.actions.request_cancellation import CancellationInput, Recorded, request_cancellation
 from exports.actions.run_schedules import record_run
@@ -59,7 +58,7 @@ def drop_item(rewind: DatabaseRewind, item: ReviewItem, actor: str) -> None:
         reason=f"Not sent again after a database rewind. {evidence}",
     )
     if not isinstance(request_cancellation(request), Recorded):
-        raise ReviewError(_("Export %s is busy. Save the remaining decisions again.") % item.export_id)
+        raise ReviewError(f"Export {item.export_id} is busy. Save the remaining decisions again.")
 
 
 def _record_missed_run(schedule: Schedule, item: ReviewItem, outcome: RunOutcome) -> None:
@@ -73,14 +72,14 @@ def find_blockers(review: Review) -> Iterator[str]:
     """Yield a message for each reason why exports must stay frozen after a database restore or failover."""
     # Checked before the exports are read, so that a replacement created meanwhile is among them.
     if BulkAction.objects.filter(confirmed_at__lte=review.rewind.detected_at, finished_at=None).exists():
-        yield _("Wait for the bulk action that was in progress.")
+        yield "Wait for the bulk action that was in progress."
     if any(partner.is_scan_pending for partner in review.partners.values()):
-        yield _("Wait until the partners' servers have been checked. The partners process must be running.")
+        yield "Wait until the partners' servers have been checked. The partners process must be running."
     if review.undecided:
-        yield _("Decide on every unfinished export and missed run.")
+        yield "Decide on every unfinished export and missed run."
     # A running attempt has a file name and a delta from before the review.
     if review.filter_unfinished(Status.RUNNING):
-        yield _("Wait until the running exports have returned to the queue, usually within two minutes.")
+        yield "Wait until the running exports have returned to the queue, usually within two minutes."
 
 
 def finish_review(
@@ -98,7 +97,7 @@ def finish_review(
     with transaction.atomic():
         freeze = Hold.objects.filter(id=rewind.hold_id, ended_at=None)
         if freeze.select_for_update().first() is None:
-            raise ReviewError(_("This review has already ended."))
+            raise ReviewError("This review has already ended.")
         review = Review(rewind)
         if blockers := list(find_blockers(review)):
             raise ReviewError(" ".join(blockers))

@@ -10,8 +10,6 @@ from uuid import UUID
 from django.core.cache import cache
 from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy, ngettext
 from django.views.decorators.http import require_safe
 
 from exports.access import TenantScope
@@ -50,19 +48,19 @@ def _list_blocked_partners(request: HttpRequest, scope: TenantScope) -> Iterator
     if not request.user.has_perms(["exports.view_exportjob", "exports.view_destinationcontract"]):
         return
     queues = {each.item.destination.id: each for each in get_stalls(request) if each.work is Work.EXPORTS}
-    action = _("Review") if request.user.has_perm("exports.confirm_destinationcontract") else _("Open")
+    action = "Review" if request.user.has_perm("exports.confirm_destinationcontract") else "Open"
     for version in find_proposals(scope):
         partner = version.destination
-        summary = _("Contract version {} needs approval.").format(version.version)
+        summary = f"Contract version {version.version} needs approval."
         if partner.active_contract_id is None and partner.id in queues:
             summary += f" {_count_waiting(queues.pop(partner.id).item)}"
         url = reverse("admin:exports_destinationcontract_change", args=[version.id])
-        yield AttentionItem("blue", _("Approval"), partner.name, summary, version.created_at, action, url)
+        yield AttentionItem("blue", "Approval", partner.name, summary, version.created_at, action, url)
     yield from (_describe_waiting(request, stall) for stall in queues.values())
 
 
 def _count_waiting(waiting: Waiting) -> str:
-    template = ngettext("{} export is waiting.", "{} exports are waiting.", waiting.count)
+    template = "{} export is waiting." if waiting.count == 1 else "{} exports are waiting."
     return template.format(format_count(waiting.count, MAX_WAITING))
 
 
@@ -78,15 +76,15 @@ def _describe_waiting(request: HttpRequest, stall: Stall) -> AttentionItem:
 
 def _choose_waiting_action(request: HttpRequest, partner: Destination, held: ActiveHold | None) -> tuple[str, str]:
     if held is None:
-        return _("Check health"), reverse("admin:health")
+        return "Check health", reverse("admin:health")
     if held.is_full:
         query = {"destination": str(partner.id), "status": "in_progress"}
-        return _("Open exports"), reverse("admin:exports_exportjob_changelist", query=query)
+        return "Open exports", reverse("admin:exports_exportjob_changelist", query=query)
     if held.has_new_host_key and request.user.has_perm("exports.add_destinationcontract"):
-        return _("Review new host key"), reverse("admin:exports_destination_host_key", args=[partner.id])
+        return "Review new host key", reverse("admin:exports_destination_host_key", args=[partner.id])
     if held.scope is Scope.DESTINATION:
-        return _("Open partner"), reverse("admin:exports_destination_change", args=[partner.id])
-    return _("Open hold"), reverse("admin:exports_hold_change", args=[held.id])
+        return "Open partner", reverse("admin:exports_destination_change", args=[partner.id])
+    return "Open hold", reverse("admin:exports_hold_change", args=[held.id])
 
 
 def _list_expiring_keys(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
@@ -95,11 +93,9 @@ def _list_expiring_keys(request: HttpRequest, scope: TenantScope) -> Iterator[At
     partners = scope.narrow(Destination.objects.filter(is_enabled=True)).exclude(active_contract__terms__pgp_keys="")
     for partner_id, name, keys in partners.values_list("id", "name", "active_contract__terms__pgp_keys"):
         if expiry := find_expiry(keys or ""):
-            summary = _("Valid until {:%Y-%m-%d}; later exports are held. Ask the partner for a new key.").format(
-                expiry
-            )
+            summary = f"Valid until {expiry:%Y-%m-%d}; later exports are held. Ask the partner for a new key."
             url = reverse("admin:exports_destination_change", args=[partner_id])
-            yield AttentionItem("amber", _("PGP key"), name, summary, None, _("Open partner"), url)
+            yield AttentionItem("amber", "PGP key", name, summary, None, "Open partner", url)
 
 
 Provider = Callable[[HttpRequest, TenantScope], Iterable[AttentionItem]]
@@ -195,7 +191,7 @@ def list_items(request: HttpRequest, max_exports: int) -> list[AttentionItem]:
     for row in build_rows(request, list(jobs.order_by("created_at", "id")[:max_exports])):
         badge = row.state.badge
         page = export_url(row.job.id)
-        action, url = row.action or (_("Open"), page)
+        action, url = row.action or ("Open", page)
         subject = row.job.destination.name
         summary = row.state.summary
         exports.append(
@@ -214,7 +210,7 @@ class AttentionView(ConsoleView):
 
     permission_required = "exports.view_exportjob"
     template_name = "admin/exports/attention.html"
-    title = gettext_lazy("Needs attention")
+    title = "Needs attention"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add the "Needs attention" items to the context."""

@@ -1,22 +1,17 @@
 """Filters for the console's change lists."""
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import urlencode
 
 from django.contrib.admin import ModelAdmin, SimpleListFilter
 from django.db.models import Model
 from django.http import HttpRequest
 from django.urls import reverse
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
 from exports.access import Rows
 from exports.states import EventKind
 
-if TYPE_CHECKING:
-    from django_stubs_ext import StrOrPromise
-
-Choices = list[tuple[str, "StrOrPromise"]]
+Choices = list[tuple[str, str]]
 
 
 def export_list_links(request: HttpRequest, **filters: object) -> list[tuple[str, str]]:
@@ -25,7 +20,7 @@ def export_list_links(request: HttpRequest, **filters: object) -> list[tuple[str
     Return `[]` if the user does not have permission to view exports.
     """
     url = f"{reverse('admin:exports_exportjob_changelist')}?{urlencode(filters)}"
-    return [(_("View exports"), url)] if request.user.has_perm("exports.view_exportjob") else []
+    return [("View exports", url)] if request.user.has_perm("exports.view_exportjob") else []
 
 
 class ChoiceFilter(SimpleListFilter):
@@ -55,7 +50,7 @@ class ChoiceFilter(SimpleListFilter):
 class KindFilter(ChoiceFilter):
     """Filters the events of export attempts by kind."""
 
-    title = gettext_lazy("kind")
+    title = "kind"
     parameter_name = "kind"
 
     def lookups(self, _request: HttpRequest, _model_admin: object) -> Choices:
@@ -66,12 +61,12 @@ class KindFilter(ChoiceFilter):
 class OpenHoldFilter(ChoiceFilter):
     """Filters holds by whether they are active."""
 
-    title = gettext_lazy("state")
+    title = "state"
     parameter_name = "state"
 
     def lookups(self, _request: HttpRequest, _model_admin: object) -> Choices:
         """Return the filter's choices: "Active" and "Ended"."""
-        return [("open", gettext_lazy("Active")), ("ended", gettext_lazy("Ended"))]
+        return [("open", "Active"), ("ended", "Ended")]
 
     def filter_by(self, rows: Rows, value: str) -> Rows:
         """Filter the holds by whether they are active or have ended."""

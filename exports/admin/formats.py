@@ -7,7 +7,6 @@ from django.template.loader import render_to_string
 from django.utils import timezone
 from django.utils.formats import date_format
 from django.utils.safestring import SafeString
-from django.utils.translation import gettext as _
 
 from exports.files.columns import FORMULA_STARTS
 
@@ -19,14 +18,14 @@ DAY = timedelta(days=1)
 def format_duration(duration: timedelta) -> str:
     """Return a duration in its largest useful unit, such as "2.1 s" or "3 h"."""
     if duration < timedelta(seconds=1):
-        return _("{} ms").format(duration // timedelta(milliseconds=1))
+        return f"{duration // timedelta(milliseconds=1)} ms"
     if duration < MINUTE:
-        return _("{:.1f} s").format(duration.total_seconds())
+        return f"{duration.total_seconds():.1f} s"
     if duration < HOUR:
-        return _("{} min").format(duration // MINUTE)
+        return f"{duration // MINUTE} min"
     if duration < 2 * DAY:
-        return _("{} h").format(duration // HOUR)
-    return _("{} days").format(duration.days)
+        return f"{duration // HOUR} h"
+    return f"{duration.days} days"
 
 
 def time_tag(at: datetime) -> SafeString:
@@ -35,8 +34,8 @@ def time_tag(at: datetime) -> SafeString:
     When the page is printed, the exact time is also shown.
     """
     age = timezone.now() - at
-    template = _("{} ago") if age > timedelta() else _("in {}")
-    text = _("now") if abs(age) < MINUTE else template.format(format_duration(abs(age)))
+    template = "{} ago" if age > timedelta() else "in {}"
+    text = "now" if abs(age) < MINUTE else template.format(format_duration(abs(age)))
     return _wrap_time(at, text, is_relative=True)
 
 
@@ -72,7 +71,7 @@ def render_component(name: str, **context: object) -> SafeString:
 
 def render_active_badge(*, is_active: bool) -> SafeString:
     """Return a badge that reads "Active" or "Inactive"."""
-    label, tone = (_("Active"), "green") if is_active else (_("Inactive"), "grey")
+    label, tone = ("Active", "green") if is_active else ("Inactive", "grey")
     return render_component("badge", label=label, tone=tone)
 
 

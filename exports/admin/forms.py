@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from datetime import date, datetime, time
 from enum import Enum, auto
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from django import forms
 from django.core.exceptions import ValidationError
@@ -12,14 +12,9 @@ from django.forms.boundfield import BoundField
 from django.forms.models import ModelChoiceIterator
 from django.http import HttpRequest, QueryDict
 from django.utils import timezone
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
 from exports.ids import validate_request_id
 from exports.models import Destination
-
-if TYPE_CHECKING:
-    from django_stubs_ext import StrOrPromise
 
 MAX_REASON_LENGTH = 2_000
 MAX_LINE_LENGTH = 255
@@ -29,7 +24,7 @@ CONFIRMED = "confirmed"
 CHANGE = "change"
 """The `name` attribute of the button that leads from a confirmation page back to the form."""
 DEFAULT_REQUIRED_MESSAGE = forms.Field().error_messages["required"]
-INCOMPLETE_FORM = gettext_lazy("This page is incomplete. Nothing was changed. Reload it and try again.")
+INCOMPLETE_FORM = "This page is incomplete. Nothing was changed. Reload it and try again."
 
 
 class FormStep(Enum):
@@ -53,7 +48,7 @@ class ActionForm(forms.Form):
         self.label_suffix = ""
         for field in self.fields.values():
             if str(field.error_messages["required"]) == str(DEFAULT_REQUIRED_MESSAGE):
-                field.error_messages["required"] = _("Fill in “{}”.").format(field.label)
+                field.error_messages["required"] = f"Fill in “{field.label}”."
 
     @property
     def answers(self) -> list[tuple[str, str]]:
@@ -81,9 +76,9 @@ class DestinationField(forms.ModelChoiceField):  # type: ignore[type-arg] # gene
     iterator = _LimitedChoiceIterator
 
     def __init__(self, **options: Any) -> None:
-        defaults: dict[str, Any] = {"queryset": Destination.objects.none(), "empty_label": gettext_lazy("Choose one")}
+        defaults: dict[str, Any] = {"queryset": Destination.objects.none(), "empty_label": "Choose one"}
         super().__init__(**defaults | options)
-        self.error_messages["invalid_choice"] = _("This partner is no longer enabled. Choose another one.")
+        self.error_messages["invalid_choice"] = "This partner is no longer enabled. Choose another one."
 
 
 def posted_data(request: HttpRequest) -> QueryDict | None:
@@ -99,7 +94,7 @@ def current_step(request: HttpRequest, form: ActionForm) -> FormStep:
 
 
 def long_text(
-    label: "StrOrPromise", *, required: bool = True, help_text: "StrOrPromise" = "", rows: int = 3, **kwargs: Any
+    label: str, *, required: bool = True, help_text: str = "", rows: int = 3, **kwargs: Any
 ) -> forms.CharField:
     """Return a multi-line text field."""
     widget = forms.Textarea({"rows": rows, "cols": 60})
@@ -108,9 +103,7 @@ def long_text(
     )
 
 
-def short_text(
-    label: "StrOrPromise", *, required: bool = True, help_text: "StrOrPromise" = "", **kwargs: Any
-) -> forms.CharField:
+def short_text(label: str, *, required: bool = True, help_text: str = "", **kwargs: Any) -> forms.CharField:
     """Return a single-line text field."""
     widget = forms.TextInput({"size": 50, "autocomplete": "off"})
     return forms.CharField(
@@ -129,17 +122,17 @@ def conditional(field: forms.CharField) -> forms.CharField:
 
 
 def radio_choice(
-    label: "StrOrPromise",
-    choices: Sequence[tuple[str, "StrOrPromise"]],
+    label: str,
+    choices: Sequence[tuple[str, str]],
     *,
-    help_text: "StrOrPromise" = "",
+    help_text: str = "",
     **kwargs: Any,
 ) -> forms.ChoiceField:
     """Return a radio button field without a preselected choice."""
     return forms.ChoiceField(label=label, choices=choices, help_text=help_text, widget=forms.RadioSelect(), **kwargs)
 
 
-def past_time(label: "StrOrPromise") -> forms.DateTimeField:
+def past_time(label: str) -> forms.DateTimeField:
     """Return a date and time form field that rejects future times.
 
     The field uses the user's time zone and defaults to the current time.
@@ -150,7 +143,7 @@ def past_time(label: "StrOrPromise") -> forms.DateTimeField:
 
 def _check_past(at: datetime) -> None:
     if at > timezone.now():
-        raise ValidationError(_("This time is in the future."))
+        raise ValidationError("This time is in the future.")
 
 
 def hidden_uuid() -> forms.UUIDField:
@@ -173,14 +166,14 @@ def _format_value(field: BoundField, value: Any) -> str:
 class DateRangeForm(forms.Form):
     """An optional range of days in the user's time zone. Both ends are inclusive."""
 
-    start = forms.DateField(label=gettext_lazy("From"), required=False, widget=forms.DateInput({"type": "date"}))
-    end = forms.DateField(label=gettext_lazy("To"), required=False, widget=forms.DateInput({"type": "date"}))
+    start = forms.DateField(label="From", required=False, widget=forms.DateInput({"type": "date"}))
+    end = forms.DateField(label="To", required=False, widget=forms.DateInput({"type": "date"}))
 
     def clean_end(self) -> date | None:
         """Reject a range that ends before it starts."""
         end: date | None = self.cleaned_data["end"]
         if end and end < (self.cleaned_data.get("start") or end):
-            raise forms.ValidationError(_("The end date is before the start date."))
+            raise forms.ValidationError("The end date is before the start date.")
         return end
 
     def get_range(self, column: str) -> Q:

@@ -9,7 +9,6 @@ from django.db.models import Model, QuerySet
 from django.http import Http404, HttpRequest, HttpResponse
 from django.template.defaultfilters import capfirst
 from django.template.loader import render_to_string
-from django.utils.functional import Promise
 from django.utils.safestring import SafeString
 
 from exports.access import TenantScope
@@ -73,8 +72,8 @@ class ConsoleAdmin(RecordAdmin):
 
     keyset: ClassVar[Keyset]
     tenant_path: ClassVar[str] = "tenant_id"
-    list_title: ClassVar[str | Promise] = ""
-    empty_text: ClassVar[str | Promise] = ""
+    list_title: ClassVar[str] = ""
+    empty_text: ClassVar[str] = ""
 
     actions = None
     list_per_page = 50

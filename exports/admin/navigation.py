@@ -6,8 +6,6 @@ from typing import Any, Final
 
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.urls import reverse
-from django.utils.functional import Promise
-from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_POST
 
 from exports.admin.access import TENANT_FIELD, available_tenants, selected_tenant
@@ -18,7 +16,7 @@ from exports.compat.redirects import is_local_url
 class Entry:
     """A sidebar link, shown only to users with `permission`. `url_name` is in the admin namespace."""
 
-    label: str | Promise
+    label: str
     url_name: str
     permission: str
 
@@ -28,31 +26,31 @@ class Entry:
         return reverse(f"admin:{self.url_name}")
 
 
-SECTIONS: Final[dict[str | Promise, list[Entry]]] = {
+SECTIONS: Final[dict[str, list[Entry]]] = {
     "": [
-        Entry(_("Overview"), "index", "exports.view_exportjob"),
-        Entry(_("Exports"), "exports_exportjob_changelist", "exports.view_exportjob"),
-        Entry(_("Needs attention"), "attention", "exports.view_exportjob"),
-        Entry(_("Schedules"), "exports_schedule_changelist", "exports.view_schedule"),
+        Entry("Overview", "index", "exports.view_exportjob"),
+        Entry("Exports", "exports_exportjob_changelist", "exports.view_exportjob"),
+        Entry("Needs attention", "attention", "exports.view_exportjob"),
+        Entry("Schedules", "exports_schedule_changelist", "exports.view_schedule"),
     ],
-    _("Data"): [
-        Entry(_("Contacts"), "exports_contact_changelist", "exports.view_contact"),
-        Entry(_("Imports"), "imports", "exports.view_contactimport"),
-        Entry(_("Fields"), "fields", "exports.view_contactfield"),
+    "Data": [
+        Entry("Contacts", "exports_contact_changelist", "exports.view_contact"),
+        Entry("Imports", "imports", "exports.view_contactimport"),
+        Entry("Fields", "fields", "exports.view_contactfield"),
         Entry("Lists", "lists", "exports.view_identifierlist"),
-        Entry(_("Privacy requests"), "privacy_requests", "exports.view_privacyrequest"),
+        Entry("Privacy requests", "privacy_requests", "exports.view_privacyrequest"),
     ],
-    _("Setup"): [
-        Entry(_("Partners"), "exports_destination_changelist", "exports.view_destination"),
-        Entry(_("Notifications"), "exports_subscription_changelist", "exports.view_exportjob"),
-        Entry(_("Team"), "team", "exports.view_membership"),
-        Entry(_("API clients"), "exports_client_changelist", "exports.view_client"),
-        Entry(_("Tenants"), "exports_tenant_changelist", "exports.view_tenant"),
+    "Setup": [
+        Entry("Partners", "exports_destination_changelist", "exports.view_destination"),
+        Entry("Notifications", "exports_subscription_changelist", "exports.view_exportjob"),
+        Entry("Team", "team", "exports.view_membership"),
+        Entry("API clients", "exports_client_changelist", "exports.view_client"),
+        Entry("Tenants", "exports_tenant_changelist", "exports.view_tenant"),
     ],
-    _("System"): [
-        Entry(_("Health"), "health", "exports.view_exportjob"),
-        Entry(_("Holds"), "exports_hold_changelist", "exports.view_hold"),
-        Entry(_("Audit log"), "audit_log", "exports.view_auditentry"),
+    "System": [
+        Entry("Health", "health", "exports.view_exportjob"),
+        Entry("Holds", "exports_hold_changelist", "exports.view_hold"),
+        Entry("Audit log", "audit_log", "exports.view_auditentry"),
     ],
 }
 

@@ -14,7 +14,6 @@ from django.db.models import OuterRef, Subquery
 from django.http import HttpRequest
 from django.urls import reverse
 from django.utils import timezone
-from django.utils.translation import gettext as _
 
 from exports.access import TenantScope
 from exports.admin.access import selected_scope
@@ -98,26 +97,26 @@ def _build_checklist(request: HttpRequest, partners: list[Destination], contacts
     is_approved = any(partner.active_contract_id for partner in partners)
     return [
         SetupStep(
-            _("Import contacts"),
-            _("Upload a CSV file, or connect your CRM."),
+            "Import contacts",
+            "Upload a CSV file, or connect your CRM.",
             link("add_contactimport", "imports"),
             is_done=contacts > 0,
         ),
         SetupStep(
-            _("Add a partner"),
-            _("Enter its SFTP server, and choose the contacts and columns that it receives."),
+            "Add a partner",
+            "Enter its SFTP server, and choose the contacts and columns that it receives.",
             link("add_destination", "exports_destination_new"),
             is_done=bool(partners),
         ),
         SetupStep(
-            _("Approve the contract"),
-            _("Nothing is sent to a partner until its contract is approved."),
+            "Approve the contract",
+            "Nothing is sent to a partner until its contract is approved.",
             link("confirm_destinationcontract", "exports_destination_change", partners[0].id) if partners else "",
             is_done=is_approved,
         ),
         SetupStep(
-            _("Send the first export"),
-            _("Start it now. Afterwards, add a schedule to repeat it."),
+            "Send the first export",
+            "Start it now. Afterwards, add a schedule to repeat it.",
             link("add_exportjob", "exports_exportjob_start") if is_approved else "",
             is_done=False,
         ),

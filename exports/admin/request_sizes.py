@@ -8,7 +8,6 @@ from http import HTTPStatus
 from typing import Final
 
 from django.http import HttpRequest, HttpResponse
-from django.utils.translation import gettext as _
 
 from exports.contacts.values import MAX_FILE_BYTES
 
@@ -32,7 +31,7 @@ def limit_request_size(get_response: Callable[[HttpRequest], HttpResponse]) -> C
 
     def middleware(request: HttpRequest) -> HttpResponse:
         if _is_too_large(request):
-            message = _("The request is too large, or your session has ended.")
+            message = "The request is too large, or your session has ended."
             return HttpResponse(message, "text/plain; charset=utf-8", status=HTTPStatus.REQUEST_ENTITY_TOO_LARGE)
         return get_response(request)
 

@@ -12,8 +12,7 @@ from django import forms
 from django.core.exceptions import NON_FIELD_ERRORS, BadRequest, ValidationError
 from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy, ngettext
+from django.template.defaultfilters import pluralize
 
 from exports.actions.create_export import MAX_NAME_LENGTH
 from exports.admin.access import tenant_scope
@@ -55,11 +54,11 @@ def describe_selection(selection: Selection) -> list[str]:
         lines.append(f"One row per {describe_rule(rule, fields)}")
     if selection.numbers is not None:
         count = len(selection.numbers)
-        lines.append(ngettext("{:,} contact listed by ID", "{:,} contacts listed by ID", count).format(count))
+        lines.append(f"{count:,} contact{pluralize(count)} listed by ID")
     if count := selection.unknown_count:
-        lines.append(ngettext("{:,} unknown ID left out", "{:,} unknown IDs left out", count).format(count))
+        lines.append(f"{count:,} unknown ID{pluralize(count)} left out")
     if count := selection.erased_count:
-        lines.append(ngettext("{:,} value erased", "{:,} values erased", count).format(count))
+        lines.append(f"{count:,} value{pluralize(count)} erased")
     return lines
 
 
@@ -71,8 +70,8 @@ class PartnerField(DestinationField):
 
     def __init__(self, **options: Any) -> None:
         super().__init__(**options)
-        self.error_messages["required"] = _("Choose a partner.")
-        self.error_messages["invalid_choice"] = _("This partner is not available. Choose another.")
+        self.error_messages["required"] = "Choose a partner."
+        self.error_messages["invalid_choice"] = "This partner is not available. Choose another."
 
     def label_from_instance(self, obj: Destination) -> str:
         return f"{obj.name} ({obj.tenant.name})" if self._has_several_tenants else obj.name
@@ -98,10 +97,10 @@ class SelectionForm(ActionForm):
 
     name = forms.CharField(label="Name", required=False, max_length=MAX_NAME_LENGTH)
     external_ids = forms.CharField(
-        label=gettext_lazy("Contact IDs"),
+        label="Contact IDs",
         required=False,
         widget=forms.Textarea({"rows": 3}),
-        help_text=gettext_lazy("Send only these contacts. Enter one ID per line, as in your CRM."),
+        help_text="Send only these contacts. Enter one ID per line, as in your CRM.",
     )
 
     def __init__(
@@ -116,7 +115,7 @@ class SelectionForm(ActionForm):
         self.may_view_contacts = may_view_contacts
         self.selection: Selection | None = None
         self.unknown_ids: list[str] = []
-        self.fields["destination"] = PartnerField(queryset=partners, label=_("Partner"))
+        self.fields["destination"] = PartnerField(queryset=partners, label="Partner")
         self.partner = partners.filter(id__in=[as_uuid(str(self["destination"].value()))]).first()
         self.contract = find_contract(self.partner.active_contract_id) if self.partner else None
         self.contact_fields = get_fields(self.partner.tenant_id) if self.partner else {}
@@ -135,7 +134,7 @@ class SelectionForm(ActionForm):
         )
         if previous is not None and previous.numbers is not None:
             # The IDs are not shown: this user may lack the permission to view contacts.
-            label = _("Keep the contacts already listed ({:,})").format(len(previous.numbers))
+            label = f"Keep the contacts already listed ({len(previous.numbers):,})"
             self.fields["keep_list"] = forms.BooleanField(label=label, required=False, initial=True)
 
     @property
@@ -172,7 +171,7 @@ class SelectionForm(ActionForm):
     def unknown_ids_message(self) -> str:
         """An error message that lists the first few unknown contact IDs."""
         shown = ", ".join(self.unknown_ids[:MAX_SHOWN_IDS]) + (", …" if len(self.unknown_ids) > MAX_SHOWN_IDS else "")
-        return _("Unknown IDs ({:,}): {}").format(len(self.unknown_ids), shown)
+        return f"Unknown IDs ({len(self.unknown_ids):,}): {shown}"
 
     def clean(self) -> None:
         """Build a selection from the entered conditions and contact IDs, and validate it against the contract."""
@@ -180,7 +179,7 @@ class SelectionForm(ActionForm):
         if self.partner is None or self.errors.keys() & _SELECTION_INPUTS:
             return
         if not self.conditions.is_valid():
-            raise ValidationError([_("Correct the conditions."), *self.conditions.non_form_errors()])
+            raise ValidationError(["Correct the conditions.", *self.conditions.non_form_errors()])
         external_ids = self._get_external_ids(self.partner)
         rule = OneRowPer.model_validate(stored) if (stored := read_rule(self)) else None
         if external_ids is None and not self.conditions.items and rule is None:
@@ -208,7 +207,7 @@ class SelectionForm(ActionForm):
         elif not ids:
             return None
         if len(ids) > MAX_LISTED_CONTACTS:
-            message = _("List at most {:,} IDs, or use a condition instead.").format(MAX_LISTED_CONTACTS)
+            message = f"List at most {MAX_LISTED_CONTACTS:,} IDs, or use a condition instead."
             raise ValidationError({"external_ids": message})
         return ids
 

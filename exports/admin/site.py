@@ -16,7 +16,6 @@ from django.shortcuts import redirect
 from django.template.response import TemplateResponse
 from django.urls import URLPattern, URLResolver, path, re_path, reverse
 from django.utils import timezone
-from django.utils.translation import gettext, gettext_lazy
 from django.views.generic import RedirectView
 
 from exports import models
@@ -90,7 +89,7 @@ class ConsoleSite(AdminSite):
     """
 
     site_title = site_header = "Contact exports"
-    index_title = gettext_lazy("Overview")
+    index_title = "Overview"
     site_url = None
 
     def __init__(self, name: str = "admin") -> None:
@@ -177,7 +176,7 @@ class ConsoleSite(AdminSite):
                     return response.render() if isinstance(response, TemplateResponse) else response
                 except TenantRequiredError:
                     template = "admin/exports/choose_tenant.html"
-                    return render_page(request, template, gettext("Choose a tenant"), []).render()
+                    return render_page(request, template, "Choose a tenant", []).render()
 
         return wrapper
 

@@ -7,11 +7,8 @@ from typing import assert_never
 
 from django.template.defaultfilters import filesizeformat
 from django.utils import timezone
-from django.utils.functional import Promise
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
 from exports import health
 from exports.admin.formats import moment_tag, render_component
@@ -47,24 +44,24 @@ class Badge:
 
     mark: str
     tone: str
-    label: Promise
+    label: str
 
 
 BADGES: Mapping[str, Badge] = {
-    Status.QUEUED: Badge("○", "grey", gettext_lazy("Waiting")),
-    Status.RUNNING: Badge("◔", "blue", gettext_lazy("Preparing")),
-    Status.DELIVERING: Badge("◑", "blue", gettext_lazy("Sending")),
-    Status.COMPLETED: Badge("●", "green", gettext_lazy("Delivered")),
-    Status.CANCELED: Badge("⊘", "grey", gettext_lazy("Cancelled")),
-    Status.STOPPED: Badge("⊘", "grey", gettext_lazy("Stopped")),
-    Status.REJECTED: Badge("✕", "grey", gettext_lazy("Not allowed")),
-    Status.FAILED: Badge("✕", "red", gettext_lazy("Failed")),
-    Status.OUTCOME_UNKNOWN: Badge("?", "amber", gettext_lazy("Outcome unknown")),
+    Status.QUEUED: Badge("○", "grey", "Waiting"),
+    Status.RUNNING: Badge("◔", "blue", "Preparing"),
+    Status.DELIVERING: Badge("◑", "blue", "Sending"),
+    Status.COMPLETED: Badge("●", "green", "Delivered"),
+    Status.CANCELED: Badge("⊘", "grey", "Cancelled"),
+    Status.STOPPED: Badge("⊘", "grey", "Stopped"),
+    Status.REJECTED: Badge("✕", "grey", "Not allowed"),
+    Status.FAILED: Badge("✕", "red", "Failed"),
+    Status.OUTCOME_UNKNOWN: Badge("?", "amber", "Outcome unknown"),
 }
-ON_HOLD = Badge("‖", "grey", gettext_lazy("On hold"))
-STOPPING = Badge("◔", "amber", gettext_lazy("Stopping"))
-SERVER_PROBLEM = Badge("◑", "amber", gettext_lazy("Sending"))
-DISPUTED = Badge("!", "amber", gettext_lazy("Disputed"))
+ON_HOLD = Badge("‖", "grey", "On hold")
+STOPPING = Badge("◔", "amber", "Stopping")
+SERVER_PROBLEM = Badge("◑", "amber", "Sending")
+DISPUTED = Badge("!", "amber", "Disputed")
 
 
 @dataclass(frozen=True, slots=True)
@@ -95,25 +92,25 @@ def describe_status(history: History, held: ActiveHold | None = None) -> StatusT
         case Status.RUNNING:
             return _describe_running(history)
         case Status.DELIVERING:
-            detail = _("It can no longer be stopped.")
+            detail = "It can no longer be stopped."
             if held is not None:
                 # Another export may have encountered the problem, so this upload is not necessarily affected.
-                headline = _("Sending, but the partner's server has a problem.")
+                headline = "Sending, but the partner's server has a problem."
                 return StatusText(SERVER_PROBLEM, headline, f"{held.reason} {detail}", held.reason)
-            return StatusText(badge, _("Sending."), detail, _describe_progress(history.progress))
+            return StatusText(badge, "Sending.", detail, _describe_progress(history.progress))
         case Status.COMPLETED:
-            return _add_contradiction(StatusText(badge, _("Delivered."), describe_proof(history)), history)
+            return _add_contradiction(StatusText(badge, "Delivered.", describe_proof(history)), history)
         case Status.CANCELED:
-            headline = _("Cancelled while waiting.") if history.events else _("Cancelled before it started.")
-            return StatusText(badge, headline, _("Nothing was sent."), _summarize_request(history.cancellation))
+            headline = "Cancelled while waiting." if history.events else "Cancelled before it started."
+            return StatusText(badge, headline, "Nothing was sent.", _summarize_request(history.cancellation))
         case Status.STOPPED:
             summary = _summarize_request(history.stop_request)
-            return StatusText(badge, _("Stopped before delivery."), _("Nothing was sent."), summary)
+            return StatusText(badge, "Stopped before delivery.", "Nothing was sent.", summary)
         case Status.REJECTED:
             reasons = " ".join(map(str, history.rejections[-1].reasons)) if history.rejections else ""
-            return StatusText(badge, _("Not allowed:"), _("{} Nothing was sent.").format(reasons), reasons)
+            return StatusText(badge, "Not allowed:", f"{reasons} Nothing was sent.", reasons)
         case Status.FAILED | Status.OUTCOME_UNKNOWN:
-            headline = _("Failed.") if status is Status.FAILED else _("We don't know whether it arrived.")
+            headline = "Failed." if status is Status.FAILED else "We don't know whether it arrived."
             text = StatusText(badge, headline, failure_detail(history.job, history), summarize_failure(history))
             return _add_contradiction(text, history)
     assert_never(status)
@@ -139,62 +136,62 @@ def _describe_lost_delivery(history: History) -> str:
     rewinds = list(DatabaseRewind.objects.all())
     scans = RewindScan.objects.filter(rewind__in=rewinds, destination_id=job.destination_id)
     if any(scan.find_file(job.delivery_key) for scan in scans):
-        return _("A file with its delivery key was found at the partner after a database rewind.")
+        return "A file with its delivery key was found at the partner after a database rewind."
     if cancellation := history.cancellation or history.stop_request:
         rewinds = [rewind for rewind in rewinds if rewind.detected_at < cancellation.recorded_at]
     if any(rewind.detected_at >= job.created_at for rewind in rewinds):
-        return _("It may have been sent in the period that a database rewind lost.")
+        return "It may have been sent in the period that a database rewind lost."
     return ""
 
 
 def _describe_queued(held: ActiveHold | None) -> StatusText:
     waiting = BADGES[Status.QUEUED]
     if held is None:
-        return StatusText(waiting, _("Waiting."), _("Nothing has been sent."), _("Waiting for a worker"))
+        return StatusText(waiting, "Waiting.", "Nothing has been sent.", "Waiting for a worker")
     if held.cause == HoldCause.DELAYED and held.until:
         return _describe_delay(held.until)
     if held.is_full:
-        detail = _("The partner's limit of concurrent exports is reached. Nothing has been sent.")
-        return StatusText(waiting, _("Waiting for its turn."), detail, _("Waiting for earlier exports"))
-    headline = format_html(_("On hold since {}:"), moment_tag(held.since)) if held.since else _("On hold:")
-    return StatusText(ON_HOLD, headline, _("{}. Nothing has been sent.").format(held.reason.rstrip(".")), held.reason)
+        detail = "The partner's limit of concurrent exports is reached. Nothing has been sent."
+        return StatusText(waiting, "Waiting for its turn.", detail, "Waiting for earlier exports")
+    headline = format_html("On hold since {}:", moment_tag(held.since)) if held.since else "On hold:"
+    return StatusText(ON_HOLD, headline, "{}. Nothing has been sent.".format(held.reason.rstrip(".")), held.reason)
 
 
 def _describe_delay(start: datetime) -> StatusText:
-    summary = format_html(_("Starts at {}"), moment_tag(start))
+    summary = format_html("Starts at {}", moment_tag(start))
     headline = format_html("{}.", summary)
     if (seconds := max(0, round((start - timezone.now()).total_seconds()))) <= MAX_COUNTDOWN_SECONDS:
         timer = render_component("timer", seconds=seconds)
-        headline = format_html(_("Starts in {} s."), timer)
-    return StatusText(BADGES[Status.QUEUED], headline, _("Nothing has been sent."), summary)
+        headline = format_html("Starts in {} s.", timer)
+    return StatusText(BADGES[Status.QUEUED], headline, "Nothing has been sent.", summary)
 
 
 def _describe_running(history: History) -> StatusText:
     if history.job.stop_request_id is None:
         progress = _describe_progress(history.progress)
-        return StatusText(BADGES[Status.RUNNING], _("Preparing the file."), _("Nothing has been sent."), progress)
+        return StatusText(BADGES[Status.RUNNING], "Preparing the file.", "Nothing has been sent.", progress)
     # A recorded stop request always fails delivery authorization (I4).
-    headline = _format_requester(_("Stopping, requested by {} at {}."), history.stop_request, _("Stopping."))
-    return StatusText(STOPPING, headline, _("Nothing will be sent."), _summarize_request(history.stop_request))
+    headline = _format_requester("Stopping, requested by {} at {}.", history.stop_request, "Stopping.")
+    return StatusText(STOPPING, headline, "Nothing will be sent.", _summarize_request(history.stop_request))
 
 
 def _describe_progress(progress: AttemptProgress | None) -> str:
     if progress is not None and progress.bytes_total:
         share = (progress.bytes_done or 0) / progress.bytes_total
-        return _("{:.0%} of {}").format(share, filesizeformat(progress.bytes_total))
-    return _("{:,} rows so far").format(progress.rows_done) if progress and progress.rows_done else ""
+        return f"{share:.0%} of {filesizeformat(progress.bytes_total)}"
+    return f"{progress.rows_done:,} rows so far" if progress and progress.rows_done else ""
 
 
 def _summarize_request(request: CancellationRequest | None) -> str:
     if request is None:
         return ""
-    requester = _("By {}").format(format_actor(request.requested_by))
+    requester = f"By {format_actor(request.requested_by)}"
     return f"{requester}: {request.reason}" if request.reason else requester
 
 
 def _add_contradiction(text: StatusText, history: History) -> StatusText:
     if evidence := describe_contradiction(history):
-        return StatusText(DISPUTED, text.headline, _("{} But later: {}").format(text.detail, evidence), evidence)
+        return StatusText(DISPUTED, text.headline, f"{text.detail} But later: {evidence}", evidence)
     return text
 
 
@@ -205,90 +202,84 @@ def describe_next(job: ExportJob, held: ActiveHold | None, rejections: tuple[str
     """
     match Status(job.status):
         case Status.QUEUED if rejections:
-            return _("It will not be allowed: {}").format(" ".join(rejections))
+            return "It will not be allowed: {}".format(" ".join(rejections))
         case Status.QUEUED:
             return _describe_hold_end(held) if held else _describe_start()
         case Status.RUNNING if job.stop_request_id is None:
-            return _("It can be cancelled until the file is ready.")
+            return "It can be cancelled until the file is ready."
         case Status.DELIVERING:
-            return _(
-                "If our worker fails, the upload is not resumed. The outcome is then determined from the evidence."
-            )
+            return "If our worker fails, the upload is not resumed. The outcome is then determined from the evidence."
         case Status.OUTCOME_UNKNOWN | Status.FAILED:
-            return _("It will not be resent automatically.")
+            return "It will not be resent automatically."
         case _:
             return ""
 
 
 def _describe_start() -> str:
     outage = health.find_obstacle(health.Work.EXPORTS, health.find_outages(health.check_components()))
-    return outage.reason if outage else _("It starts as soon as a worker is free.")
+    return outage.reason if outage else "It starts as soon as a worker is free."
 
 
 def _describe_hold_end(held: ActiveHold) -> str:
     match held.cause:
         case HoldCause.FULL:
-            return _("It starts when earlier exports to this partner have ended.")
+            return "It starts when earlier exports to this partner have ended."
         case HoldCause.DELAYED:
-            return _("It can still be cancelled.")
+            return "It can still be cancelled."
         case HoldCause.GUARD:
-            return _("It waits until an operator releases or cancels it.")
+            return "It waits until an operator releases or cancels it."
         case HoldCause.UNREACHABLE if held.has_new_host_key:
-            return _("It starts once the new host key has been reviewed and approved.")
+            return "It starts once the new host key has been reviewed and approved."
         case HoldCause.UNREACHABLE | HoldCause.REFUSED:
-            return _("The connection is retried automatically, and the export starts once the server accepts files.")
+            return "The connection is retried automatically, and the export starts once the server accepts files."
         case _ if held.until:
-            return format_html(_("It starts when the hold ends, at {} at the earliest."), moment_tag(held.until))
+            return format_html("It starts when the hold ends, at {} at the earliest.", moment_tag(held.until))
         case _:
-            return _("It starts when the hold ends.")
+            return "It starts when the hold ends."
 
 
-CANCEL_PROMPTS: Mapping[CancellationOutcome, tuple[Promise, Promise]] = {
+CANCEL_PROMPTS: Mapping[CancellationOutcome, tuple[str, str]] = {
     CancellationOutcome.CANCELED_WHILE_QUEUED: (
-        gettext_lazy("It is waiting. If you cancel it now, nothing is sent."),
-        gettext_lazy("Cancel this export"),
+        "It is waiting. If you cancel it now, nothing is sent.",
+        "Cancel this export",
     ),
     CancellationOutcome.STOP_REQUESTED: (
-        gettext_lazy(
-            "The file is being prepared. If your request is recorded before the file is ready, nothing is sent."
-        ),
-        gettext_lazy("Stop this export"),
+        "The file is being prepared. If your request is recorded before the file is ready, nothing is sent.",
+        "Stop this export",
     ),
     CancellationOutcome.STOP_ALREADY_REQUESTED: (
-        gettext_lazy("It is already stopping. Only your request is recorded."),
-        gettext_lazy("Record my request"),
+        "It is already stopping. Only your request is recorded.",
+        "Record my request",
     ),
     CancellationOutcome.ALREADY_CANCELED: (
-        gettext_lazy("It has already been cancelled. Only your request is recorded."),
-        gettext_lazy("Record my request"),
+        "It has already been cancelled. Only your request is recorded.",
+        "Record my request",
     ),
     CancellationOutcome.ALREADY_ENDED: (
-        gettext_lazy("It has already ended. Only your request is recorded."),
-        gettext_lazy("Record my request"),
+        "It has already ended. Only your request is recorded.",
+        "Record my request",
     ),
     CancellationOutcome.TOO_LATE: (
-        gettext_lazy("It is too late to stop it. Only your request is recorded."),
-        gettext_lazy("Record my request"),
+        "It is too late to stop it. Only your request is recorded.",
+        "Record my request",
     ),
 }
 """Maps each predicted outcome of a cancellation to a confirmation message and a button label."""
 
-OUTCOMES: Mapping[str, Promise] = {
-    CancellationOutcome.CANCELED_WHILE_QUEUED: gettext_lazy("Cancelled while waiting"),
-    CancellationOutcome.STOP_REQUESTED: gettext_lazy("Stop requested in time; nothing is sent"),
-    CancellationOutcome.STOP_ALREADY_REQUESTED: gettext_lazy("Was already stopping"),
-    CancellationOutcome.ALREADY_CANCELED: gettext_lazy("Had already been cancelled"),
-    CancellationOutcome.ALREADY_ENDED: gettext_lazy("Had already ended"),
-    CancellationOutcome.TOO_LATE: gettext_lazy("Too late to stop; it had been released for sending"),
+OUTCOMES: Mapping[str, str] = {
+    CancellationOutcome.CANCELED_WHILE_QUEUED: "Cancelled while waiting",
+    CancellationOutcome.STOP_REQUESTED: "Stop requested in time; nothing is sent",
+    CancellationOutcome.STOP_ALREADY_REQUESTED: "Was already stopping",
+    CancellationOutcome.ALREADY_CANCELED: "Had already been cancelled",
+    CancellationOutcome.ALREADY_ENDED: "Had already ended",
+    CancellationOutcome.TOO_LATE: "Too late to stop; it had been released for sending",
 }
 """Short descriptions of recorded outcomes, for timelines and lists."""
 
-BUSY = gettext_lazy("The export is busy and nothing was changed. Try again.")
-BUSY_UNKNOWN = gettext_lazy(
-    "The database did not respond. Try again: your request counts once, and you will see what was recorded."
-)
-NOT_FOUND = gettext_lazy("This export does not exist.")
-REQUEST_ID_REUSED = gettext_lazy("This request ID was already used for another request. Nothing was changed.")
+BUSY = "The export is busy and nothing was changed. Try again."
+BUSY_UNKNOWN = "The database did not respond. Try again: your request counts once, and you will see what was recorded."
+NOT_FOUND = "This export does not exist."
+REQUEST_ID_REUSED = "This request ID was already used for another request. Nothing was changed."
 
 
 def describe_cancellation(request: CancellationRequest, history: History) -> Notice:
@@ -296,28 +287,26 @@ def describe_cancellation(request: CancellationRequest, history: History) -> Not
     warning = _describe_lost_delivery(history)
     match CancellationOutcome(request.outcome):
         case CancellationOutcome.CANCELED_WHILE_QUEUED | CancellationOutcome.STOP_REQUESTED if warning:
-            return Notice("amber", _("Your request was recorded. The export will not be sent now."), (warning,))
+            return Notice("amber", "Your request was recorded. The export will not be sent now.", (warning,))
         case CancellationOutcome.CANCELED_WHILE_QUEUED if history.events:
-            return Notice("green", _("Cancelled. Nothing was sent."))
+            return Notice("green", "Cancelled. Nothing was sent.")
         case CancellationOutcome.CANCELED_WHILE_QUEUED:
-            return Notice("green", _("Cancelled. It had not started; nothing was sent."))
+            return Notice("green", "Cancelled. It had not started; nothing was sent.")
         case CancellationOutcome.STOP_REQUESTED:
-            return Notice("green", _("Stop requested in time. Nothing will be sent."))
+            return Notice("green", "Stop requested in time. Nothing will be sent.")
         case CancellationOutcome.STOP_ALREADY_REQUESTED:
             cancellation = history.stop_request
-            template = _("{} already asked it to stop at {}. Your request is recorded too.")
-            return Notice("amber", _format_requester(template, cancellation, _("It had already been asked to stop.")))
+            template = "{} already asked it to stop at {}. Your request is recorded too."
+            return Notice("amber", _format_requester(template, cancellation, "It had already been asked to stop."))
         case CancellationOutcome.ALREADY_CANCELED:
-            template = _("{} had already cancelled it at {}.")
-            return Notice(
-                "grey", _format_requester(template, history.cancellation, _("It had already been cancelled."))
-            )
+            template = "{} had already cancelled it at {}."
+            return Notice("grey", _format_requester(template, history.cancellation, "It had already been cancelled."))
         case CancellationOutcome.ALREADY_ENDED:
-            return Notice("grey", _("It had already ended."))
+            return Notice("grey", "It had already ended.")
         case CancellationOutcome.TOO_LATE:
             at = request.found_delivery_authorized_at
-            when = format_html(_(": it was released for sending at {}"), moment_tag(at)) if at else ""
-            return Notice("red", format_html(_("Too late to stop{}."), when))
+            when = format_html(": it was released for sending at {}", moment_tag(at)) if at else ""
+            return Notice("red", format_html("Too late to stop{}.", when))
         case outcome:
             assert_never(outcome)
 
@@ -330,22 +319,22 @@ def _format_requester(template: str, cancellation: CancellationRequest | None, f
     )
 
 
-HOLD_CAUSES: Mapping[HoldCause, Promise] = {
-    HoldCause.PAUSED: gettext_lazy("Paused"),
-    HoldCause.FROZEN: gettext_lazy("All exports stopped"),
-    HoldCause.REWOUND: gettext_lazy("Database rewound"),
-    HoldCause.FULL: gettext_lazy("Concurrency limit"),
-    HoldCause.UNREACHABLE: gettext_lazy("Connection failed"),
-    HoldCause.REFUSED: gettext_lazy("Upload refused"),
-    HoldCause.UNCOLLECTED: gettext_lazy("Previous file not collected"),
-    HoldCause.GUARD: gettext_lazy("Safety check"),
-    HoldCause.DELAYED: gettext_lazy("Delayed start"),
+HOLD_CAUSES: Mapping[HoldCause, str] = {
+    HoldCause.PAUSED: "Paused",
+    HoldCause.FROZEN: "All exports stopped",
+    HoldCause.REWOUND: "Database rewound",
+    HoldCause.FULL: "Concurrency limit",
+    HoldCause.UNREACHABLE: "Connection failed",
+    HoldCause.REFUSED: "Upload refused",
+    HoldCause.UNCOLLECTED: "Previous file not collected",
+    HoldCause.GUARD: "Safety check",
+    HoldCause.DELAYED: "Delayed start",
 }
-END_HOLD: Mapping[HoldCause, Promise] = {
-    HoldCause.PAUSED: gettext_lazy("Resume"),
-    HoldCause.FROZEN: gettext_lazy("Resume all exports"),
-    HoldCause.UNREACHABLE: gettext_lazy("Try again now"),
-    HoldCause.GUARD: gettext_lazy("Release"),
+END_HOLD: Mapping[HoldCause, str] = {
+    HoldCause.PAUSED: "Resume",
+    HoldCause.FROZEN: "Resume all exports",
+    HoldCause.UNREACHABLE: "Try again now",
+    HoldCause.GUARD: "Release",
 }
 """Maps a hold's cause to the label of the button that ends the hold.
 
@@ -356,21 +345,21 @@ If a cause is not listed, users cannot end the hold directly.
 def label_hold(hold: Hold | ActiveHold) -> str:
     """Return a short label for a hold's cause."""
     if hold.has_new_host_key:
-        return _("Host key changed")
-    return str(HOLD_CAUSES[HoldCause(hold.cause)]) if hold.cause else _("On hold")
+        return "Host key changed"
+    return str(HOLD_CAUSES[HoldCause(hold.cause)]) if hold.cause else "On hold"
 
 
 def format_hold_target(hold: Hold) -> str:
     """Return the name of the export, partner or tenant that a hold applies to."""
     match scope_of(hold):
         case Scope.EXPORT:
-            return _("Export {}").format(hold.job_id)
+            return f"Export {hold.job_id}"
         case Scope.DESTINATION:
             return str(hold.destination)
         case Scope.TENANT:
-            return _("Tenant {}").format(hold.tenant)
+            return f"Tenant {hold.tenant}"
         case Scope.EVERYTHING:
-            return _("All exports")
+            return "All exports"
 
 
 def label_outcome(event: ExportAttemptEvent) -> str:

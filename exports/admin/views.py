@@ -16,9 +16,7 @@ from django.forms import BaseForm
 from django.http import HttpRequest, HttpResponse, HttpResponseBase, QueryDict
 from django.template.response import TemplateResponse
 from django.urls import reverse
-from django.utils.functional import Promise
 from django.utils.safestring import SafeString
-from django.utils.translation import gettext_lazy
 from django.views.generic import FormView, TemplateView
 from django.views.generic.base import ContextMixin
 
@@ -97,7 +95,7 @@ class ConsoleMixin(PermissionRequiredMixin, ContextMixin):
     """A view mixin that checks `permission_required` and adds the sidebar, title and breadcrumbs to the context."""
 
     request: HttpRequest
-    title: str | Promise = ""
+    title: str = ""
 
     @cached_property
     def tenant(self) -> Tenant:
@@ -129,7 +127,7 @@ class ConsoleFormView(ConsoleMixin, FormView):  # type: ignore[type-arg] # gener
     """
 
     template_name = "admin/exports/form.html"
-    submit_label: str | Promise = gettext_lazy("Save")
+    submit_label: str = "Save"
     is_dangerous = False
 
     def get_cancel_url(self) -> str:

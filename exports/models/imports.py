@@ -5,7 +5,6 @@ from datetime import datetime, timedelta
 from typing import Final
 
 from django.db import models
-from django.utils.translation import gettext_lazy as _
 
 from exports.models.base import ClockTimestamp
 from exports.models.lists import IdentifierList
@@ -16,18 +15,18 @@ from exports.models.tenants import Tenant
 class ImportMode(models.TextChoices):
     """Whether an import deletes existing contacts that are missing from the imported data."""
 
-    MERGE = "merge", _("Add and update")
-    FULL = "full", _("Add, update, and delete missing contacts")
+    MERGE = "merge", "Add and update"
+    FULL = "full", "Add, update, and delete missing contacts"
 
 
 class ImportSource(models.TextChoices):
     """The origin of an import, such as the console, the API or a database sync."""
 
-    CONSOLE = "console", _("Upload")
-    API = "api", _("REST API")
-    COMMAND = "command", _("Command line")
-    SYNC = "sync", _("Database sync")
-    FIELD = "field", _("Field change")
+    CONSOLE = "console", "Upload"
+    API = "api", "REST API"
+    COMMAND = "command", "Command line"
+    SYNC = "sync", "Database sync"
+    FIELD = "field", "Field change"
 
 
 class ImportTarget(models.TextChoices):
@@ -41,13 +40,13 @@ class ImportTarget(models.TextChoices):
 class ImportStatus(models.TextChoices):
     """The status of an import. Contacts change only when an import completes."""
 
-    MAPPING = "Mapping", _("Needs mapping")
-    QUEUED = "Queued", _("Queued")
-    RUNNING = "Running", _("Running")
-    WAITING = "Waiting", _("Needs confirmation")
-    COMPLETED = "Completed", _("Completed")
-    FAILED = "Failed", _("Failed")
-    CANCELED = "Canceled", _("Cancelled")
+    MAPPING = "Mapping", "Needs mapping"
+    QUEUED = "Queued", "Queued"
+    RUNNING = "Running", "Running"
+    WAITING = "Waiting", "Needs confirmation"
+    COMPLETED = "Completed", "Completed"
+    FAILED = "Failed", "Failed"
+    CANCELED = "Canceled", "Cancelled"
 
 
 PAUSED_STATUSES: Final = (ImportStatus.MAPPING, ImportStatus.WAITING)
@@ -58,7 +57,7 @@ class DatabaseEngine(models.TextChoices):
     """The kinds of database server from which contacts can be imported."""
 
     POSTGRESQL = "postgresql", "PostgreSQL"
-    MYSQL = "mysql", _("MySQL or MariaDB")
+    MYSQL = "mysql", "MySQL or MariaDB"
 
 
 class TlsMode(models.TextChoices):
@@ -67,9 +66,9 @@ class TlsMode(models.TextChoices):
     If the mode cannot be used, the connection fails. It never falls back to a weaker mode.
     """
 
-    VERIFY = "verify", _("Encrypt and verify the server's certificate")
-    ENCRYPT = "encrypt", _("Encrypt without verifying the certificate")
-    OFF = "off", _("Do not encrypt")
+    VERIFY = "verify", "Encrypt and verify the server's certificate"
+    ENCRYPT = "encrypt", "Encrypt without verifying the certificate"
+    OFF = "off", "Do not encrypt"
 
 
 class DatabaseSync(models.Model):

@@ -5,7 +5,6 @@ from datetime import datetime
 
 from django.contrib.postgres.fields import ArrayField
 from django.db import models
-from django.utils.translation import gettext_lazy
 
 from exports.models.base import ClockTimestamp, unconstrained_foreign_key
 from exports.states import IdentifierKind, LinkState
@@ -14,8 +13,8 @@ from exports.states import IdentifierKind, LinkState
 class RequestKind(models.TextChoices):
     """The kind of privacy request: an objection or an erasure. Both exclude the person from exports."""
 
-    OBJECTION = "Objection", gettext_lazy("Objection")
-    ERASURE = "Erasure", gettext_lazy("Erasure")
+    OBJECTION = "Objection", "Objection"
+    ERASURE = "Erasure", "Erasure"
 
 
 class PrivacyRequest(models.Model):

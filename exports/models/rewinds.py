@@ -6,7 +6,6 @@ A rewind is a restore or failover that may have lost committed transactions.
 import uuid
 
 from django.db import models
-from django.utils.translation import gettext_lazy
 
 from exports.models.base import ClockTimestamp, unconstrained_foreign_key
 
@@ -38,10 +37,10 @@ class DatabaseIdentity(models.Model):
 class RewindSignal(models.TextChoices):
     """A sign that the database was restored or failed over, and may have lost transactions."""
 
-    SYSTEM_IDENTIFIER = "system_identifier", gettext_lazy("The data is in a different PostgreSQL cluster.")
-    TIMELINE = "timeline", gettext_lazy("A replica was promoted, or the server was recovered to a point in time.")
-    TABLE_OID = "table_oid", gettext_lazy("The tables were created again, as when a dump is restored.")
-    HIGH_WATER_MARK = "high_water_mark", gettext_lazy("The data is older than data that the application had seen.")
+    SYSTEM_IDENTIFIER = "system_identifier", "The data is in a different PostgreSQL cluster."
+    TIMELINE = "timeline", "A replica was promoted, or the server was recovered to a point in time."
+    TABLE_OID = "table_oid", "The tables were created again, as when a dump is restored."
+    HIGH_WATER_MARK = "high_water_mark", "The data is older than data that the application had seen."
 
 
 class DatabaseRewind(models.Model):

@@ -7,7 +7,6 @@ from zoneinfo import ZoneInfo
 
 from cronsim import CronSim, CronSimError
 from django.db import models
-from django.utils.translation import gettext_lazy
 
 from exports.ids import derive_id
 from exports.models.base import ClockTimestamp, unconstrained_foreign_key
@@ -91,9 +90,9 @@ class Schedule(models.Model):
 class RunOutcome(models.TextChoices):
     """The outcome of a scheduled run."""
 
-    STARTED = "Started", gettext_lazy("Started")
-    MISSED = "Missed", gettext_lazy("Missed: not started within the maximum delay")
-    SKIPPED = "Skipped", gettext_lazy("Skipped: the previous export was unfinished")
+    STARTED = "Started", "Started"
+    MISSED = "Missed", "Missed: not started within the maximum delay"
+    SKIPPED = "Skipped", "Skipped: the previous export was unfinished"
 
 
 class ScheduleRun(models.Model):

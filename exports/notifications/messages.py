@@ -8,8 +8,7 @@ from dataclasses import dataclass
 from typing import Any
 from uuid import UUID
 
-from django.utils.functional import Promise
-from django.utils.translation import gettext_lazy, ngettext
+from django.template.defaultfilters import pluralize
 
 from exports.conf import get_settings
 from exports.models import Channel, ExportJob, FeedEvent
@@ -21,70 +20,70 @@ MAX_SUMMARIES = 20
 """The maximum number of event summaries in one email or chat message."""
 MAX_DETAIL_LENGTH = 500
 
-TEXTS: Mapping[FeedKind, tuple[Promise, Promise]] = {
+TEXTS: Mapping[FeedKind, tuple[str, str]] = {
     FeedKind.OUTCOME_UNKNOWN: (
-        gettext_lazy("Outcome unknown"),
-        gettext_lazy("The file is not resent automatically. Ask the partner, then reconcile the export."),
+        "Outcome unknown",
+        "The file is not resent automatically. Ask the partner, then reconcile the export.",
     ),
     FeedKind.FAILED: (
-        gettext_lazy("Failed"),
-        gettext_lazy("The export is not retried automatically. Replace it, start a new export, or dismiss it."),
+        "Failed",
+        "The export is not retried automatically. Replace it, start a new export, or dismiss it.",
     ),
     FeedKind.REJECTED_BY_PARTNER: (
-        gettext_lazy("Rejected by the partner"),
-        gettext_lazy("Ask the partner why, then start a new export. The next delta repeats the rejected changes."),
+        "Rejected by the partner",
+        "Ask the partner why, then start a new export. The next delta repeats the rejected changes.",
     ),
     FeedKind.UNREACHABLE: (
-        gettext_lazy("Partner cannot be reached"),
-        gettext_lazy("Exports wait, and start automatically when a connection succeeds."),
+        "Partner cannot be reached",
+        "Exports wait, and start automatically when a connection succeeds.",
     ),
     FeedKind.REFUSING: (
-        gettext_lazy("Partner refuses files"),
-        gettext_lazy("Exports wait while the upload is retried. Report the server's error to the partner."),
+        "Partner refuses files",
+        "Exports wait while the upload is retried. Report the server's error to the partner.",
     ),
     FeedKind.GUARDED: (
-        gettext_lazy("Held by a safety check"),
-        gettext_lazy("Nothing has been sent. An operator must release or cancel the export."),
+        "Held by a safety check",
+        "Nothing has been sent. An operator must release or cancel the export.",
     ),
     FeedKind.PROPOSED: (
-        gettext_lazy("Contract needs approval"),
-        gettext_lazy("An administrator must approve or decline the new version."),
+        "Contract needs approval",
+        "An administrator must approve or decline the new version.",
     ),
     FeedKind.WAITING: (
-        gettext_lazy("Waiting longer than expected"),
-        gettext_lazy("The workers are busy or unavailable. Nothing has been sent."),
+        "Waiting longer than expected",
+        "The workers are busy or unavailable. Nothing has been sent.",
     ),
     FeedKind.IMPORT_FAILED: (
-        gettext_lazy("Import failed"),
-        gettext_lazy("No contacts were changed. Exports use the previous data until an import completes."),
+        "Import failed",
+        "No contacts were changed. Exports use the previous data until an import completes.",
     ),
     FeedKind.IMPORT_WAITING: (
-        gettext_lazy("Import needs confirmation"),
-        gettext_lazy("No contacts were changed yet. Review the preview, then confirm or cancel the import."),
+        "Import needs confirmation",
+        "No contacts were changed yet. Review the preview, then confirm or cancel the import.",
     ),
     FeedKind.MISSED: (
-        gettext_lazy("Scheduled export missed"),
-        gettext_lazy("The run did not start within the maximum delay. Start an export if the partner needs it."),
+        "Scheduled export missed",
+        "The run did not start within the maximum delay. Start an export if the partner needs it.",
     ),
     FeedKind.SKIPPED: (
-        gettext_lazy("Scheduled export skipped"),
-        gettext_lazy("The previous export was unfinished."),
+        "Scheduled export skipped",
+        "The previous export was unfinished.",
     ),
     FeedKind.SWITCHED_OFF: (
-        gettext_lazy("Webhook disabled"),
-        gettext_lazy("The webhook failed for two days. Enable it again to resume where it stopped."),
+        "Webhook disabled",
+        "The webhook failed for two days. Enable it again to resume where it stopped.",
     ),
     FeedKind.GIVEN_UP: (
-        gettext_lazy("Webhook event undelivered"),
-        gettext_lazy("Retries ended after two days. Fix the receiver, then redeliver the event in the console."),
+        "Webhook event undelivered",
+        "Retries ended after two days. Fix the receiver, then redeliver the event in the console.",
     ),
     FeedKind.REJECTED: (
-        gettext_lazy("Not allowed"),
-        gettext_lazy("Nothing was sent. The export's page shows the reason."),
+        "Not allowed",
+        "Nothing was sent. The export's page shows the reason.",
     ),
-    FeedKind.STOPPED: (gettext_lazy("Stopped before delivery"), gettext_lazy("It will not be sent.")),
-    FeedKind.CANCELED: (gettext_lazy("Cancelled before it started"), gettext_lazy("It will not be sent.")),
-    FeedKind.COMPLETED: (gettext_lazy("Delivered"), gettext_lazy("The partner has the file.")),
+    FeedKind.STOPPED: ("Stopped before delivery", "It will not be sent."),
+    FeedKind.CANCELED: ("Cancelled before it started", "It will not be sent."),
+    FeedKind.COMPLETED: ("Delivered", "The partner has the file."),
 }
 """Maps each kind of event to its title and explanation. The most urgent kinds come first."""
 
@@ -116,7 +115,7 @@ def _summarize(kind: FeedKind, partner: str, events: Sequence[FeedEvent]) -> Sum
     title, explanation = map(str, TEXTS[kind])
     subject = partner or make_printable(events[0].detail or "")
     if kind.startswith("export."):
-        subject = ngettext("{} export to {}", "{} exports to {}", len(events)).format(f"{len(events):,}", partner)
+        subject = f"{len(events):,} export{pluralize(len(events))} to {partner}"
     return Summary(
         f"{title}: {subject}", f"{_describe_cause(kind, events)} {explanation}".strip(), _get_url(kind, events)
     )
@@ -158,7 +157,7 @@ def _get_url(kind: FeedKind, events: Sequence[FeedEvent]) -> str:
 def get_subject(summaries: Sequence[Summary]) -> str:
     """Return the email subject: the first headline in `summaries`, plus "and N more" if there are others."""
     more = len(summaries) - 1
-    return summaries[0].headline + (ngettext(" and {} more", " and {} more", more).format(more) if more else "")
+    return summaries[0].headline + (f" and {more} more" if more else "")
 
 
 def as_text(summaries: Sequence[Summary]) -> str:

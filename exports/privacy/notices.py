@@ -16,7 +16,6 @@ from uuid import UUID, uuid4
 
 from django.core.mail import EmailMessage
 from django.db.models import QuerySet
-from django.utils.translation import gettext as _
 
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import Publishing
@@ -155,11 +154,11 @@ def _redact(message: str, content: Content) -> str:
 def _send(notice: PrivacyNotice, content: Content) -> str:
     """Send a privacy notice to the partner, and return the address or folder to which it was sent."""
     if not notice.export_ids:
-        raise NoticeError(_("A file found after a database rewind may contain the person. Contact the partner."))
+        raise NoticeError("A file found after a database rewind may contain the person. Contact the partner.")
     if not content.files:
-        raise NoticeError(_("No export with this person counts as received any more. You can dismiss the notice."))
+        raise NoticeError("No export with this person counts as received any more. You can dismiss the notice.")
     if not content.identifiers:
-        raise NoticeError(_("No stored value identifies the person to this partner. Contact the partner."))
+        raise NoticeError("No stored value identifies the person to this partner. Contact the partner.")
     contract = _find_contract(notice)
     name = f"person-{notice.id}.json"
     body = _serialize(notice, {"identifiers": content.identifiers, "files": content.files})
@@ -174,7 +173,7 @@ def _send(notice: PrivacyNotice, content: Content) -> str:
     elif "://" in contract.notices_to:
         _post(notice, contract, body)
     else:
-        details = _("The encrypted attachment identifies the person.") if contract.pgp_keys else _describe(content)
+        details = "The encrypted attachment identifies the person." if contract.pgp_keys else _describe(content)
         message = _compose_email(notice.request, contract.notices_to, details)
         if contract.pgp_keys:
             message.attach(name, body, "application/octet-stream")
@@ -192,7 +191,7 @@ def _find_contract(notice: PrivacyNotice) -> Contract:
     if contract is not None and contract.notices_to:
         return contract
     if contract is not None and contract is approved[0]:
-        raise NoticeError(_("The contract has no address for notices. Add one, or contact the partner."))
+        raise NoticeError("The contract has no address for notices. Add one, or contact the partner.")
     raise NoticeError(f"The former account {notice.account} had no address for notices. Contact the partner.")
 
 
@@ -211,7 +210,7 @@ def _upload(contract: Contract, name: str, body: bytes) -> None:
         else:
             response = _upload_and_rename(session, contract, name, body)
         if response.reply is not Reply.ACCEPTED:
-            raise NoticeError(_("The partner's server did not accept the file: %s") % response.text)
+            raise NoticeError(f"The partner's server did not accept the file: {response.text}")
     finally:
         session.close()
 
@@ -244,14 +243,14 @@ def _post(notice: PrivacyNotice, contract: Contract, body: bytes) -> None:
 
 def _describe(content: Content) -> str:
     people = ["\n".join(f"{header}: {value}" for header, value in each.items()) for each in content.identifiers]
-    return "\n\n".join([*people, "\n".join([_("Latest files that contained this person:"), *content.files])])
+    return "\n\n".join([*people, "\n".join(["Latest files that contained this person:", *content.files])])
 
 
 def _compose_email(request: PrivacyRequest, address: str, details: str) -> EmailMessage:
     if request.kind == RequestKind.ERASURE:
-        cause = _("We have erased the data of a person that you received from us.")
+        cause = "We have erased the data of a person that you received from us."
     else:
-        cause = _("A person objects to the use of the data that you received from us.")
-    instruction = _("Please delete it and inform anyone you have passed it to (GDPR article 19).")
+        cause = "A person objects to the use of the data that you received from us."
+    instruction = "Please delete it and inform anyone you have passed it to (GDPR article 19)."
     text = f"{cause} {instruction}\n\n{details}\n\n{request.tenant.name}\n"
-    return EmailMessage(_("Please delete a person's data"), text, to=[address])
+    return EmailMessage("Please delete a person's data", text, to=[address])

@@ -26,7 +26,6 @@ from django.db.models import (
     When,
 )
 from django.db.models.functions import Coalesce, Concat
-from django.utils.translation import gettext_lazy as _
 
 from exports import models
 from exports.access import TenantScope
@@ -40,12 +39,12 @@ CLIENT = "client:"
 class Category(TextChoices):
     """A category of actions, used to filter the audit log."""
 
-    STARTS = "starts", _("Started exports")
-    EXPORTS = "exports", _("Changes to exports")
-    RECONCILIATION = "reconciliation", _("Reconciliation")
-    CONTRACTS = "contracts", _("Contracts")
-    HOLDS = "holds", _("Holds")
-    OTHER = "other", _("Data and setup")
+    STARTS = "starts", "Started exports"
+    EXPORTS = "exports", "Changes to exports"
+    RECONCILIATION = "reconciliation", "Reconciliation"
+    CONTRACTS = "contracts", "Contracts"
+    HOLDS = "holds", "Holds"
+    OTHER = "other", "Data and setup"
 
 
 _DECISIONS = {EventKind.RECONCILED: "Reconciled export", EventKind.CORRECTED: "Corrected export"}

@@ -7,8 +7,6 @@ from enum import StrEnum
 from typing import assert_never
 
 from django.template.defaultfilters import filesizeformat
-from django.utils.translation import gettext as _
-from django.utils.translation import ngettext
 
 from exports.delivery.verdicts import evidence
 from exports.delivery.verdicts.facts import ExpectedFile, is_same_file
@@ -27,9 +25,9 @@ def format_actor(actor: str | None) -> str:
         case "user":
             return name
         case "client":
-            return _("{} (API client)").format(name)
+            return f"{name} (API client)"
         case "schedule":
-            return _("a schedule")
+            return "a schedule"
         case _other:
             return make_printable(actor or "")
 
@@ -38,65 +36,65 @@ def describe_evidence(record: evidence.Evidence) -> str:  # noqa: C901, PLR0912 
     """Return a short description of a delivery evidence record."""
     match record:
         case evidence.AboutToPublish(files=files):
-            return _("The upload is complete. Publishing {}.").format(", ".join(file.final for file in files))
+            return "The upload is complete. Publishing {}.".format(", ".join(file.final for file in files))
         case evidence.Published(files=files):
             return " ".join(map(_describe_published, files))
         case evidence.NotPublished(text=text):
-            return _("The file was not published{}.").format(_quote(text))
+            return f"The file was not published{_quote(text)}."
         case evidence.CleanedUp():
             return "No temporary file with contact data remains on the partner's server."
         case evidence.HistoryLost():
-            return _("The database was rewound during this delivery. Later records may have been lost.")
+            return "The database was rewound during this delivery. Later records may have been lost."
         case evidence.Interrupted(text=text):
-            return _("The delivery was interrupted and tried again{}.").format(_quote(text))
+            return f"The delivery was interrupted and tried again{_quote(text)}."
         case evidence.LaterCheck(files=stats):
             found = ", ".join(f"{name}: {_describe_stat(stat)}" for name, stat in stats.items())
-            return _("Checked the server. {}.").format(found)
+            return f"Checked the server. {found}."
         case evidence.FoundByReplacement():
             return "A replacement found that this file had arrived, and sent nothing."
         case evidence.Fenced():
-            return _("A later export started. It prevents this attempt from publishing out of order.")
+            return "A later export started. It prevents this attempt from publishing out of order."
         case evidence.Acknowledged(accepted=accepted, text=text):
-            response = _("The partner acknowledged the file{}.") if accepted else _("The partner rejected the file{}.")
+            response = "The partner acknowledged the file{}." if accepted else "The partner rejected the file{}."
             return response.format(_quote(text))
         case evidence.PartnerStatement(lacks_control_files=True, reference=reference):
-            return _("The partner said that only the control file is missing ({}).").format(reference)
+            return f"The partner said that only the control file is missing ({reference})."
         case evidence.PartnerStatement(received=received, reference=reference):
-            there = _("The partner said that the file is there ({}).")
-            missing = _("The partner said that the file is not there ({}).")
+            there = "The partner said that the file is there ({})."
+            missing = "The partner said that the file is not there ({})."
             return (there if received else missing).format(reference)
         case evidence.AccessRevoked(reference=reference):
-            return _("This attempt can no longer write to the partner ({}).").format(reference)
+            return f"This attempt can no longer write to the partner ({reference})."
         case evidence.Document(reference=reference, note=note):
-            return _("Noted: {}.").format(f"{reference}{_quote(note)}")
+            return "Noted: {}.".format(f"{reference}{_quote(note)}")
         case evidence.Unreadable(text=text):
-            return _("This record is unreadable.") if text else _("Deleted after the retention period.")
+            return "This record is unreadable." if text else "Deleted after the retention period."
         case _:
             assert_never(record)
 
 
 def _describe_published(file: evidence.PublishedFile) -> str:
     replies = {
-        evidence.Reply.ACCEPTED: _("the partner's server accepted it"),
-        evidence.Reply.REFUSED: _("the partner's server refused it"),
-        evidence.Reply.NO_RESPONSE: _("the partner's server did not respond"),
-        evidence.Reply.NOT_SENT: _("it was not sent"),
+        evidence.Reply.ACCEPTED: "the partner's server accepted it",
+        evidence.Reply.REFUSED: "the partner's server refused it",
+        evidence.Reply.NO_RESPONSE: "the partner's server did not respond",
+        evidence.Reply.NOT_SENT: "it was not sent",
     }
     response = f"{replies[file.response.reply]}{_quote(file.response.text)}"
-    return _("Publishing {}: {}. Found afterwards: {}.").format(file.final, response, _describe_stat(file.after))
+    return f"Publishing {file.final}: {response}. Found afterwards: {_describe_stat(file.after)}."
 
 
 def _describe_stat(stat: evidence.StatResult) -> str:
     match stat.found:
         case evidence.Found.ABSENT:
-            return _("no file")
+            return "no file"
         case evidence.Found.PRESENT:
-            entry = _("a file") if stat.is_file else _("something that is not a file")
+            entry = "a file" if stat.is_file else "something that is not a file"
             return entry if stat.size is None else f"{entry}, {filesizeformat(stat.size)}"
         case evidence.Found.HIDDEN:
-            return _("the server does not allow the check")
+            return "the server does not allow the check"
         case evidence.Found.NO_RESPONSE:
-            return _("no response")
+            return "no response"
 
 
 def _quote(text: str) -> str:
@@ -113,12 +111,11 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
     history = history or load_history(job)
     cause = _find_cause(history)
     if job.status == Status.OUTCOME_UNKNOWN:
-        return f"{cause} " + _("Ask the partner whether {} arrived.").format(history.name_at_partner)
+        return f"{cause} " + f"Ask the partner whether {history.name_at_partner} arrived."
     transition = history.last_transition
     if transition is not None and is_user_decision(transition):
-        return _("{} recorded that it did not arrive: {}.").format(
-            format_actor(transition.observed_by), get_decision_reference(transition)
-        )
+        actor = format_actor(transition.observed_by)
+        return f"{actor} recorded that it did not arrive: {get_decision_reference(transition)}."
     match FailureReason(str(job.failure_reason)):
         case FailureReason.BUILD_FAILED:
             cause_text = (
@@ -126,15 +123,15 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
                 if transition is not None and transition.kind == EventKind.FAILED
                 else ""
             )
-            return _("The file could not be built{}. Nothing was sent.").format(_quote(cause_text.rstrip(".")))
+            return "The file could not be built{}. Nothing was sent.".format(_quote(cause_text.rstrip(".")))
         case FailureReason.ATTEMPTS_EXHAUSTED:
             return _describe_exhaustion(job, history)
         case FailureReason.NOT_DELIVERED:
-            return f"{cause} " + _("The partner did not get the file.")
+            return f"{cause} " + "The partner did not get the file."
         case FailureReason.FINAL_NAME_OCCUPIED:
-            return _("The partner already has another file of this name. Nothing was sent. Ask whose file it is.")
+            return "The partner already has another file of this name. Nothing was sent. Ask whose file it is."
         case FailureReason.ORIGINAL_DELIVERED:
-            return _(
+            return (
                 "The original export had arrived after all, so nothing was sent again. Correct the original's record."
             )
         case reason:
@@ -148,12 +145,9 @@ def _describe_exhaustion(job: ExportJob, history: History) -> str:
     deliberately (for example, because of a hold), return a general message instead.
     """
     if any(event.kind == EventKind.REQUEUED_BY_RECOVERY and event.detail == RETURNED for event in history.events):
-        return _("None of its {} attempts reached delivery. Nothing was sent.").format(job.attempt_count)
-    return ngettext(
-        "Our worker was lost once while preparing the file. Nothing was sent.",
-        "Our worker was lost {} times while preparing the file. Nothing was sent.",
-        job.attempt_count,
-    ).format(job.attempt_count)
+        return f"None of its {job.attempt_count} attempts reached delivery. Nothing was sent."
+    times = "once" if job.attempt_count == 1 else f"{job.attempt_count} times"
+    return f"Our worker was lost {times} while preparing the file. Nothing was sent."
 
 
 def summarize_failure(history: History) -> str:
@@ -189,22 +183,20 @@ def _find_cause(history: History) -> str:
     records = [history.evidence[event.id] for event in history.attempt_events if event.id in history.evidence]
     was_recovered = any(event.kind == EventKind.RESOLVED_BY_RECOVERY for event in history.attempt_events)
     if was_recovered and not any(isinstance(record, evidence.Published | evidence.NotPublished) for record in records):
-        return _("Our worker was lost during the delivery.")
+        return "Our worker was lost during the delivery."
     for record in reversed(records):
         match record:
             case evidence.NotPublished(text=text) | evidence.Interrupted(text=text) if text:
                 return f"{text.rstrip('.')}."
             case evidence.Published(files=(data, *_others)) if data.response.reply is evidence.Reply.NO_RESPONSE:
-                return _("The partner's server did not respond when the file was published{}.").format(
-                    _quote(data.response.text)
-                )
+                return f"The partner's server did not respond when the file was published{_quote(data.response.text)}."
             case evidence.Published(collected_as=str()):
-                return _("The partner collected the file before it was renamed.")
+                return "The partner collected the file before it was renamed."
             case evidence.Published(files=(data,)) if data.response.reply is evidence.Reply.ACCEPTED:
-                return _("The server accepted the file, but its arrival could not be verified.")
+                return "The server accepted the file, but its arrival could not be verified."
             case evidence.Acknowledged(accepted=False) | evidence.Published():
                 return describe_evidence(record)
-    return _("The delivery ended before its result was recorded.")
+    return "The delivery ended before its result was recorded."
 
 
 def describe_proof(history: History) -> str:
@@ -213,12 +205,10 @@ def describe_proof(history: History) -> str:
     if transition is None:
         return ""
     if is_user_decision(transition):
-        return _("{} confirmed it: {}.").format(
-            format_actor(transition.observed_by), get_decision_reference(transition)
-        )
+        return f"{format_actor(transition.observed_by)} confirmed it: {get_decision_reference(transition)}."
     if transition.kind == EventKind.RECONCILED:
-        return _("The partner acknowledged it.")
-    return make_printable(_(transition.explanation)) if transition.explanation else ""
+        return "The partner acknowledged it."
+    return make_printable(transition.explanation) if transition.explanation else ""
 
 
 def is_user_decision(event: ExportAttemptEvent) -> bool:

@@ -7,6 +7,7 @@ from typing import Any
 
 from django import forms, template
 from django.forms.formsets import BaseFormSet
+from django.template.defaultfilters import pluralize
 from django.template.loader import render_to_string
 
 from exports.admin.access import TENANT_FIELD, selected_tenant
@@ -52,6 +53,12 @@ def cancellation_outcome(outcome: str) -> str:
 def number(value: float | str | None) -> str:
     """Format a number with thousands separators. Return a dash if the value is missing."""
     return f"{value:,}" if isinstance(value, int | float) else value or NO_VALUE
+
+
+@register.filter
+def counted(count: int, noun: str) -> str:
+    """Format a count with a regular noun, such as "1 export" or "1,200 exports"."""
+    return f"{count:,} {noun}{pluralize(count)}"
 
 
 @register.filter

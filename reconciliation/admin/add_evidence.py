@@ -12,9 +12,6 @@ from django.db.models import Window
 from django.db.models.functions import RowNumber
 from django.http import HttpRequest, HttpResponseRedirect
 from django.http.response import HttpResponseBase
-from django.utils.functional import Promise
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_http_methods
 
 from exports.access import actor_name
@@ -38,23 +35,23 @@ from reconciliation.conf import ALIAS
 
 MAX_FILE_BYTES = 2**63 - 1
 MAX_ATTEMPTS_SHOWN = 100
-TITLE = gettext_lazy("Add evidence")
+TITLE = "Add evidence"
 
 
 class EvidenceForm(ActionForm):
     """Base form with the fields that all kinds of delivery evidence share."""
 
-    title: ClassVar[Promise]
-    help: ClassVar[Promise]
+    title: ClassVar[str]
+    help: ClassVar[str]
 
-    attempt_id = forms.ChoiceField(label=gettext_lazy("Attempt"))
-    reference = short_text(gettext_lazy("Reference"), help_text=gettext_lazy("For example, a ticket number."))
-    observed_at = past_time(gettext_lazy("Time of observation"))
+    attempt_id = forms.ChoiceField(label="Attempt")
+    reference = short_text("Reference", help_text="For example, a ticket number.")
+    observed_at = past_time("Time of observation")
     note = long_text(
-        gettext_lazy("Note"),
+        "Note",
         required=False,
         rows=2,
-        help_text=gettext_lazy("Do not include personal data of contacts."),
+        help_text="Do not include personal data of contacts.",
     )
 
     def __init__(self, *args: Any, attempts: list[tuple[str, str]], **kwargs: Any) -> None:
@@ -84,30 +81,30 @@ class EvidenceForm(ActionForm):
 class StatementForm(EvidenceForm):
     """The form for recording the partner's statement about whether the file arrived."""
 
-    title = gettext_lazy("Partner's statement")
-    help = gettext_lazy("The records already prove delivery. Record it here if the partner disagrees.")
+    title = "Partner's statement"
+    help = "The records already prove delivery. Record it here if the partner disagrees."
 
     statement = radio_choice(
-        gettext_lazy("What did the partner say?"),
+        "What did the partner say?",
         [
-            ("received", gettext_lazy("The file is there")),
-            ("incomplete", gettext_lazy("The file is there, but not its control file: deliver that now")),
-            ("missing", gettext_lazy("The file is not there")),
+            ("received", "The file is there"),
+            ("incomplete", "The file is there, but not its control file: deliver that now"),
+            ("missing", "The file is not there"),
         ],
     )
     size = forms.IntegerField(
-        label=gettext_lazy("Size of their file in bytes"),
+        label="Size of their file in bytes",
         required=False,
         min_value=0,
         max_value=MAX_FILE_BYTES,
-        help_text=gettext_lazy("Enter the partner's values, not those from our records."),
+        help_text="Enter the partner's values, not those from our records.",
     )
     sha256 = forms.RegexField(
         r"^[0-9A-Fa-f]{64}$",
-        label=gettext_lazy("SHA-256 of their file"),
+        label="SHA-256 of their file",
         required=False,
         widget=forms.TextInput({"size": 70, "autocomplete": "off", "spellcheck": "false"}),
-        error_messages={"invalid": gettext_lazy("A SHA-256 has 64 characters: digits, and letters from a to f.")},
+        error_messages={"invalid": "A SHA-256 has 64 characters: digits, and letters from a to f."},
     )
 
     field_order = ["attempt_id", "statement", "size", "sha256", "reference", "observed_at", "note"]
@@ -127,8 +124,8 @@ class StatementForm(EvidenceForm):
 class RevokedForm(EvidenceForm):
     """The form for recording that an export attempt can no longer access the partner's server."""
 
-    title = gettext_lazy("Access revoked")
-    help = gettext_lazy("Proves that the attempt can no longer deliver its file, but not whether it already did.")
+    title = "Access revoked"
+    help = "Proves that the attempt can no longer deliver its file, but not whether it already did."
 
     def make_record(self, observed_by: str) -> UserEvidence:
         """Build an `AccessRevoked` evidence record from the form's data."""
@@ -138,8 +135,8 @@ class RevokedForm(EvidenceForm):
 class DocumentForm(EvidenceForm):
     """The form for citing a ticket or document as evidence about a delivery."""
 
-    title = gettext_lazy("Ticket or document")
-    help = gettext_lazy("Background for the decision. It proves nothing by itself.")
+    title = "Ticket or document"
+    help = "Background for the decision. It proves nothing by itself."
 
     def make_record(self, observed_by: str) -> UserEvidence:
         """Build a `Document` evidence record from the form's data."""
@@ -155,7 +152,7 @@ def evidence_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
     """Show the form for adding evidence about a delivery, or store the submitted evidence."""
     attempts = _find_attempts(job)
     if not attempts:
-        notice = Notice("grey", _("No worker has started this export, so there is nothing to add."))
+        notice = Notice("grey", "No worker has started this export, so there is nothing to add.")
         return render_export_notice(request, job, str(TITLE), notice, status=200)
     form = KINDS.get(request.GET.get("kind", ""), StatementForm)(posted_data(request), attempts=attempts)
     if form.is_valid():
@@ -181,7 +178,7 @@ def _add(request: HttpRequest, job: ExportJob, attempt_id: UUID, evidence: UserE
         return render_export_notice(request, job, str(TITLE), Notice("red", str(NOT_FOUND)), status=404)
     if isinstance(evidence, PartnerStatement) and evidence.lacks_control_files:  # Poll the partner immediately.
         Destination.objects.using(ALIAS).filter(id=job.destination_id).update(polled_at=None)
-    messages.success(request, _("The evidence was added."))
+    messages.success(request, "The evidence was added.")
     return HttpResponseRedirect(export_url(job.id, "reconcile" if job.status == Status.OUTCOME_UNKNOWN else "change"))
 
 
@@ -190,12 +187,12 @@ def _find_attempts(job: ExportJob) -> list[tuple[str, str]]:
     claimed = ExportAttemptEvent.objects.filter(job_id=job.id, kind=EventKind.CLAIMED)
     numbered = claimed.annotate(number=Window(RowNumber(), order_by="id"))
     newest = numbered.order_by("-id").values_list("attempt_id", "number")[:MAX_ATTEMPTS_SHOWN]
-    return [(str(attempt_id), _("Attempt {}").format(number)) for attempt_id, number in newest]
+    return [(str(attempt_id), f"Attempt {number}") for attempt_id, number in newest]
 
 
 EVIDENCE = ExportAction(
     name="evidence",
-    label=gettext_lazy("Add evidence"),
+    label="Add evidence",
     permission="reconcile_exportjob",
     view=evidence_view,
     is_offered=lambda job: job.delivery_authorized_at is not None or job.status == Status.FAILED,

@@ -13,8 +13,6 @@ from django.contrib import messages
 from django.http import HttpRequest, HttpResponseRedirect
 from django.http.response import HttpResponseBase
 from django.urls import reverse
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
 from exports.actions import bulk_action
 from exports.actions.bulk_action import confirm
@@ -41,11 +39,11 @@ MAX_EXAMPLES = 5
 The page has one list for each combination of proposed outcome and reason.
 """
 GROUPS = {
-    Group.DELIVERED: gettext_lazy("Proved delivered"),
-    Group.NOT_DELIVERED: gettext_lazy("Proved not delivered"),
-    Group.NAMED: gettext_lazy("Listed by the partner, without proof of the content"),
-    Group.MISSING: gettext_lazy("Not listed by the partner"),
-    Group.UNCLEAR: gettext_lazy("Inconclusive, left unchanged"),
+    Group.DELIVERED: "Proved delivered",
+    Group.NOT_DELIVERED: "Proved not delivered",
+    Group.NAMED: "Listed by the partner, without proof of the content",
+    Group.MISSING: "Not listed by the partner",
+    Group.UNCLEAR: "Inconclusive, left unchanged",
 }
 
 
@@ -53,33 +51,29 @@ class ListForm(ActionForm):
     """The form in which a user enters the files that the partner has confirmed receiving."""
 
     answer = radio_choice(
-        gettext_lazy("What does the partner say?"),
+        "What does the partner say?",
         [
-            ("list", gettext_lazy("It sent a list of the files it received")),
-            ("all", gettext_lazy("It received all of them")),
-            ("none", gettext_lazy("It received none of them")),
+            ("list", "It sent a list of the files it received"),
+            ("all", "It received all of them"),
+            ("none", "It received none of them"),
         ],
     )
     lines = forms.CharField(
-        label=gettext_lazy("The partner's list"),
+        label="The partner's list",
         required=False,
-        help_text=gettext_lazy(
-            "One file on each line, or a table whose first line names its columns: name, size, sha256."
-        ),
+        help_text="One file on each line, or a table whose first line names its columns: name, size, sha256.",
         widget=forms.Textarea({"rows": 8, "cols": 60}),
     )
-    file = forms.FileField(label=gettext_lazy("Or the list as a file"), required=False)
-    reference = short_text(
-        gettext_lazy("Reference"), help_text=gettext_lazy("For example, a ticket number or an email.")
-    )
+    file = forms.FileField(label="Or the list as a file", required=False)
+    reference = short_text("Reference", help_text="For example, a ticket number or an email.")
 
     def clean(self) -> dict[str, Any]:
         """Reject an oversized upload, and require the partner's list of files if `answer` is "list"."""
         file = self.cleaned_data.get("file")
         if file is not None and file.size > MAX_UPLOAD_BYTES:
-            self.add_error("file", _("This file is larger than 20 MB. Split it into several lists."))
+            self.add_error("file", "This file is larger than 20 MB. Split it into several lists.")
         elif self.cleaned_data.get("answer") == "list" and not (file or self.cleaned_data.get("lines")):
-            self.add_error("lines", _("Paste the list, or choose its file."))
+            self.add_error("lines", "Paste the list, or choose its file.")
         return self.cleaned_data
 
     def read(self, names: list[str]) -> dict[str, set[ListedFile]]:
@@ -109,14 +103,14 @@ class DecisionForm(ActionForm):
 
     named = forms.BooleanField(required=False)
     missing = forms.BooleanField(required=False)
-    reason = long_text(gettext_lazy("Reason"), help_text=gettext_lazy("Shown in each export's timeline."))
+    reason = long_text("Reason", help_text="Shown in each export's timeline.")
 
     def __init__(self, *args: Any, counts: dict[Group, int], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.counts = counts
         labels = {
-            "named": _("Mark the listed exports as delivered ({})").format(counts[Group.NAMED]),
-            "missing": _("Mark the unlisted exports as not delivered ({})").format(counts[Group.MISSING]),
+            "named": f"Mark the listed exports as delivered ({counts[Group.NAMED]})",
+            "missing": f"Mark the unlisted exports as not delivered ({counts[Group.MISSING]})",
         }
         for name, label in labels.items():
             self.fields[name].label = label
@@ -135,7 +129,7 @@ class DecisionForm(ActionForm):
     def clean(self) -> dict[str, Any]:
         """Reject the form if the selected groups contain no exports to reconcile."""
         if not any(self.counts[group] for group in self.groups):
-            self.add_error(None, _("This would reconcile no export. Select at least one group."))
+            self.add_error(None, "This would reconcile no export. Select at least one group.")
         return self.cleaned_data
 
 
@@ -148,7 +142,7 @@ def plan_reconciliation(request: HttpRequest, action: BulkAction) -> HttpRespons
     """
     if action.items.values("job__destination_id").distinct().count() > 1:
         # Partners can use the same file names, so one partner's response proves nothing about another's files.
-        messages.error(request, _("These exports went to different partners. Select the exports of one partner."))
+        messages.error(request, "These exports went to different partners. Select the exports of one partner.")
         return HttpResponseRedirect(reverse(LIST))
     if "again" in request.GET or not action.items.exclude(proposal={}).exists():
         return _handle_list(request, action)
@@ -167,7 +161,7 @@ def _handle_list(request: HttpRequest, action: BulkAction) -> HttpResponseBase:
             classify_exports(action, listed, form.cleaned_data["reference"])
             return HttpResponseRedirect(bulk_url(action.id))
     status = 400 if form.errors else 200
-    button = _("Preview the outcomes")
+    button = "Preview the outcomes"
     template = "admin/reconciliation/bulk.html"
     total = action.items.count()
     return render_bulk(
@@ -192,7 +186,7 @@ def _handle_decision(request: HttpRequest, action: BulkAction) -> HttpResponseBa
     ]
     template = "admin/reconciliation/bulk.html"
     status = 400 if form.errors else 200
-    button = _("Record the outcomes")
+    button = "Record the outcomes"
     total = sum(counts.values())
     return render_bulk(
         request,
@@ -211,16 +205,16 @@ def register_bulk_action() -> None:
     """Add the "Reconcile" bulk action to the export list, and register its background handler."""
     bulk_action.HANDLERS["reconcile"] = reconcile_item
     BULK_ACTION_TYPES["reconcile"] = BulkActionType(
-        gettext_lazy("Reconcile"),
+        "Reconcile",
         "reconcile_exportjob",
-        gettext_lazy("Reconcile exports"),
+        "Reconcile exports",
         plan_page=plan_reconciliation,
     )
     RESULTS.update(
         {
-            Status.COMPLETED: gettext_lazy("Recorded as delivered"),
-            Status.FAILED: gettext_lazy("Recorded as not delivered"),
-            SKIPPED: gettext_lazy("Skipped"),
-            CHANGED: gettext_lazy("Skipped because it has changed meanwhile. Review it individually"),
+            Status.COMPLETED: "Recorded as delivered",
+            Status.FAILED: "Recorded as not delivered",
+            SKIPPED: "Skipped",
+            CHANGED: "Skipped because it has changed meanwhile. Review it individually",
         }
     )

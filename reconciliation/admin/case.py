@@ -12,10 +12,8 @@ from django import forms
 from django.http import HttpRequest
 from django.http.response import HttpResponseBase
 from django.utils import timezone
-from django.utils.functional import Promise
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
-from django.utils.translation import gettext as _
 
 from exports.admin.exports.action_page import export_url, render_export_page
 from exports.admin.formats import time_tag
@@ -53,9 +51,9 @@ class AttemptCase:
         Each group has a title and a list of (description, time) pairs.
         """
         titles = {
-            EvidenceSide.FOR: _("For delivery"),
-            EvidenceSide.AGAINST: _("Against delivery"),
-            EvidenceSide.INCONCLUSIVE: _("Inconclusive"),
+            EvidenceSide.FOR: "For delivery",
+            EvidenceSide.AGAINST: "Against delivery",
+            EvidenceSide.INCONCLUSIVE: "Inconclusive",
         }
         return [
             (title, [(text, at) for side, text, at in self.evidence if side is wanted])
@@ -71,13 +69,13 @@ class AttemptCase:
     def conclusion(self) -> str:
         """What the evidence proves about the delivery's outcome, with an explanation for the user."""
         if self.verdict is None:
-            return _("The evidence cannot be evaluated, because the attempt's contract or file is not on record.")
+            return "The evidence cannot be evaluated, because the attempt's contract or file is not on record."
         texts = {
-            Status.COMPLETED: _("The records prove that it arrived."),
-            Status.FAILED: _("The records prove that it did not arrive."),
-            None: _("The records prove neither outcome."),
+            Status.COMPLETED: "The records prove that it arrived.",
+            Status.FAILED: "The records prove that it did not arrive.",
+            None: "The records prove neither outcome.",
         }
-        return f"{texts[self.proven_status]} {_(self.verdict.reason)}"
+        return f"{texts[self.proven_status]} {self.verdict.reason}"
 
     @property
     def missing_proof(self) -> str:
@@ -88,10 +86,10 @@ class AttemptCase:
         """
         case = delivery_case.load_case(self.job)
         if case is not None and _would_prove(case, size=case.files[0].size):
-            return _("To prove delivery, the partner must confirm the file's size or SHA-256.")
+            return "To prove delivery, the partner must confirm the file's size or SHA-256."
         if case is not None and _would_prove(case, sha256=case.files[0].sha256):
-            return _("To prove delivery, the partner must confirm the file's SHA-256. Its size alone is not enough.")
-        return _("Given the other records, a statement by the partner cannot prove that this attempt's file arrived.")
+            return "To prove delivery, the partner must confirm the file's SHA-256. Its size alone is not enough."
+        return "Given the other records, a statement by the partner cannot prove that this attempt's file arrived."
 
 
 def _would_prove(case: Case, *, size: int | None = None, sha256: str | None = None) -> bool:
@@ -146,15 +144,15 @@ def describe_consequences(
     if job.replaces_job_id is not None:
         is_replaceable = not arrived and reason is not FailureReason.ORIGINAL_DELIVERED
         return [
-            _("The original export can be replaced again.")
+            "The original export can be replaced again."
             if is_replaceable
-            else _("The original export can no longer be replaced.")
+            else "The original export can no longer be replaced."
         ]
     if not arrived:
-        return [_("The export is marked as failed. Nothing is resent automatically.")]
+        return ["The export is marked as failed. Nothing is resent automatically."]
     replacements = ExportJob.objects.filter(tenant_id=job.tenant_id, replaces_job_id=job.id).order_by("created_at")
     return [
-        _("The export is marked as delivered and can no longer be replaced."),
+        "The export is marked as delivered and can no longer be replaced.",
         *filter(None, map(_describe_duplicate, replacements)),
     ]
 
@@ -162,14 +160,14 @@ def describe_consequences(
 def _describe_duplicate(other: ExportJob) -> SafeString | None:
     """Describe what happens to a replacement export if the original is recorded as delivered."""
     texts = {
-        Status.QUEUED: _("is waiting. It will not be sent."),
-        Status.RUNNING: _("is being prepared. It will not be sent."),
-        Status.DELIVERING: _("is being sent now and cannot be stopped: the partner may get the file twice."),
-        Status.COMPLETED: _("was delivered as well: the partner has the file twice."),
-        Status.OUTCOME_UNKNOWN: _("may also have arrived: its outcome is unknown."),
+        Status.QUEUED: "is waiting. It will not be sent.",
+        Status.RUNNING: "is being prepared. It will not be sent.",
+        Status.DELIVERING: "is being sent now and cannot be stopped: the partner may get the file twice.",
+        Status.COMPLETED: "was delivered as well: the partner has the file twice.",
+        Status.OUTCOME_UNKNOWN: "may also have arrived: its outcome is unknown.",
     }
     text = texts.get(Status(other.status))
-    template = _('The <a href="{}">replacement</a> {}')
+    template = 'The <a href="{}">replacement</a> {}'
     return format_html(template, export_url(other.id), text) if text else None
 
 
@@ -207,7 +205,7 @@ class CaseForm(ActionForm):
         seen = self.cleaned_data.get("evidence_count")
         if seen is not None and seen != self.case.evidence_count:
             self.add_error(
-                "evidence_count", _("New evidence was added. Nothing was recorded. Review it and submit again.")
+                "evidence_count", "New evidence was added. Nothing was recorded. Review it and submit again."
             )
         return self.cleaned_data
 
@@ -217,7 +215,7 @@ def render_case(
     job: ExportJob,
     title: str,
     form: CaseForm,
-    choices: Sequence[tuple[str | Promise, list[str | SafeString]]],
+    choices: Sequence[tuple[str, list[str | SafeString]]],
 ) -> HttpResponseBase:
     """Render the page for reconciling or correcting an export's outcome.
 

@@ -6,8 +6,6 @@ from django import forms
 from django.contrib import messages
 from django.http import HttpRequest, HttpResponseRedirect
 from django.http.response import HttpResponseBase
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_http_methods
 
 from exports.access import UNCONFIRMED_ALIAS, actor_name, find_possible_aliases
@@ -36,10 +34,10 @@ from reconciliation.admin.case import (
 OPPOSITE = {Status.COMPLETED: Status.FAILED, Status.FAILED: Status.COMPLETED}
 """Maps an export's current status to its status after a correction."""
 FAILURES = {
-    FailureReason.NOT_DELIVERED: gettext_lazy("It did not arrive"),
-    FailureReason.ORIGINAL_DELIVERED: gettext_lazy("Nothing was sent: the original export had arrived"),
+    FailureReason.NOT_DELIVERED: "It did not arrive",
+    FailureReason.ORIGINAL_DELIVERED: "Nothing was sent: the original export had arrived",
 }
-TITLE = gettext_lazy("Correct the record")
+TITLE = "Correct the record"
 
 
 class CorrectForm(CaseForm):
@@ -50,11 +48,9 @@ class CorrectForm(CaseForm):
         choices=[(status.value, status.value) for status in OPPOSITE],
         error_messages={"required": INCOMPLETE_FORM, "invalid_choice": INCOMPLETE_FORM},
     )
-    failure_reason = radio_choice(gettext_lazy("What happened instead?"), [])
-    evidence_ref = short_text(
-        gettext_lazy("Reference"), help_text=gettext_lazy("The ticket or email that your decision is based on.")
-    )
-    reason = long_text(gettext_lazy("Reason"), rows=2)
+    failure_reason = radio_choice("What happened instead?", [])
+    evidence_ref = short_text("Reference", help_text="The ticket or email that your decision is based on.")
+    reason = long_text("Reason", rows=2)
 
     def __init__(self, *args: Any, case: AttemptCase, **kwargs: Any) -> None:
         super().__init__(*args, case=case, initial={"recorded_status": case.job.status}, **kwargs)
@@ -110,7 +106,7 @@ def _correct(request: HttpRequest, job: ExportJob, form: CorrectForm) -> HttpRes
     )
     match correct_outcome(decision):
         case DecisionResult.RECORDED:
-            messages.success(request, _("The record was corrected to: {}.").format(BADGES[form.new_status].label))
+            messages.success(request, f"The record was corrected to: {BADGES[form.new_status].label}.")
             return HttpResponseRedirect(export_url(job.id))
         case DecisionResult.NEW_EVIDENCE:  # validating the form again shows the error
             return _render_form(request, job, CorrectForm(request.POST, case=load_attempt_case(job)))
@@ -119,7 +115,7 @@ def _correct(request: HttpRequest, job: ExportJob, form: CorrectForm) -> HttpRes
         case DecisionResult.NOT_FOUND:
             return render_export_notice(request, job, str(TITLE), Notice("red", str(NOT_FOUND)), status=404)
         case _:
-            changed = Notice("amber", _("The record or its replacement has changed. Nothing was recorded."))
+            changed = Notice("amber", "The record or its replacement has changed. Nothing was recorded.")
             notice = _find_obstacle(request, load_attempt_case(job)) or changed
             return render_export_notice(request, job, str(TITLE), notice, status=409)
 
@@ -131,35 +127,35 @@ def _find_obstacle(request: HttpRequest, case: AttemptCase) -> Notice | None:
     """
     job = case.job
     if case.corrected is not None:
-        notes = (describe_decision(case.corrected), _("A record can be corrected only once."))
-        return Notice("grey", _("This record has already been corrected."), notes)
+        notes = (describe_decision(case.corrected), "A record can be corrected only once.")
+        return Notice("grey", "This record has already been corrected.", notes)
     if Status(job.status) not in OPPOSITE:
-        return Notice("grey", _("Only the record of an export that was delivered or failed can be corrected."))
+        return Notice("grey", "Only the record of an export that was delivered or failed can be corrected.")
     if job.delivery_authorized_at is None:
-        return Notice("grey", _("It was never sent, so there is nothing to correct."))
+        return Notice("grey", "It was never sent, so there is nothing to correct.")
     actor = actor_name(request.user)
     reconciled_by = case.reconciled.observed_by if case.reconciled else None
     if reconciled_by in find_possible_aliases(actor) and not job.tenant.allows_self_approval:
         if reconciled_by != actor:
             return Notice("amber", "Another person has to correct this export.", (UNCONFIRMED_ALIAS,))
-        advice = _("For a one-person team, an owner can allow self-approval under Tenants.")
-        return Notice("amber", _("You reconciled this export, so another user has to correct it."), (advice,))
+        advice = "For a one-person team, an owner can allow self-approval under Tenants."
+        return Notice("amber", "You reconciled this export, so another user has to correct it.", (advice,))
     if job.status == Status.COMPLETED:
         return None
     if case.proven_status is not Status.COMPLETED:
-        link = (_("Add evidence"), export_url(job.id, "evidence"))
-        return Notice("amber", _("Marking it as delivered requires proof."), (case.missing_proof,), (link,))
+        link = ("Add evidence", export_url(job.id, "evidence"))
+        return Notice("amber", "Marking it as delivered requires proof.", (case.missing_proof,), (link,))
     if job.replaces_job_id and (other := find_other_replacement(job)):
-        link = (_("Open that replacement"), export_url(other.id))
+        link = ("Open that replacement", export_url(other.id))
         return Notice(
-            "amber", _("Another replacement is in progress or was sent. Cancel or correct it first."), (), (link,)
+            "amber", "Another replacement is in progress or was sent. Cancel or correct it first.", (), (link,)
         )
     return None
 
 
 CORRECT = ExportAction(
     name="correct",
-    label=gettext_lazy("Correct"),
+    label="Correct",
     permission="correct_exportjob",
     view=correct_view,
     requires_reauthentication=True,

@@ -3,8 +3,6 @@
 from django.contrib import messages
 from django.http import HttpRequest, HttpResponseRedirect, QueryDict
 from django.http.response import HttpResponseBase
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_http_methods
 
 from exports.access import actor_name
@@ -25,10 +23,10 @@ from reconciliation.admin.case import (
 )
 
 CHOICES = [
-    (Status.COMPLETED.value, gettext_lazy("It arrived")),
-    (Status.FAILED.value, gettext_lazy("It did not arrive")),
+    (Status.COMPLETED.value, "It arrived"),
+    (Status.FAILED.value, "It did not arrive"),
 ]
-TITLE = gettext_lazy("Reconcile")
+TITLE = "Reconcile"
 
 
 class ReconcileForm(CaseForm):
@@ -37,19 +35,19 @@ class ReconcileForm(CaseForm):
     Unless the evidence proves the chosen outcome, the user must give a reason and cite a ticket or email.
     """
 
-    resolution = radio_choice(gettext_lazy("Did the file arrive?"), CHOICES)
-    evidence_ref = conditional(short_text(gettext_lazy("Reference")))
-    reason = conditional(long_text(gettext_lazy("Reason"), rows=2))
+    resolution = radio_choice("Did the file arrive?", CHOICES)
+    evidence_ref = conditional(short_text("Reference"))
+    reason = conditional(long_text("Reason", rows=2))
 
     def __init__(self, data: QueryDict | None, *, case: AttemptCase) -> None:
         super().__init__(data, case=case, initial={"resolution": case.proven_status})
         reference = self.fields["evidence_ref"]
         reason = self.fields["reason"]
         if case.proven_status is None:
-            reference.help_text = _("The ticket or email that your decision is based on.")
-            reason.help_text = _("Explain why you are sure without proof.")
+            reference.help_text = "The ticket or email that your decision is based on."
+            reason.help_text = "Explain why you are sure without proof."
         else:
-            reference.help_text = reason.help_text = _("Required only if you decide against the records.")
+            reference.help_text = reason.help_text = "Required only if you decide against the records."
         self.is_proven = case.proven_status is not None and self["resolution"].value() == case.proven_status
         reference.required = reason.required = not self.is_proven
 
@@ -86,7 +84,7 @@ def _reconcile(request: HttpRequest, job: ExportJob, form: ReconcileForm) -> Htt
     justification = "" if form.is_proven else "Decided for the reason given."
     match reconcile_outcome(decision, justification):
         case DecisionResult.RECORDED:
-            messages.success(request, _("Recorded: {}.").format(BADGES[status].label))
+            messages.success(request, f"Recorded: {BADGES[status].label}.")
             return HttpResponseRedirect(export_url(job.id))
         case DecisionResult.AGAINST_EVIDENCE | DecisionResult.NEW_EVIDENCE:  # the new form shows the error
             return _render_form(request, job, ReconcileForm(request.POST, case=load_attempt_case(job)))
@@ -96,7 +94,7 @@ def _reconcile(request: HttpRequest, job: ExportJob, form: ReconcileForm) -> Htt
             return render_busy(request, BUSY_UNKNOWN, export_url(job.id), seconds=1)
         case _:
             notice = _find_obstacle(load_attempt_case(job)) or Notice(
-                "amber", _("Nothing was recorded. Reload the export.")
+                "amber", "Nothing was recorded. Reload the export."
             )
             return render_export_notice(request, job, str(TITLE), notice, status=409)
 
@@ -105,12 +103,12 @@ def _find_obstacle(case: AttemptCase) -> Notice | None:
     if case.job.status == Status.OUTCOME_UNKNOWN:
         return None
     before = (describe_decision(case.reconciled),) if case.reconciled else ()
-    return Notice("grey", _("Only an unknown outcome can be reconciled."), before)
+    return Notice("grey", "Only an unknown outcome can be reconciled.", before)
 
 
 RECONCILE = ExportAction(
     name="reconcile",
-    label=gettext_lazy("Reconcile"),
+    label="Reconcile",
     permission="reconcile_exportjob",
     view=reconcile_view,
     requires_reauthentication=True,

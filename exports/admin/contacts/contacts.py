@@ -9,8 +9,6 @@ from typing import Any, Final
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404
 from django.urls import reverse
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
 from exports.access import actor_name
 from exports.admin.access import tenant_scope
@@ -41,7 +39,7 @@ class ContactListView(ConsoleView):
 
     permission_required = "exports.view_contact"
     template_name = "admin/exports/contacts/list.html"
-    title = gettext_lazy("Contacts")
+    title = "Contacts"
 
     def post(self, request: HttpRequest) -> HttpResponse:
         """Search for contacts. The search uses POST to keep names and addresses out of URLs and access logs."""
@@ -83,7 +81,7 @@ class ContactView(ConsoleView):
         return str(self.contact)
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        return [(_("Contacts"), reverse("admin:exports_contact_changelist"))]
+        return [("Contacts", reverse("admin:exports_contact_changelist"))]
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add the contact's values and disclosure records to the context.

@@ -8,8 +8,6 @@ from django.db import OperationalError, transaction
 from django.http import HttpResponse
 from django.shortcuts import get_object_or_404, redirect
 from django.urls import reverse
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
 from exports.access import actor_name
 from exports.admin.access import audit, tenant_scope
@@ -33,11 +31,9 @@ from exports.states import FieldRole, FieldType
 class FieldForm(forms.Form):
     """The form that defines a contact field."""
 
-    label = forms.CharField(label=gettext_lazy("Label"), max_length=100)
-    key = forms.CharField(
-        label=gettext_lazy("Key"), max_length=60, help_text=gettext_lazy("The name in the API, such as opt_out.")
-    )
-    type = forms.ChoiceField(label=gettext_lazy("Type"), choices=[(each, each.capitalize()) for each in FieldType])
+    label = forms.CharField(label="Label", max_length=100)
+    key = forms.CharField(label="Key", max_length=60, help_text="The name in the API, such as opt_out.")
+    type = forms.ChoiceField(label="Type", choices=[(each, each.capitalize()) for each in FieldType])
 
 
 class ExistingFieldForm(FieldForm):
@@ -76,7 +72,7 @@ class FieldListView(ConsoleView):
 
     permission_required = "exports.view_contactfield"
     template_name = "admin/exports/contacts/fields.html"
-    title = gettext_lazy("Fields")
+    title = "Fields"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add the tenant's contact fields to the context."""
@@ -95,10 +91,10 @@ class FieldFormView(ConsoleFormView):
         return get_object_or_404(fields, id=self.kwargs["pk"]) if self.kwargs else None
 
     def get_title(self) -> str:
-        return self.field.label if self.field else _("Add a field to {}").format(self.tenant)
+        return self.field.label if self.field else f"Add a field to {self.tenant}"
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        return [(_("Fields"), reverse("admin:fields"))]
+        return [("Fields", reverse("admin:fields"))]
 
     def get_initial(self) -> dict[str, Any]:
         """Return the contact field's current definition as the form's initial values."""
@@ -112,10 +108,10 @@ class FieldFormView(ConsoleFormView):
             form = ExistingFieldForm(**self.get_form_kwargs())
             for name in ("key", "type"):
                 form.fields[name].disabled = True
-                form.fields[name].help_text = _("Fixed, because a contract uses this field.")
+                form.fields[name].help_text = "Fixed, because a contract uses this field."
             return form
         form = ConvertibleFieldForm(**self.get_form_kwargs())
-        form.fields["type"].help_text = _("A new type parses all values again with the formats below, after a preview.")
+        form.fields["type"].help_text = "A new type parses all values again with the formats below, after a preview."
         return form
 
     def form_valid(self, form: FieldForm) -> HttpResponse:
@@ -128,7 +124,7 @@ class FieldFormView(ConsoleFormView):
         except OperationalError as error:
             if not is_lock_timeout(error):
                 raise
-            form.add_error(None, _("An import is running. Try again when it has finished."))
+            form.add_error(None, "An import is running. Try again when it has finished.")
         return self.form_invalid(form)
 
     def _add(self, form: FieldForm) -> HttpResponse:
@@ -165,17 +161,17 @@ class DeleteFieldView(ConsoleFormView):
 
     permission_required = "exports.change_contactfield"
     form_class = forms.Form
-    submit_label = gettext_lazy("Preview the deletion")
+    submit_label = "Preview the deletion"
 
     @cached_property
     def field(self) -> ContactField:
         return get_object_or_404(tenant_scope(self.request).narrow(ContactField.objects.all()), id=self.kwargs["pk"])
 
     def get_title(self) -> str:
-        return _("Delete the field {} and its values?").format(self.field.label)
+        return f"Delete the field {self.field.label} and its values?"
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        return [(_("Fields"), reverse("admin:fields"))]
+        return [("Fields", reverse("admin:fields"))]
 
     def form_valid(self, form: forms.Form) -> HttpResponse:
         """Queue a job that previews the deletion of the contact field.

@@ -1,11 +1,10 @@
 """The forms for uploading a file and mapping its columns."""
 
 from operator import itemgetter
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import pycountry
 from django import forms
-from django.utils.translation import gettext_lazy as _
 
 from exports.contacts.charsets import ENCODINGS
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
@@ -30,9 +29,6 @@ from exports.contacts.values import ARRAY_SEPARATOR, ARRAY_SUFFIX
 from exports.models import ContactImport, ImportMode
 from exports.states import FieldType
 
-if TYPE_CHECKING:
-    from django_stubs_ext import StrOrPromise
-
 NEW_FIELD: Final = "new:"
 """The prefix that marks a form choice as "import this column as a new contact field".
 
@@ -40,12 +36,12 @@ The prefix is followed by the type of the new field, as in `new:email`.
 """
 MAX_SHOWN_EXAMPLES: Final = 3
 
-_DETECT: Final = ("", _("Detect automatically"))
+_DETECT: Final = ("", "Detect automatically")
 
 
-def _list_countries() -> list[tuple[str, "StrOrPromise"]]:
+def _list_countries() -> list[tuple[str, str]]:
     countries = [(each.alpha_2, dict(each).get("common_name", each.name)) for each in pycountry.countries]
-    return [("", _("None")), *sorted(countries, key=lambda country: fold(country[1]))]
+    return [("", "None"), *sorted(countries, key=lambda country: fold(country[1]))]
 
 
 class UploadForm(forms.Form):
@@ -55,24 +51,24 @@ class UploadForm(forms.Form):
     read, so its `sample` is empty.
     """
 
-    file = forms.FileField(label=_("File"), help_text="CSV or an Excel workbook (XLSX), also as ZIP or gzip.")
+    file = forms.FileField(label="File", help_text="CSV or an Excel workbook (XLSX), also as ZIP or gzip.")
     mode = forms.ChoiceField(
-        label=_("Mode"), choices=ImportMode.choices, initial=ImportMode.MERGE, widget=forms.RadioSelect
+        label="Mode", choices=ImportMode.choices, initial=ImportMode.MERGE, widget=forms.RadioSelect
     )
     sheet = forms.CharField(
         max_length=100, required=False, strip=False, help_text="By default, the first visible sheet of a workbook."
     )
     encoding = forms.ChoiceField(
-        label=_("Encoding"),
+        label="Encoding",
         choices=[_DETECT, *((name, f"{use}: {name}") for name, use in sorted(ENCODINGS.items(), key=itemgetter(1)))],
         required=False,
     )
     delimiter = forms.ChoiceField(
-        label=_("Delimiter"),
+        label="Delimiter",
         choices=[_DETECT, *((each, each.replace("\t", "Tab")) for each in DELIMITERS)],
         required=False,
     )
-    header_line = forms.IntegerField(label=_("Line of the header"), min_value=1, required=False)
+    header_line = forms.IntegerField(label="Line of the header", min_value=1, required=False)
 
     def clean(self) -> None:
         """Validate the uploaded file by reading its header and first rows."""
@@ -110,16 +106,16 @@ class ParseForm(forms.Form):
     """The form for choosing an import's date format, number format and default country."""
 
     date_order = forms.ChoiceField(
-        label=_("Date format"),
+        label="Date format",
         choices=[
-            (DateOrder.YMD, _("Year first only (2007-06-25)")),
-            (DateOrder.DMY, _("Day first (25.06.2007)")),
-            (DateOrder.MDY, _("Month first (06/25/2007)")),
+            (DateOrder.YMD, "Year first only (2007-06-25)"),
+            (DateOrder.DMY, "Day first (25.06.2007)"),
+            (DateOrder.MDY, "Month first (06/25/2007)"),
         ],
         initial=DateOrder.YMD,
     )
     decimal_separator = forms.ChoiceField(
-        label=_("Number format"), choices=[(".", "1,234.5"), (",", "1.234,5")], initial="."
+        label="Number format", choices=[(".", "1,234.5"), (",", "1.234,5")], initial="."
     )
     tag_separator = forms.ChoiceField(
         label="Tags are separated by",
@@ -127,10 +123,10 @@ class ParseForm(forms.Form):
         required=False,
     )
     default_country = forms.ChoiceField(
-        label=_("Default country"),
+        label="Default country",
         choices=_list_countries,
         required=False,
-        help_text=_("For phone numbers without a country code, if the contact has no country."),
+        help_text="For phone numbers without a country code, if the contact has no country.",
     )
 
     def get_parse_settings(self) -> dict[str, Any]:
@@ -167,13 +163,13 @@ class MappingForm(ParseForm):
             help_text="Database exports often write a marker such as NULL for an empty value.",
         )
         self.fields["id_column"] = forms.ChoiceField(
-            label=_("ID column"),
-            choices=[("", _("Choose a column")), *((name, name) for name in self._header)],
-            help_text=_("Identifies a contact in every import. A list without IDs can use its email column."),
+            label="ID column",
+            choices=[("", "Choose a column"), *((name, name) for name in self._header)],
+            help_text="Identifies a contact in every import. A list without IDs can use its email column.",
         )
         existing = [(key, field.label) for key, field in self._contact_fields.items() if key != EXTERNAL_ID]
-        new = [(NEW_FIELD + each, _("New field: {}").format(each)) for each in FieldType]
-        choices: list[Any] = [("", _("No field")), (_("Existing fields"), existing), (_("New fields"), new)]
+        new = [(NEW_FIELD + each, f"New field: {each}") for each in FieldType]
+        choices: list[Any] = [("", "No field"), ("Existing fields", existing), ("New fields", new)]
         for index, (name, field_type) in enumerate(suggest_types(self._header, self._sample).items()):
             self.fields[f"column_{index}"] = forms.ChoiceField(
                 label=name, choices=choices, initial=self._suggest_target(name, field_type), required=False

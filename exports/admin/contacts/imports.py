@@ -10,8 +10,6 @@ from django.http import HttpRequest, HttpResponse
 from django.http.response import HttpResponseBase
 from django.shortcuts import get_object_or_404, redirect
 from django.urls import reverse
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
 from exports.access import TenantScope, actor_name
 from exports.admin.access import authorize_preview, available_tenants, require_permission, selected_scope, tenant_scope
@@ -83,9 +81,9 @@ def list_import_problems(request: HttpRequest, scope: TenantScope) -> Iterator[A
     records = records.exclude(source=ImportSource.SYNC, status=ImportStatus.FAILED)  # listed as stalled work
     for record in scope.narrow(records).defer("sample", "problems").order_by("-created_at")[:MAX_ATTENTION_ITEMS]:
         item = ImportSummary(record)
-        label = _("Import failed") if record.status == ImportStatus.FAILED else _("Import waiting")
+        label = "Import failed" if record.status == ImportStatus.FAILED else "Import waiting"
         summary = record.detail or f"{item.status}."
-        yield AttentionItem(item.tone, label, item.name, summary, record.created_at, _("Review"), item.url)
+        yield AttentionItem(item.tone, label, item.name, summary, record.created_at, "Review", item.url)
 
 
 class ImportsMixin(ConsoleMixin):
@@ -94,7 +92,7 @@ class ImportsMixin(ConsoleMixin):
     kwargs: dict[str, Any]
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        return [(_("Imports"), reverse("admin:imports"))]
+        return [("Imports", reverse("admin:imports"))]
 
     @cached_property
     def record(self) -> ContactImport:
@@ -106,7 +104,7 @@ class ImportListView(ConsoleView):
 
     permission_required = "exports.view_contactimport"
     template_name = "admin/exports/contacts/imports.html"
-    title = gettext_lazy("Imports")
+    title = "Imports"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add the configured database syncs and one page of the import history to the context."""
@@ -130,7 +128,7 @@ class UploadView(ImportsMixin, ConsoleFormView):
     form_class = UploadForm
 
     def get_title(self) -> str:
-        return _("Import contacts into {}").format(self.tenant)
+        return f"Import contacts into {self.tenant}"
 
     def form_valid(self, form: UploadForm) -> HttpResponse:
         """Store the uploaded file and redirect to its mapping, or to its progress if a worker must read it first."""
@@ -196,12 +194,12 @@ class MappingView(ImportsMixin, ConsoleFormView):
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
         """Redirect to the import's detail page if its column mapping cannot be changed."""
         if self.has_permission() and not ImportSummary(self.record).can_map:
-            messages.warning(request, _("The mapping of this import cannot be changed now."))
+            messages.warning(request, "The mapping of this import cannot be changed now.")
             return redirect("admin:import", self.record.id)
         return super().dispatch(request, *args, **kwargs)
 
     def get_title(self) -> str:
-        return _("Map the columns of {}").format(ImportSummary(self.record).name)
+        return f"Map the columns of {ImportSummary(self.record).name}"
 
     def get_cancel_url(self) -> str:
         return ImportSummary(self.record).url
@@ -214,7 +212,7 @@ class MappingView(ImportsMixin, ConsoleFormView):
     def form_valid(self, form: MappingForm) -> HttpResponse:
         """Queue a preview of the import with the chosen column mapping."""
         if not request_preview(self.record, form.settings):
-            messages.warning(self.request, _("The mapping of this import cannot be changed now."))
+            messages.warning(self.request, "The mapping of this import cannot be changed now.")
         return redirect("admin:import", self.record.id)
 
 
@@ -256,5 +254,5 @@ class ImportView(ImportsMixin, ConsoleView):
             case _:
                 raise BadRequest("Unknown action.")
         if not is_done:
-            messages.warning(request, _("Nothing was done, because the import has changed. This is its current state."))
+            messages.warning(request, "Nothing was done, because the import has changed. This is its current state.")
         return redirect("admin:import", record.id)

@@ -11,7 +11,6 @@ from django.http import HttpRequest, HttpResponse, HttpResponseBase
 from django.shortcuts import get_object_or_404, redirect
 from django.utils import timezone
 from django.utils.decorators import method_decorator
-from django.utils.translation import gettext_lazy as _
 from django.views import View
 from django.views.decorators.debug import sensitive_post_parameters
 
@@ -45,26 +44,26 @@ sent to a different server.
 class SyncForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type checker only
     """The form for a database sync's server, SQL query and schedule."""
 
-    engine = forms.ChoiceField(label=_("Server type"), choices=DatabaseEngine.choices)
+    engine = forms.ChoiceField(label="Server type", choices=DatabaseEngine.choices)
     host = forms.RegexField(
         r"^[A-Za-z0-9:][A-Za-z0-9._:-]*$",
-        label=_("Host"),
+        label="Host",
         strip=True,
-        error_messages={"invalid": _("Enter one host name or IP address.")},
+        error_messages={"invalid": "Enter one host name or IP address."},
     )
-    port = forms.IntegerField(label=_("Port"), min_value=1, max_value=65_535, required=False)
-    database = forms.RegexField(r"^[\w .$-]+$", label=_("Database"), strip=True)
+    port = forms.IntegerField(label="Port", min_value=1, max_value=65_535, required=False)
+    database = forms.RegexField(r"^[\w .$-]+$", label="Database", strip=True)
     password = forms.CharField(
-        label=_("Password"),
+        label="Password",
         max_length=1_000,
         strip=False,
         widget=forms.PasswordInput({"autocomplete": "new-password"}),
-        help_text=_("Use an account that can only read contacts."),
+        help_text="Use an account that can only read contacts.",
     )
-    tls_mode = forms.ChoiceField(label=_("TLS"), choices=TlsMode.choices, initial=TlsMode.VERIFY)
-    mode = forms.ChoiceField(label=_("Mode"), choices=ImportMode.choices, initial=ImportMode.FULL)
+    tls_mode = forms.ChoiceField(label="TLS", choices=TlsMode.choices, initial=TlsMode.VERIFY)
+    mode = forms.ChoiceField(label="Mode", choices=ImportMode.choices, initial=ImportMode.FULL)
     time_zone = forms.ChoiceField(
-        label=_("Time zone"),
+        label="Time zone",
         choices=lambda: [(name, name) for name in sorted(list_time_zones())],
         initial=timezone.get_current_timezone_name,
     )
@@ -72,11 +71,11 @@ class SyncForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type
     class Meta:
         model = DatabaseSync
         fields = ("name", *SERVER_FIELDS, "query", "mode", "cron_line", "time_zone")
-        labels = {"ca_certificate": _("CA certificate"), "cron_line": _("Schedule")}
+        labels = {"ca_certificate": "CA certificate", "cron_line": "Schedule"}
         help_texts = {
-            "ca_certificate": _("In PEM format. Needed if the server's certificate is from a private authority."),
-            "query": _("One SELECT that returns a row per contact. You map its columns in the next step."),
-            "cron_line": _("A cron expression, such as “0 5 * * *” for daily at 05:00. Leave empty to run on demand."),
+            "ca_certificate": "In PEM format. Needed if the server's certificate is from a private authority.",
+            "query": "One SELECT that returns a row per contact. You map its columns in the next step.",
+            "cron_line": "A cron expression, such as “0 5 * * *” for daily at 05:00. Leave empty to run on demand.",
         }
         widgets = {"ca_certificate": forms.Textarea({"rows": 3}), "query": forms.Textarea({"rows": 6})}
 
@@ -85,10 +84,10 @@ class SyncForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type
     def __init__(self, **kwargs: Any) -> None:
         super().__init__(**kwargs)
         if PASSWORD_REMOVED in self.data:
-            self.fields["password"].error_messages["required"] = _("Enter the password again. It has not been saved.")
+            self.fields["password"].error_messages["required"] = "Enter the password again. It has not been saved."
         elif self.instance.ciphertext:
             self.fields["password"].required = False
-            self.fields["password"].help_text = _("Leave empty to keep the password, unless the server changes.")
+            self.fields["password"].help_text = "Leave empty to keep the password, unless the server changes."
 
     def clean_ca_certificate(self) -> str:
         """Check that the certificate can be loaded."""
@@ -97,7 +96,7 @@ class SyncForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type
             if certificate:
                 ssl.create_default_context(cadata=certificate)
         except (ssl.SSLError, TypeError) as error:
-            raise forms.ValidationError(_("Enter a certificate in PEM format.")) from error
+            raise forms.ValidationError("Enter a certificate in PEM format.") from error
         return certificate
 
     def clean_query(self) -> str:
@@ -119,12 +118,12 @@ class SyncForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type
             sync.ciphertext = encrypt(Secret(password=data["password"]), get_settings().credential_keys)
             self.changed.append("password")
         elif set(self.changed) & set(SERVER_FIELDS):
-            self.add_error("password", _("Enter the password again, because the server settings changed."))
+            self.add_error("password", "Enter the password again, because the server settings changed.")
         if data["ca_certificate"] and data["tls_mode"] != TlsMode.VERIFY:
-            self.add_error("ca_certificate", _("A CA certificate is used only to verify the server's certificate."))
+            self.add_error("ca_certificate", "A CA certificate is used only to verify the server's certificate.")
         sync.next_run_at = find_first_run(data["cron_line"], data["time_zone"])
         if data["cron_line"] and sync.next_run_at is None:
-            self.add_error("cron_line", _("Enter minute, hour, day of the month, month and day of the week."))
+            self.add_error("cron_line", "Enter minute, hour, day of the month, month and day of the week.")
 
 
 class SyncMixin(ImportsMixin):
@@ -163,7 +162,7 @@ class SyncFormView(SyncMixin, ConsoleFormView):
         return response
 
     def get_title(self) -> str:
-        return self.sync.name if self.kwargs else _("Connect a database to {}").format(self.tenant)
+        return self.sync.name if self.kwargs else f"Connect a database to {self.tenant}"
 
     def get_form_kwargs(self) -> dict[str, Any]:
         """Set the form's `instance` to the database sync being edited, or to None for a new sync."""
@@ -201,11 +200,11 @@ class DeleteSyncView(SyncMixin, ConsoleFormView):
     """The page that deletes a database sync and its password. Imported contacts and past imports are kept."""
 
     form_class = forms.Form
-    submit_label = _("Delete the sync and keep its contacts")
+    submit_label = "Delete the sync and keep its contacts"
     is_dangerous = True
 
     def get_title(self) -> str:
-        return _("Delete {}?").format(self.sync)
+        return f"Delete {self.sync}?"
 
     def form_valid(self, _form: forms.Form) -> HttpResponse:
         """Delete the database sync, and cancel any of its imports that have not finished."""

@@ -18,8 +18,6 @@ from django.template.response import TemplateResponse
 from django.urls import URLPattern, path, reverse
 from django.utils import timezone
 from django.utils.formats import date_format
-from django.utils.functional import Promise
-from django.utils.translation import gettext as _
 
 from exports.access import actor_name
 from exports.admin.access import per_request, require_permission, tenant_scope
@@ -52,7 +50,7 @@ class ExportAction:
     """
 
     name: str
-    label: str | Promise
+    label: str
     permission: str
     view: View
     is_offered: Callable[[ExportJob], bool]
@@ -147,7 +145,7 @@ def format_export_title(job: ExportJob) -> str:
 def export_breadcrumbs(job: ExportJob) -> Breadcrumbs:
     """Return the breadcrumbs of an export's subpage."""
     return [
-        (_("Exports"), reverse("admin:exports_exportjob_changelist")),
+        ("Exports", reverse("admin:exports_exportjob_changelist")),
         (format_export_title(job), export_url(job.id)),
     ]
 
@@ -180,7 +178,7 @@ def render_confirmation(
     return render_export_page(request, job, "admin/exports/check.html", title, form=form, **context)
 
 
-def render_busy(request: HttpRequest, message: str | Promise, back: str, seconds: int) -> HttpResponse:
+def render_busy(request: HttpRequest, message: str, back: str, seconds: int) -> HttpResponse:
     """Render a 503 page that offers to resubmit the request.
 
     The page does not query the database, which may be unavailable.

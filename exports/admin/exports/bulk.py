@@ -15,9 +15,6 @@ from django.http import Http404, HttpRequest, HttpResponse, HttpResponseRedirect
 from django.http.response import HttpResponseBase
 from django.template.response import TemplateResponse
 from django.urls import reverse
-from django.utils.functional import Promise
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
 from exports.access import actor_name
@@ -56,7 +53,7 @@ MAX_SHOWN = 200
 class ReasonForm(ActionForm):
     """The form for entering the reason for a bulk action. The reason is recorded for each export."""
 
-    reason = long_text(gettext_lazy("Reason"), help_text=gettext_lazy("Shown in each export's timeline."))
+    reason = long_text("Reason", help_text="Shown in each export's timeline.")
     proposal: ClassVar[dict[str, Any]] = {}
 
 
@@ -73,9 +70,9 @@ class BulkActionType:
         plan_page: A view that replaces the default confirmation page.
     """
 
-    label: Promise
+    label: str
     permission: str
-    title: Promise
+    title: str
     is_dangerous: bool = False
     make_form: Callable[[QueryDict | None, BulkAction], ReasonForm | ReplaceForm] = lambda data, _action: ReasonForm(
         data
@@ -84,29 +81,27 @@ class BulkActionType:
 
 
 BULK_ACTION_TYPES = {
-    "cancel": BulkActionType(
-        gettext_lazy("Cancel"), "cancel_exportjob", gettext_lazy("Cancel exports"), is_dangerous=True
-    ),
-    "dismiss": BulkActionType(gettext_lazy("Dismiss"), "dismiss_exportjob", gettext_lazy("Dismiss exports")),
+    "cancel": BulkActionType("Cancel", "cancel_exportjob", "Cancel exports", is_dangerous=True),
+    "dismiss": BulkActionType("Dismiss", "dismiss_exportjob", "Dismiss exports"),
     "replace": BulkActionType(
-        gettext_lazy("Replace"),
+        "Replace",
         "replace_exportjob",
-        gettext_lazy("Replace exports"),
+        "Replace exports",
         is_dangerous=True,
         make_form=build_bulk_form,
     ),
 }
 """Maps each value of `BulkAction.kind` to its action type. The reconciliation app adds one more entry."""
-RESULTS: dict[str, str | Promise] = {
+RESULTS: dict[str, str] = {
     **OUTCOMES,
-    BUSY: gettext_lazy("Busy; nothing was changed. It can be tried again"),
-    ERROR: gettext_lazy("Failed with an internal error; see the worker's log. It can be tried again"),
+    BUSY: "Busy; nothing was changed. It can be tried again",
+    ERROR: "Failed with an internal error; see the worker's log. It can be tried again",
     NOT_ALLOWED: "Skipped, because the user who confirmed this action has lost access",
-    DISMISSED: gettext_lazy("Dismissed"),
-    NOTHING_TO_DO: gettext_lazy("Nothing to dismiss"),
-    REPLACED: gettext_lazy("Replacement created"),
-    ALREADY_REPLACED: gettext_lazy("Already replaced; nothing was changed"),
-    NOT_REPLACEABLE: gettext_lazy("Cannot be replaced; nothing was changed"),
+    DISMISSED: "Dismissed",
+    NOTHING_TO_DO: "Nothing to dismiss",
+    REPLACED: "Replacement created",
+    ALREADY_REPLACED: "Already replaced; nothing was changed",
+    NOT_REPLACEABLE: "Cannot be replaced; nothing was changed",
 }
 SUCCESSFUL_OUTCOMES = (CancellationOutcome.CANCELED_WHILE_QUEUED, DISMISSED, REPLACED)
 """The outcomes that count as successful. A bulk action's page lists them last."""
@@ -132,7 +127,7 @@ def plan_view(request: HttpRequest) -> HttpResponseBase:
         rows = visible_exports(tenant_scope(request)).filter(any_of("id", ids))
     job_ids = sort_by_urgency(rows, MAX_EXPORTS)
     if not job_ids:
-        messages.warning(request, _("No exports were selected."))
+        messages.warning(request, "No exports were selected.")
         return HttpResponseRedirect(reverse("admin:exports_exportjob_changelist"))
     user = current_user(request)
     action = plan(kind, user, job_ids, requested_by=actor_name(user), chosen_by=chosen_by)
@@ -201,7 +196,7 @@ def _get_action_or_404(request: HttpRequest, action_id: UUID) -> BulkAction:
 def render_bulk(request: HttpRequest, action: BulkAction, template: str, **context: Any) -> TemplateResponse:
     """Render a bulk action's page with its title and breadcrumbs."""
     kind = BULK_ACTION_TYPES[action.kind]
-    breadcrumbs = [(_("Exports"), reverse("admin:exports_exportjob_changelist"))]
+    breadcrumbs = [("Exports", reverse("admin:exports_exportjob_changelist"))]
     return render_page(
         request, template, str(kind.title), breadcrumbs, action=action, is_dangerous=kind.is_dangerous, **context
     )
@@ -232,7 +227,7 @@ def _render_plan(request: HttpRequest, action: BulkAction, form: ActionForm) -> 
         is_truncated=total == MAX_EXPORTS,
         partners=list(by_partner[:MAX_SHOWN]),
         expected=[(count, RESULTS[outcome]) for outcome, count in expected.most_common()],
-        button=_("{} {} exports").format(str(BULK_ACTION_TYPES[action.kind].label), total),
+        button=f"{BULK_ACTION_TYPES[action.kind].label!s} {total} exports",
         back=reverse("admin:exports_exportjob_changelist"),
     )
 
@@ -298,7 +293,7 @@ def download_results_view(request: HttpRequest, action_id: UUID) -> HttpResponse
     writer = csv.writer(text)
     writer.writerow(("export", "tenant", "destination", "outcome", "reason"))
     labels = {outcome: str(label) for outcome, label in RESULTS.items()}
-    pending = _("Not done yet")
+    pending = "Not done yet"
     for result in _list_results(request, action):
         cells = (
             result.tenant_slug,
@@ -319,9 +314,9 @@ def describe_unfinished(request: HttpRequest) -> list[Notice]:
     return [
         Notice(
             "blue",
-            _("{}: in progress.").format(BULK_ACTION_TYPES[each.kind].title),
+            f"{BULK_ACTION_TYPES[each.kind].title}: in progress.",
             (),
-            ((_("Show progress"), bulk_url(each.id)),),
+            (("Show progress", bulk_url(each.id)),),
         )
         for each in unfinished.order_by("confirmed_at")
     ]

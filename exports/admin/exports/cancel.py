@@ -6,8 +6,6 @@ from uuid import UUID
 from django.http import Http404, HttpRequest, HttpResponseRedirect
 from django.http.response import HttpResponseBase
 from django.template.response import TemplateResponse
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_http_methods, require_safe
 
 from exports.access import actor_name
@@ -44,14 +42,14 @@ from exports.models import CancellationRequest, ExportJob
 from exports.queries.history import load_history
 from exports.states import Status
 
-TITLE = gettext_lazy("Cancel this export")
+TITLE = "Cancel this export"
 
 
 class CancelForm(ActionForm):
     """The form for cancelling an export. If it is submitted twice, the first submission's reason is kept."""
 
     request_id = hidden_uuid()
-    reason = long_text(gettext_lazy("Reason"), required=False, help_text=gettext_lazy("Shown in the timeline."))
+    reason = long_text("Reason", required=False, help_text="Shown in the timeline.")
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
@@ -79,8 +77,8 @@ def _render_form(request: HttpRequest, job: ExportJob, form: CancelForm, *, stat
     if earlier is not None:
         outcome_url = export_url(job.id, "cancel_outcome", earlier.id)
         new_url = next_request_query(request)
-        links = ((_("Show the outcome"), outcome_url), (_("Make a new request"), new_url))
-        context["notice"] = Notice("grey", _("You have already made this request."), (), links)
+        links = (("Show the outcome", outcome_url), ("Make a new request", new_url))
+        context["notice"] = Notice("grey", "You have already made this request.", (), links)
     return render_export_page(request, job, "admin/exports/form.html", str(TITLE), status=status, **context)
 
 
@@ -92,7 +90,7 @@ def _respond(request: HttpRequest, job: ExportJob, result: CancellationResult) -
             message = BUSY if cause is BusyCause.REFUSED else BUSY_UNKNOWN
             return render_busy(request, message, export_url(job.id), retry_after_seconds)
         case RequestIdReused():
-            links = ((_("Make a new request"), export_url(job.id, "cancel") + next_request_query(request)),)
+            links = (("Make a new request", export_url(job.id, "cancel") + next_request_query(request)),)
             return render_export_notice(
                 request, job, str(TITLE), Notice("red", str(REQUEST_ID_REUSED), links=links), status=409
             )
@@ -113,7 +111,7 @@ def outcome_view(request: HttpRequest, job: ExportJob, request_id: UUID) -> Temp
         request,
         job,
         "admin/exports/cancel_outcome.html",
-        _("Cancellation request"),
+        "Cancellation request",
         history=history,
         notice=describe_cancellation(recorded, history),
         cancellation=recorded,
@@ -126,7 +124,7 @@ def _find_request(job: ExportJob, request_id: UUID) -> CancellationRequest | Non
 
 CANCEL = ExportAction(
     name="cancel",
-    label=gettext_lazy("Cancel"),
+    label="Cancel",
     permission="cancel_exportjob",
     view=cancel_view,
     is_offered=lambda job: job.status in {Status.QUEUED, Status.RUNNING},

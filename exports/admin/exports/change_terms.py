@@ -11,8 +11,6 @@ from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponseRedirect
 from django.http.response import HttpResponseBase
 from django.utils.html import format_html
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_http_methods
 
 from exports.access import actor_name
@@ -44,7 +42,7 @@ from exports.states import Status
 
 MAX_VERSION = 2_147_483_647
 
-TITLE = gettext_lazy("Change the partner")
+TITLE = "Change the partner"
 
 
 class TermsForm(ActionForm):
@@ -59,8 +57,8 @@ class TermsForm(ActionForm):
         max_value=MAX_VERSION,
         error_messages={"required": INCOMPLETE_FORM, "invalid": INCOMPLETE_FORM},
     )
-    destination = DestinationField(label=gettext_lazy("New partner"))
-    reason = long_text(gettext_lazy("Reason"), help_text=gettext_lazy("Shown in the timeline."))
+    destination = DestinationField(label="New partner")
+    reason = long_text("Reason", help_text="Shown in the timeline.")
 
     def __init__(self, *args: Any, partners: QuerySet[Destination], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -87,11 +85,11 @@ def terms_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
             return _render_conflict(request, job, form, job)
         case FormStep.REVIEW:
             effects = [
-                _("It goes to {} instead of {}.").format(form.cleaned_data["destination"].name, job.destination.name),
+                "It goes to {} instead of {}.".format(form.cleaned_data["destination"].name, job.destination.name),
                 "The new partner's cancellation window starts when you confirm.",
-                _("If the export starts before you confirm, nothing is changed."),
+                "If the export starts before you confirm, nothing is changed.",
             ]
-            return render_confirmation(request, job, str(TITLE), form, effects=effects, button=_("Change partner"))
+            return render_confirmation(request, job, str(TITLE), form, effects=effects, button="Change partner")
         case FormStep.EXECUTE:
             return _change(request, job, form)
         case step:
@@ -112,12 +110,12 @@ def _has_column_values(job: ExportJob) -> bool:
 def _find_obstacle(job: ExportJob, *, has_choice: bool) -> str:
     """Return the reason why the export's partner cannot be changed, or an empty string."""
     if job.replaces_job_id is not None:
-        return _("A replacement always goes to the same partner as its original.")
+        return "A replacement always goes to the same partner as its original."
     if _has_column_values(job):
         return "This export has values for its partner's columns. Cancel it, and start a new export."
     if job.status != Status.QUEUED:
-        return _("The partner can be changed only while the export is waiting.")
-    return "" if has_choice else _("This tenant has no other enabled partner.")
+        return "The partner can be changed only while the export is waiting."
+    return "" if has_choice else "This tenant has no other enabled partner."
 
 
 def _change(request: HttpRequest, job: ExportJob, form: TermsForm) -> HttpResponseBase:
@@ -132,7 +130,7 @@ def _change(request: HttpRequest, job: ExportJob, form: TermsForm) -> HttpRespon
     )
     match change_terms(edit):
         case Changed():
-            messages.success(request, _("The partner was changed."))
+            messages.success(request, "The partner was changed.")
             return HttpResponseRedirect(export_url(job.id))
         case NotChanged(current):
             return _render_conflict(request, job, form, current)
@@ -149,7 +147,7 @@ def _render_conflict(request: HttpRequest, job: ExportJob, form: TermsForm, curr
     fresh = ExportJob.objects.select_related("tenant", "destination").get(id=job.id)
     changes = TermsChange.objects.select_related("to_destination").filter(job_id=current.id, version=current.version)
     if current.version != form.cleaned_data["expected_version"] and (change := changes.first()):
-        template = _("{} moved it to {} {}. Reason: {}")
+        template = "{} moved it to {} {}. Reason: {}"
         change_text = (
             format_actor(change.changed_by),
             change.to_destination.name,
@@ -158,19 +156,19 @@ def _render_conflict(request: HttpRequest, job: ExportJob, form: TermsForm, curr
         )
         explanation = format_html(template, *change_text)
     elif current.status != Status.QUEUED:
-        explanation = format_html(_("It has started or ended meanwhile: {}"), describe_status(load_history(fresh)).text)
+        explanation = format_html("It has started or ended meanwhile: {}", describe_status(load_history(fresh)).text)
     else:
         explanation = format_html(
-            "{}", _find_obstacle(current, has_choice=True) or _("That partner is no longer enabled.")
+            "{}", _find_obstacle(current, has_choice=True) or "That partner is no longer enabled."
         )
-    links = ((_("Start again"), export_url(job.id, "terms")),)
-    notice = Notice("amber", _("Nothing was changed."), (explanation,), links)
+    links = (("Start again", export_url(job.id, "terms")),)
+    notice = Notice("amber", "Nothing was changed.", (explanation,), links)
     return render_export_notice(request, fresh, str(TITLE), notice, status=409)
 
 
 TERMS = ExportAction(
     name="terms",
-    label=gettext_lazy("Change partner"),
+    label="Change partner",
     permission="change_terms_exportjob",
     view=terms_view,
     is_offered=_is_offered,

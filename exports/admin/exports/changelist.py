@@ -11,8 +11,6 @@ from django.db.models import OuterRef, Q, QuerySet, Subquery
 from django.http import HttpRequest, HttpResponseRedirect, StreamingHttpResponse
 from django.http.response import HttpResponseBase
 from django.urls import URLPattern, path, reverse
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_safe
 
 from exports.admin.access import require_permission
@@ -69,7 +67,7 @@ class ExportListView(ConsoleView):
 
     permission_required = "exports.view_exportjob"
     template_name = "admin/exports/export_list.html"
-    title = gettext_lazy("Exports")
+    title = "Exports"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add the filter, tabs, rows and bulk actions to the context."""
@@ -133,7 +131,7 @@ def download_view(request: HttpRequest) -> HttpResponseBase:
         return back
     exports = form.get_exports().order_by(*NEWEST_FIRST.ordering())
     if exports[MAX_DOWNLOAD_ROWS:].exists():
-        message = _("More than {:,} exports match. Choose a shorter date range.").format(MAX_DOWNLOAD_ROWS)
+        message = f"More than {MAX_DOWNLOAD_ROWS:,} exports match. Choose a shorter date range."
         messages.warning(request, message)
         return back
     headers = {"Content-Disposition": 'attachment; filename="exports.csv"'}

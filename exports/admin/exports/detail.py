@@ -9,7 +9,6 @@ from django.db.models import Field, Model
 from django.http import HttpRequest, HttpResponse
 from django.template.loader import render_to_string
 from django.template.response import TemplateResponse
-from django.utils.translation import gettext as _
 from django.views.decorators.http import require_safe
 from rest_framework.renderers import JSONRenderer
 
@@ -92,7 +91,7 @@ def _list_buttons(
     next_steps = ("correct",) if state.badge is DISPUTED else ("reconcile", "replace")
     primary = next((name for name in next_steps if name in actions), None)
     for name, action in sorted(actions.items(), key=lambda item: item[0] != primary):
-        label = _("Undo dismissal") if name == "dismiss" and history.dismissal else str(action.label)
+        label = "Undo dismissal" if name == "dismiss" and history.dismissal else str(action.label)
         style = "dangerous" if action.is_dangerous else ""
         yield label, export_url(job.id, name), "primary" if name == primary else style
 
@@ -169,7 +168,7 @@ def receipt_view(request: HttpRequest, job_id: str) -> HttpResponse:
     With `?format=json`, download the receipt in the API's JSON format instead.
     """
     job = get_export_or_404(request, job_id)
-    title = _("Delivery receipt")
+    title = "Delivery receipt"
     history = load_history(job)
     as_json = request.GET.get("format") == "json"
     receipt = build_receipt(history) if as_json else build_receipt(history, label_outcome)
@@ -201,7 +200,7 @@ def contacts_view(request: HttpRequest, job_id: str) -> TemplateResponse:
     rows = [(contact, _get_values(contact, shown) if contact else []) for contact in map(contacts.get, numbers)]
     audit(request, "Viewed the contacts of an export", job)
     context: dict[str, Any] = {"fields": shown, "page": Page(rows, next_cursor, None)}
-    return render_page(request, "admin/exports/export_contacts.html", _("Contacts"), export_breadcrumbs(job), **context)
+    return render_page(request, "admin/exports/export_contacts.html", "Contacts", export_breadcrumbs(job), **context)
 
 
 def _get_values(contact: Contact, fields: list[ContactField]) -> list[str]:

@@ -3,8 +3,6 @@
 from django.contrib import messages
 from django.http import HttpRequest, HttpResponseRedirect
 from django.http.response import HttpResponseBase
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_http_methods
 
 from exports.access import actor_name
@@ -17,7 +15,7 @@ from exports.models import ExportJob
 class DismissForm(ActionForm):
     """The form for entering the reason for a dismissal, or for undoing one."""
 
-    reason = long_text(gettext_lazy("Reason"), help_text=gettext_lazy("Shown in the timeline."))
+    reason = long_text("Reason", help_text="Shown in the timeline.")
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
@@ -29,15 +27,15 @@ def dismiss_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
         actor = actor_name(request.user)
         reason = form.cleaned_data["reason"]
         if dismiss_export(job.id, recorded_by=actor, reason=reason, undo="undo" in request.POST):
-            messages.success(request, _("The dismissal was undone.") if undo else _("Dismissed."))
+            messages.success(request, "The dismissal was undone." if undo else "Dismissed.")
         return HttpResponseRedirect(export_url(job.id))
     effects = [
-        _("It appears under Needs attention again.")
+        "It appears under Needs attention again."
         if undo
-        else _("It no longer appears under Needs attention. You can undo this at any time."),
-        _("Nothing is sent, and the export's record stays as it is."),
+        else "It no longer appears under Needs attention. You can undo this at any time.",
+        "Nothing is sent, and the export's record stays as it is.",
     ]
-    title = _("Undo dismissal") if undo else _("Dismiss this export")
+    title = "Undo dismissal" if undo else "Dismiss this export"
     context = {"form": form, "effects": effects, "button": title, "button_name": "undo" if undo else "dismiss"}
     status = 400 if form.errors else 200
     return render_export_page(request, job, "admin/exports/form.html", title, status=status, **context)
@@ -45,7 +43,7 @@ def dismiss_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
 
 DISMISS = ExportAction(
     name="dismiss",
-    label=gettext_lazy("Dismiss"),
+    label="Dismiss",
     permission="dismiss_exportjob",
     view=dismiss_view,
     is_offered=lambda job: job.status in DISMISSIBLE_STATUSES,

@@ -9,8 +9,6 @@ from django.core.exceptions import BadRequest
 from django.db.models import QuerySet
 from django.http import HttpRequest, QueryDict
 from django.utils import timezone
-from django.utils.functional import Promise
-from django.utils.translation import gettext_lazy as _
 
 from exports.access import TenantScope
 from exports.admin.access import selected_scope, tenant_scope
@@ -23,13 +21,13 @@ from exports.queries.exports import any_of, match_creators, search_exports, visi
 from exports.states import Status
 
 IN_PROGRESS: Final = (Status.QUEUED, Status.RUNNING, Status.DELIVERING)
-TABS: Final[Mapping[str, tuple[Promise, tuple[Status, ...]]]] = {
-    "": (_("All"), ()),
-    "in_progress": (_("In progress"), IN_PROGRESS),
-    Status.OUTCOME_UNKNOWN: (_("Outcome unknown"), (Status.OUTCOME_UNKNOWN,)),
-    "failed": (_("Failed"), (Status.FAILED, Status.REJECTED)),
-    Status.COMPLETED: (_("Delivered"), (Status.COMPLETED,)),
-    "cancelled": (_("Cancelled"), (Status.CANCELED, Status.STOPPED)),
+TABS: Final[Mapping[str, tuple[str, tuple[Status, ...]]]] = {
+    "": ("All", ()),
+    "in_progress": ("In progress", IN_PROGRESS),
+    Status.OUTCOME_UNKNOWN: ("Outcome unknown", (Status.OUTCOME_UNKNOWN,)),
+    "failed": ("Failed", (Status.FAILED, Status.REJECTED)),
+    Status.COMPLETED: ("Delivered", (Status.COMPLETED,)),
+    "cancelled": ("Cancelled", (Status.CANCELED, Status.STOPPED)),
 }
 """The tabs of the export list.
 
@@ -49,23 +47,21 @@ class ExportFilterForm(DateRangeForm):
     """
 
     q = forms.CharField(
-        label=_("Search"),
+        label="Search",
         required=False,
-        widget=forms.SearchInput({"placeholder": _("Search by name, partner, file or ID"), "autocomplete": "off"}),
+        widget=forms.SearchInput({"placeholder": "Search by name, partner, file or ID", "autocomplete": "off"}),
     )
-    destination = forms.ModelChoiceField(Destination.objects.none(), label=_("Partner"), required=False)
+    destination = forms.ModelChoiceField(Destination.objects.none(), label="Partner", required=False)
     created_by = forms.CharField(
-        label=_("Started by"), required=False, widget=forms.TextInput({"placeholder": _("Started by"), "size": 9})
+        label="Started by", required=False, widget=forms.TextInput({"placeholder": "Started by", "size": 9})
     )
-    status = forms.ChoiceField(label=_("Status"), choices=STATUS_LABELS, required=False, widget=forms.HiddenInput)
+    status = forms.ChoiceField(label="Status", choices=STATUS_LABELS, required=False, widget=forms.HiddenInput)
     tenant = forms.ModelChoiceField(
-        Tenant.objects.none(), to_field_name="slug", label=_("Tenant"), required=False, widget=forms.HiddenInput
+        Tenant.objects.none(), to_field_name="slug", label="Tenant", required=False, widget=forms.HiddenInput
     )
-    age = forms.ChoiceField(
-        label=_("Created"), choices={"day": _("Last 24 hours")}, required=False, widget=forms.HiddenInput
-    )
+    age = forms.ChoiceField(label="Created", choices={"day": "Last 24 hours"}, required=False, widget=forms.HiddenInput)
     attention = forms.ChoiceField(
-        label=_("Needs attention"), choices={"yes": _("Yes")}, required=False, widget=forms.HiddenInput
+        label="Needs attention", choices={"yes": "Yes"}, required=False, widget=forms.HiddenInput
     )
 
     def __init__(self, request: HttpRequest, data: QueryDict) -> None:
@@ -87,7 +83,7 @@ class ExportFilterForm(DateRangeForm):
         offered = [*selected_scope(request).narrow(partners)[:MAX_CHOICES], *([partner] if partner else [])]
         has_many_tenants = len({each.tenant_id for each in offered}) > 1
         labels = {each.id: f"{each} ({each.tenant})" if has_many_tenants else each.name for each in offered}
-        fields["destination"].widget.choices = [("", _("All partners")), *labels.items()]
+        fields["destination"].widget.choices = [("", "All partners"), *labels.items()]
 
     @property
     def statuses(self) -> tuple[Status, ...]:

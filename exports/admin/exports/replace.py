@@ -11,8 +11,6 @@ from django.contrib import messages
 from django.http import HttpRequest, HttpResponseRedirect
 from django.http.response import HttpResponseBase
 from django.utils.html import format_html
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_http_methods
 
 from exports.access import actor_name
@@ -38,7 +36,7 @@ from exports.models import ExportJob
 from exports.queries.history import History, load_history
 from exports.states import REPLACEABLE_FAILURES, Status
 
-TITLE = gettext_lazy("Replace this export")
+TITLE = "Replace this export"
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
@@ -61,7 +59,7 @@ def replace_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
 
 
 def _render_form(request: HttpRequest, job: ExportJob, form: ReplaceForm) -> HttpResponseBase:
-    context: dict[str, Any] = {"form": form, "button": _("Replace"), "is_dangerous": not form.is_unsent}
+    context: dict[str, Any] = {"form": form, "button": "Replace", "is_dangerous": not form.is_unsent}
     status = 400 if form.errors else 200
     return render_export_page(request, job, "admin/exports/replace.html", str(TITLE), status=status, **context)
 
@@ -79,11 +77,11 @@ def _replace(request: HttpRequest, job: ExportJob, form: ReplaceForm) -> HttpRes
     )
     match action.create_replacement(replacement):
         case Created(created) | Repeated(created):
-            messages.success(request, _("The replacement was created."))
+            messages.success(request, "The replacement was created.")
             return HttpResponseRedirect(export_url(created.id))
         case action.JustificationRequired() | action.AgreementNotFound():  # changed after form validation
-            links = ((_("Start again"), request.path),)
-            notice = Notice("amber", _("The records have changed. No replacement was created."), links=links)
+            links = (("Start again", request.path),)
+            notice = Notice("amber", "The records have changed. No replacement was created.", links=links)
         case action.NotReplaceable():
             notice = _describe_not_replaceable(ExportJob.objects.get(id=form.original.id))
         case action.ReplacementRefused(reason):
@@ -91,7 +89,7 @@ def _replace(request: HttpRequest, job: ExportJob, form: ReplaceForm) -> HttpRes
         case action.ReplacementExists(other_id):
             notice = _describe_existing(request, other_id)
         case IdReused():
-            links = ((_("Make a new request"), request.path + next_request_query(request)),)
+            links = (("Make a new request", request.path + next_request_query(request)),)
             notice = Notice("red", str(REQUEST_ID_REUSED), links=links)
         case action.OriginalNotFound():
             return render_export_notice(request, job, str(TITLE), Notice("red", str(NOT_FOUND)), status=404)
@@ -128,32 +126,32 @@ def _find_obstacle(request: HttpRequest, original: History) -> Notice | None:
 
 def _describe_refusal(request: HttpRequest, job: ExportJob, reason: str) -> Notice:
     url = repeat_url(job)
-    links = ((_("New export"), url),) if request.user.has_perm("exports.add_exportjob") else ()
+    links = (("New export", url),) if request.user.has_perm("exports.add_exportjob") else ()
     return Notice("amber", reason, links=links)
 
 
 def _describe_not_replaceable(original: ExportJob) -> Notice:
-    status = format_html(_("The original export: {}"), describe_status(load_history(original)).text)
-    links = ((_("Open the original export"), export_url(original.id)),)
-    return Notice("amber", _("This export cannot be replaced."), (status,), links)
+    status = format_html("The original export: {}", describe_status(load_history(original)).text)
+    links = (("Open the original export", export_url(original.id)),)
+    return Notice("amber", "This export cannot be replaced.", (status,), links)
 
 
 def _describe_existing(request: HttpRequest, other_id: UUID | None) -> Notice:
     if other_id is None:
-        return Notice("amber", _("Another replacement has just ended. Check its outcome before you try again."))
-    links = [(_("Open the replacement"), export_url(other_id))]
+        return Notice("amber", "Another replacement has just ended. Check its outcome before you try again.")
+    links = [("Open the replacement", export_url(other_id))]
     if CANCEL.is_allowed(request):
-        links.append((_("Cancel the replacement"), export_url(other_id, "cancel")))
-    return Notice("amber", _("This export already has a replacement."), links=tuple(links))
+        links.append(("Cancel the replacement", export_url(other_id, "cancel")))
+    return Notice("amber", "This export already has a replacement.", links=tuple(links))
 
 
 class AgreementForm(ActionForm):
     """The form for recording that a partner agrees to have a file overwritten."""
 
-    ref = short_text(gettext_lazy("Reference"), help_text=gettext_lazy("For example, a ticket number."))
-    agreed_by = short_text(gettext_lazy("Who at the partner agreed?"), help_text=gettext_lazy("Name and role."))
-    agreed_at = past_time(gettext_lazy("When?"))
-    under_contract = long_text(gettext_lazy("What was agreed, and under which contract?"))
+    ref = short_text("Reference", help_text="For example, a ticket number.")
+    agreed_by = short_text("Who at the partner agreed?", help_text="Name and role.")
+    agreed_at = past_time("When?")
+    under_contract = long_text("What was agreed, and under which contract?")
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
@@ -172,26 +170,26 @@ def agreement_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
         )
         match record_agreement(agreement):
             case AgreementRecorded(ref):
-                messages.success(request, _("The agreement was recorded and is selected below."))
+                messages.success(request, "The agreement was recorded and is selected below.")
                 return HttpResponseRedirect(f"{export_url(job.id, 'replace')}?{urlencode({'agreement': ref})}")
             case ReferenceReused():
-                form.add_error("ref", _("Another agreement has this reference. Use another one."))
+                form.add_error("ref", "Another agreement has this reference. Use another one.")
     return render_export_page(
         request,
         job,
         "admin/exports/form.html",
-        _("Record an overwrite agreement"),
+        "Record an overwrite agreement",
         status=400 if form.errors else 200,
         form=form,
-        effects=[_("The agreement is saved permanently. Only a replacement that selects it may overwrite a file.")],
-        button=_("Record agreement"),
+        effects=["The agreement is saved permanently. Only a replacement that selects it may overwrite a file."],
+        button="Record agreement",
         back=export_url(job.id, "replace"),
     )
 
 
 REPLACE = ExportAction(
     name="replace",
-    label=gettext_lazy("Replace"),
+    label="Replace",
     permission="replace_exportjob",
     view=replace_view,
     is_offered=_is_offered,

@@ -5,13 +5,12 @@ The form omits any question that can be answered from the export's records.
 
 from collections.abc import Mapping
 from dataclasses import asdict
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 from uuid import UUID
 
 from django import forms
 from django.db.models.functions import Coalesce
 from django.http import QueryDict
-from django.utils.translation import gettext_lazy as _
 
 from exports.actions.create_replacement import Answer, Answers, list_objections
 from exports.admin.forms import ActionForm, conditional, hidden_uuid, long_text, radio_choice, short_text
@@ -22,15 +21,12 @@ from exports.queries.history import History
 from exports.queries.replacements import is_proven_unsent
 from exports.states import EventKind, Status
 
-if TYPE_CHECKING:
-    from django_stubs_ext import StrOrPromise
-
 MAX_AGREEMENTS: Final = 100
 QUESTIONS: Final = ("may_still_upload", "was_tried", "deduplicates")
 
 
-def _question(label: "StrOrPromise", help_text: "StrOrPromise") -> forms.ChoiceField:
-    return radio_choice(label, [("yes", _("Yes")), ("no", _("No"))], help_text=help_text)
+def _question(label: str, help_text: str) -> forms.ChoiceField:
+    return radio_choice(label, [("yes", "Yes"), ("no", "No")], help_text=help_text)
 
 
 class ReplaceForm(ActionForm):
@@ -44,24 +40,24 @@ class ReplaceForm(ActionForm):
     """
 
     request_id = hidden_uuid()
-    reason = long_text(_("Reason"), rows=2)
+    reason = long_text("Reason", rows=2)
     may_still_upload = _question(
-        _("Can the first attempt still deliver its file?"),
-        _("Answer yes unless its worker has ended or can no longer reach the partner."),
+        "Can the first attempt still deliver its file?",
+        "Answer yes unless its worker has ended or can no longer reach the partner.",
     )
-    may_still_upload_source = short_text(_("How was that checked?"))
-    was_tried = _question(_("Was the partner asked whether the file arrived?"), _("If it arrived, do not replace it."))
-    was_tried_source = short_text(_("Who was asked and when, or why not?"))
+    may_still_upload_source = short_text("How was that checked?")
+    was_tried = _question("Was the partner asked whether the file arrived?", "If it arrived, do not replace it.")
+    was_tried_source = short_text("Who was asked and when, or why not?")
     deduplicates = _question(
-        _("Does the partner ignore duplicates?"),
-        _("Answer no unless you know that it would process only one of two copies."),
+        "Does the partner ignore duplicates?",
+        "Answer no unless you know that it would process only one of two copies.",
     )
-    deduplicates_source = conditional(short_text(_("If yes, where is that documented?")))
-    why_nevertheless = conditional(long_text(_("Why is the risk of a duplicate acceptable?"), rows=2))
+    deduplicates_source = conditional(short_text("If yes, where is that documented?"))
+    why_nevertheless = conditional(long_text("Why is the risk of a duplicate acceptable?", rows=2))
     agreement = forms.ChoiceField(
-        label=_("Overwrite agreement"),
+        label="Overwrite agreement",
         required=False,
-        error_messages={"invalid_choice": _("That agreement is not on record for this partner.")},
+        error_messages={"invalid_choice": "That agreement is not on record for this partner."},
     )
 
     def __init__(
@@ -85,7 +81,7 @@ class ReplaceForm(ActionForm):
         elif original.status == Status.OUTCOME_UNKNOWN:
             self.fields["why_nevertheless"].required = True
         else:
-            self.fields["why_nevertheless"].help_text = _("Required if any answer leaves that risk open.")
+            self.fields["why_nevertheless"].help_text = "Required if any answer leaves that risk open."
 
         recorded = OverwriteAgreement.objects.filter(
             tenant_id=original.tenant_id, destination_id=original.destination_id
@@ -93,7 +89,7 @@ class ReplaceForm(ActionForm):
         choices = [
             (each.ref, f"{each.ref} ({each.agreed_by})") for each in recorded.order_by("-recorded_at")[:MAX_AGREEMENTS]
         ]
-        self.fields["agreement"].choices = [("", _("None: never overwrite")), *choices]  # type: ignore[attr-defined] # declared above
+        self.fields["agreement"].choices = [("", "None: never overwrite"), *choices]  # type: ignore[attr-defined] # declared above
         if not choices:
             self.fields["agreement"].widget = forms.HiddenInput()
 
@@ -103,14 +99,10 @@ class ReplaceForm(ActionForm):
         Require a justification if the partner could receive a duplicate.
         """
         if self.cleaned_data.get("deduplicates") == "yes" and self.cleaned_data.get("deduplicates_source") == "":
-            self.add_error(
-                "deduplicates_source", _("State where it is documented that the partner ignores duplicates.")
-            )
+            self.add_error("deduplicates_source", "State where it is documented that the partner ignores duplicates.")
         answers = None if self.errors else self.get_answers()
         if answers and not answers.why_nevertheless and (objections := list_objections(self.original, answers)):
-            self.add_error(
-                "why_nevertheless", _("{} Explain why that risk is acceptable.").format(" ".join(objections))
-            )
+            self.add_error("why_nevertheless", "{} Explain why that risk is acceptable.".format(" ".join(objections)))
         return self.cleaned_data
 
     def get_answers(self) -> Answers | None:

@@ -15,8 +15,6 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
 from django.urls import reverse
 from django.utils import timezone
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_POST, require_safe
 
 from exports.access import actor_name
@@ -52,7 +50,7 @@ class StartForm(SelectionForm):
 
     request_id = hidden_uuid()
     not_before = forms.DateTimeField(
-        label=gettext_lazy("Start time"),
+        label="Start time",
         required=False,
         validators=[creation.validate_start_time],
         widget=forms.DateTimeInput({"type": "datetime-local"}),
@@ -60,7 +58,7 @@ class StartForm(SelectionForm):
 
     def __init__(self, *, last_values: Mapping[str, str], **kwargs: Any) -> None:
         super().__init__(**kwargs)
-        help_text = _("In the time zone {}. Leave empty to start as soon as possible.")
+        help_text = "In the time zone {}. Leave empty to start as soon as possible."
         self.fields["not_before"].help_text = help_text.format(timezone.get_current_timezone_name())
         # A campaign code is not filled in, because sending the last one again is an easy mistake to make.
         for header in last_values.keys() & self.value_names.keys():
@@ -69,7 +67,7 @@ class StartForm(SelectionForm):
     def clean_not_before(self) -> datetime | None:
         not_before: datetime | None = self.cleaned_data["not_before"]
         if not_before and not_before < timezone.now() - MAX_START_TIME_AGE:
-            raise forms.ValidationError(_("This time is in the past."))
+            raise forms.ValidationError("This time is in the past.")
         return not_before
 
     def get_displayed_data(self) -> dict[str, Any]:
@@ -84,7 +82,7 @@ class StartExportView(SelectionFormView):
     permission_required = "exports.add_exportjob"
     template_name = "admin/exports/new_export.html"
     form_class = StartForm
-    title = gettext_lazy("New export")
+    title = "New export"
 
     @cached_property
     def repeated(self) -> CreationRequest | None:
@@ -95,7 +93,7 @@ class StartExportView(SelectionFormView):
         return get_object_or_404(requests, job_id=as_uuid(self.request.GET["again"]))
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        return [(_("Exports"), reverse("admin:exports_exportjob_changelist"))]
+        return [("Exports", reverse("admin:exports_exportjob_changelist"))]
 
     def get_initial(self) -> dict[str, Any]:
         return super().get_initial() | {"request_id": uuid.uuid4(), "name": self.repeated.name if self.repeated else ""}
@@ -138,7 +136,7 @@ class StartExportView(SelectionFormView):
         except SelectionError as error:
             return {"problems": [str(error)]}
         except (DatabaseError, psycopg.Error):  # the message may quote a contact
-            return {"problems": [_("There is no preview: the console cannot read the contacts.")]}
+            return {"problems": ["There is no preview: the console cannot read the contacts."]}
         return {
             "review": review,
             "exceptions": list(describe_counts(review.counts, form.contact_fields)),
@@ -183,9 +181,7 @@ class StartExportView(SelectionFormView):
             case creation.Created(job) | creation.Repeated(job):
                 return redirect(export_url(job.id))
             case creation.IdReused():
-                notice = Notice(
-                    "red", str(REQUEST_ID_REUSED), links=((_("Start again"), self.request.get_full_path()),)
-                )
+                notice = Notice("red", str(REQUEST_ID_REUSED), links=(("Start again", self.request.get_full_path()),))
                 return render_notice(self.request, self.get_title(), self.get_breadcrumbs(), notice, status=409)
             case creation.ResultUnknown():
                 return render_busy(self.request, BUSY_UNKNOWN, self.get_cancel_url(), seconds=1)
@@ -202,37 +198,37 @@ def run_again_view(request: HttpRequest, job: ExportJob) -> HttpResponse:
     original = find_original(job.tenant_id, job.id)
     if original is None or not REPLACE.is_offered(original):
         return redirect(repeat_url(job))
-    notes = [_("A new export is a separate delivery. If the original file arrived, the partner has both.")]
-    links = [(_("New export"), repeat_url(job))]
+    notes = ["A new export is a separate delivery. If the original file arrived, the partner has both."]
+    links = [("New export", repeat_url(job))]
     if (replacement := load_history(original).replacement) is not None:
         links.insert(0, ("Open its replacement", export_url(replacement.id)))
     elif REPLACE.is_allowed(request):
         links.insert(0, (str(REPLACE.label), export_url(original.id, REPLACE.name)))
     else:
-        notes.append(_("Replacing requires the role Export replacement approvers."))
-    text = _("A replacement reuses the delivery key, so that the partner can recognize a duplicate.")
+        notes.append("Replacing requires the role Export replacement approvers.")
+    text = "A replacement reuses the delivery key, so that the partner can recognize a duplicate."
     notice = Notice("amber", text, tuple(notes), tuple(links))
-    return render_export_notice(request, job, _("Run this export again"), notice, status=200)
+    return render_export_notice(request, job, "Run this export again", notice, status=200)
 
 
 @require_POST
 def send_now_view(request: HttpRequest, job: ExportJob) -> HttpResponse:
     """Let an export start now instead of at its scheduled start time."""
     if not send_now(job, actor_name(request.user)):
-        messages.warning(request, _("This export is no longer waiting for its start time."))
+        messages.warning(request, "This export is no longer waiting for its start time.")
     return redirect(export_url(job.id))
 
 
 RUN_AGAIN = ExportAction(
     name="again",
-    label=gettext_lazy("Run again"),
+    label="Run again",
     permission="add_exportjob",
     view=run_again_view,
     is_offered=lambda job: job.status in TERMINAL,
 )
 SEND_NOW = ExportAction(
     name="send_now",
-    label=gettext_lazy("Send now"),
+    label="Send now",
     permission="add_exportjob",
     view=send_now_view,
     is_offered=lambda _job: False,  # a link cannot POST, so the countdown has its own button

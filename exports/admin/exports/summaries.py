@@ -5,7 +5,6 @@ from dataclasses import dataclass
 
 from django.http import HttpRequest
 from django.urls import reverse
-from django.utils.translation import gettext as _
 
 from exports.admin.access import tenant_scope
 from exports.admin.exports.action_page import export_url, find_actions
@@ -60,6 +59,6 @@ def _choose_action(
     request: HttpRequest, job: ExportJob, held: ActiveHold | None, candidates: list[str]
 ) -> tuple[str, str] | None:
     if held is not None and held.cause == HoldCause.GUARD and request.user.has_perm("exports.release_guard"):
-        return _("Review"), reverse("admin:exports_hold_end", args=[held.id])
+        return "Review", reverse("admin:exports_hold_end", args=[held.id])
     actions = find_actions(request, job, candidates)
     return next(((str(actions[name].label), export_url(job.id, name)) for name in candidates if name in actions), None)

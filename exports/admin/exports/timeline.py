@@ -4,10 +4,6 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime
 
-from django.utils.functional import Promise
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
-
 from exports.admin.formats import clock_tag, format_duration
 from exports.admin.status_text import OUTCOMES, StatusText, label_hold, label_outcome
 from exports.models import ExportAttemptEvent
@@ -35,17 +31,17 @@ class Entry:
         return format_actor(self.actor) if self.actor.startswith(("user:", "client:", "schedule:")) else ""
 
 
-TITLES: Mapping[EventKind, Promise] = {
-    EventKind.DELIVERY_AUTHORIZED: gettext_lazy("Delivery authorized"),
-    EventKind.STOPPED: gettext_lazy("Stopped before delivery"),
-    EventKind.FAILED: gettext_lazy("Failed before delivery"),
-    EventKind.FINISHED: gettext_lazy("Delivery ended"),
-    EventKind.REQUEUED_BY_RECOVERY: gettext_lazy("Our worker was lost; queued again"),
-    EventKind.STOPPED_BY_RECOVERY: gettext_lazy("Stopped as requested"),
-    EventKind.ATTEMPTS_EXHAUSTED: gettext_lazy("No attempts left"),
-    EventKind.RESOLVED_BY_RECOVERY: gettext_lazy("Our worker was lost; outcome determined from the evidence"),
-    EventKind.RECONCILED: gettext_lazy("Reconciled"),
-    EventKind.CORRECTED: gettext_lazy("Record corrected"),
+TITLES: Mapping[EventKind, str] = {
+    EventKind.DELIVERY_AUTHORIZED: "Delivery authorized",
+    EventKind.STOPPED: "Stopped before delivery",
+    EventKind.FAILED: "Failed before delivery",
+    EventKind.FINISHED: "Delivery ended",
+    EventKind.REQUEUED_BY_RECOVERY: "Our worker was lost; queued again",
+    EventKind.STOPPED_BY_RECOVERY: "Stopped as requested",
+    EventKind.ATTEMPTS_EXHAUSTED: "No attempts left",
+    EventKind.RESOLVED_BY_RECOVERY: "Our worker was lost; outcome determined from the evidence",
+    EventKind.RECONCILED: "Reconciled",
+    EventKind.CORRECTED: "Record corrected",
 }
 
 
@@ -58,27 +54,27 @@ def build_timeline(history: History) -> list[Entry]:
 
 def _list_decisions(history: History) -> Iterator[Entry]:
     job = history.job
-    title = _("Created") if job.replaces_job_id is None else _("Created as a replacement")
+    title = "Created" if job.replaces_job_id is None else "Created as a replacement"
     yield Entry(job.created_at, title, job.created_by, job.replacement_reason or "")
     for change in history.terms:
-        title = _("Partner changed from {} to {}").format(change.from_destination.name, change.to_destination.name)
+        title = f"Partner changed from {change.from_destination.name} to {change.to_destination.name}"
         yield Entry(change.recorded_at, title, change.changed_by, change.reason or "")
     for request in history.cancellations:
-        title = _("Cancellation request: {}").format(OUTCOMES[request.outcome])
+        title = f"Cancellation request: {OUTCOMES[request.outcome]}"
         yield Entry(request.recorded_at, title, request.requested_by, request.reason or "")
     for rejection in history.rejections:
-        yield Entry(rejection.recorded_at, _("Not allowed"), note=" ".join(map(str, rejection.reasons)))
+        yield Entry(rejection.recorded_at, "Not allowed", note=" ".join(map(str, rejection.reasons)))
     for dismissal in history.dismissals:
-        title = _("Dismissal undone") if dismissal.is_undone else _("Dismissed")
+        title = "Dismissal undone" if dismissal.is_undone else "Dismissed"
         yield Entry(dismissal.recorded_at, title, dismissal.recorded_by, dismissal.reason)
 
 
 def _list_holds(history: History) -> Iterator[Entry]:
     for hold in history.holds:
         began = max(hold.created_at, history.job.created_at)
-        yield Entry(began, _("On hold: {}").format(label_hold(hold)), hold.created_by, hold.reason)
+        yield Entry(began, f"On hold: {label_hold(hold)}", hold.created_by, hold.reason)
         if hold.ended_at is not None and (history.waited_until is None or hold.ended_at <= history.waited_until):
-            yield Entry(hold.ended_at, _("Hold ended"), hold.ended_by or "", hold.ended_reason or "")
+            yield Entry(hold.ended_at, "Hold ended", hold.ended_by or "", hold.ended_reason or "")
 
 
 def _describe(event: ExportAttemptEvent, history: History) -> Entry:
@@ -89,9 +85,9 @@ def _describe(event: ExportAttemptEvent, history: History) -> Entry:
             return Entry(at, describe_evidence(history.evidence[event.id]), actor)
         case EventKind.CLAIMED:
             number = sum(each.kind == kind and each.id <= event.id for each in history.events)
-            return Entry(at, _("Attempt {} started").format(number))
+            return Entry(at, f"Attempt {number} started")
         case EventKind.REQUEUED_BY_RECOVERY if event.detail == RETURNED:
-            return Entry(at, _("Queued again; the attempt does not count"))
+            return Entry(at, "Queued again; the attempt does not count")
         case EventKind.DELIVERY_AUTHORIZED | EventKind.STOPPED:
             return Entry(at, str(TITLES[kind]))
     return Entry(at, str(TITLES[kind]), actor, make_printable(label_outcome(event)))
@@ -115,17 +111,17 @@ def build_stages(history: History, state: StatusText) -> list[Stage]:
     times = {event.kind: event.recorded_at for event in history.attempt_events}
     passed = []
     if job.status not in {Status.QUEUED, Status.CANCELED, Status.REJECTED}:
-        passed.append(Stage(_("Queued"), clock_tag(job.created_at, job.created_at), "green"))
+        passed.append(Stage("Queued", clock_tag(job.created_at, job.created_at), "green"))
     if job.delivery_authorized_at is not None:
-        passed.append(Stage(_("Prepared"), _measure(times.get(EventKind.CLAIMED), job.delivery_authorized_at), "green"))
+        passed.append(Stage("Prepared", _measure(times.get(EventKind.CLAIMED), job.delivery_authorized_at), "green"))
     if job.status in {Status.COMPLETED, Status.OUTCOME_UNKNOWN}:
-        passed.append(Stage(_("Sent"), _measure(job.delivery_authorized_at, times.get(EventKind.FINISHED)), "green"))
+        passed.append(Stage("Sent", _measure(job.delivery_authorized_at, times.get(EventKind.FINISHED)), "green"))
 
     current = Stage(str(state.badge.label), clock_tag(history.since, job.created_at), state.badge.tone)
     if state.badge.tone == "blue" and state.summary:
         current = replace(current, note=state.summary)
-    note = _("Not reached") if job.status in TERMINAL else ""
-    remaining = [Stage(label, note) for label in (_("Prepare"), _("Send"), _("Confirm"))]
+    note = "Not reached" if job.status in TERMINAL else ""
+    remaining = [Stage(label, note) for label in ("Prepare", "Send", "Confirm")]
     return [*passed, current, *remaining[len(passed) :]]
 
 

@@ -4,8 +4,6 @@ from typing import Any, Final
 
 from django import forms
 from django.http import HttpRequest
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
 from exports.admin.access import current_user, tenant_scope
 from exports.admin.forms import conditional
@@ -28,7 +26,7 @@ class SubscriptionForm(forms.ModelForm):  # type: ignore[type-arg] # generic to 
     """
 
     kinds = forms.MultipleChoiceField(
-        label=gettext_lazy("Notify about"),
+        label="Notify about",
         choices=[(kind.value, title) for kind, (title, _meaning) in TEXTS.items()],
         initial=[kind.value for kind in TEXTS if kind not in ROUTINE_KINDS],
         widget=forms.CheckboxSelectMultiple,
@@ -37,15 +35,15 @@ class SubscriptionForm(forms.ModelForm):  # type: ignore[type-arg] # generic to 
         forms.URLField(
             label="URL",
             assume_scheme="https",
-            help_text=gettext_lazy("The endpoint of the webhook, Slack or Teams. Leave empty for email."),
+            help_text="The endpoint of the webhook, Slack or Teams. Leave empty for email.",
         )
     )
     interval_seconds = forms.TypedChoiceField(
-        label=gettext_lazy("Maximum frequency"),
+        label="Maximum frequency",
         choices=Interval.choices,
         coerce=int,
         initial=Interval.HOUR,
-        help_text=gettext_lazy("The first event is sent at once, later ones in a digest. Webhooks are never delayed."),
+        help_text="The first event is sent at once, later ones in a digest. Webhooks are never delayed.",
     )
 
     class Meta:
@@ -59,16 +57,16 @@ class SubscriptionForm(forms.ModelForm):  # type: ignore[type-arg] # generic to 
         exists = self.instance.pk is not None
         channels = list(Channel) if self.user.has_perm(MANAGE_WEBHOOKS) else [Channel.MAIL]
         self.fields["tenant"] = forms.ModelChoiceField(
-            scope.narrow(Tenant.objects.all(), "id"), label=_("Tenant"), empty_label=None, disabled=exists
+            scope.narrow(Tenant.objects.all(), "id"), label="Tenant", empty_label=None, disabled=exists
         )
         self.fields["destination"] = PartnerField(
             queryset=scope.narrow(Destination.objects.select_related("tenant")),
-            label=_("Partner"),
-            empty_label=_("All partners"),
+            label="Partner",
+            empty_label="All partners",
             required=False,
         )
         self.fields["channel"] = forms.ChoiceField(
-            label=_("Channel"), choices=[(each.value, each.label) for each in channels], disabled=exists
+            label="Channel", choices=[(each.value, each.label) for each in channels], disabled=exists
         )
         if channels == [Channel.MAIL] or (exists and self.instance.channel == Channel.MAIL):
             del self.fields["url"]
@@ -80,7 +78,7 @@ class SubscriptionForm(forms.ModelForm):  # type: ignore[type-arg] # generic to 
             return
         values = self.cleaned_data
         if values["destination"] and values["destination"].tenant != values["tenant"]:
-            self.add_error("destination", _("This partner belongs to another tenant."))
+            self.add_error("destination", "This partner belongs to another tenant.")
         if values["channel"] == Channel.MAIL:
             self._clean_email_recipient()
             return
@@ -92,6 +90,6 @@ class SubscriptionForm(forms.ModelForm):  # type: ignore[type-arg] # generic to 
     def _clean_email_recipient(self) -> None:
         self.instance.user = self.user
         if self.cleaned_data.get("url"):
-            self.add_error("url", _("Email goes to your own address. Remove the URL or choose another channel."))
+            self.add_error("url", "Email goes to your own address. Remove the URL or choose another channel.")
         if not self.user.email:
-            self.add_error(None, _("Your account has no email address. An owner can add one on the Team page."))
+            self.add_error(None, "Your account has no email address. An owner can add one on the Team page.")

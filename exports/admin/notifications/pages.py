@@ -15,8 +15,6 @@ from django.template.defaultfilters import truncatechars
 from django.urls import URLPattern, path, reverse
 from django.utils.decorators import method_decorator
 from django.utils.html import format_html
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 from django.views.decorators.csrf import csrf_exempt
 from django.views.decorators.http import require_http_methods
 
@@ -49,10 +47,10 @@ class AddSubscriptionView(ConsoleFormView):
 
     permission_required = "exports.view_exportjob"
     form_class = SubscriptionForm
-    title = gettext_lazy("Add a notification")
+    title = "Add a notification"
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        return [(_("Notifications"), reverse("admin:exports_subscription_changelist"))]
+        return [("Notifications", reverse("admin:exports_subscription_changelist"))]
 
     def get_form_kwargs(self) -> dict[str, Any]:
         """Pass the request to the form, because its choices depend on the user's tenants and permissions."""
@@ -107,7 +105,7 @@ class SubscriptionView(AddSubscriptionView):
         change_subscription(self.subscription, ("destination", "kinds", "url", "interval_seconds", "is_active"))
         changed = ", ".join(str(form[name].label) for name in form.changed_data)
         audit(self.request, "Changed notification", self.subscription, changed)
-        messages.success(self.request, _("Saved the notification."))
+        messages.success(self.request, "Saved the notification.")
         return redirect("admin:exports_subscription_changelist")
 
 
@@ -124,7 +122,7 @@ class BaseWebhookView(ConsoleFormView):
 
     def get_breadcrumbs(self) -> Breadcrumbs:
         return [
-            (_("Notifications"), reverse("admin:exports_subscription_changelist")),
+            ("Notifications", reverse("admin:exports_subscription_changelist")),
             (str(self.webhook), reverse("admin:exports_subscription_change", args=[self.webhook.pk])),
         ]
 
@@ -133,16 +131,14 @@ class BaseWebhookView(ConsoleFormView):
 class IssueSecretView(BaseWebhookView):
     """The page that issues a webhook's signing secret and shows the secret once."""
 
-    title = gettext_lazy("Issue a signing secret")
-    submit_label = gettext_lazy("Issue secret")
+    title = "Issue a signing secret"
+    submit_label = "Issue secret"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add help text to the context. The text explains how the webhook's signing secret is used and rotated."""
         effects = (
-            _("The secret is shown once. The receiver uses it to verify the signature of each request."),
-            _("For {} hours, requests are also signed with earlier secrets.").format(
-                SECRET_OVERLAP // timedelta(hours=1)
-            ),
+            "The secret is shown once. The receiver uses it to verify the signature of each request.",
+            f"For {SECRET_OVERLAP // timedelta(hours=1)} hours, requests are also signed with earlier secrets.",
         )
         return super().get_context_data(effects=effects, **kwargs)
 
@@ -153,10 +149,10 @@ class IssueSecretView(BaseWebhookView):
         return render_page(
             self.request,
             "admin/exports/shown_once.html",
-            _("New signing secret"),
+            "New signing secret",
             self.get_breadcrumbs(),
             secret=secret,
-            notes=[_("Enter it in the receiving system. Anyone who has it can forge these webhooks.")],
+            notes=["Enter it in the receiving system. Anyone who has it can forge these webhooks."],
             back=self.get_cancel_url(),
         )
 
@@ -164,8 +160,8 @@ class IssueSecretView(BaseWebhookView):
 class RedeliverView(BaseWebhookView):
     """Resends one event to a webhook."""
 
-    submit_label = gettext_lazy("Redeliver")
-    extra_context = {"effects": [gettext_lazy("The event keeps its ID, so the receiver can detect a duplicate.")]}
+    submit_label = "Redeliver"
+    extra_context = {"effects": ["The event keeps its ID, so the receiver can detect a duplicate."]}
 
     @cached_property
     def event(self) -> FeedEvent:
@@ -180,13 +176,13 @@ class RedeliverView(BaseWebhookView):
         return get_object_or_404(events, number=self.kwargs["number"])
 
     def get_title(self) -> str:
-        return _("Redeliver event {}: {}").format(self.event.number, _get_title(self.event.kind))
+        return f"Redeliver event {self.event.number}: {_get_title(self.event.kind)}"
 
     def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature
         """Queue the event for redelivery to the webhook."""
         redeliver(self.webhook, self.event)
         audit(self.request, "Redelivered event", self.webhook, f"Event {self.event.number}.")
-        messages.success(self.request, _("The event is queued for delivery."))
+        messages.success(self.request, "The event is queued for delivery.")
         return redirect(self.get_cancel_url())
 
 
@@ -196,7 +192,7 @@ class SubscriptionAdmin(ConsoleAdmin):
     keyset = Keyset(("id",))
     fields = list_display = ("receiver", "about", "state")
     list_select_related = ("tenant", "destination")
-    empty_text = gettext_lazy("No notifications yet. Add one to learn about problems without opening the console.")
+    empty_text = "No notifications yet. Add one to learn about problems without opening the console."
 
     def get_urls(self) -> list[URLPattern]:
         """Return the URL patterns for adding and editing notifications, and for the webhook pages."""
@@ -219,27 +215,27 @@ class SubscriptionAdmin(ConsoleAdmin):
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:  # noqa: ARG002 - the base class's signature
         """Return a link to the "Add a notification" page."""
-        return [(_("Add a notification"), reverse("admin:exports_subscription_add"))]
+        return [("Add a notification", reverse("admin:exports_subscription_add"))]
 
-    @admin.display(description=gettext_lazy("channel"))
+    @admin.display(description="channel")
     def receiver(self, subscription: Subscription) -> str:
         """Return the subscription's label for the "channel" column."""
         return str(subscription)
 
-    @admin.display(description=gettext_lazy("events"))
+    @admin.display(description="events")
     def about(self, subscription: Subscription) -> str:
         """Show the subscription's partner or tenant, followed by a truncated list of its event types."""
         events = truncatechars(", ".join(map(_get_title, subscription.kinds)), 80)
         return f"{subscription.destination or subscription.tenant}: {events}"
 
-    @admin.display(description=gettext_lazy("status"))
+    @admin.display(description="status")
     def state(self, subscription: Subscription) -> str:
         """Show whether the notification is enabled, disabled or failing."""
         if not subscription.is_active:
-            return _("Disabled")
+            return "Disabled"
         if subscription.failing_since is None:
-            return _("Enabled")
-        return format_html(_("Failing since {}"), time_tag(subscription.failing_since))
+            return "Enabled"
+        return format_html("Failing since {}", time_tag(subscription.failing_since))
 
 
 @csrf_exempt  # mail clients post this without a session; the key in the URL authorizes it

@@ -10,9 +10,6 @@ from typing import Any, Final
 from uuid import UUID
 
 from django.http import HttpResponse
-from django.utils.functional import Promise
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
 from exports.admin.formats import escape_formula
 from exports.privacy.disclosures import Disclosure
@@ -21,15 +18,15 @@ from exports.states import Status
 
 MAX_SHOWN: Final = 10
 """The number of exports shown for each partner. The downloaded file lists all exports."""
-BADGES: Final[dict[str, tuple[Promise, str]]] = {
-    Status.COMPLETED: (gettext_lazy("Delivered"), "green"),
-    Status.DELIVERING: (gettext_lazy("Sending"), "blue"),
-    Status.OUTCOME_UNKNOWN: (gettext_lazy("May have arrived"), "amber"),
-    Status.FAILED: (gettext_lazy("Not delivered"), "grey"),
+BADGES: Final[dict[str, tuple[str, str]]] = {
+    Status.COMPLETED: ("Delivered", "green"),
+    Status.DELIVERING: ("Sending", "blue"),
+    Status.OUTCOME_UNKNOWN: ("May have arrived", "amber"),
+    Status.FAILED: ("Not delivered", "grey"),
 }
 
 
-def _get_badge(disclosure: Disclosure) -> tuple[Promise | str, str]:
+def _get_badge(disclosure: Disclosure) -> tuple[str, str]:
     return ("Temporary file left behind", "amber") if disclosure.is_left_behind else BADGES[disclosure.export.status]
 
 
@@ -52,7 +49,7 @@ def download_disclosures(tenant_id: UUID, disclosures: Sequence[Disclosure]) -> 
     """Return disclosure records as a CSV attachment."""
     response = HttpResponse(content_type="text/csv; charset=utf-8")
     response["Content-Disposition"] = 'attachment; filename="disclosures.csv"'
-    rows = [(_("Time (UTC)"), _("Recipient"), _("Delivery"), _("Data"))]
+    rows = [("Time (UTC)", "Recipient", "Delivery", "Data")]
     for each in disclosures:
         export = each.export
         columns = ", ".join(column.title for column in each.columns)
@@ -60,7 +57,7 @@ def download_disclosures(tenant_id: UUID, disclosures: Sequence[Disclosure]) -> 
         rows.append((sent_at, export.destination.name, str(_get_badge(each)[0]), columns))
     for gap in find_disclosure_gaps(tenant_id):
         period = f"{gap.start:%Y-%m-%d %H:%M} - {gap.end:%Y-%m-%d %H:%M}"
-        rows.append((period, _("Unknown"), _("Records of this period may be incomplete"), _("Unknown")))
-        rows += [(period, scan.destination.name, _("Possibly disclosed"), _("Unknown")) for scan in gap.scans]
+        rows.append((period, "Unknown", "Records of this period may be incomplete", "Unknown"))
+        rows += [(period, scan.destination.name, "Possibly disclosed", "Unknown") for scan in gap.scans]
     csv.writer(response).writerows(map(escape_formula, row) for row in rows)
     return response

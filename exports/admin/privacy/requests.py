@@ -13,9 +13,6 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
 from django.template.defaultfilters import pluralize
 from django.urls import reverse
-from django.utils.functional import Promise
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
 from exports.access import TenantScope, actor_name
 from exports.admin.access import audit, require_permission, selected_scope, tenant_scope
@@ -68,7 +65,7 @@ class RequestListView(ConsoleView):
 
     permission_required = "exports.view_privacyrequest"
     template_name = "admin/exports/privacy/list.html"
-    title = gettext_lazy("Privacy requests")
+    title = "Privacy requests"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add one page of privacy requests to the context."""
@@ -97,7 +94,7 @@ class RequestMixin(ConsoleMixin):
         return matches
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        return [(_("Privacy requests"), reverse("admin:privacy_requests"))]
+        return [("Privacy requests", reverse("admin:privacy_requests"))]
 
     def get_success_url(self) -> str:
         return reverse("admin:privacy_request", args=[self.privacy_request.id])
@@ -177,9 +174,9 @@ class ReasonForm(forms.Form):
     """The form in which a user enters a reason for acting on a privacy request."""
 
     reason = forms.CharField(
-        label=gettext_lazy("Reason"),
+        label="Reason",
         max_length=500,
-        help_text=gettext_lazy("Saved permanently in the audit log. Do not enter personal data."),
+        help_text="Saved permanently in the audit log. Do not enter personal data.",
     )
 
 
@@ -193,7 +190,7 @@ class ActionView(RequestMixin, ConsoleFormView):
     template_name = "admin/exports/privacy/action.html"
     form_class: type[forms.Form] = ReasonForm
     is_dangerous = True
-    effect: Promise
+    effect: str
 
     def get_breadcrumbs(self) -> Breadcrumbs:
         return [*super().get_breadcrumbs(), (str(self.privacy_request), self.get_success_url())]
@@ -202,8 +199,8 @@ class ActionView(RequestMixin, ConsoleFormView):
 class LiftView(ActionView):
     """The page for lifting a suppression, so that a person's data can be exported again."""
 
-    title = submit_label = gettext_lazy("Lift suppression")
-    effect = gettext_lazy(
+    title = submit_label = "Lift suppression"
+    effect = (
         "The person can be imported and exported again, unless another request applies. "
         "Unsent notices are dismissed. Erased values are not restored."
     )
@@ -224,8 +221,8 @@ class EraseView(ActionView):
     permission_required = "exports.add_privacyrequest"
     template_name = "admin/exports/privacy/erase.html"
     form_class = EraseForm
-    title = submit_label = gettext_lazy("Erase this person")
-    effect = gettext_lazy(
+    title = submit_label = "Erase this person"
+    effect = (
         "The person's values are deleted permanently, and later imports skip them. Partners are notified again. "
         "Unfinished imports are cancelled, because their files may contain the person."
     )
@@ -239,7 +236,7 @@ class EraseView(ActionView):
     def form_valid(self, form: forms.Form) -> HttpResponse:
         """Record the erasure request and redirect to its page."""
         if self.privacy_request.kind != RequestKind.OBJECTION or self.privacy_request.lifted_at:
-            form.add_error(None, _("Only an objection that is in force can become an erasure."))
+            form.add_error(None, "Only an objection that is in force can become an erasure.")
             return self.form_invalid(form)
         try:
             erasure = requests.escalate_to_erasure(
@@ -269,8 +266,8 @@ class DismissView(ActionView):
 class DismissNoticeView(DismissView):
     """The page for dismissing a privacy notice. A dismissed notice is never sent to the partner."""
 
-    submit_label = gettext_lazy("Dismiss notice")
-    effect = gettext_lazy(
+    submit_label = "Dismiss notice"
+    effect = (
         "The notice will not be sent. Inform the partner first: after an erasure, we can no longer name the person."
     )
 
@@ -288,8 +285,8 @@ class DismissRemovalView(DismissView):
     partner's contact list.
     """
 
-    submit_label = gettext_lazy("Dismiss removal row")
-    effect = gettext_lazy("The person's key is deleted, so no delta will remove the person from this partner's list.")
+    submit_label = "Dismiss removal row"
+    effect = "The person's key is deleted, so no delta will remove the person from this partner's list."
 
     def form_valid(self, form: ReasonForm) -> HttpResponse:
         """Allow the erasure request to finish without waiting for this partner."""

@@ -12,7 +12,6 @@ from django.db import OperationalError
 from django.http import HttpResponse
 from django.shortcuts import redirect
 from django.urls import reverse
-from django.utils.translation import gettext_lazy as _
 
 from exports.access import actor_name
 from exports.admin.access import audit, require_permission
@@ -27,7 +26,7 @@ from exports.privacy.requests import Decisions, RequestIdReusedError, record_req
 from exports.privacy.subjects import SharedValueError, Subject, SubjectError, search_person
 
 MAX_CANDIDATES: Final = 50
-BUSY = _("The contacts are locked, probably by an import. Try again when it has finished.")
+BUSY = "The contacts are locked, probably by an import. Try again when it has finished."
 
 
 class SearchForm(forms.Form):
@@ -67,12 +66,12 @@ class ConfirmationForm(forms.Form):
     contacts = ContactNumbersField()
     kind = forms.ChoiceField(choices=RequestKind.choices, required=False)
     reference = forms.CharField(
-        label=_("Reference"),
+        label="Reference",
         required=False,
         max_length=200,
-        help_text=_("For example, a ticket number. It is kept after an erasure, so do not enter personal data."),
+        help_text="For example, a ticket number. It is kept after an erasure, so do not enter personal data.",
     )
-    confirms_erasure = forms.BooleanField(label=_("I understand that an erasure cannot be undone"), required=False)
+    confirms_erasure = forms.BooleanField(label="I understand that an erasure cannot be undone", required=False)
 
     def clean(self) -> None:
         """Require the confirmation checkbox if the user requests an erasure.
@@ -81,7 +80,7 @@ class ConfirmationForm(forms.Form):
         """
         is_confirmed = self.cleaned_data.pop("confirms_erasure")
         if self.cleaned_data.get("kind") == RequestKind.ERASURE and not is_confirmed:
-            self.add_error("confirms_erasure", _("To erase this person, confirm that it cannot be undone."))
+            self.add_error("confirms_erasure", "To erase this person, confirm that it cannot be undone.")
 
 
 class SearchView(ConsoleFormView):
@@ -90,10 +89,10 @@ class SearchView(ConsoleFormView):
     permission_required = "exports.view_privacyrequest"
     template_name = "admin/exports/privacy/search.html"
     form_class = SearchForm
-    title = _("Find a person")
+    title = "Find a person"
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        return [(str(_("Privacy requests")), reverse("admin:privacy_requests"))]
+        return [("Privacy requests", reverse("admin:privacy_requests"))]
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add the selected tenant to the context. Raise TenantRequiredError if no tenant is selected."""

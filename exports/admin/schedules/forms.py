@@ -8,8 +8,6 @@ from typing import Any
 from cronsim import CronSimError
 from django import forms
 from django.utils import timezone
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
 from exports.admin.selections import SelectionForm, name_value_input
 from exports.contracts.checks import list_time_zones
@@ -17,17 +15,17 @@ from exports.models import Schedule
 from exports.models.schedules import due_times
 
 DAYS: Any = (
-    ("* * *", gettext_lazy("Every day")),
-    ("* * 1-5", gettext_lazy("Monday to Friday")),
+    ("* * *", "Every day"),
+    ("* * 1-5", "Monday to Friday"),
     (
-        gettext_lazy("Every week"),
-        [(f"* * {number}", gettext_lazy(name)) for number, name in enumerate(calendar.day_name, 1)],
+        "Every week",
+        [(f"* * {number}", name) for number, name in enumerate(calendar.day_name, 1)],
     ),
     (
-        gettext_lazy("Every month"),
-        [*((f"{day} * *", f"Day {day}") for day in range(1, 29)), ("L * *", gettext_lazy("Last day"))],
+        "Every month",
+        [*((f"{day} * *", f"Day {day}") for day in range(1, 29)), ("L * *", "Last day")],
     ),
-    ("", gettext_lazy("Custom cron expression")),
+    ("", "Custom cron expression"),
 )
 """The choices for the days on which a schedule runs. Each value is the last three fields of a cron expression."""
 
@@ -35,34 +33,32 @@ DAYS: Any = (
 class ScheduleForm(SelectionForm):
     """The form for a schedule's partner, run times and contact selection."""
 
-    days = forms.ChoiceField(label=gettext_lazy("Days"), choices=DAYS, required=False, initial=DAYS[0][0])
-    at = forms.TimeField(
-        label=gettext_lazy("Time"), required=False, widget=forms.TimeInput({"type": "time"}, format="%H:%M")
-    )
+    days = forms.ChoiceField(label="Days", choices=DAYS, required=False, initial=DAYS[0][0])
+    at = forms.TimeField(label="Time", required=False, widget=forms.TimeInput({"type": "time"}, format="%H:%M"))
     time_zone = forms.ChoiceField(
-        label=gettext_lazy("Time zone"),
+        label="Time zone",
         choices=lambda: [(name, name) for name in sorted(list_time_zones())],
         initial=timezone.get_current_timezone_name,
     )
     cron_line = forms.CharField(
-        label=gettext_lazy("Cron expression"),
+        label="Cron expression",
         required=False,
         max_length=200,
-        help_text=gettext_lazy("Instead of days and time, such as */30 8-17 * * 1-5."),
+        help_text="Instead of days and time, such as */30 8-17 * * 1-5.",
     )
     window_hours = forms.IntegerField(
-        label=gettext_lazy("Maximum delay (hours)"),
+        label="Maximum delay (hours)",
         min_value=1,
         max_value=168,
         initial=12,
-        help_text=gettext_lazy("After an outage, the latest missed run still starts within this time."),
+        help_text="After an outage, the latest missed run still starts within this time.",
     )
     waits = forms.TypedChoiceField(
-        label=gettext_lazy("If the previous export is unfinished"),
-        choices=[(False, gettext_lazy("Skip the run")), (True, gettext_lazy("Wait, up to the maximum delay"))],
+        label="If the previous export is unfinished",
+        choices=[(False, "Skip the run"), (True, "Wait, up to the maximum delay")],
         coerce=lambda value: value == "True",
     )
-    is_on = forms.BooleanField(label=gettext_lazy("Enabled"), required=False, initial=True)
+    is_on = forms.BooleanField(label="Enabled", required=False, initial=True)
 
     def clean(self) -> None:
         """Build the cron expression and validate the contact IDs.
@@ -81,10 +77,10 @@ class ScheduleForm(SelectionForm):
             return
         days, at, line = (self.cleaned_data[name] for name in ("days", "at", "cron_line"))
         if (line and at) or not (line or (days and at)):
-            raise forms.ValidationError({"at": _("Enter either days and a time, or a cron expression.")})
+            raise forms.ValidationError({"at": "Enter either days and a time, or a cron expression."})
         line = self.cleaned_data["cron_line"] = " ".join(line.split()) or f"{at.minute} {at.hour} {days}"
         if find_first_run(line, self.cleaned_data["time_zone"]) is None:
-            problem = _("“{}” never runs. Enter minute, hour, day of the month, month and day of the week.")
+            problem = "“{}” never runs. Enter minute, hour, day of the month, month and day of the week."
             self.add_error("cron_line", problem.format(line))
 
     def get_values(self, current: Schedule | None) -> dict[str, Any]:

@@ -12,8 +12,6 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
 from django.urls import URLPattern, path, reverse
 from django.utils import timezone
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
 from exports.admin.access import audit, tenant_scope
 from exports.admin.lists import ConsoleAdmin
@@ -35,11 +33,11 @@ class AddScheduleView(SelectionFormView):
     permission_required = "exports.add_schedule"
     template_name = "admin/exports/schedule.html"
     form_class = ScheduleForm
-    title = gettext_lazy("Add a schedule")
+    title = "Add a schedule"
     audit_action = "Created schedule"
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        return [(_("Schedules"), reverse("admin:exports_schedule_changelist"))]
+        return [("Schedules", reverse("admin:exports_schedule_changelist"))]
 
     def form_valid(self, form: ScheduleForm) -> HttpResponse:
         """Save the schedule and show its upcoming runs."""
@@ -51,7 +49,7 @@ class AddScheduleView(SelectionFormView):
             contacts = "Selected" if form.selection else "All"
             detail = f"{state}. {schedule}. {contacts} contacts to {schedule.destination}."
             audit(self.request, self.audit_action, schedule, detail, tenant_id=schedule.destination.tenant_id)
-        messages.success(self.request, _("Saved the schedule."))
+        messages.success(self.request, "Saved the schedule.")
         return redirect("admin:exports_schedule_change", schedule.id)
 
     def save(self, form: ScheduleForm) -> Schedule:
@@ -75,7 +73,7 @@ class ScheduleView(AddScheduleView):
         return ["exports.view_schedule" if self.request.method in {"GET", "HEAD"} else "exports.change_schedule"]
 
     def get_title(self) -> str:
-        return self.schedule.name or _("Schedule for {}").format(self.schedule.destination)
+        return self.schedule.name or f"Schedule for {self.schedule.destination}"
 
     def get_partners(self) -> QuerySet[Destination]:
         """Return the schedule's current partner as the only choice.
@@ -124,7 +122,7 @@ class ScheduleAdmin(ConsoleAdmin):
     fields = list_display = ("times", "partner", "contacts", "next_run", "last_run")
     search_fields = ("name", "destination__name")
     list_select_related = ("destination__tenant",)
-    empty_text = gettext_lazy("No schedules yet. Add one to export to a partner automatically.")
+    empty_text = "No schedules yet. Add one to export to a partner automatically."
 
     def get_urls(self) -> list[URLPattern]:
         """Return the URL patterns. Custom views replace the admin's default add and change views."""
@@ -148,31 +146,31 @@ class ScheduleAdmin(ConsoleAdmin):
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
         """Return a link to the "Add a schedule" page, if the user has permission to add schedules."""
         may_add = request.user.has_perm("exports.add_schedule")
-        return [(_("Add a schedule"), reverse("admin:exports_schedule_add"))] if may_add else []
+        return [("Add a schedule", reverse("admin:exports_schedule_add"))] if may_add else []
 
-    @admin.display(description=gettext_lazy("schedule"))
+    @admin.display(description="schedule")
     def times(self, schedule: Schedule) -> str:
         return f"{schedule.name} · {schedule}" if schedule.name else str(schedule)
 
-    @admin.display(description=gettext_lazy("partner"))
+    @admin.display(description="partner")
     def partner(self, schedule: Schedule) -> str:
         """Return the partner's name, followed by the tenant's name in parentheses."""
         return f"{schedule.destination.name} ({schedule.destination.tenant.name})"
 
-    @admin.display(description=gettext_lazy("contacts"))
+    @admin.display(description="contacts")
     def contacts(self, schedule: Schedule) -> str:
         """Show which contacts the schedule exports: selected ones, or all that the contract allows."""
-        return _("Selected") if schedule.selection_id else _("All in the contract")
+        return "Selected" if schedule.selection_id else "All in the contract"
 
-    @admin.display(description=gettext_lazy("next run"))
+    @admin.display(description="next run")
     def next_run(self, schedule: Schedule) -> str:
         """Show the next due time in the schedule's time zone."""
         if schedule.next_run_at is None:
-            return _("Disabled")
+            return "Disabled"
         local = f"{schedule.next_run_at.astimezone(ZoneInfo(schedule.time_zone)):%a %Y-%m-%d %H:%M %Z}"
-        return _("Due since {}").format(local) if schedule.next_run_at < timezone.now() else local
+        return f"Due since {local}" if schedule.next_run_at < timezone.now() else local
 
-    @admin.display(description=gettext_lazy("last run"))
+    @admin.display(description="last run")
     def last_run(self, schedule: Any) -> str:
         """Show the outcome of the last run."""
         return str(RunOutcome(schedule.last_outcome).label) if schedule.last_outcome else "—"

@@ -4,7 +4,6 @@ from typing import Any
 
 from django import forms
 from django.db.models import Q
-from django.utils.translation import gettext_lazy as _
 
 from exports.access import TenantScope
 from exports.admin.access import available_tenants, selected_scope, selected_tenant
@@ -23,13 +22,11 @@ class AuditFilterForm(DateRangeForm):
     """
 
     actor = forms.CharField(
-        label=_("User or API client"),
+        label="User or API client",
         required=False,
-        widget=forms.SearchInput({"placeholder": _("User or API client")}),
+        widget=forms.SearchInput({"placeholder": "User or API client"}),
     )
-    category = forms.ChoiceField(
-        label=_("Category"), required=False, choices=[("", _("All actions")), *Category.choices]
-    )
+    category = forms.ChoiceField(label="Category", required=False, choices=[("", "All actions"), *Category.choices])
     at = forms.DateTimeField(required=False, widget=forms.HiddenInput)
 
     def get_condition(self) -> Q:
@@ -48,7 +45,7 @@ class AuditLogView(ConsoleView):
 
     permission_required = "exports.view_auditentry"
     template_name = "admin/exports/audit_log.html"
-    title = _("Audit log")
+    title = "Audit log"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add the filter form and one page of audit log entries to the context."""

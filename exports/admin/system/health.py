@@ -5,8 +5,6 @@ from typing import Any, Final
 
 from django.http import HttpRequest
 from django.urls import reverse
-from django.utils.translation import gettext
-from django.utils.translation import gettext_lazy as _
 
 from exports import health, models
 from exports.access import TenantScope
@@ -16,10 +14,10 @@ from exports.admin.views import AttentionItem, ConsoleView
 from exports.queue.heartbeats import ComponentStatus, read_heartbeats
 
 RAW_RECORDS: Final = (
-    Entry(_("Attempt events"), "exports_exportattemptevent_changelist", "exports.view_exportattemptevent"),
-    Entry(_("Outbox"), "exports_outboxmessage_changelist", "exports.view_outboxmessage"),
-    Entry(_("Cancellation requests"), "exports_cancellationrequest_changelist", "exports.view_cancellationrequest"),
-    Entry(_("Delivery keys"), "exports_delivery_changelist", "exports.view_delivery"),
+    Entry("Attempt events", "exports_exportattemptevent_changelist", "exports.view_exportattemptevent"),
+    Entry("Outbox", "exports_outboxmessage_changelist", "exports.view_outboxmessage"),
+    Entry("Cancellation requests", "exports_cancellationrequest_changelist", "exports.view_cancellationrequest"),
+    Entry("Delivery keys", "exports_delivery_changelist", "exports.view_delivery"),
 )
 PAGES: Final[dict[type, tuple[str, str, str | None]]] = {
     models.ExportJob: ("exports.view_exportjob", "exports_exportjob_change", "id"),
@@ -56,7 +54,7 @@ def list_outages(request: HttpRequest, _scope: TenantScope) -> Iterator[Attentio
     for outage in _get_outages(request):
         name = health.OUTAGES[outage.component][0]
         url = reverse("admin:health")
-        yield AttentionItem("red", gettext("Down"), name, outage.reason, outage.since, gettext("Check health"), url)
+        yield AttentionItem("red", "Down", name, outage.reason, outage.since, "Check health", url)
 
 
 def list_stalls(request: HttpRequest, _scope: TenantScope) -> Iterator[AttentionItem]:
@@ -84,7 +82,7 @@ class HealthView(ConsoleView):
 
     permission_required = "exports.view_exportjob"
     template_name = "admin/exports/health.html"
-    title = _("Health")
+    title = "Health"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add the component statuses, the process list and the debugging links to the context."""

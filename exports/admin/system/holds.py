@@ -15,8 +15,6 @@ from django.shortcuts import get_object_or_404
 from django.urls import URLPattern, path, reverse
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_http_methods
 
 from exports.access import TenantScope, actor_name
@@ -51,9 +49,7 @@ Links = list[tuple[str, str]]
 MAX_COUNTED = 1_000
 """The maximum number of exports to count when previewing the effect of a new hold."""
 FORM_TEMPLATE = "admin/exports/form.html"
-ALL_TENANTS_REQUIRED = gettext_lazy(
-    "This affects the exports of all tenants, so it requires membership of every tenant."
-)
+ALL_TENANTS_REQUIRED = "This affects the exports of all tenants, so it requires membership of every tenant."
 
 
 class HoldAdmin(ConsoleAdmin):
@@ -61,7 +57,7 @@ class HoldAdmin(ConsoleAdmin):
 
     keyset = Keyset(("created_at", "id"))
     list_display = ("applies_to", "cause_text", "reason", "opened", "status")
-    empty_text = gettext_lazy("No holds yet. Pauses, connection failures and safety checks appear here.")
+    empty_text = "No holds yet. Pauses, connection failures and safety checks appear here."
     list_filter = (OpenHoldFilter,)
     list_select_related = ("tenant", "destination")
     fields = ("applies_to", "cause_text", "reason", "opened", "until", "status", "end_reason")
@@ -87,35 +83,35 @@ class HoldAdmin(ConsoleAdmin):
         """
         frozen = Hold.objects.filter(cause=HoldCause.FROZEN, ended_at=None)
         is_allowed = request.user.has_perm("exports.add_hold") and covers_all_tenants(request) and not frozen.exists()
-        return [(_("Stop all exports"), reverse("admin:exports_hold_freeze"))] if is_allowed else []
+        return [("Stop all exports", reverse("admin:exports_hold_freeze"))] if is_allowed else []
 
     def links(self, request: HttpRequest, obj: Hold) -> Links:
         """Return a link to end the hold, if the user has permission to end it."""
         return end_links(request, [obj])
 
-    @admin.display(description=gettext_lazy("applies to"))
+    @admin.display(description="applies to")
     def applies_to(self, hold: Hold) -> str:
         """Return the hold's scope."""
         return format_hold_target(hold)
 
-    @admin.display(description=gettext_lazy("cause"))
+    @admin.display(description="cause")
     def cause_text(self, hold: Hold) -> str:
         """Return the hold's cause."""
         return label_hold(hold)
 
-    @admin.display(description=gettext_lazy("since"))
+    @admin.display(description="since")
     def opened(self, hold: Hold) -> SafeString:
         """Show who opened the hold and when."""
         return render_component("byline", at=hold.created_at, by=hold.created_by)
 
-    @admin.display(description=gettext_lazy("status"))
+    @admin.display(description="status")
     def status(self, hold: Hold) -> SafeString:
         """Show an "Active" badge for an active hold. For an ended hold, show who ended it and when."""
         if hold.ended_at is None:
-            return render_component("badge", label=_("Active"), tone="amber")
-        return format_html(_("Ended {}"), render_component("byline", at=hold.ended_at, by=hold.ended_by))
+            return render_component("badge", label="Active", tone="amber")
+        return format_html("Ended {}", render_component("byline", at=hold.ended_at, by=hold.ended_by))
 
-    @admin.display(description=gettext_lazy("reason for ending"))
+    @admin.display(description="reason for ending")
     def end_reason(self, hold: Hold) -> str:
         """Return the reason that was given for ending the hold."""
         return hold.ended_reason or "—"
@@ -151,7 +147,7 @@ def end_links(request: HttpRequest, holds: Iterable[Hold]) -> Links:
     for hold in holds:
         if hold.has_new_host_key and request.user.has_perm("exports.add_destinationcontract"):
             url = reverse("admin:exports_destination_host_key", args=[hold.destination_id])
-            links.append((_("Review new host key"), url))
+            links.append(("Review new host key", url))
         elif may_end(request, hold):
             links.append((str(END_HOLD[HoldCause(hold.cause)]), reverse("admin:exports_hold_end", args=[hold.id])))
     return links
@@ -167,7 +163,7 @@ def hold_links(request: HttpRequest, *, tenant_id: UUID, destination_id: UUID | 
     links = end_links(request, holds)
     if request.user.has_perm("exports.add_hold") and not any(hold.cause == HoldCause.PAUSED for hold in holds):
         target = {"destination": destination_id} if destination_id else {"tenant": tenant_id}
-        links.append((_("Pause"), f"{reverse('admin:exports_hold_pause')}?{urlencode(target)}"))
+        links.append(("Pause", f"{reverse('admin:exports_hold_pause')}?{urlencode(target)}"))
     return links
 
 
@@ -190,7 +186,7 @@ class PauseForm(ActionForm):
     """The form for pausing exports. It requires a reason. `hold_id` makes the submission idempotent."""
 
     hold_id = hidden_uuid()
-    reason = long_text(gettext_lazy("Reason"), help_text=gettext_lazy("Shown on every export that waits for it."))
+    reason = long_text("Reason", help_text="Shown on every export that waits for it.")
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
@@ -203,13 +199,13 @@ def pause_view(request: HttpRequest) -> HttpResponseBase:
     scope = tenant_scope(request)
     if destination_id := as_uuid(request.GET.get("destination", "")):
         partner = get_object_or_404(scope.narrow(Destination.objects.all()), id=destination_id)
-        title = _("Pause {}").format(partner.name)
+        title = f"Pause {partner.name}"
         url = reverse("admin:exports_destination_change", args=[partner.id])
         return _open_hold_view(
             request, _HoldTarget(title, url, {"tenant_id": partner.tenant_id, "destination_id": partner.id})
         )
     tenant = get_object_or_404(scope.narrow(Tenant.objects.all(), "id"), id=as_uuid(request.GET.get("tenant", "")))
-    title = _("Pause all exports of {}").format(tenant.name)
+    title = f"Pause all exports of {tenant.name}"
     url = reverse("admin:exports_tenant_change", args=[tenant.id])
     return _open_hold_view(request, _HoldTarget(title, url, {"tenant_id": tenant.id, "destination_id": None}))
 
@@ -222,7 +218,7 @@ def freeze_view(request: HttpRequest) -> HttpResponseBase:
     """
     require_permission(request, "exports.add_hold")
     everything = {"tenant_id": None, "destination_id": None}
-    target = _HoldTarget(_("Stop all exports"), reverse("admin:exports_hold_changelist"), everything)
+    target = _HoldTarget("Stop all exports", reverse("admin:exports_hold_changelist"), everything)
     if not covers_all_tenants(request):
         return render_notice(
             request, target.title, _breadcrumbs(), Notice("amber", str(ALL_TENANTS_REQUIRED)), status=403
@@ -231,7 +227,7 @@ def freeze_view(request: HttpRequest) -> HttpResponseBase:
 
 
 def _breadcrumbs() -> Links:
-    return [(_("Holds"), reverse("admin:exports_hold_changelist"))]
+    return [("Holds", reverse("admin:exports_hold_changelist"))]
 
 
 def _open_hold_view(request: HttpRequest, target: _HoldTarget) -> HttpResponseBase:
@@ -240,7 +236,7 @@ def _open_hold_view(request: HttpRequest, target: _HoldTarget) -> HttpResponseBa
     if active_hold is not None and request.method != "POST":
         notice = Notice(
             "amber",
-            _("Already on hold: {}").format(active_hold.reason),
+            f"Already on hold: {active_hold.reason}",
             (),
             tuple(end_links(request, [active_hold])),
         )
@@ -257,7 +253,7 @@ def _open_hold_view(request: HttpRequest, target: _HoldTarget) -> HttpResponseBa
         )
         match open_hold(pause):
             case HoldOpened():
-                messages.success(request, _("Done: {}.").format(target.title))
+                messages.success(request, f"Done: {target.title}.")
                 return HttpResponseRedirect(target.url)
             case IdReused():
                 return render_notice(
@@ -276,14 +272,14 @@ def _describe_effects(request: HttpRequest, target: _HoldTarget) -> list[str]:
     running, queued = (_count_exports(request, target, status) for status in (Status.RUNNING, Status.QUEUED))
     if target.scope["tenant_id"] is None:
         return [
-            _("No export starts in any tenant. Waiting now: {}.").format(queued),
-            _("Being prepared now: {}. They return to the queue without being sent.").format(running),
-            _("Uploads in progress continue. They can no longer be stopped."),
+            f"No export starts in any tenant. Waiting now: {queued}.",
+            f"Being prepared now: {running}. They return to the queue without being sent.",
+            "Uploads in progress continue. They can no longer be stopped.",
         ]
     return [
-        _("No export starts until an administrator ends the pause. Waiting now: {}.").format(queued),
-        _("Being prepared now: {}. They will still be sent unless you cancel them.").format(running),
-        _("Waiting exports can still be cancelled or moved to another partner."),
+        f"No export starts until an administrator ends the pause. Waiting now: {queued}.",
+        f"Being prepared now: {running}. They will still be sent unless you cancel them.",
+        "Waiting exports can still be cancelled or moved to another partner.",
     ]
 
 
@@ -295,7 +291,7 @@ def _count_exports(request: HttpRequest, target: _HoldTarget, status: Status) ->
 class EndForm(ActionForm):
     """The form in which a user enters a reason for ending a hold."""
 
-    reason = long_text(gettext_lazy("Reason"), help_text=gettext_lazy("Saved permanently in the audit log."))
+    reason = long_text("Reason", help_text="Saved permanently in the audit log.")
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
@@ -305,7 +301,7 @@ def end_view(request: HttpRequest, hold_id: UUID) -> HttpResponseBase:
     hold = Hold.objects.select_related("tenant", "destination").filter(id=hold_id).first()
     if hold is None or not _may_view(request, hold):
         raise Http404
-    title = f"{END_HOLD.get(HoldCause(hold.cause), _('End the hold'))}: {format_hold_target(hold)}"
+    title = f"{END_HOLD.get(HoldCause(hold.cause), 'End the hold')}: {format_hold_target(hold)}"
     if hold.ended_at is not None:
         status = 409 if request.method == "POST" else 200
         return render_notice(request, title, _breadcrumbs(), _describe_ended(hold), status=status)
@@ -317,9 +313,9 @@ def end_view(request: HttpRequest, hold_id: UUID) -> HttpResponseBase:
     if request.method == "POST" and form.is_valid():
         return _end(request, hold, form, title)
     is_guard = hold.cause == HoldCause.GUARD
-    release_effect = _("The file is prepared again, and sent if it looks like the one described here.")
-    resume_effect = _("Waiting exports start within seconds, unless another hold applies to them.")
-    since = format_html(_("On hold since {}: {}"), moment_tag(hold.created_at), hold.reason)
+    release_effect = "The file is prepared again, and sent if it looks like the one described here."
+    resume_effect = "Waiting exports start within seconds, unless another hold applies to them."
+    since = format_html("On hold since {}: {}", moment_tag(hold.created_at), hold.reason)
     context = {
         "effects": [since, release_effect if is_guard else resume_effect],
         "button": END_HOLD[HoldCause(hold.cause)],
@@ -333,7 +329,7 @@ def _end(request: HttpRequest, hold: Hold, form: EndForm, title: str) -> HttpRes
     ending = EndHoldRequest(hold_id=hold.id, ended_by=actor_name(request.user), reason=form.cleaned_data["reason"])
     match end_hold(ending):
         case HoldEnded():
-            messages.success(request, _("The hold has ended."))
+            messages.success(request, "The hold has ended.")
             return HttpResponseRedirect(_get_target_url(hold))
         case AlreadyEnded(current):
             return render_notice(request, title, _breadcrumbs(), _describe_ended(current), status=409)
@@ -353,5 +349,5 @@ def _get_target_url(hold: Hold) -> str:
 
 def _describe_ended(hold: Hold) -> Notice:
     assert hold.ended_at is not None  # noqa: S101 - narrows the type
-    by = format_html(_("{} ended it {}: {}"), format_actor(hold.ended_by), time_tag(hold.ended_at), hold.ended_reason)
-    return Notice("grey", _("This hold has already ended."), (by,))
+    by = format_html("{} ended it {}: {}", format_actor(hold.ended_by), time_tag(hold.ended_at), hold.ended_reason)
+    return Notice("grey", "This hold has already ended.", (by,))

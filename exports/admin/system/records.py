@@ -6,7 +6,6 @@ from django.contrib import admin
 from django.db.models import Q, QuerySet
 from django.http import HttpRequest
 from django.utils.safestring import SafeString
-from django.utils.translation import gettext_lazy
 
 from exports.admin.access import selected_scope, tenant_scope
 from exports.admin.filters import KindFilter
@@ -34,13 +33,13 @@ class ExportAttemptEventAdmin(ConsoleAdmin):
 
     keyset = Keyset(("id",))
     tenant_path = "job__tenant_id"
-    empty_text = gettext_lazy("None of your exports is among the newest events. Search for an export's ID.")
+    empty_text = "None of your exports is among the newest events. Search for an export's ID."
     list_display = ("id", "recorded", "kind", "export", "by", "summary")
     fields = ("id", "export", "attempt_id", "kind", "version", "recorded", "by", "full_detail")
     list_filter = (KindFilter,)
     list_select_related = ("job",)
     search_fields = ("job_id",)
-    search_help_text = gettext_lazy("Paste the ID of an export.")
+    search_help_text = "Paste the ID of an export."
 
     def get_search_results(
         self, request: HttpRequest, queryset: QuerySet[ExportAttemptEvent], search_term: str
@@ -57,27 +56,27 @@ class ExportAttemptEventAdmin(ConsoleAdmin):
         newest = ExportAttemptEvent.objects.order_by("-id").values_list("id", flat=True).first() or 0
         return queryset.filter(id__gt=newest - MAX_SCANNED_EVENTS), False
 
-    @admin.display(description=gettext_lazy("export"))
+    @admin.display(description="export")
     def export(self, event: ExportAttemptEvent) -> SafeString:
         """Link to the export."""
         return render_component("export_link", job_id=event.job_id)
 
-    @admin.display(description=gettext_lazy("by"))
+    @admin.display(description="by")
     def by(self, event: ExportAttemptEvent) -> str:
         """Show the worker or user that recorded this attempt event."""
         return make_printable(event.worker_id or event.observed_by or "")
 
-    @admin.display(description=gettext_lazy("detail"))
+    @admin.display(description="detail")
     def summary(self, event: ExportAttemptEvent) -> str:
         """Show the beginning of the event's `detail` text."""
         return make_printable(format_detail(event), MAX_SUMMARY_LENGTH)
 
-    @admin.display(description=gettext_lazy("detail"))
+    @admin.display(description="detail")
     def full_detail(self, event: ExportAttemptEvent) -> SafeString:
         """Show the event's `detail` text, up to `MAX_DETAIL_LENGTH`, with control characters escaped."""
         return render_component("raw_text", text=make_printable(format_detail(event), MAX_DETAIL_LENGTH))
 
-    @admin.display(description=gettext_lazy("recorded"))
+    @admin.display(description="recorded")
     def recorded(self, event: ExportAttemptEvent) -> SafeString:
         """Show how long ago the event was recorded."""
         return time_tag(event.recorded_at)
@@ -87,11 +86,11 @@ class OutboxMessageAdmin(ConsoleAdmin):
     """Lists unpublished outbox messages, or all messages of one export."""
 
     keyset = Keyset(("created_at", "message_id"))
-    empty_text = gettext_lazy("All messages are published. Search for an export's ID to see its messages.")
+    empty_text = "All messages are published. Search for an export's ID to see its messages."
     list_display = ("message_id", "export", "created", "published")
     fields = (*list_display, "kind")
     search_fields = ("job_id",)
-    search_help_text = gettext_lazy("Paste the ID of an export or of a message.")
+    search_help_text = "Paste the ID of an export or of a message."
 
     def get_search_results(
         self,
@@ -105,17 +104,17 @@ class OutboxMessageAdmin(ConsoleAdmin):
         searched_id = as_uuid(search_term.strip())
         return queryset.filter(Q(job_id=searched_id) | Q(message_id=searched_id)), False
 
-    @admin.display(description=gettext_lazy("export"))
+    @admin.display(description="export")
     def export(self, message: OutboxMessage) -> SafeString:
         """Return a link to the outbox message's export."""
         return render_component("export_link", job_id=message.job_id)
 
-    @admin.display(description=gettext_lazy("written"))
+    @admin.display(description="written")
     def created(self, message: OutboxMessage) -> SafeString:
         """Show how long ago the outbox message was created."""
         return time_tag(message.created_at)
 
-    @admin.display(description=gettext_lazy("sent to the broker"))
+    @admin.display(description="sent to the broker")
     def published(self, message: OutboxMessage) -> SafeString | str:
         """Show when the outbox message was published to the broker."""
         return time_tag(message.published_at) if message.published_at else "—"
@@ -129,7 +128,7 @@ class CancellationRequestListView(ConsoleView):
 
     permission_required = "exports.view_cancellationrequest"
     template_name = "admin/exports/cancellation_requests.html"
-    title = gettext_lazy("Cancellation requests")
+    title = "Cancellation requests"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add one page of cancellation requests to the context, newest first."""
@@ -145,7 +144,7 @@ class DeliveryKeyListView(ConsoleView):
 
     permission_required = "exports.view_delivery"
     template_name = "admin/exports/delivery_keys.html"
-    title = gettext_lazy("Delivery keys")
+    title = "Delivery keys"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add one page of delivery keys to the context, ordered by tenant."""

@@ -9,8 +9,6 @@ from collections.abc import Iterator, Sequence
 from django import forms
 from django.db.models import TextChoices
 from django.http import QueryDict
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
 from exports.queries.rewind_review import NumberSequence, Review, ReviewItem
 
@@ -23,8 +21,8 @@ class Decision(TextChoices):
     The decision applies to an unfinished export or to a scheduled run that was missed.
     """
 
-    SEND = "send", gettext_lazy("Send")
-    DROP = "drop", gettext_lazy("Do not send")
+    SEND = "send", "Send"
+    DROP = "drop", "Do not send"
 
 
 class DecisionsForm(forms.Form):
@@ -35,10 +33,10 @@ class DecisionsForm(forms.Form):
     """
 
     others = forms.ChoiceField(
-        label=gettext_lazy("Rows left undecided above"),
+        label="Rows left undecided above",
         choices=[
-            ("", gettext_lazy("Decide later")),
-            (Decision.SEND.value, gettext_lazy("Send those marked “No file now”")),
+            ("", "Decide later"),
+            (Decision.SEND.value, "Send those marked “No file now”"),
             (Decision.DROP.value, Decision.DROP.label),
         ],
         required=False,
@@ -50,10 +48,10 @@ class DecisionsForm(forms.Form):
         for item in items:
             allowed = [Decision.DROP] if item.file else list(Decision)
             self.fields[str(item.export_id)] = forms.ChoiceField(
-                label=_("Decision on %s") % item.export_id,
-                choices=[("", _("Undecided")), *((each.value, each.label) for each in allowed)],
+                label=f"Decision on {item.export_id}",
+                choices=[("", "Undecided"), *((each.value, each.label) for each in allowed)],
                 required=False,
-                error_messages={"invalid_choice": _("The partner already has this file. Choose “Do not send”.")},
+                error_messages={"invalid_choice": "The partner already has this file. Choose “Do not send”."},
             )
 
     def rows(self) -> list[tuple[ReviewItem, forms.BoundField]]:
@@ -82,29 +80,29 @@ class FinishForm(forms.Form):
     number.
     """
 
-    cancellations = forms.BooleanField(label=gettext_lazy("Cancellations and pauses are entered again"))
-    privacy_requests = forms.BooleanField(label=gettext_lazy("Privacy requests are entered again"))
-    imports = forms.BooleanField(label=gettext_lazy("Contact imports and edits are repeated"))
-    contracts = forms.BooleanField(label=gettext_lazy("Contract and schedule changes are made again"))
-    access = forms.BooleanField(label=gettext_lazy("Revoked API tokens and user access are revoked again"))
-    deltas = forms.BooleanField(label=gettext_lazy("Delta partners will replace their lists with the next file"))
+    cancellations = forms.BooleanField(label="Cancellations and pauses are entered again")
+    privacy_requests = forms.BooleanField(label="Privacy requests are entered again")
+    imports = forms.BooleanField(label="Contact imports and edits are repeated")
+    contracts = forms.BooleanField(label="Contract and schedule changes are made again")
+    access = forms.BooleanField(label="Revoked API tokens and user access are revoked again")
+    deltas = forms.BooleanField(label="Delta partners will replace their lists with the next file")
     reason = forms.CharField(
-        label=gettext_lazy("What happened"),
-        help_text=gettext_lazy("Saved permanently in the audit log."),
+        label="What happened",
+        help_text="Saved permanently in the audit log.",
         max_length=500,
     )
 
     def __init__(self, review: Review, data: QueryDict | None = None) -> None:
         super().__init__(data)
         if names := ", ".join(destination.name for destination in review.delta_destinations):
-            help_text = _("Baselines start empty for %s: the next file has every contact and no removal rows.")
+            help_text = "Baselines start empty for %s: the next file has every contact and no removal rows."
             self.fields["deltas"].help_text = help_text % names
         else:
             del self.fields["deltas"]
         self._sequences = {f"next-{each.destination.id}-{each.day}": each for each in review.sequences}
         for name, sequence in self._sequences.items():
             self.fields[name] = forms.IntegerField(
-                label=_("Next number for %s") % sequence.destination.name,
+                label=f"Next number for {sequence.destination.name}",
                 initial=sequence.min_next_number,
                 min_value=sequence.min_next_number,
                 max_value=MAX_SEQUENCE_NUMBER,

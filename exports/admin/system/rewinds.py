@@ -9,8 +9,6 @@ from django.core.exceptions import BadRequest
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.urls import reverse
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
 from exports.access import TenantScope, actor_name
 from exports.actions.review_rewind import ReviewError, drop_item, find_blockers, finish_review, send_item
@@ -42,17 +40,15 @@ def list_open_rewind(request: HttpRequest, _scope: TenantScope) -> Iterator[Atte
     """
     rewind = find_open_rewind()
     if rewind is not None and may_review(request):
-        summary = _("All exports are frozen until the restore or failover is reviewed.")
-        yield AttentionItem(
-            "red", _("Frozen"), _("Database"), summary, rewind.detected_at, _("Review"), reverse("admin:rewind")
-        )
+        summary = "All exports are frozen until the restore or failover is reviewed."
+        yield AttentionItem("red", "Frozen", "Database", summary, rewind.detected_at, "Review", reverse("admin:rewind"))
 
 
 class RewindReviewView(ConsoleView):
     """The page for reviewing a database rewind. It handles the actions `scan`, `decide` and `finish`."""
 
     template_name = "admin/exports/rewind.html"
-    title = gettext_lazy("Database rewind")
+    title = "Database rewind"
 
     def has_permission(self) -> bool:
         """Return whether the user may review a rewind, which requires `change_hold` and access to all tenants."""
@@ -89,7 +85,7 @@ class RewindReviewView(ConsoleView):
         """
         review = self.review
         if review is None or request.POST.get("rewind") != str(review.rewind.pk):
-            messages.error(request, _("That review has ended or was superseded. Nothing was changed."))
+            messages.error(request, "That review has ended or was superseded. Nothing was changed.")
             return redirect("admin:rewind")
         actions = {"scan": self._scan, "decide": self._decide, "finish": self._finish}
         action = actions.get(request.POST.get("step", ""))
@@ -115,7 +111,7 @@ class RewindReviewView(ConsoleView):
                 saved += 1
         except ReviewError as error:
             messages.error(self.request, str(error))
-        messages.info(self.request, _("Decisions saved: %d.") % saved)
+        messages.info(self.request, f"Decisions saved: {saved}.")
         return redirect("admin:rewind")
 
     def _finish(self, review: Review) -> HttpResponse:
@@ -127,6 +123,6 @@ class RewindReviewView(ConsoleView):
             except ReviewError as error:
                 form.add_error(None, str(error))
             else:
-                messages.success(self.request, _("The review is finished. Exports resume within seconds."))
+                messages.success(self.request, "The review is finished. Exports resume within seconds.")
                 return redirect("admin:index")
         return self.render_to_response(self.get_context_data(form=form, finish=form), status=400)

@@ -16,8 +16,6 @@ from django.shortcuts import get_object_or_404, redirect
 from django.urls import URLPattern, path, reverse
 from django.utils.decorators import method_decorator
 from django.utils.safestring import SafeString
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
 from exports.access import can_approve, get_grantable_scopes
 from exports.admin.access import audit, current_user, tenant_scope
@@ -60,12 +58,12 @@ class ClientForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the ty
         self.fields["name"].disabled = self.instance.pk is not None
         self.fields["tenants"] = forms.ModelMultipleChoiceField(
             tenants,
-            label=_("Tenants"),
+            label="Tenants",
             widget=forms.CheckboxSelectMultiple,
             initial=tenants if len(tenants) == 1 else None,
         )
         self.fields["scopes"] = forms.MultipleChoiceField(
-            label=_("Scopes"),
+            label="Scopes",
             choices=[(scope.value, scope.label) for scope in get_grantable_scopes(current_user(request))],
             widget=forms.CheckboxSelectMultiple,
         )
@@ -86,7 +84,7 @@ class BaseClientView(ConsoleFormView):
 
     def get_breadcrumbs(self) -> Breadcrumbs:
         return [
-            (_("API clients"), reverse("admin:exports_client_changelist")),
+            ("API clients", reverse("admin:exports_client_changelist")),
             (self.client.name, reverse("admin:exports_client_change", args=[self.client.id])),
         ]
 
@@ -97,10 +95,10 @@ class AddClientView(ConsoleFormView):
 
     permission_required = "exports.add_client"
     form_class = ClientForm
-    title = gettext_lazy("Add an API client")
+    title = "Add an API client"
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        return [(_("API clients"), reverse("admin:exports_client_changelist"))]
+        return [("API clients", reverse("admin:exports_client_changelist"))]
 
     def get_form_kwargs(self) -> dict[str, Any]:
         """Pass the request to the form, which offers only the tenants and scopes that the user may grant."""
@@ -143,7 +141,7 @@ class ClientView(BaseClientView):
         The form warns that adding a scope or a tenant revokes the client's existing tokens.
         """
         form: forms.BaseForm = super().get_form(form_class)
-        form.fields["scopes"].help_text = _("Adding a scope or a tenant revokes the client's existing tokens.")
+        form.fields["scopes"].help_text = "Adding a scope or a tenant revokes the client's existing tokens."
         return form
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
@@ -166,11 +164,11 @@ class ClientView(BaseClientView):
                 # The issuer of an existing token may not be entitled to the additional access.
                 self.client.tokens.all().delete()
                 audit_client(self.request, "Revoked all tokens", self.client, "The client gained a tenant or scope.")
-                messages.warning(self.request, _("The client's tokens were revoked. Issue a new token."))
+                messages.warning(self.request, "The client's tokens were revoked. Issue a new token.")
             self.client.save(update_fields=["scopes", "is_active"])
             self.client.tenants.set(tenants)
             audit_client(self.request, "Changed API client", self.client, _describe(self.client))
-        messages.success(self.request, _("Saved {}.").format(self.client))
+        messages.success(self.request, f"Saved {self.client}.")
         return redirect("admin:exports_client_change", self.client.id)
 
     def _gains_access(self, form: ClientForm) -> bool:
@@ -189,16 +187,16 @@ class TokenForm(ActionForm):
 
     request_id = hidden_uuid()
     days = forms.IntegerField(
-        label=gettext_lazy("Valid for (days)"),
+        label="Valid for (days)",
         initial=365,
         min_value=1,
         max_value=3_650,
-        help_text=gettext_lazy("Existing tokens stay valid, so you can rotate them without downtime."),
+        help_text="Existing tokens stay valid, so you can rotate them without downtime.",
     )
     may_replace = forms.BooleanField(
-        label=gettext_lazy("This token may replace exports in my name"),
+        label="This token may replace exports in my name",
         required=False,
-        help_text=gettext_lazy("You must be a replacement approver. The history names both you and the client."),
+        help_text="You must be a replacement approver. The history names both you and the client.",
     )
 
 
@@ -211,8 +209,8 @@ class IssueTokenView(BaseClientView):
     """
 
     form_class = TokenForm
-    title = gettext_lazy("Issue a token")
-    submit_label = gettext_lazy("Issue token")
+    title = "Issue a token"
+    submit_label = "Issue token"
 
     def has_permission(self) -> bool:
         """Allow only users who have at least as much access as the API client.
@@ -233,7 +231,7 @@ class IssueTokenView(BaseClientView):
         """Issue the API token and show it once."""
         approver = current_user(self.request) if form.cleaned_data.get("may_replace") else None
         if approver and not can_approve(approver, [tenant.id for tenant in self.client.tenants.all()]):
-            form.add_error("may_replace", _("You are not a replacement approver. An approver must issue this token."))
+            form.add_error("may_replace", "You are not a replacement approver. An approver must issue this token.")
             return self.form_invalid(form)
         days = form.cleaned_data["days"]
         with transaction.atomic():
@@ -246,13 +244,13 @@ class IssueTokenView(BaseClientView):
             binding = f" Replaces exports as {approver}." if approver else ""
             audit_client(self.request, "Issued token", self.client, f"{token[:8]}…, valid for {days} days.{binding}")
         notes = (
-            _("Store it securely: anyone who has it can act as this client."),
-            _("Send it with each request, in the header “Authorization: Token …”."),
+            "Store it securely: anyone who has it can act as this client.",
+            "Send it with each request, in the header “Authorization: Token …”.",
         )
         return render_page(
             self.request,
             "admin/exports/shown_once.html",
-            _("New token"),
+            "New token",
             self.get_breadcrumbs(),
             secret=token,
             notes=notes,
@@ -260,8 +258,8 @@ class IssueTokenView(BaseClientView):
         )
 
     def _render_duplicate(self) -> HttpResponse:
-        text = _("This form was submitted twice. One token was issued, and it cannot be shown again.")
-        notice = Notice("amber", text, links=((_("Revoke it, or issue another"), self.get_cancel_url()),))
+        text = "This form was submitted twice. One token was issued, and it cannot be shown again."
+        notice = Notice("amber", text, links=(("Revoke it, or issue another", self.get_cancel_url()),))
         return render_notice(self.request, self.get_title(), self.get_breadcrumbs(), notice, status=409)
 
 
@@ -272,23 +270,23 @@ class RevokeTokenView(BaseClientView):
     """
 
     form_class = forms.Form
-    submit_label = gettext_lazy("Revoke token")
+    submit_label = "Revoke token"
     is_dangerous = True
-    extra_context = {"effects": [gettext_lazy("Requests with this token are rejected immediately.")]}
+    extra_context = {"effects": ["Requests with this token are rejected immediately."]}
 
     @cached_property
     def token(self) -> ClientToken:
         return get_object_or_404(self.client.tokens, prefix=self.kwargs["prefix"])
 
     def get_title(self) -> str:
-        return _("Revoke token {}").format(self.token)
+        return f"Revoke token {self.token}"
 
     def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature
         """Revoke the API token by deleting it."""
         with transaction.atomic():
             self.token.delete()
             audit_client(self.request, "Revoked token", self.client, str(self.token))
-        messages.success(self.request, _("Revoked token {}").format(self.token))
+        messages.success(self.request, f"Revoked token {self.token}")
         return redirect(self.get_cancel_url())
 
 
@@ -298,7 +296,7 @@ class ClientAdmin(ConsoleAdmin):
     keyset = Keyset(("name",), descending=False)
     tenant_path = "tenants"
     fields = list_display = ("name", "status", "scope_list", "last_request")
-    empty_text = gettext_lazy("No API clients yet. Add one to let another system use the REST API.")
+    empty_text = "No API clients yet. Add one to let another system use the REST API."
 
     def get_urls(self) -> list[URLPattern]:
         """Return the URL patterns for adding and editing API clients, and for issuing and revoking their tokens."""
@@ -320,20 +318,20 @@ class ClientAdmin(ConsoleAdmin):
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
         """Return links to the API reference and, if the user has permission, the "Add an API client" page."""
         may_add = request.user.has_perm("exports.add_client")
-        add = [(_("Add an API client"), reverse("admin:exports_client_add"))] if may_add else []
-        return [(_("API reference"), reverse("api:docs")), *add]
+        add = [("Add an API client", reverse("admin:exports_client_add"))] if may_add else []
+        return [("API reference", reverse("api:docs")), *add]
 
-    @admin.display(description=gettext_lazy("status"))
+    @admin.display(description="status")
     def status(self, client: Client) -> SafeString:
         """Show whether the API client is active."""
         return render_active_badge(is_active=client.is_active)
 
-    @admin.display(description=gettext_lazy("scopes"))
+    @admin.display(description="scopes")
     def scope_list(self, client: Client) -> str:
         """List the client's scopes."""
         return ", ".join(client.scopes)
 
-    @admin.display(description=gettext_lazy("last request"))
+    @admin.display(description="last request")
     def last_request(self, client: Any) -> SafeString | str:
         """Show the time of the client's most recent request with any token."""
-        return _("Never") if client.used_at is None else time_tag(client.used_at)
+        return "Never" if client.used_at is None else time_tag(client.used_at)

@@ -6,8 +6,6 @@ from django import forms
 from django.conf import settings
 from django.contrib.auth.models import Group, User
 from django.core.exceptions import ValidationError
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
 from exports.access import ROLE_SUMMARIES, find_tenant_scope
 from exports.actions.team import Access, get_grantable_roles
@@ -32,20 +30,20 @@ class AccessForm(forms.Form):
         tenants = find_tenant_scope(user).narrow(Tenant.objects.all(), "id")
         self.fields["roles"] = RolesField(
             get_grantable_roles(user),
-            label=_("Roles"),
-            help_text="" if user.is_superuser else _("You can grant only the roles that you have yourself."),
+            label="Roles",
+            help_text="" if user.is_superuser else "You can grant only the roles that you have yourself.",
         )
         self.fields["tenants"] = forms.ModelMultipleChoiceField(
             tenants,
-            label=_("Tenants"),
+            label="Tenants",
             widget=forms.CheckboxSelectMultiple,
             initial=tenants if len(tenants) == 1 else None,
         )
         if user.is_superuser:
             self.fields["is_owner"] = forms.BooleanField(
-                label=_("Owner"),
+                label="Owner",
                 required=False,
-                help_text=_("Owners have every permission in every tenant, add tenants, and recover accounts."),
+                help_text="Owners have every permission in every tenant, add tenants, and recover accounts.",
             )
 
     @property
@@ -65,10 +63,10 @@ class MemberForm(AccessForm):
         # A user who has lost every role or tenant must still be editable, at least to be deactivated.
         self.fields["roles"].required = self.fields["tenants"].required = False
         self.fields["is_active"] = forms.BooleanField(
-            label=_("Active"),
+            label="Active",
             required=False,
             initial=member.is_active,
-            help_text=_("Inactive users cannot sign in. Users are never deleted, because the audit log names them."),
+            help_text="Inactive users cannot sign in. Users are never deleted, because the audit log names them.",
         )
         for name in self.fields.keys() & {"is_owner", "is_active"}:
             self.fields[name].disabled = user == member
@@ -80,13 +78,13 @@ class EmailForm(forms.Form):
     Addresses must be unique, because password reset and single sign-on look up users by address.
     """
 
-    email = forms.EmailField(label=gettext_lazy("Email address"), max_length=254)
+    email = forms.EmailField(label="Email address", max_length=254)
 
     def clean_email(self) -> str:
         """Reject an email address that another account already uses."""
         email: str = self.cleaned_data["email"]
         if User.objects.filter(email__iexact=email).exists():
-            raise ValidationError(_("This address already has an account. An owner can edit it on the Team page."))
+            raise ValidationError("This address already has an account. An owner can edit it on the Team page.")
         return email
 
 
@@ -97,8 +95,8 @@ class InvitationForm(AccessForm, EmailForm):
         super().__init__(*args, **kwargs)
         if settings.HAS_MAIL_SERVER:
             self.fields["send_email"] = forms.BooleanField(
-                label=_("Send the invitation by email"),
+                label="Send the invitation by email",
                 required=False,
                 initial=True,
-                help_text=_("The next page also shows a link that you can copy."),
+                help_text="The next page also shows a link that you can copy.",
             )

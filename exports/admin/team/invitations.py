@@ -15,8 +15,6 @@ from django.template.loader import render_to_string
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.decorators import method_decorator
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
 from exports.access import TenantScope
 from exports.actions import team
@@ -50,11 +48,11 @@ class InviteView(ConsoleFormView):
 
     permission_required = "exports.add_membership"
     form_class = InvitationForm
-    title = gettext_lazy("Invite a colleague")
-    submit_label = gettext_lazy("Create invitation")
+    title = "Invite a colleague"
+    submit_label = "Create invitation"
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        return [(_("Team"), reverse("admin:team"))]
+        return [("Team", reverse("admin:team"))]
 
     def get_form_kwargs(self) -> dict[str, Any]:
         """Pass the current user to the form, which offers only the roles and tenants that this user may grant."""
@@ -71,12 +69,12 @@ class InviteView(ConsoleFormView):
         context = {"invitation": invitation, "link": _make_link(self.request, invitation, is_emailed=True)}
         body = render_to_string("account/email/invitation.txt", context)
         try:
-            send_mail(_("You are invited to Contact exports"), body, None, [invitation.email])
+            send_mail("You are invited to Contact exports", body, None, [invitation.email])
         except OSError as error:
             logger.warning("invitation_not_sent", extra={"error": type(error).__name__})
-            messages.warning(self.request, _("The email could not be sent. Copy the link below, or check MAIL_URL."))
+            messages.warning(self.request, "The email could not be sent. Copy the link below, or check MAIL_URL.")
         else:
-            messages.success(self.request, _("Sent the invitation to {}.").format(invitation.email))
+            messages.success(self.request, f"Sent the invitation to {invitation.email}.")
 
 
 @method_decorator(reauthentication_required, name="get")
@@ -95,10 +93,10 @@ class InvitationView(ConsoleView):
         return get_object_or_404(find_invitations(tenant_scope(self.request)), id=self.kwargs["invitation_id"])
 
     def get_title(self) -> str:
-        return _("Invitation for {}").format(self.invitation.email)
+        return f"Invitation for {self.invitation.email}"
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        return [(_("Team"), reverse("admin:team"))]
+        return [("Team", reverse("admin:team"))]
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add the invitation and its link to the context."""
@@ -109,5 +107,5 @@ class InvitationView(ConsoleView):
     def post(self, request: HttpRequest, **kwargs: Any) -> HttpResponse:  # noqa: ARG002 - the framework's signature
         """Revoke the invitation."""
         team.revoke_invitation(current_user(request), self.invitation)
-        messages.success(request, _("Revoked the invitation for {}.").format(self.invitation.email))
+        messages.success(request, f"Revoked the invitation for {self.invitation.email}.")
         return redirect("admin:team")

@@ -14,8 +14,6 @@ from django.http import HttpResponse
 from django.shortcuts import get_object_or_404, redirect
 from django.urls import reverse
 from django.utils.decorators import method_decorator
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
 from exports.access import TenantScope
 from exports.actions import team
@@ -47,7 +45,7 @@ class TeamView(ConsoleView):
 
     permission_required = "exports.view_membership"
     template_name = "admin/team/list.html"
-    title = gettext_lazy("Team")
+    title = "Team"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add the pending invitations and one page of users to the context."""
@@ -70,7 +68,7 @@ class BaseMemberView(ConsoleFormView):
         return get_object_or_404(find_members(tenant_scope(self.request)), id=self.kwargs["user_id"])
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        return [(_("Team"), reverse("admin:team")), (self.member.username, self.get_cancel_url())]
+        return [("Team", reverse("admin:team")), (self.member.username, self.get_cancel_url())]
 
     def get_cancel_url(self) -> str:
         return reverse("admin:team_member", args=[self.member.id])
@@ -109,7 +107,7 @@ class MemberView(BaseMemberView):
         except team.UnconfirmedAccountError as error:
             form.add_error(None, str(error))
             return self.form_invalid(form)
-        messages.success(self.request, _("Saved the access of {}.").format(self.member))
+        messages.success(self.request, f"Saved the access of {self.member}.")
         return redirect("admin:team")
 
 
@@ -120,21 +118,21 @@ class RemoveMemberView(BaseMemberView):
     """
 
     permission_required = "exports.delete_membership"
-    title = gettext_lazy("Remove from your tenants")
-    submit_label = gettext_lazy("Remove user")
+    title = "Remove from your tenants"
+    submit_label = "Remove user"
     is_dangerous = True
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Extend the template context with a message that describes the effect of removing the member."""
         names = ", ".join(membership.tenant.name for membership in self.member.memberships.all())
-        effect = _("{} is removed from {}. An owner can undo this.").format(self.member, names)
+        effect = f"{self.member} is removed from {names}. An owner can undo this."
         return super().get_context_data(effects=[effect], **kwargs)
 
     def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature
         """Remove the team member from each tenant that the current user can also access."""
         tenants = [membership.tenant for membership in self.member.memberships.all()]
         team.remove_from_tenants(current_user(self.request), self.member, tenants)
-        messages.success(self.request, _("Removed {}.").format(self.member))
+        messages.success(self.request, f"Removed {self.member}.")
         return redirect("admin:team")
 
 
@@ -143,8 +141,8 @@ class ChangeEmailView(BaseMemberView):
 
     permission_required = team.RECOVER_ACCOUNTS
     form_class = EmailForm
-    title = gettext_lazy("Change email address")
-    extra_context = {"effects": [gettext_lazy("First verify that the owner of the address controls this account.")]}
+    title = "Change email address"
+    extra_context = {"effects": ["First verify that the owner of the address controls this account."]}
 
     def get_initial(self) -> dict[str, Any]:
         """Prefill the form with the invited email address if the member's account is still unconfirmed."""
@@ -161,16 +159,16 @@ class RecoveryForm(forms.Form):
     """The form for choosing which of a user's credentials to reset."""
 
     credentials = forms.MultipleChoiceField(
-        label=gettext_lazy("What should be reset?"),
-        help_text=gettext_lazy("Verify the user's identity first. They are signed out on all devices."),
+        label="What should be reset?",
+        help_text="Verify the user's identity first. They are signed out on all devices.",
         widget=forms.CheckboxSelectMultiple,
         choices=[
-            (team.Credential.PASSWORD, gettext_lazy("Password: disable it and create a reset link")),
+            (team.Credential.PASSWORD, "Password: disable it and create a reset link"),
             (
                 team.Credential.TWO_FACTOR,
-                gettext_lazy("Two-factor authentication: remove all devices and recovery codes"),
+                "Two-factor authentication: remove all devices and recovery codes",
             ),
-            (team.Credential.SINGLE_SIGN_ON, gettext_lazy("Single sign-on: unlink the company account")),
+            (team.Credential.SINGLE_SIGN_ON, "Single sign-on: unlink the company account"),
         ],
     )
 
@@ -180,7 +178,7 @@ class RecoverAccountView(BaseMemberView):
 
     permission_required = team.RECOVER_ACCOUNTS
     form_class = RecoveryForm
-    title = submit_label = gettext_lazy("Recover account")
+    title = submit_label = "Recover account"
     is_dangerous = True
 
     def form_valid(self, form: RecoveryForm) -> HttpResponse:
@@ -192,14 +190,14 @@ class RecoverAccountView(BaseMemberView):
         owner = current_user(self.request)
         member = team.recover_account(owner, self.member, credentials, session_key=self.request.session.session_key)
         if team.Credential.PASSWORD not in credentials:
-            messages.success(self.request, _("Reset the credentials of {}.").format(self.member))
+            messages.success(self.request, f"Reset the credentials of {self.member}.")
             return redirect(self.get_cancel_url())
         return render_page(
             self.request,
             "admin/exports/shown_once.html",
-            _("Password reset link"),
+            "Password reset link",
             self.get_breadcrumbs(),
             secret=make_reset_link(self.request, member),
-            notes=[_("Send this link to {} privately. It works once, within one hour.").format(self.member)],
+            notes=[f"Send this link to {self.member} privately. It works once, within one hour."],
             back=self.get_cancel_url(),
         )

@@ -18,7 +18,6 @@ from django.urls import reverse, reverse_lazy
 from django.utils.decorators import method_decorator
 from django.utils.encoding import force_bytes
 from django.utils.http import urlsafe_base64_encode
-from django.utils.translation import gettext as _
 
 from exports.actions import team
 from exports.admin.access import public_url
@@ -45,7 +44,7 @@ class RequestResetView(views.PasswordResetView):
     def form_valid(self, form: PasswordResetForm) -> HttpResponse:
         """Look up the address and send the link in the background."""
         _mail_threads.submit(_send_reset_link, form, public_url(self.request, ""))
-        messages.info(self.request, _("If this address has an account, a reset link is on its way."))
+        messages.info(self.request, "If this address has an account, a reset link is on its way.")
         return redirect("account_login")
 
 
@@ -82,5 +81,5 @@ class SetPasswordView(views.PasswordResetConfirmView):
     def form_valid(self, form: "SetPasswordForm[User]") -> HttpResponse:
         """Save the password."""
         response = super().form_valid(form)
-        messages.success(self.request, _("Your password has been changed. Sign in as {}.").format(form.user))
+        messages.success(self.request, f"Your password has been changed. Sign in as {form.user}.")
         return response

@@ -13,8 +13,6 @@ from django.http import HttpRequest, HttpResponse, HttpResponseBase
 from django.shortcuts import render
 from django.utils.decorators import method_decorator
 from django.utils.text import slugify
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 from django.views.decorators.cache import never_cache
 from django.views.decorators.debug import sensitive_post_parameters
 from django.views.generic import FormView
@@ -31,9 +29,9 @@ class AccountForm(UserCreationForm):  # type: ignore[type-arg] # generic to the 
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["username"].help_text = _("Identifies you in the audit log. It cannot be changed.")
+        self.fields["username"].help_text = "Identifies you in the audit log. It cannot be changed."
         self.fields["username"].widget.attrs.pop("autofocus")
-        self.fields["password1"].help_text = _("At least 12 characters.")
+        self.fields["password1"].help_text = "At least 12 characters."
         self.fields["password2"].help_text = ""
 
 
@@ -41,11 +39,11 @@ class SetupForm(AccountForm):
     """The form that creates the first user and the first tenant."""
 
     organization = forms.CharField(
-        label=gettext_lazy("Organization"),
+        label="Organization",
         max_length=200,
-        help_text=gettext_lazy("Your first tenant: the company or brand whose contacts you export."),
+        help_text="Your first tenant: the company or brand whose contacts you export.",
     )
-    email = forms.EmailField(label=gettext_lazy("Email address"), max_length=254)
+    email = forms.EmailField(label="Email address", max_length=254)
     allows_self_approval = make_self_approval_field()
 
     class Meta:

@@ -9,7 +9,6 @@ from allauth.socialaccount.models import SocialAccount, SocialLogin
 from django.contrib.auth.models import User
 from django.http import HttpRequest
 from django.shortcuts import render
-from django.utils.translation import gettext as _
 
 from exports.access import actor_name
 from exports.actions.team import lock_team
@@ -35,15 +34,15 @@ class SingleSignOnAdapter(DefaultSocialAccountAdapter):
             return
         email = next((address.email for address in sociallogin.email_addresses if address.verified), None)
         if not email:
-            _reject(request, _("Your identity provider did not send a verified email address."))
+            _reject(request, "Your identity provider did not send a verified email address.")
         with lock_team():
             users = list(User.objects.filter(email__iexact=email, is_active=True))
             # PostgreSQL's case folding also matches look-alike letters, such as a dotless i.
             if [user.email.lower() for user in users] != [email.lower()]:
-                _reject(request, _("No account matches your email address. Accept an invitation first."))
+                _reject(request, "No account matches your email address. Accept an invitation first.")
             (user,) = users
             if SocialAccount.objects.filter(user=user).exists():
-                _reject(request, _("This address is linked to a different company account. Ask an owner to unlink it."))
+                _reject(request, "This address is linked to a different company account. Ask an owner to unlink it.")
             sociallogin.connect(request, user)
             AuditEntry.objects.record(actor_name(user), "Linked single sign-on", user)
 

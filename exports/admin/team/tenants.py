@@ -11,8 +11,6 @@ from django.shortcuts import get_object_or_404, redirect
 from django.urls import reverse
 from django.utils.decorators import method_decorator
 from django.utils.safestring import SafeString
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
 from exports.actions import team
 from exports.admin.access import current_user, tenant_scope
@@ -32,9 +30,9 @@ def make_self_approval_field() -> forms.BooleanField:
     of an export that they reconciled themselves.
     """
     return forms.BooleanField(
-        label=gettext_lazy("Allow self-approval"),
+        label="Allow self-approval",
         required=False,
-        help_text=gettext_lazy(
+        help_text=(
             "For one-person teams. Otherwise a second administrator approves each partner contract,"
             " and nobody can correct an outcome that they reconciled."
             " This choice and every self-approval are saved in the audit log."
@@ -50,10 +48,10 @@ class TenantForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the ty
     class Meta:
         model = Tenant
         fields = ("name", "slug", "allows_self_approval", "is_active")
-        labels = {"is_active": gettext_lazy("Active")}
+        labels = {"is_active": "Active"}
         help_texts = {
-            "slug": gettext_lazy("Identifies the tenant in commands and in the API. It cannot be changed."),
-            "is_active": gettext_lazy("Exports of an inactive tenant are rejected. To delay them, pause it instead."),
+            "slug": "Identifies the tenant in commands and in the API. It cannot be changed.",
+            "is_active": "Exports of an inactive tenant are rejected. To delay them, pause it instead.",
         }
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -74,10 +72,10 @@ class TenantFormView(ConsoleFormView):
         return get_object_or_404(tenants, id=self.kwargs["tenant_id"]) if self.kwargs else None
 
     def get_title(self) -> str:
-        return _("Edit tenant") if self.instance else _("Add a tenant")
+        return "Edit tenant" if self.instance else "Add a tenant"
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        return [(_("Tenants"), reverse("admin:exports_tenant_changelist"))]
+        return [("Tenants", reverse("admin:exports_tenant_changelist"))]
 
     def get_form_kwargs(self) -> dict[str, Any]:
         """Pass the tenant that is being edited, if any, to the form as `instance`."""
@@ -104,7 +102,7 @@ class TenantAdmin(ConsoleAdmin):
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
         """Return the "Add a tenant" link, if the current user may add tenants."""
-        return [(_("Add a tenant"), reverse("admin:tenant_new"))] if request.user.has_perm("exports.add_tenant") else []
+        return [("Add a tenant", reverse("admin:tenant_new"))] if request.user.has_perm("exports.add_tenant") else []
 
     def links(self, request: HttpRequest, obj: Tenant) -> list[tuple[str, str]]:
         """Return the links for listing a tenant's exports, pausing or resuming the tenant, and editing it."""
@@ -113,15 +111,15 @@ class TenantAdmin(ConsoleAdmin):
             *hold_links(request, tenant_id=obj.id, destination_id=None),
         ]
         if request.user.has_perm("exports.change_tenant"):
-            links.append((_("Edit"), reverse("admin:tenant_edit", args=[obj.id])))
+            links.append(("Edit", reverse("admin:tenant_edit", args=[obj.id])))
         return links
 
-    @admin.display(description=gettext_lazy("status"))
+    @admin.display(description="status")
     def status(self, tenant: Tenant) -> SafeString:
         """Show whether the tenant is active."""
         return render_active_badge(is_active=tenant.is_active)
 
-    @admin.display(description=gettext_lazy("contract approval"))
+    @admin.display(description="contract approval")
     def approval(self, tenant: Tenant) -> str:
         """Show who may approve the tenant's contracts."""
-        return _("Self-approval is allowed") if tenant.allows_self_approval else _("By a second administrator")
+        return "Self-approval is allowed" if tenant.allows_self_approval else "By a second administrator"

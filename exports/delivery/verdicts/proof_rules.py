@@ -92,11 +92,6 @@ class Rule:
     verdict: Verdict
 
 
-def gettext_noop(text: str) -> str:
-    """Mark a message for `makemessages` without importing Django. The caller translates it."""
-    return text
-
-
 def _completed(name: str, proof: Proof, reason: str, applies: Callable[[Facts], bool]) -> Rule:
     return Rule(name, applies, Verdict(Conclusion.COMPLETED, proof, reason))
 
@@ -152,37 +147,37 @@ RULES: Final = (
     _not_delivered(
         "never published",
         Proof.NOT_PUBLISHED,
-        gettext_noop("The attempt ended before it published the file."),
+        "The attempt ended before it published the file.",
         lambda facts: not facts.announced,
     ),
     _completed(
         "accepted, not visible",
         Proof.RESPONSE,
-        gettext_noop("The server accepted the file, which the contract takes as proof."),
+        "The server accepted the file, which the contract takes as proof.",
         lambda facts: facts.reply is Reply.ACCEPTED and _is_invisible(facts) and facts.accepted_is_delivered,
     ),
     _completed(
         "same content",
         Proof.CONTENT,
-        gettext_noop("The file is in the partner's folder with the right content."),
+        "The file is in the partner's folder with the right content.",
         lambda facts: facts.after is After.OURS_BY_CONTENT and facts.before is not Before.UNKNOWN,
     ),
     _completed(
         "same size",
         Proof.SIZE,
-        gettext_noop("The file is in the partner's folder with the right size, and the name was free before."),
+        "The file is in the partner's folder with the right size, and the name was free before.",
         lambda facts: facts.after is After.OURS_BY_SIZE and facts.before is Before.FREE and not _is_refused(facts),
     ),
     _completed(
         "accepted and collected",
         Proof.TAKEN,
-        gettext_noop("The server accepted the file, and the partner has collected it."),
+        "The server accepted the file, and the partner has collected it.",
         lambda facts: facts.reply is Reply.ACCEPTED and _is_missing_under_both_names(facts),
     ),
     _completed(
         "immediate pickup",
         Proof.TAKEN,
-        gettext_noop("The file was renamed and is gone: this partner collects files immediately."),
+        "The file was renamed and is gone: this partner collects files immediately.",
         lambda facts: (
             _is_missing_under_both_names(facts)
             and facts.immediate_pickup
@@ -193,7 +188,7 @@ RULES: Final = (
     _not_delivered(
         "refused",
         Proof.REFUSED,
-        gettext_noop("The server refused to publish the file, and nothing has changed in the partner's folder."),
+        "The server refused to publish the file, and nothing has changed in the partner's folder.",
         lambda facts: facts.reply is not Reply.NO_RESPONSE and is_unpublished(facts),
     ),
 )
@@ -220,7 +215,7 @@ def is_unpublished(facts: Facts) -> bool:
 UNPROVEN: Final = Verdict(
     Conclusion.OUTCOME_UNKNOWN,
     Proof.NONE,
-    gettext_noop("Nothing shows whether the file arrived. Only the partner can tell."),
+    "Nothing shows whether the file arrived. Only the partner can tell.",
 )
 _INCOMPLETE: Final = replace(UNPROVEN, reason="Some evidence was deleted after the retention period, or is unreadable.")
 
@@ -272,10 +267,10 @@ def _explain_not_delivered(case: Case, verdict: Verdict) -> Verdict:
     """
     obstacles = {each.reason for each in case.evidence if isinstance(each, NotPublished)}
     if NotPublishedReason.ORIGINAL_DELIVERED in obstacles:
-        reason = gettext_noop("The original export had already delivered this file. Nothing was sent.")
+        reason = "The original export had already delivered this file. Nothing was sent."
         return Verdict(Conclusion.ORIGINAL_DELIVERED, verdict.proof, reason)
     if NotPublishedReason.NAME_TAKEN in obstacles:
-        reason = gettext_noop("The partner's folder already has a file of this name. Nothing was sent.")
+        reason = "The partner's folder already has a file of this name. Nothing was sent."
         return Verdict(Conclusion.FINAL_NAME_OCCUPIED, verdict.proof, reason)
     causes = [each.text for each in case.evidence if isinstance(each, NotPublished | Interrupted) and each.text]
     return replace(verdict, reason=f"{verdict.reason} {causes[-1]}") if causes else verdict
@@ -314,18 +309,16 @@ def _apply_partner_responses(case: Case, observed: Verdict) -> Verdict:
     claimed = received or any(each.received for each in statements)
     published = observed.proof is not Proof.NOT_PUBLISHED
     if any(not each.accepted for each in acknowledged):
-        return replace(UNPROVEN, reason=gettext_noop("The partner rejected the file. Ask what happened to it."))
+        return replace(UNPROVEN, reason="The partner rejected the file. Ask what happened to it.")
     if claimed and (denied or not published):
-        return replace(UNPROVEN, reason=gettext_noop("The partner's statements and our records contradict each other."))
+        return replace(UNPROVEN, reason="The partner's statements and our records contradict each other.")
     if received:
-        return Verdict(Conclusion.COMPLETED, Proof.ACKNOWLEDGMENT, gettext_noop("The partner acknowledged the file."))
+        return Verdict(Conclusion.COMPLETED, Proof.ACKNOWLEDGMENT, "The partner acknowledged the file.")
     if identified:
-        return Verdict(
-            Conclusion.COMPLETED, Proof.STATEMENT, gettext_noop("The partner confirmed that it has this file.")
-        )
+        return Verdict(Conclusion.COMPLETED, Proof.STATEMENT, "The partner confirmed that it has this file.")
     if denied:
         return _evaluate_denial(case, observed)
-    unclear = replace(UNPROVEN, reason=gettext_noop("The partner's statement does not identify this file."))
+    unclear = replace(UNPROVEN, reason="The partner's statement does not identify this file.")
     return unclear if claimed and observed.conclusion is Conclusion.NOT_DELIVERED else observed
 
 
@@ -356,7 +349,7 @@ def _evaluate_denial(case: Case, observed: Verdict) -> Verdict:
         return Verdict(
             Conclusion.NOT_DELIVERED,
             Proof.STATEMENT,
-            gettext_noop("The partner has no file, and this attempt can no longer publish."),
+            "The partner has no file, and this attempt can no longer publish.",
         )
     return observed
 

@@ -55,10 +55,10 @@ def test_bulk_reconciliation_completes_exports_confirmed_by_the_partner(
 
     shown = submit_list(staff, path, "\n".join(lines))
 
-    assert "Proved delivered: 1" in shown
-    assert "Listed by the partner, without proof of the content: 1" in shown
-    assert "Not listed by the partner: 1" in shown
-    assert "Inconclusive, left unchanged: 1" in shown
+    assert "Proved delivered · 1 export" in shown
+    assert "Listed by the partner, without proof of the content · 1 export" in shown
+    assert "Not listed by the partner · 1 export" in shown
+    assert "Inconclusive, left unchanged · 1 export" in shown
     assert "The partner's file has 9,999,999 bytes" in shown
     assert ExportAttemptEvent.objects.filter(kind=EventKind.RECONCILED).count() == 0
     assert staff.post(path, {**fields_of(staff.get(path)), **REASON, "named": "on"}).status_code == 302
@@ -191,7 +191,7 @@ def test_bulk_reconciliation_accepts_the_longest_allowed_file_list(
     file = SimpleUploadedFile("list.csv", "\n".join(lines).encode("latin-1"))
 
     assert staff.post(path, {"answer": "list", "file": file, **TICKET}).status_code == 302
-    assert f"Proved delivered: {count}" in text_of(staff.get(path))
+    assert f"Proved delivered · {count} export" in text_of(staff.get(path))
     staff.post(path, REASON)
     run_bulk_actions()
 
@@ -231,4 +231,4 @@ def test_replacement_file_does_not_prove_that_the_original_arrived(
     listed = f"name,size,sha256\n{line(delivered)}" if has_hash else str(delivered.expected_file_name)
     staff = sign_in_as("Reconciliation staff", series.recipient.tenant)
 
-    assert "Inconclusive, left unchanged: 1" in submit_list(staff, plan(staff, lost), listed)
+    assert "Inconclusive, left unchanged · 1 export" in submit_list(staff, plan(staff, lost), listed)
