@@ -24,7 +24,7 @@ from config import startup
 from exports.compat.celery_connections import PERSISTENT_CONNECTION_SETTINGS
 from exports.compat.kombu_redis import get_redis_client
 from exports.conf import get_settings
-from exports.periodic import Job
+from exports.support.periodic import Job
 
 MAX_QUEUE_LENGTH = 100
 """The queue length at which Celery beat stops sending periodic tasks.

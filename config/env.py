@@ -19,7 +19,7 @@ from pydantic_settings import BaseSettings, PydanticBaseSettingsSource, Settings
 
 from config.service_urls import mail_options, parse_broker_url, parse_database_url, parse_public_url
 from exports.conf import ExportSettings
-from exports.proxy import parse_proxy
+from exports.support.proxy import parse_proxy
 
 BASE_DIR = Path(__file__).resolve().parents[1]
 

@@ -1,7 +1,7 @@
 """The list of all background jobs. See `exports.queue.jobs` for how they run."""
 
 from exports.conf import ExportSettings
-from exports.periodic import Job
+from exports.support.periodic import Job
 
 
 def get_jobs(settings: ExportSettings) -> list[Job]:

@@ -26,7 +26,7 @@ from multiprocessing.process import BaseProcess
 from django.core.exceptions import ImproperlyConfigured
 
 from config.processes import EXIT_MISCONFIGURED, PROCESSES, select_system_variables
-from exports.periodic import stop_on_signal
+from exports.support.periodic import stop_on_signal
 
 logger = logging.getLogger(__name__)
 

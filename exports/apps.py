@@ -8,11 +8,11 @@ from django.db import connections
 from django.db.backends.signals import connection_created
 from django.db.models.signals import post_migrate, pre_migrate
 
-from exports import failpoints
 from exports.compat.connection_params import get_connection_params
 from exports.compat.driver_connection import open_driver_connection
 from exports.conf import get_settings
 from exports.database import grant_check, rewinds, sessions
+from exports.support import failpoints
 
 
 def reject_transaction_pooler(*, using: str, **_: Any) -> None:

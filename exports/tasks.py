@@ -10,9 +10,9 @@ from exports.compat.celery_requests import ManualAckTask
 from exports.conf import get_settings
 from exports.database import rewinds
 from exports.files import spool
-from exports.periodic import PeriodicThread
 from exports.queue import broker
 from exports.queue.heartbeats import worker_activity
+from exports.support.periodic import PeriodicThread
 from exports.worker import spool_clean_up
 from exports.worker.process import get_worker_process
 from exports.worker.runner import run_wake_up

@@ -31,11 +31,11 @@ from exports.delivery.verdicts.evidence import (
 )
 from exports.delivery.verdicts.facts import Case
 from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, evaluate
-from exports.failpoints import failpoint
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import find_same_name_exports, load_case, load_cases, read_expected_file
 from exports.queries.responses import find_awaiting_response, has_response
 from exports.states import Status
+from exports.support.failpoints import failpoint
 from reconciliation.managers import outcomes
 
 MAX_EXPORTS_PER_POLL: Final = 500

@@ -25,13 +25,13 @@ from exports.database.lost_response import Failure, classify_failure
 from exports.delivery.verdicts.evidence import HistoryLost, LaterCheck, encode
 from exports.delivery.verdicts.facts import Case
 from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, evaluate
-from exports.failpoints import failpoint
 from exports.models import DatabaseRewind, ExportAttemptEvent, ExportJob
 from exports.models.base import ClockTimestamp
 from exports.queries.delivery_case import load_case
 from exports.queue.jobs import record_export_problem
 from exports.sql import execute
 from exports.states import Status, WriteResult
+from exports.support.failpoints import failpoint
 from reconciliation.managers import outcomes
 from reconciliation.remote_file_checks import check_remote_files
 

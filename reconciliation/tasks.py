@@ -5,7 +5,7 @@ from uuid import UUID
 from celery import shared_task
 from django.db import connection
 
-from exports.network import before_remote_wait
+from exports.support.network import before_remote_wait
 from reconciliation import polling
 
 POLL_EXPIRY_SECONDS = 10.0

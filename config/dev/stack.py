@@ -17,7 +17,7 @@ from config.dev.postgres import ADMIN, DATABASE, Postgres
 from config.dev.processes import DevstackError, sleep_or_stop, write_private
 from config.env import URL_VARIABLE
 from config.local_installation import format_env_file
-from exports.credentials import new_key
+from exports.support.credentials import new_key
 
 _DRAIN_SECONDS = "10"  # Sample exports take only a second or two.
 _POLL_SECONDS = 0.2

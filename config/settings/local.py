@@ -5,7 +5,7 @@ from dataclasses import replace
 from config.env import read_variable
 from config.settings.base import *  # noqa: F403 - settings are inherited as a whole
 from config.settings.base import EXPORTS
-from exports.network import LOOPBACK_NETWORKS
+from exports.support.network import LOOPBACK_NETWORKS
 
 WHITENOISE_AUTOREFRESH = True
 SECURE_SSL_REDIRECT = False

@@ -22,12 +22,12 @@ from exports.actions.create_replacement import Answers, ReplacementExists, Repla
 from exports.actions.dismiss_export import dismiss_export
 from exports.actions.request_cancellation import CancellationInput, Recorded, request_cancellation
 from exports.actors import AccessChangedError, Actor, guard_writes
-from exports.failpoints import failpoint
-from exports.ids import derive_id
 from exports.leases import lease_next, run_until_idle, time_until
 from exports.models import BulkAction, BulkActionItem
 from exports.models.base import ClockTimestamp
 from exports.sql import execute
+from exports.support.failpoints import failpoint
+from exports.support.ids import derive_id
 
 logger = logging.getLogger(__name__)
 

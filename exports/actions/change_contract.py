@@ -17,7 +17,6 @@ from exports.conf import get_settings
 from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.contract import Contract
 from exports.contracts.versions import Versions, find_contract, get_decision, load_versions
-from exports.credentials import Secret, encrypt
 from exports.files.baseline import apply_contract_change, list_choices
 from exports.models import ConnectionTest, ContractDecision, Destination, DestinationContract, DestinationSecret, Hold
 from exports.models.base import ClockTimestamp
@@ -26,6 +25,7 @@ from exports.queue.holds import request_wake_ups
 from exports.sftp.keys import get_public_key
 from exports.sql import execute
 from exports.states import Approval, BaselineChoice, HoldCause
+from exports.support.credentials import Secret, encrypt
 
 logger = logging.getLogger(__name__)
 

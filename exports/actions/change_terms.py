@@ -17,8 +17,8 @@ from django.db import DatabaseError, InterfaceError
 
 from exports.actions.create_export import get_cancellation_window
 from exports.database.lost_response import Failure, classify_failure, reread_after_loss
-from exports.failpoints import failpoint
 from exports.models import Destination, ExportJob, TermsChange
+from exports.support.failpoints import failpoint
 
 if TYPE_CHECKING:
     from uuid import UUID

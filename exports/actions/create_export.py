@@ -26,10 +26,10 @@ from exports.contracts.contract import Contract
 from exports.contracts.versions import find_contract
 from exports.database.lost_response import write_or_reread
 from exports.errors import ExportError
-from exports.failpoints import failpoint
 from exports.files.selections import check_selection, save_selection
 from exports.models import CreationRequest, Destination, ExportJob, Selection
 from exports.states import derive_delivery_key
+from exports.support.failpoints import failpoint
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

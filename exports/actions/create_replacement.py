@@ -23,11 +23,11 @@ from structlog.contextvars import get_contextvars
 from exports.actions.create_export import Created, IdReused, Repeated, ResultUnknown, get_cancellation_window
 from exports.contracts.versions import find_contract
 from exports.database.lost_response import write_or_reread
-from exports.failpoints import failpoint
 from exports.models import CreationRequest, ExportJob, OverwriteAgreement
 from exports.queries.replacements import is_proven_unsent
 from exports.queue.replacements import find_replacement_conflict
 from exports.states import FailureReason, Status, WriteResult
+from exports.support.failpoints import failpoint
 
 if TYPE_CHECKING:
     from uuid import UUID

@@ -9,10 +9,10 @@ from __future__ import annotations
 from dataclasses import asdict, dataclass
 from typing import TYPE_CHECKING
 
-from exports.failpoints import failpoint
 from exports.models import ExportJob, Hold
 from exports.models.base import ClockTimestamp
 from exports.states import HoldCause, Status
+from exports.support.failpoints import failpoint
 
 if TYPE_CHECKING:
     from uuid import UUID

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 from django.db import IntegrityError, transaction
 from psycopg.errors import UniqueViolation
 
-from exports.failpoints import failpoint
 from exports.models import OverwriteAgreement
+from exports.support.failpoints import failpoint
 
 if TYPE_CHECKING:
     from datetime import datetime

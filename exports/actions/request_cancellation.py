@@ -20,10 +20,10 @@ from django.db import DatabaseError, InterfaceError, transaction
 from exports.conf import get_settings
 from exports.database.lost_response import Failure, classify_failure, reread_after_loss
 from exports.errors import ExportError
-from exports.failpoints import failpoint
 from exports.models import CancellationRequest, ExportJob
 from exports.sql import execute
 from exports.states import CancellationOutcome, Status, WriteResult
+from exports.support.failpoints import failpoint
 
 if TYPE_CHECKING:
     from uuid import UUID

@@ -13,11 +13,11 @@ from exports.actions.run_schedules import record_run
 from exports.errors import ExportError
 from exports.files.baseline import reset_baseline
 from exports.files.names import advance_sequence
-from exports.ids import derive_id
 from exports.models import BulkAction, DatabaseRewind, Hold, RewindRelease, RunOutcome, Schedule
 from exports.models.base import ClockTimestamp
 from exports.queries.rewind_review import NumberSequence, Review, ReviewItem
 from exports.states import Status
+from exports.support.ids import derive_id
 
 
 class ReviewError(ExportError):

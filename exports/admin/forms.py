@@ -13,8 +13,8 @@ from django.forms.models import ModelChoiceIterator
 from django.http import HttpRequest, QueryDict
 from django.utils import timezone
 
-from exports.ids import validate_request_id
 from exports.models import Destination
+from exports.support.ids import validate_request_id
 
 MAX_REASON_LENGTH = 2_000
 MAX_LINE_LENGTH = 255

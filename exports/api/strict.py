@@ -10,7 +10,7 @@ from rest_framework.negotiation import DefaultContentNegotiation
 from rest_framework.renderers import BaseRenderer
 from rest_framework.request import Request
 
-from exports.ids import validate_request_id
+from exports.support.ids import validate_request_id
 
 _STRICT_MARKER = "x-strict"
 

@@ -15,7 +15,7 @@ from typing import Any, Final
 
 from django.core.mail.backends.smtp import EmailBackend
 
-from exports.network import shut_down
+from exports.support.network import shut_down
 
 TIMEOUT_SECONDS: Final = 15.0
 """The total timeout of one SMTP connection."""

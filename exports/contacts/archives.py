@@ -9,7 +9,7 @@ from typing import IO, Final, cast
 
 from exports.contacts.values import MAX_FILE_BYTES, TOO_LARGE
 from exports.errors import ExportError
-from exports.isolation import limit_cpu
+from exports.support.isolation import limit_cpu
 
 ZIP_SIGNATURES: Final = (b"PK\x03\x04", b"PK\x05\x06")
 GZIP_SIGNATURE: Final = b"\x1f\x8b"

@@ -9,8 +9,8 @@ from typing import Annotated, Any, Final, Self
 
 from pydantic import AfterValidator, BaseModel, ConfigDict, Discriminator, Field, Tag, model_validator
 
-from exports.printable import check_line
 from exports.states import ListKind, Operator
+from exports.support.printable import check_line
 
 MAX_CONDITIONS: Final = 20
 """The limit for one contract or one export, including the conditions in groups."""

@@ -22,9 +22,9 @@ from exports.contacts.fields import get_roles
 from exports.contacts.normalization import fold
 from exports.contacts.phones import find_phones
 from exports.contacts.values import SPREADSHEET_ERRORS
-from exports.credentials import Secret, decrypt, encrypt
 from exports.models import ContactField, ContactStore
 from exports.states import FieldRole, FieldType, IdentifierKind
+from exports.support.credentials import Secret, decrypt, encrypt
 
 MAX_SCANNED_LENGTH: Final = 2_000
 """The number of characters of a cell that are searched for email addresses and phone numbers."""

@@ -19,7 +19,7 @@ from exports.contacts.charsets import detect_encoding
 from exports.contacts.fields import ContactDataError
 from exports.contacts.import_settings import DELIMITERS, ImportSettings
 from exports.contacts.values import MAX_COLUMNS, MAX_FILE_BYTES, MAX_LINE_LENGTH, TOO_LARGE, UNREADABLE, to_text
-from exports.isolation import IsolatedError, run_isolated
+from exports.support.isolation import IsolatedError, run_isolated
 
 Row = tuple[int, list[str]]
 """One row of an imported file, as (line number, cells).

@@ -13,10 +13,10 @@ from exports.conf import get_settings
 from exports.contacts.fields import ContactDataError
 from exports.contacts.lease import Progress
 from exports.contacts.values import MAX_FILE_BYTES, TOO_LARGE
-from exports.credentials import decrypt
-from exports.isolation import IsolatedError, run_isolated
 from exports.models import DatabaseEngine, DatabaseSync, TlsMode
-from exports.network import AddressError, resolve
+from exports.support.credentials import decrypt
+from exports.support.isolation import IsolatedError, run_isolated
+from exports.support.network import AddressError, resolve
 
 RESOLVE_TIMEOUT_SECONDS: Final = 10
 

@@ -29,7 +29,7 @@ from exports.compat.mysql import abandon_result
 from exports.compat.psycopg_timeout import set_response_timeout
 from exports.contacts.values import ARRAY_SEPARATOR, ARRAY_SUFFIX, UNREADABLE, to_text
 from exports.errors import ExportError
-from exports.isolation import limit_cpu
+from exports.support.isolation import limit_cpu
 
 CONNECT_TIMEOUT_SECONDS: Final = 10
 READ_TIMEOUT_SECONDS: Final = 600

@@ -18,7 +18,7 @@ from openpyxl.utils.datetime import MAC_EPOCH, WINDOWS_EPOCH
 from exports.contacts.number_formats import display_number
 from exports.contacts.values import MAX_COLUMNS, MAX_FILE_BYTES, MAX_LINE_LENGTH, NO_RESULT
 from exports.errors import ExportError
-from exports.isolation import limit_cpu
+from exports.support.isolation import limit_cpu
 
 MAX_LOADED_BYTES: Final = 50 * 1024 * 1024
 """The size limit for each part of an XLSX file that must be loaded into memory, such as its shared strings."""

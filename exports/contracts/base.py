@@ -7,7 +7,7 @@ from pydantic import AfterValidator, BaseModel, ConfigDict, Field, model_validat
 from pydantic_core import PydanticCustomError
 
 from exports.contracts import checks
-from exports.printable import check_line
+from exports.support.printable import check_line
 
 Folder = Annotated[str, AfterValidator(checks.check_folder)]
 Line = Annotated[str, Field(max_length=200), AfterValidator(check_line)]

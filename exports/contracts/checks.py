@@ -15,7 +15,7 @@ from django.core.exceptions import ValidationError
 from django.core.validators import validate_email
 
 from exports.contracts import name_patterns
-from exports.printable import CONTROL_CHARACTER
+from exports.support.printable import CONTROL_CHARACTER
 
 HOST_KEY_TYPES: Final = ("ssh-ed25519", "ecdsa-sha2-nistp256", "ecdsa-sha2-nistp384", "ecdsa-sha2-nistp521", "ssh-rsa")
 """The accepted host key types. RSA keys must use SHA-2 signatures."""

@@ -27,9 +27,9 @@ from exports.delivery.verdicts.evidence import (
     ServerResponse,
     StatResult,
 )
-from exports.failpoints import failpoint
 from exports.sftp.packets import PERMISSION_DENIED, UNSUPPORTED
 from exports.sftp.upload import Progress
+from exports.support.failpoints import failpoint
 
 MIN_RENAME_WAIT_SECONDS: Final = 2.0
 """The minimum time to wait before checking whether an unanswered rename request succeeded.

@@ -12,7 +12,7 @@ from exports.delivery.verdicts.evidence import (
     StatResult,
 )
 from exports.errors import BuildStoppedError, ExportError
-from exports.stop_signal import StopSignal
+from exports.support.stop_signal import StopSignal
 
 
 class PartnerRefusedError(ExportError):

@@ -64,12 +64,12 @@ from exports.delivery.verdicts.proof_rules import (
     is_unpublished,
 )
 from exports.errors import BuildStoppedError
-from exports.failpoints import failpoint
 from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.sftp.packets import UNSUPPORTED
 from exports.sftp.upload import Progress
 from exports.states import HoldCause, PublishingResult
-from exports.stop_signal import StopSignal
+from exports.support.failpoints import failpoint
+from exports.support.stop_signal import StopSignal
 
 MAX_PREPARE_TRIES: Final = 5
 """The maximum number of SFTP connections that an export attempt may open while preparing a delivery.

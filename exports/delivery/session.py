@@ -16,7 +16,6 @@ from typing import BinaryIO, Final
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import ExistenceCheck
 from exports.delivery.verdicts.evidence import Found, Reply, ServerResponse, StatResult
-from exports.periodic import PeriodicThread
 from exports.sftp.channel import ConnectionLostError, StatusError
 from exports.sftp.connection import SftpConnection
 from exports.sftp.packets import (
@@ -29,6 +28,7 @@ from exports.sftp.packets import (
 )
 from exports.sftp.requests import FSYNC, POSIX_RENAME, Requests
 from exports.sftp.upload import Progress, begin_write
+from exports.support.periodic import PeriodicThread
 
 DEADLINE_POLL_SECONDS: Final = 0.2
 _NOT_ALLOWED: Final = StatResult(found=Found.HIDDEN, text="the contract does not allow checking for files")

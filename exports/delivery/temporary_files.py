@@ -20,8 +20,8 @@ from exports.delivery.session import OpenFile, SftpSession
 from exports.delivery.verdicts.control_files import render_control_file
 from exports.delivery.verdicts.evidence import Found, Reply, ServerResponse, StatResult
 from exports.delivery.verdicts.facts import ExpectedFile
-from exports.failpoints import failpoint
 from exports.sftp.upload import Progress
+from exports.support.failpoints import failpoint
 
 _UUID: Final = "-".join(f"[0-9a-f]{{{digits}}}" for digits in (8, 4, 4, 4, 12))
 MAX_VISIBILITY_DELAY_SECONDS: Final = 5.0

@@ -39,7 +39,7 @@ from exports.files.packing import pack
 from exports.files.source import LARGE_MEMORY, ContactQuery
 from exports.files.spool import ExportFile, create_file, file_name
 from exports.sql import execute
-from exports.stop_signal import StopSignal
+from exports.support.stop_signal import StopSignal
 
 BLOCK_BYTES: Final = 32 * 1024
 """The size of the blocks in which a file is hashed and written. Larger blocks overflow the CPU cache and are slower."""

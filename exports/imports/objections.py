@@ -10,7 +10,6 @@ from exports.contacts.fields import ContactDataError
 from exports.contacts.identifiers import find_emails, get_hasher
 from exports.contacts.lifecycle import supersede_imports
 from exports.contacts.tables import Table
-from exports.ids import derive_id
 from exports.imports.identifier_rows import IDENTIFYING_PARTS, IdentifierImporter, Row, describe_invalid_phone
 from exports.imports.report import Report, Risk
 from exports.models import AuditEntry, Contact, PrivacyRequest, RequestKind
@@ -18,6 +17,7 @@ from exports.privacy.requests import record_objections
 from exports.privacy.subjects import SharedValueError, Subject
 from exports.sql import execute
 from exports.states import IdentifierKind
+from exports.support.ids import derive_id
 
 MAX_EXCLUDED_PERCENT: Final = 10
 MIN_CHECKED_EXCLUSIONS: Final = 20

@@ -25,7 +25,6 @@ from exports.contacts.locks import MAX_IMPORT_WAIT_SECONDS, is_lock_timeout, loc
 from exports.contacts.sync import download
 from exports.contacts.tables import Table
 from exports.contacts.uploads import CHUNK_BYTES, open_upload, store_excerpt, store_upload
-from exports.credentials import SecretError
 from exports.imports.contacts import ContactImporter, FieldImporter
 from exports.imports.importer import Importer
 from exports.imports.lists import ListFileImporter, RecipientImporter
@@ -33,6 +32,7 @@ from exports.imports.objections import ObjectionImporter
 from exports.imports.report import UNREADABLE, Report, Risk
 from exports.models import ContactImport, IdentifierList, ImportMode, ImportSource, ImportStatus, ImportTarget
 from exports.sql import execute
+from exports.support.credentials import SecretError
 
 # Statistics lag behind a table that grows inside this transaction, and would make every batch scan all of it.
 _CONFIGURE: Final = """

@@ -10,8 +10,8 @@ from django.core.management.base import BaseCommand, CommandError, CommandParser
 from django.db import close_old_connections
 
 from exports.errors import ExportError
-from exports.periodic import Job, stop_on_signal
 from exports.queue.jobs import run_and_record
+from exports.support.periodic import Job, stop_on_signal
 
 
 def find_job(name: str) -> Job:

@@ -8,9 +8,9 @@ from zoneinfo import ZoneInfo
 from cronsim import CronSim, CronSimError
 from django.db import models
 
-from exports.ids import derive_id
 from exports.models.base import ClockTimestamp, unconstrained_foreign_key
 from exports.models.destinations import Destination
+from exports.support.ids import derive_id
 
 CRON_FIELDS = 5
 

@@ -13,7 +13,7 @@ from urllib3.util import Url, make_headers, parse_url
 
 from exports.conf import get_settings
 from exports.errors import ExportError
-from exports.network import AddressError, OutboundConnection, is_listed, resolve
+from exports.support.network import AddressError, OutboundConnection, is_listed, resolve
 
 TIMEOUT_SECONDS: Final = 15.0
 """The total time allowed for one webhook request.

@@ -12,9 +12,9 @@ from django.template.defaultfilters import pluralize
 
 from exports.conf import get_settings
 from exports.models import Channel, ExportJob, FeedEvent
-from exports.printable import make_printable
 from exports.queries.evidence_text import failure_detail
 from exports.states import FeedKind
+from exports.support.printable import make_printable
 
 MAX_SUMMARIES = 20
 """The maximum number of event summaries in one email or chat message."""

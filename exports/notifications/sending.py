@@ -22,9 +22,7 @@ from django.utils import timezone
 from standardwebhooks import Webhook
 
 from exports.conf import get_settings
-from exports.credentials import SecretError, decrypt
 from exports.errors import describe_internal_error, redact
-from exports.failpoints import failpoint
 from exports.leases import IS_UNLEASED, earliest, lease_next, time_until
 from exports.models import Channel, Destination, FeedEvent, RefusedEvent, Subscription
 from exports.models.base import ClockTimestamp
@@ -32,8 +30,10 @@ from exports.notifications.connections import NotificationError, post
 from exports.notifications.feed import number_events
 from exports.notifications.messages import as_chat, as_json, as_text, get_subject, summarize_events
 from exports.notifications.retries import find_refused, handle_failure, handle_success
-from exports.printable import make_printable
 from exports.queue.tenant_threads import TenantThreads, list_tenants
+from exports.support.credentials import SecretError, decrypt
+from exports.support.failpoints import failpoint
+from exports.support.printable import make_printable
 
 logger = logging.getLogger(__name__)
 

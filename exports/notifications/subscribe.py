@@ -9,10 +9,10 @@ from django.db import transaction
 from django.db.models import Case, F, Q, When
 
 from exports.conf import get_settings
-from exports.credentials import Secret, encrypt
 from exports.models import Channel, FeedEvent, RefusedEvent, Subscription, SubscriptionSecret
 from exports.models.base import ClockTimestamp
 from exports.notifications.feed import lock_numbering
+from exports.support.credentials import Secret, encrypt
 
 SECRET_OVERLAP = timedelta(days=1)
 """How long an old webhook signing secret stays in use after a new one is issued.

@@ -33,10 +33,10 @@ from exports.models import Channel, PrivacyNotice, PrivacyRequest, RequestKind, 
 from exports.models.base import ClockTimestamp
 from exports.notifications.connections import post
 from exports.notifications.sending import sign
-from exports.printable import make_printable
 from exports.privacy.disclosures import find_confirmed_disclosures
 from exports.privacy.identifiers import Identifiers, find_identifiers
 from exports.queries.rewinds import find_open_rewind
+from exports.support.printable import make_printable
 
 logger = logging.getLogger(__name__)
 

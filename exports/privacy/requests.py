@@ -14,13 +14,13 @@ from exports.contacts.identifiers import get_hasher
 from exports.contacts.links import StoredDirectory, changing_requests, load_people, save_people
 from exports.contacts.matching import ENTERED, Person, get_kinds
 from exports.errors import ExportError
-from exports.ids import derive_id
 from exports.models import AuditEntry, Destination, PrivacyRequest, RequestKind
 from exports.models.base import ClockTimestamp
 from exports.privacy.erasure import erase_contacts, erasing
 from exports.privacy.notices import close_notice, get_content
 from exports.privacy.subjects import Match, Subject, SubjectError, list_matches
 from exports.states import IdentifierKind, LinkState
+from exports.support.ids import derive_id
 
 
 class RequestIdReusedError(ExportError):

@@ -12,10 +12,10 @@ from exports.delivery.verdicts import evidence
 from exports.delivery.verdicts.facts import ExpectedFile, is_same_file
 from exports.delivery.verdicts.proof_rules import Conclusion
 from exports.models import ExportAttemptEvent, ExportJob
-from exports.printable import make_printable
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.history import History, load_history
 from exports.states import RETURNED, EventKind, FailureReason, Status
+from exports.support.printable import make_printable
 
 
 def format_actor(actor: str | None) -> str:

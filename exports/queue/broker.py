@@ -23,7 +23,7 @@ from exports import metrics
 from exports.compat.celery_requests import get_current_request
 from exports.compat.kombu_redis import get_redis_client
 from exports.managers import WakeUp
-from exports.periodic import Job
+from exports.support.periodic import Job
 
 logger = logging.getLogger(__name__)
 

@@ -25,7 +25,7 @@ from exports.compat.connection_params import get_role_name
 from exports.conf import get_settings
 from exports.models import ProcessHeartbeat
 from exports.models.base import ClockTimestamp
-from exports.periodic import PeriodicThread
+from exports.support.periodic import PeriodicThread
 
 MAX_PROCESS_AGE_SECONDS = 20.0
 """The maximum age of a process's heartbeat. After three missed heartbeats, a process is considered down."""

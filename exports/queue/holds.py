@@ -26,13 +26,13 @@ from exports import metrics, sql
 from exports.conf import get_settings
 from exports.contracts.contract import Contract
 from exports.contracts.versions import find_contract
-from exports.failpoints import failpoint
 from exports.files.safety import Finding
 from exports.leases import earliest, time_until
 from exports.models import Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
 from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.states import HoldCause, Status
+from exports.support.failpoints import failpoint
 
 logger = logging.getLogger(__name__)
 

@@ -23,10 +23,10 @@ from django.utils.module_loading import import_string
 
 from exports.database.listener import Listener
 from exports.models import BackgroundJob, ExportJob
-from exports.periodic import Job
 from exports.queue import broker
 from exports.queue.heartbeats import MAX_PROCESS_AGE_SECONDS, get_process_name
 from exports.sql import execute
+from exports.support.periodic import Job
 
 logger = logging.getLogger(__name__)
 

@@ -19,9 +19,9 @@ from django.db.models import Exists, OuterRef, QuerySet
 
 from exports import metrics
 from exports.conf import get_settings
-from exports.failpoints import failpoint
 from exports.models import ExportJob, OutboxMessage
 from exports.queue.policy import PolicyHold, get_policy
+from exports.support.failpoints import failpoint
 
 logger = logging.getLogger(__name__)
 

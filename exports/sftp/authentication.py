@@ -10,10 +10,10 @@ from collections.abc import Callable, Iterator, Sequence
 import paramiko
 
 from exports.compat.ssh_transport import Transport
-from exports.credentials import Secret
 from exports.errors import ExportError
-from exports.printable import make_printable
 from exports.sftp.keys import InvalidCredentialError, load_private_key
+from exports.support.credentials import Secret
+from exports.support.printable import make_printable
 
 Step = Callable[[], Sequence[str]]
 """A function that tries one SSH authentication method and returns the methods that the server still requires."""

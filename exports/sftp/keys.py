@@ -12,9 +12,9 @@ from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
-from exports.credentials import Secret
 from exports.errors import ExportError
-from exports.isolation import IsolatedError, limit_cpu, run_isolated
+from exports.support.credentials import Secret
+from exports.support.isolation import IsolatedError, limit_cpu, run_isolated
 
 RSA_BITS: Final = 3072
 """The size of generated RSA keys, which matches the default of ssh-keygen."""

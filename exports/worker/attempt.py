@@ -19,7 +19,7 @@ from exports.models import ExportAttemptEvent, ExportJob, Selection
 from exports.queue.holds import end_refused_hold, hold_destination, wake_next
 from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.states import HoldCause, PublishingResult
-from exports.stop_signal import StopReason, StopSignal
+from exports.support.stop_signal import StopReason, StopSignal
 from exports.worker.lease_renewer import HeldLease
 from exports.worker.process import WorkerProcess
 from exports.worker.progress import ProgressTracker

@@ -20,7 +20,6 @@ from exports.delivery.session import SftpSession
 from exports.delivery.verdicts.evidence import Found, NotPublished, NotPublishedReason
 from exports.delivery.verdicts.facts import ExpectedFile
 from exports.errors import BuildInterruptedError, BuildStoppedError, ExportBuildError
-from exports.failpoints import failpoint
 from exports.files.builder import build
 from exports.files.selections import get_conditions, get_rule
 from exports.files.spool import ExportFile
@@ -29,7 +28,8 @@ from exports.queries.delivery_case import add_earlier_files, build_case
 from exports.queue.holds import hold_for_review, hold_uncollected
 from exports.sftp.connection import ConnectError
 from exports.states import Authorization, FailureReason, HoldCause
-from exports.stop_signal import StopReason
+from exports.support.failpoints import failpoint
+from exports.support.stop_signal import StopReason
 from exports.worker.attempt import Attempt
 from exports.worker.contact_bitmap import record_piece, split_bitmap
 from exports.worker.fencing import begin_fencing

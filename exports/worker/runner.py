@@ -17,13 +17,13 @@ from structlog.contextvars import bound_contextvars
 
 from exports import metrics
 from exports.database.lost_response import retry_idempotent
-from exports.failpoints import failpoint
 from exports.files.spool import SpoolError, require_space
 from exports.models import ExportJob, Selection
 from exports.queue.holds import hold_full
 from exports.queue.jobs import record_export_problem
 from exports.queue.policy import Allow, BuiltInReason, PolicyHold, Reject, decide
 from exports.states import Claim, Status, WriteResult
+from exports.support.failpoints import failpoint
 from exports.worker.attempt import Attempt
 from exports.worker.delivering import run_attempt
 from exports.worker.process import WorkerProcess

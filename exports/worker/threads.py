@@ -17,7 +17,7 @@ from uuid import UUID
 
 from django.db import close_old_connections, connection, connections
 
-from exports.network import before_remote_wait
+from exports.support.network import before_remote_wait
 
 logger = logging.getLogger(__name__)
 

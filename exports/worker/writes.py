@@ -18,10 +18,10 @@ from uuid import UUID
 
 from exports import conf, metrics
 from exports.database.lost_response import write_or_reread
-from exports.failpoints import failpoint
 from exports.files.spool import ExportFile
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.states import Authorization, Claim, EventKind, FailureReason, PublishingResult, Status, WriteResult
+from exports.support.failpoints import failpoint
 from exports.worker.contact_bitmap import BitmapPiece
 
 logger = logging.getLogger(__name__)

@@ -12,7 +12,7 @@ from django.db import connections
 from exports.files.builder import build
 from exports.files.spool import ExportFile
 from exports.models import Tenant
-from exports.stop_signal import StopReason, StopSignal
+from exports.support.stop_signal import StopReason, StopSignal
 from tests.support import samples
 from tests.support.contracts import make_contract
 from tests.support.roles import run_as

@@ -6,7 +6,6 @@ from unittest.mock import patch
 
 from django.db import connection
 
-from exports import failpoints
 from exports.delivery.delivery_connection import DeliveryAbortedError
 from exports.delivery.verdicts.evidence import NotPublishedReason
 from exports.models import ExportJob, PrivacyRequest, RequestKind, Tenant
@@ -16,6 +15,7 @@ from exports.privacy import processing
 from exports.privacy.requests import Decisions, record_request
 from exports.privacy.subjects import Subject, search_person
 from exports.states import Status
+from exports.support import failpoints
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.queries import reload
 from tests.support.roles import role, run_as

@@ -21,7 +21,7 @@ from django.db import DEFAULT_DB_ALIAS, connections
 from django.db.models import QuerySet
 from django.test import Client, RequestFactory
 
-from exports import failpoints
+from exports.support import failpoints
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator

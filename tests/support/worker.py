@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, TypeVar
 
 from django.db import connections
 
-from exports import failpoints
+from exports.support import failpoints
 from exports.worker.process import Drain, WorkerProcess
 from exports.worker.runner import run_wake_up
 from tests.support.roles import bind_role, run_as

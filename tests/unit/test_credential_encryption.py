@@ -5,7 +5,7 @@ import traceback
 
 import pytest
 
-from exports.credentials import Secret, SecretError, decrypt, encrypt, new_key, rotate
+from exports.support.credentials import Secret, SecretError, decrypt, encrypt, new_key, rotate
 
 OLD = new_key()
 NEW = new_key()

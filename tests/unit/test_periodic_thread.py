@@ -6,7 +6,7 @@ import time
 
 import pytest
 
-from exports.periodic import PeriodicThread
+from exports.support.periodic import PeriodicThread
 
 
 def test_periodic_thread_continues_after_a_failed_run(caplog: pytest.LogCaptureFixture) -> None:
@@ -16,7 +16,7 @@ def test_periodic_thread_continues_after_a_failed_run(caplog: pytest.LogCaptureF
         runs.release()
         raise RuntimeError("the disk is gone")
 
-    with caplog.at_level(logging.WARNING, "exports.periodic"):
+    with caplog.at_level(logging.WARNING, "exports.support.periodic"):
         thread = PeriodicThread("clean", work, every_seconds=0.01).start()
         assert [runs.acquire(timeout=20) for _ in range(3)] == [True, True, True]
         thread.stop()

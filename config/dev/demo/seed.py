@@ -25,7 +25,6 @@ from exports.contacts.fields import add_field, get_fields
 from exports.contacts.lists import create_list
 from exports.contracts.contract import Contract
 from exports.contracts.versions import find_contract, load_versions
-from exports.credentials import Secret, encrypt
 from exports.imports.runner import import_file
 from exports.models import (
     Channel,
@@ -46,6 +45,7 @@ from exports.models import (
 from exports.models.base import ClockTimestamp
 from exports.notifications.subscribe import issue_secret, subscribe
 from exports.states import TERMINAL, Approval, FieldType, ListKind
+from exports.support.credentials import Secret, encrypt
 
 _ACTOR = "user:demo"
 _REASON = "Set up for the demo."

@@ -23,8 +23,8 @@ from exports.compat.allauth import ReauthenticationRequired
 from exports.conf import get_settings
 from exports.contacts.lifecycle import finish_imports, start_sync
 from exports.contracts.checks import list_time_zones
-from exports.credentials import Secret, encrypt
 from exports.models import DatabaseEngine, DatabaseSync, ImportMode, ImportStatus, TlsMode
+from exports.support.credentials import Secret, encrypt
 
 DEFAULT_PORTS: Final = {DatabaseEngine.POSTGRESQL: 5432, DatabaseEngine.MYSQL: 3306}
 PASSWORD_REMOVED: Final = "password_removed"  # noqa: S105 - the name of a form field

@@ -7,10 +7,10 @@ from datetime import datetime
 from exports.admin.formats import clock_tag, format_duration
 from exports.admin.status_text import OUTCOMES, StatusText, label_hold, label_outcome
 from exports.models import ExportAttemptEvent
-from exports.printable import make_printable
 from exports.queries.evidence_text import describe_evidence, format_actor
 from exports.queries.history import History
 from exports.states import RETURNED, TERMINAL, EventKind, Status
+from exports.support.printable import make_printable
 
 
 @dataclass(frozen=True, slots=True)

@@ -19,11 +19,11 @@ from exports.admin.privacy.disclosures import download_disclosures, get_disclosu
 from exports.admin.privacy.matches import ContactNumbersField, describe_contacts, describe_matches, preselect
 from exports.admin.views import Breadcrumbs, ConsoleFormView
 from exports.contacts.search import find_by_name, split_terms
-from exports.ids import validate_request_id
 from exports.models import PrivacyRequest, RequestKind
 from exports.privacy.disclosures import find_disclosures
 from exports.privacy.requests import Decisions, RequestIdReusedError, record_request
 from exports.privacy.subjects import SharedValueError, Subject, SubjectError, search_person
+from exports.support.ids import validate_request_id
 
 MAX_CANDIDATES: Final = 50
 BUSY = "The contacts are locked, probably by an import. Try again when it has finished."

@@ -13,10 +13,10 @@ from exports.admin.formats import render_component, time_tag
 from exports.admin.lists import ConsoleAdmin, paginate
 from exports.admin.views import ConsoleView
 from exports.models import CancellationRequest, Delivery, ExportAttemptEvent, OutboxMessage
-from exports.printable import make_printable
 from exports.queries.evidence_text import format_detail
 from exports.queries.exports import as_uuid
 from exports.queries.keyset import Keyset
+from exports.support.printable import make_printable
 
 MAX_SCANNED_EVENTS = 20_000
 """The maximum number of recent export events that are scanned to build the event list.

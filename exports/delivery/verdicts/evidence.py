@@ -12,7 +12,7 @@ from uuid import UUID
 
 from pydantic import BaseModel, BeforeValidator, ConfigDict, Field, TypeAdapter, ValidationError
 
-from exports.printable import make_printable
+from exports.support.printable import make_printable
 
 MAX_DETAIL_LENGTH: Final = 65_536
 """The maximum length of a stored evidence record. Longer records are not parsed.

@@ -2,7 +2,7 @@
 
 from exports.conf import get_settings
 from exports.management.job_command import JobCommand
-from exports.periodic import Job
+from exports.support.periodic import Job
 
 
 class Command(JobCommand):

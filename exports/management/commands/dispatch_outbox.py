@@ -7,8 +7,8 @@ from django.core.management.base import BaseCommand, CommandParser
 
 from exports.conf import get_settings
 from exports.operations.prometheus import serve_counters
-from exports.periodic import stop_on_signal
 from exports.queue import dispatcher
+from exports.support.periodic import stop_on_signal
 
 
 class Command(BaseCommand):

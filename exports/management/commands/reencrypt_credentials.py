@@ -5,8 +5,8 @@ from typing import Any
 from django.core.management.base import BaseCommand, CommandError
 
 from exports.conf import get_settings
-from exports.credentials import SecretError, rotate
 from exports.models import ContactStore, DatabaseSync, DestinationSecret, SubscriptionSecret
+from exports.support.credentials import SecretError, rotate
 
 
 class Command(BaseCommand):

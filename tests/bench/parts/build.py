@@ -11,7 +11,7 @@ from uuid import UUID, uuid4
 from exports.files.builder import build
 from exports.files.layout import compose_copy
 from exports.files.source import ContactQuery
-from exports.stop_signal import StopSignal
+from exports.support.stop_signal import StopSignal
 from tests.bench.bench import Bench
 from tests.bench.contacts import load_contacts
 from tests.bench.crm_file import EXPORTED, FORMATTED, HEADER

@@ -18,7 +18,7 @@ from exports.imports.runner import import_file
 from exports.models import Contact, ContactImport, ImportMode, ImportTarget, PrivacyRequest, RequestKind, Tenant
 from exports.privacy.requests import record_objections, record_request
 from exports.privacy.subjects import Subject
-from exports.stop_signal import StopSignal
+from exports.support.stop_signal import StopSignal
 from tests.bench.bench import Bench
 from tests.bench.contacts import load_contacts, time_import, upload, vacuum
 from tests.bench.crm_file import EXPORTED, get_crm_file

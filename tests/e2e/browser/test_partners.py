@@ -10,8 +10,8 @@ import pytest
 from django.contrib.auth.models import Group
 
 from config.dev.partner import PartnerAccount
-from exports.credentials import new_key
 from exports.models import ContractDraft, Destination, ExportJob, Tenant
+from exports.support.credentials import new_key
 from exports.worker.process import WorkerProcess
 from exports.worker.runner import run_wake_up
 from reconciliation.polling import poll_destination

@@ -7,8 +7,8 @@ import pytest
 from django.contrib.auth.models import Group, User
 
 from exports.actions.change_contract import store_credential
-from exports.credentials import Secret
 from exports.models import ConnectionTest, Destination, Tenant
+from exports.support.credentials import Secret
 from tests.support.console.pages import EXPORTS, signed_in, submit_form, text_of
 from tests.support.factories import ApiTestClientFactory, ContactFactory, ContractFactory
 from tests.support.roles import RoleClient

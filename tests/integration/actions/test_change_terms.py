@@ -14,7 +14,6 @@ import psycopg
 import pytest
 from django.db import connections
 
-from exports import failpoints
 from exports.actions.change_terms import (
     Changed,
     ExportNotFound,
@@ -28,6 +27,7 @@ from exports.managers import ExportJobManager
 from exports.models import Destination, ExportJob, OutboxMessage, TermsChange
 from exports.sql import STATEMENTS
 from exports.states import Claim, Status
+from exports.support import failpoints
 from tests.support import valid_histories
 from tests.support.cancellation import build_cancellation, submit
 from tests.support.constants import ALIASES

@@ -14,12 +14,12 @@ import psycopg
 import pytest
 from django.db import connections, transaction
 
-from exports import failpoints
 from exports.actions import request_cancellation as action
 from exports.actions.request_cancellation import Busy, BusyCause, ChangedUnderLockError, Recorded, RequestIdReused
 from exports.models import CancellationRequest, Destination, ExportJob
 from exports.sql import STATEMENTS
 from exports.states import CancellationOutcome, Claim, Status, WriteResult
+from exports.support import failpoints
 from tests.support.cancellation import assert_recorded, build_cancellation, get_record_parameters, submit
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by

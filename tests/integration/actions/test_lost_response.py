@@ -9,11 +9,11 @@ import psycopg
 import pytest
 from django.db import connections
 
-from exports import failpoints
 from exports.actions.request_cancellation import Busy, BusyCause, Recorded
 from exports.database import lost_response
 from exports.models import CancellationRequest
 from exports.states import CancellationOutcome, Status
+from exports.support import failpoints
 from tests.support.cancellation import assert_recorded, build_cancellation, submit
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by

@@ -12,10 +12,10 @@ import pytest
 from django.contrib.auth.models import User
 from django.db import ProgrammingError
 
-from exports import failpoints
 from exports.actions import bulk_action
 from exports.models import BulkAction, BulkActionItem, CancellationRequest, Destination, Dismissal, ExportJob, Tenant
 from exports.states import Status
+from exports.support import failpoints
 from tests.support import transitions
 from tests.support.console.pages import (
     REPLACEMENT_ANSWERS,

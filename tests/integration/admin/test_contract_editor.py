@@ -15,7 +15,6 @@ from django.contrib.auth.models import Permission, User
 from exports.actions.change_contract import store_credential
 from exports.conf import get_settings
 from exports.contracts.contract import Contract
-from exports.credentials import Secret, decrypt
 from exports.models import (
     ConnectionTest,
     Contact,
@@ -27,6 +26,7 @@ from exports.models import (
 )
 from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.sftp.keys import get_public_key
+from exports.support.credentials import Secret, decrypt
 from tests.support.console.pages import fields_of, sign_in_as, signed_in, submit_form, text_of
 from tests.support.constants import UNUSED_HOST_KEY
 from tests.support.contracts import CID, approve, decline, finish_test, get_active_version_id, make_contract, propose

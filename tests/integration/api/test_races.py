@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from django.db import connections, transaction
 
-from exports import failpoints
 from exports.models import ExportJob, OutboxMessage
+from exports.support import failpoints
 from tests.support.database.sessions import wait_until_blocked_by
 from tests.support.factories import ApiTestClient, DestinationFactory
 from tests.support.faults.wire_proxy import Fault, WireProxy

@@ -15,7 +15,7 @@ from django.utils import timezone
 
 from exports.contacts.lifecycle import fail_open_imports, start_sync
 from exports.models import Contact, ContactImport, DatabaseSync, ImportStatus, Tenant
-from exports.network import LOOPBACK_NETWORKS
+from exports.support.network import LOOPBACK_NETWORKS
 from tests.support.console.pages import fields_of, submit_form, text_of
 from tests.support.constants import PASSWORD
 from tests.support.contacts import preview_and_confirm, read_values, run_imports

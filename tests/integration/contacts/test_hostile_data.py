@@ -85,7 +85,7 @@ def test_no_parser_subprocess_remains_while_a_workbook_waits_for_its_mapping(man
         if child.info["ppid"] == psutil.Process().pid
     ]
     assert ContactImport.objects.get().status == "Mapping"
-    assert not any("exports.isolation" in arguments for arguments in children)
+    assert not any("exports.support.isolation" in arguments for arguments in children)
 
 
 @pytest.mark.parametrize(

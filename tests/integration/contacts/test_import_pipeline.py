@@ -27,12 +27,12 @@ from exports.contacts.fields import get_fields
 from exports.contacts.identifiers import get_hasher
 from exports.contacts.lease import Progress
 from exports.contacts.lifecycle import cancel_import, confirm_import
-from exports.credentials import new_key
 from exports.imports.pipeline import Pipeline
 from exports.imports.runner import import_file
 from exports.management import import_command
 from exports.models import Contact, ContactImport, ContactImportChunk, ContactStore, FeedEvent, Tenant
 from exports.notifications.messages import summarize_events
+from exports.support.credentials import new_key
 from tests.support.contacts import delete, import_text, queue, read_values, run_imports
 from tests.support.factories import ContactFactory
 from tests.support.privacy import erase

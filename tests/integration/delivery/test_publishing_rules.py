@@ -21,7 +21,7 @@ from exports.delivery.preflight import EarlierFile
 from exports.delivery.verdicts.evidence import AboutToPublish, Published, Reply
 from exports.delivery.verdicts.proof_rules import Conclusion, Proof
 from exports.states import HoldCause
-from exports.stop_signal import StopSignal
+from exports.support.stop_signal import StopSignal
 from tests.support.sftp.flaky_server import Behaviour, FlakyFiles, collect_files_immediately, run_flaky_server
 from tests.support.sftp.partner import DeliveryAttempt, MemoryRecorder, TestPartner
 

@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from exports import failpoints
 from exports.contracts.delivery import ControlContent
 from exports.delivery import temporary_files
 from exports.delivery.verdicts.proof_rules import Conclusion
+from exports.support import failpoints
 from tests.support.dependencies import require_program
 from tests.support.sftp.partner import DeliveryAttempt, TestPartner
 from tests.support.sftp.servers import run_openssh, run_proftpd

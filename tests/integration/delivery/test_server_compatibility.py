@@ -10,7 +10,6 @@ import asyncssh
 import pytest
 
 from exports.contracts.connection_report import ConnectionReport, StepName
-from exports.credentials import Secret
 from exports.delivery import connections
 from exports.delivery.connection_test import run_connection_test
 from exports.delivery.preflight import PartnerRefusedError
@@ -18,6 +17,7 @@ from exports.delivery.verdicts.evidence import ServerResponse
 from exports.delivery.verdicts.proof_rules import Conclusion, Proof
 from exports.sftp.keys import InvalidCredentialError, KeyType, generate_private_key, get_public_key
 from exports.states import HoldCause
+from exports.support.credentials import Secret
 from tests.support.dependencies import require_program
 from tests.support.sftp.flaky_server import Behaviour, FlakyFiles, run_flaky_server
 from tests.support.sftp.partner import DeliveryAttempt, TestPartner

@@ -12,11 +12,11 @@ from typing import TYPE_CHECKING
 import pytest
 from django.db import connections
 
-from exports import failpoints
 from exports.actions.request_cancellation import CancellationInput, Recorded, request_cancellation
 from exports.contracts.delivery import ControlFile
 from exports.models import CancellationRequest, ExportJob
 from exports.states import CancellationOutcome, Status
+from exports.support import failpoints
 from exports.worker.process import WorkerProcess
 from exports.worker.runner import run_wake_up
 from tests.support.audit import find_violations

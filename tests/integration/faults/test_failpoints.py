@@ -13,7 +13,7 @@ import pytest
 from django.conf import settings
 from django.db import DatabaseError, InterfaceError, connections
 
-from exports import failpoints
+from exports.support import failpoints
 from exports.worker import spool_clean_up
 from tests.support.constants import ALIASES
 from tests.support.factories import Recipient

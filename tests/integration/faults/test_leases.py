@@ -14,9 +14,9 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from exports import failpoints
 from exports.files.spool import ExportFile
 from exports.states import Status
+from exports.support import failpoints
 from exports.worker.lease_renewer import HeldLease, LeaseRenewer
 from tests.support import transitions
 from tests.support.constants import ALIASES

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 import pytest
 from django.db import connections
 
-from exports import failpoints
 from exports.states import Status
+from exports.support import failpoints
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import wait_until_blocked_by
 from tests.support.factories import ExportFactory, Recipient

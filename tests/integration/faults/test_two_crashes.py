@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 import pytest
 from django.db import DatabaseError, InterfaceError
 
-from exports import failpoints
+from exports.support import failpoints
 from tests.support.constants import ALIASES
 from tests.support.faults.convergence import advance, assert_invariants, converge
 from tests.support.faults.scenarios import BY_NAME, wake

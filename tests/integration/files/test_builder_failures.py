@@ -17,7 +17,7 @@ from django.db import connections
 from exports.errors import BuildInterruptedError, BuildStoppedError, ExportBuildError
 from exports.files.spool import ExportFile
 from exports.models import Tenant
-from exports.stop_signal import StopReason, StopSignal
+from exports.support.stop_signal import StopReason, StopSignal
 from tests.support import samples
 from tests.support.builds import RunningBuild, build_file, load_large_contacts, wait_until_blocked
 from tests.support.factories import ContactFactory

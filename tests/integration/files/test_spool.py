@@ -273,7 +273,7 @@ BUILD = """
 import sys, uuid, django
 django.setup()
 from exports.files.builder import build
-from exports.stop_signal import StopSignal
+from exports.support.stop_signal import StopSignal
 from exports.contracts.contract import Contract
 contract = Contract(
     host="a.example", user="us", folder="/", columns=("email",), host_keys=("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5",)

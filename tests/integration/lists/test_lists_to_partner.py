@@ -8,11 +8,11 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils import timezone
 from pydantic import ValidationError
 
-from exports import failpoints
 from exports.contacts.fields import get_fields
 from exports.contacts.store import save_contacts
 from exports.models import AuthorizedFile, ContactImport, IdentifierList, PrivacyNotice
 from exports.states import Status
+from exports.support import failpoints
 from tests.support.console.pages import sign_in_as, submit_form
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text, run_imports

@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 from django.core.management import CommandError, call_command
 
-from exports.credentials import Secret, decrypt, encrypt, new_key, rotate
 from exports.models import DatabaseSync
+from exports.support.credentials import Secret, decrypt, encrypt, new_key, rotate
 from tests.support.factories import (
     DestinationFactory,
     DestinationSecretFactory,

@@ -16,10 +16,10 @@ from django.db.models import F
 
 from config.dev.partner import PartnerAccount
 from exports.contacts.store import save_contacts
-from exports.credentials import new_key
 from exports.models import Contact, PrivacyRequest, Tenant
 from exports.privacy.requests import lift_request, record_request
 from exports.privacy.subjects import Subject, SubjectError, find_suppressing_requests
+from exports.support.credentials import new_key
 from reconciliation.recovery import recover
 from tests.support.factories import ContactFactory, ExportFactory, Recipient, RecipientFactory, TenantFactory
 from tests.support.privacy import (

@@ -11,7 +11,6 @@ from django.db import connection
 
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
-from exports import failpoints
 from exports.contacts.store import save_contacts
 from exports.delivery.delivery_connection import DeliveryAbortedError
 from exports.delivery.session import SftpSession
@@ -23,6 +22,7 @@ from exports.operations.pruning import remove_expired
 from exports.privacy.disclosures import find_disclosures
 from exports.queries.evidence_text import failure_detail
 from exports.states import FailureReason, Status
+from exports.support import failpoints
 from reconciliation.polling import poll_destination
 from tests.support.contacts import delete
 from tests.support.factories import ContractDecisionFactory, ContractFactory, ExportFactory, Recipient, RecipientFactory

@@ -15,10 +15,10 @@ import pytest
 from django.core.management import call_command
 from django.db import connections
 
-from exports import failpoints
 from exports.models import Destination, ExportJob, OutboxMessage
 from exports.queue import policy, sweeper
 from exports.states import Claim, Status
+from exports.support import failpoints
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import BackgroundCall, run_statement, session
 from tests.support.factories import DestinationFactory, ExportFactory

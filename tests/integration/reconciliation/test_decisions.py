@@ -7,10 +7,10 @@ import psycopg
 import pytest
 from django.db import DatabaseError, IntegrityError, connections
 
-from exports import failpoints
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.evidence_text import format_detail
 from exports.states import EventKind, Status
+from exports.support import failpoints
 from reconciliation.actions import DecisionResult, add_evidence, correct_outcome, reconcile_outcome
 from tests.support import decisions, transitions
 from tests.support.constants import ALIASES

@@ -16,13 +16,13 @@ from django.core.management import call_command
 from django.db import connections
 
 from config.dev.partner import PartnerAccount
-from exports import failpoints
 from exports.contracts.delivery import ExistenceCheck
 from exports.delivery.connections import open_session
 from exports.delivery.verdicts.evidence import Found, LaterCheck, Reply, StatResult
 from exports.models import Destination, DestinationContract, ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import load_evidence
 from exports.states import Authorization, EventKind, Status
+from exports.support import failpoints
 from reconciliation import recovery, remote_file_checks
 from reconciliation.managers import OutcomeManager
 from tests.support.constants import ALIASES, CONTENT

@@ -11,10 +11,10 @@ from uuid import UUID
 import pytest
 from django.db import connections
 
-from exports import failpoints
 from exports.delivery.verdicts.evidence import encode
 from exports.models import Destination, ExportAttemptEvent, ExportJob
 from exports.states import Authorization, CancellationOutcome, EventKind, FailureReason, Status, WriteResult
+from exports.support import failpoints
 from reconciliation import recovery
 from tests.support.cancellation import assert_recorded, build_cancellation, submit
 from tests.support.constants import ALIASES, CONTENT, LEASE_SECONDS, SHA256

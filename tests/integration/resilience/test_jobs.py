@@ -13,8 +13,8 @@ from django.db import DatabaseError, connection
 from django.utils import timezone
 
 from exports.models import BackgroundJob, ExportJob, FeedEvent, OutboxMessage
-from exports.periodic import Job
 from exports.queue import dispatcher, jobs
+from exports.support.periodic import Job
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import BackgroundCall
 from tests.support.factories import DestinationFactory, ExportFactory, Recipient, ScheduleFactory

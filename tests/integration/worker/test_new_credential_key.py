@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from django.core.management import call_command
 
-from exports.credentials import new_key
 from exports.queue import dispatcher
 from exports.states import Status
+from exports.support.credentials import new_key
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.processes import running_worker, worker_environment
 from tests.support.queries import reload

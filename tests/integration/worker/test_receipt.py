@@ -7,10 +7,10 @@ import asyncssh
 import pytest
 
 from config.dev.partner import PartnerAccount
-from exports import failpoints
 from exports.contacts.store import save_contacts
 from exports.models import AuditEntry
 from exports.states import Status
+from exports.support import failpoints
 from tests.support.console.pages import EXPORTS, sign_in_as, signed_in, text_of
 from tests.support.constants import UNUSED_HOST_KEY
 from tests.support.factories import (

@@ -12,10 +12,10 @@ import pytest
 from django.db import DatabaseError, OperationalError
 from prometheus_client import REGISTRY
 
-from exports import failpoints
 from exports.conf import get_settings
 from exports.models import Destination, ExportJob, ExportRejection, Hold
 from exports.states import Status
+from exports.support import failpoints
 from tests.support import transitions
 from tests.support.constants import ACTOR
 from tests.support.factories import ExportFactory, HoldFactory, Recipient, RecipientFactory

@@ -10,7 +10,6 @@ import pytest
 from django.db.models import F
 
 from config.dev.partner import PartnerAccount
-from exports import failpoints
 from exports.actions.create_replacement import ReplacementRefused
 from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, evaluate
 from exports.models import ExportJob, FeedEvent, Hold
@@ -18,6 +17,7 @@ from exports.queries.delivery_case import load_case
 from exports.queue.holds import run_once
 from exports.queue.replacements import SEQUENTIAL
 from exports.states import FeedKind, HoldCause, Status
+from exports.support import failpoints
 from reconciliation import remote_file_checks
 from reconciliation.actions import DecisionResult
 from tests.support import decisions, transitions

@@ -18,7 +18,6 @@ from config.dev.partner import PartnerAccount
 from exports.conf import get_settings
 from exports.contracts.contract import Contract
 from exports.contracts.versions import find_contract
-from exports.credentials import Secret, encrypt
 from exports.files.baseline import apply_contract_change
 from exports.models import (
     ConnectionTest,
@@ -33,6 +32,7 @@ from exports.models import (
     Tenant,
 )
 from exports.states import Approval, BaselineChoice
+from exports.support.credentials import Secret, encrypt
 from tests.support.constants import ACTOR, CLOSED_PORT, COLUMNS, CONTACT_COUNT, UNUSED_HOST_KEY
 from tests.support.factories.accounts import TenantFactory, unique_name
 from tests.support.queries import reload

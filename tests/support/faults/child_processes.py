@@ -22,8 +22,8 @@ if not apps.ready:  # True in the fork server.
 
 from django.db import connections
 
-from exports import failpoints
 from exports.conf import ExportSettings, get_settings
+from exports.support import failpoints
 from tests.support.faults.scenarios import BY_NAME
 from tests.support.processes import is_stopped
 from tests.support.waiting import wait_until

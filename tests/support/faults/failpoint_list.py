@@ -38,7 +38,7 @@ def _points_of(tree: ast.Module) -> Iterator[str]:
 
 def _imports_failpoint(tree: ast.Module) -> bool:
     imports = [node for node in ast.walk(tree) if isinstance(node, ast.ImportFrom)]
-    return any(node.module == "exports.failpoints" for node in imports)
+    return any(node.module == "exports.support.failpoints" for node in imports)
 
 
 def _names(argument: ast.expr, tree: ast.Module) -> Iterator[str]:

@@ -5,7 +5,7 @@ import signal
 
 from structlog.contextvars import get_contextvars
 
-from exports import failpoints
+from exports.support import failpoints
 from tests.support.broker.short_visibility_app import app
 
 __all__ = ["app"]

@@ -14,7 +14,6 @@ import psycopg
 from django.db import connections
 from pysequoia import Tsk
 
-from exports import failpoints
 from exports.actions.change_terms import TermsEdit, change_terms
 from exports.actions.create_export import create_export
 from exports.actions.request_cancellation import CancellationInput, request_cancellation
@@ -23,6 +22,7 @@ from exports.models import Destination, ExportJob
 from exports.queue import dispatcher, holds, sweeper
 from exports.sql import STATEMENTS
 from exports.states import Status
+from exports.support import failpoints
 from exports.worker.process import WorkerProcess
 from exports.worker.runner import run_wake_up
 from reconciliation import recovery

@@ -17,14 +17,12 @@ from django.db.models import F
 from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
-from exports import failpoints
 from exports.actions.change_contract import ApprovalResult
 from exports.actions.create_export import Created, create_export
 from exports.actions.holds import EndHoldRequest, end_hold
 from exports.contacts.conditions import POSTAL_ADDRESS
 from exports.contacts.store import delete_contacts, save_contacts
 from exports.contracts.contract import Contract
-from exports.credentials import Secret
 from exports.delivery.delivery_connection import DeliveryAbortedError
 from exports.delivery.verdicts.evidence import NotPublishedReason
 from exports.files.baseline import list_choices, resend_all
@@ -47,7 +45,9 @@ from exports.privacy import requests
 from exports.privacy.disclosures import find_disclosures
 from exports.sql import execute
 from exports.states import BaselineChoice, FieldType, LinkState, Status
-from exports.stop_signal import StopSignal
+from exports.support import failpoints
+from exports.support.credentials import Secret
+from exports.support.stop_signal import StopSignal
 from reconciliation.actions import DecisionResult
 from reconciliation.polling import poll_destination
 from tests.support import contracts, decisions, privacy

@@ -14,9 +14,9 @@ from django.conf import settings as django_settings
 from django.core.cache import cache
 from django.db import connections
 
-from exports import failpoints
 from exports.database import sessions
 from exports.models import Destination, Tenant
+from exports.support import failpoints
 from tests.support.audit import find_violations
 from tests.support.factories import DestinationFactory, Recipient, RecipientFactory, TenantFactory
 from tests.support.faults.wire_proxy import WireProxy

@@ -14,7 +14,7 @@ from typing import Any
 
 import asyncssh
 
-from exports.credentials import Secret
+from exports.support.credentials import Secret
 from tests.support.sftp.flaky_server import PASSWORD, PasswordServer, run_asyncssh
 from tests.support.sftp.partner import TestPartner
 from tests.support.sftp.servers import make_contract, make_key, public_line

@@ -12,7 +12,6 @@ from typing import Any
 from uuid import UUID
 
 from exports.contracts.contract import Contract
-from exports.credentials import Secret
 from exports.delivery import connections
 from exports.delivery.preflight import EarlierFile
 from exports.delivery.publishing import PartnerDelivery
@@ -22,7 +21,8 @@ from exports.delivery.verdicts.evidence import AboutToPublish, Evidence, Reply
 from exports.delivery.verdicts.facts import Case, ExpectedFile
 from exports.delivery.verdicts.proof_rules import Conclusion, Verdict
 from exports.states import HoldCause, PublishingResult
-from exports.stop_signal import StopSignal
+from exports.support.credentials import Secret
+from exports.support.stop_signal import StopSignal
 
 
 @dataclass(frozen=True)

@@ -16,7 +16,7 @@ import pytest
 
 from config.dev.directory import find_free_port
 from exports.contracts.contract import Contract
-from exports.credentials import Secret
+from exports.support.credentials import Secret
 from tests.support.dependencies import require_program
 from tests.support.sftp.partner import TestPartner
 

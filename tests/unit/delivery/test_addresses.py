@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from exports.network import LOOPBACK_NETWORKS, AddressError, is_allowed, resolve
+from exports.support.network import LOOPBACK_NETWORKS, AddressError, is_allowed, resolve
 
 ALLOWED = (*LOOPBACK_NETWORKS, ip_network("10.1.0.0/16"), ip_network("fc00::/64"))
 NON_PUBLIC = [

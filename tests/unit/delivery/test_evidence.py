@@ -36,7 +36,7 @@ from exports.delivery.verdicts.evidence import (
     decode,
     encode,
 )
-from exports.printable import MAX_TEXT_LENGTH, make_printable
+from exports.support.printable import MAX_TEXT_LENGTH, make_printable
 
 STAT_RESULT = StatResult(found=Found.PRESENT, size=3, sha256="aa" * 32)
 MANUAL_FIELDS = {"reference": "T-1", "observed_by": "user:ann", "observed_at": datetime(2026, 1, 1, tzinfo=UTC)}

@@ -8,7 +8,7 @@ from uuid import UUID
 
 import pytest
 
-from exports.network import before_remote_wait
+from exports.support.network import before_remote_wait
 from exports.worker import threads
 from exports.worker.threads import AttemptThreads
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import threading
 from typing import TYPE_CHECKING
 
-from exports.stop_signal import StopReason, StopSignal
+from exports.support.stop_signal import StopReason, StopSignal
 
 if TYPE_CHECKING:
     import pytest

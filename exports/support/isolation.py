@@ -29,7 +29,7 @@ logger = logging.getLogger(__name__)
 MAX_MEMORY_BYTES: Final = 1024**3
 POLL_SECONDS: Final = 1.0
 
-_PROJECT: Final = Path(__file__).parent.parent
+_PROJECT: Final = Path(__file__).parents[2]
 _READ_BYTES: Final = 65_536
 _INHERITED_VARIABLES: Final = ("LD_LIBRARY_PATH", "SSL_CERT_DIR", "SSL_CERT_FILE", "TMPDIR")
 

@@ -15,7 +15,7 @@ from contextvars import ContextVar
 from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network, ip_address, ip_network
 from typing import Final, Self
 
-from exports.proxy import ProxyError, parse_proxy
+from exports.support.proxy import ProxyError, parse_proxy
 
 Network = IPv4Network | IPv6Network
 
