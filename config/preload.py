@@ -23,7 +23,7 @@ MODULES = (
     "django.db.backends.postgresql.base",
     "django.db.migrations",
     "exports.contracts.contract",
-    "exports.delivery.verdicts.evidence",
+    "exports.delivery.evidence",
     "fido2.server",
     "jwt",
     "kombu.transport.redis",

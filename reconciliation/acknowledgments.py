@@ -17,9 +17,7 @@ from uuid import UUID
 from django.db.models import Q, QuerySet
 
 from exports.contracts.contract import Account, ResponseFile
-from exports.delivery.responses import read_hashes
-from exports.delivery.session import SftpSession
-from exports.delivery.verdicts.evidence import (
+from exports.delivery.evidence import (
     AboutToPublish,
     Acknowledged,
     Binding,
@@ -29,13 +27,15 @@ from exports.delivery.verdicts.evidence import (
     StatResult,
     encode,
 )
-from exports.delivery.verdicts.facts import Case
-from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, evaluate
+from exports.delivery.facts import Case
+from exports.delivery.proof_rules import Conclusion, Evaluator, evaluate
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import find_same_name_exports, load_case, load_cases, read_expected_file
 from exports.queries.responses import find_awaiting_response, has_response
 from exports.states import Status
 from exports.support.failpoints import failpoint
+from exports.transports.sftp.responses import read_hashes
+from exports.transports.sftp.session import SftpSession
 from reconciliation.managers import outcomes
 
 MAX_EXPORTS_PER_POLL: Final = 500

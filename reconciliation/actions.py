@@ -18,8 +18,8 @@ from psycopg.errors import UniqueViolation
 from exports.access import find_possible_aliases
 from exports.actions.create_replacement import ONE_REPLACEMENT_CONSTRAINT
 from exports.database.lost_response import write_or_reread
-from exports.delivery.verdicts.evidence import AccessRevoked, Document, PartnerStatement, encode
-from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, Verdict, evaluate
+from exports.delivery.evidence import AccessRevoked, Document, PartnerStatement, encode
+from exports.delivery.proof_rules import Conclusion, Evaluator, Verdict, evaluate
 from exports.models import ExportAttemptEvent, ExportJob, Tenant
 from exports.queries.delivery_case import load_case
 from exports.states import UNDELIVERED, EventKind, FailureReason, Status, WriteResult

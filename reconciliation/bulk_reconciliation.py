@@ -9,9 +9,9 @@ from typing import Final, TypedDict
 from uuid import UUID
 
 from exports.actions.bulk_action import BUSY
-from exports.delivery.verdicts.evidence import Document, PartnerStatement
-from exports.delivery.verdicts.facts import Case, ExpectedFile
-from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, evaluate
+from exports.delivery.evidence import Document, PartnerStatement
+from exports.delivery.facts import Case, ExpectedFile
+from exports.delivery.proof_rules import Conclusion, Evaluator, evaluate
 from exports.models import BulkAction, BulkActionItem, ExportJob
 from exports.queries.delivery_case import load_cases, load_evidence
 from exports.states import EventKind, FailureReason, Status

@@ -7,11 +7,11 @@ from uuid import UUID
 
 from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.versions import find_contract, load_versions
-from exports.delivery.connection_test import MAX_TEST_SECONDS, run_connection_test
-from exports.delivery.connections import open_session
 from exports.leases import claim_next
 from exports.models import ConnectionTest
 from exports.models.base import ClockTimestamp
+from exports.transports.sftp.connection_test import MAX_TEST_SECONDS, run_connection_test
+from exports.transports.sftp.connections import open_session
 
 logger = logging.getLogger(__name__)
 

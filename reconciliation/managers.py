@@ -2,7 +2,7 @@
 
 from uuid import UUID
 
-from exports.delivery.verdicts.proof_rules import Conclusion
+from exports.delivery.proof_rules import Conclusion
 from exports.managers import StatementManager
 from exports.models import ExportJob
 from exports.states import FailureReason, Status, WriteResult

@@ -21,17 +21,20 @@ from django.db.models.functions import Coalesce
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import Publishing
 from exports.contracts.versions import find_contract, load_versions
-from exports.delivery.connections import open_session
-from exports.delivery.session import SftpSession
-from exports.delivery.verdicts.evidence import Found, Reply
+from exports.delivery.evidence import Found, Reply
 from exports.leases import earliest, get_retry_delay, time_until
 from exports.models import ConnectionTest, Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
 from exports.queries.delivery_case import load_cases
-from exports.queue.holds import is_destination_held, record_connection_error
+from exports.queue.holds import is_destination_held
 from exports.queue.jobs import run_and_record, try_lock
-from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.states import AUTOMATIC_HOLDS, HoldCause, Status
+from exports.transports.sftp.client.connection import ConnectError, ConnectFailure
+from exports.transports.sftp.connections import open_session
+from exports.transports.sftp.control_files import are_control_files_missing
+from exports.transports.sftp.orphaned_files import remove_orphaned_files
+from exports.transports.sftp.session import SftpSession
+from exports.transports.sftp.uncollected import POLL_INTERVAL, find_waiting_exports, release_waiting_exports
 from reconciliation.acknowledgments import (
     AwaitedResponse,
     collect_responses,
@@ -40,11 +43,8 @@ from reconciliation.acknowledgments import (
     list_awaited_responses,
 )
 from reconciliation.connection_tests import end_interrupted_tests, run_connection_tests
-from reconciliation.control_files import are_control_files_missing
-from reconciliation.orphaned_files import remove_orphaned_files
 from reconciliation.remote_file_checks import check_remote_files
 from reconciliation.rewind_scans import create_scans, find_due_scans, run_scans
-from reconciliation.uncollected import POLL_INTERVAL, find_waiting_exports, release_waiting_exports
 
 logger = logging.getLogger(__name__)
 
@@ -184,7 +184,7 @@ def _connect(destination: Destination, contract: Contract, outage: Hold | None, 
         return open_session(contract)
     except ConnectError as error:
         logger.info("partner_poll_failed", extra={"destination_id": str(destination.id), "detail": str(error)})
-        record_connection_error(destination.id, contract, error)
+        _record_connection_error(destination.id, contract, error)
         if outage:
             is_rejected = error.kind is ConnectFailure.AUTHENTICATION
             _plan_retry(outage, now, MAX_AUTHENTICATION_RETRY_DELAY if is_rejected else MAX_RETRY_DELAY)
@@ -292,3 +292,12 @@ def _accepts_files(session: SftpSession, contract: Contract) -> bool:
     if response.reply is not Reply.ACCEPTED:
         logger.info("partner_refuses_files", extra={"detail": response.text})
     return response.reply is Reply.ACCEPTED and stat.found is not Found.ABSENT
+
+
+def _record_connection_error(destination_id: UUID, contract: Contract, error: Exception) -> None:
+    """Store the latest connection error as the reason for a destination's `Unreachable` hold."""
+    holds = Hold.objects.filter(destination_id=destination_id, cause=HoldCause.UNREACHABLE, ended_at=None)
+    holds.update(
+        reason=contract.add_contact(str(error)),
+        has_new_host_key=isinstance(error, ConnectError) and error.kind is ConnectFailure.HOST_KEY,
+    )

@@ -22,9 +22,9 @@ from structlog.contextvars import bound_contextvars
 from exports import metrics
 from exports.conf import get_settings
 from exports.database.lost_response import Failure, classify_failure
-from exports.delivery.verdicts.evidence import HistoryLost, LaterCheck, encode
-from exports.delivery.verdicts.facts import Case
-from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, evaluate
+from exports.delivery.evidence import HistoryLost, LaterCheck, encode
+from exports.delivery.facts import Case
+from exports.delivery.proof_rules import Conclusion, Evaluator, evaluate
 from exports.models import DatabaseRewind, ExportAttemptEvent, ExportJob
 from exports.models.base import ClockTimestamp
 from exports.queries.delivery_case import load_case

@@ -16,14 +16,14 @@ from uuid import UUID
 
 from django.db import DatabaseError, InterfaceError, connection
 
-from exports.delivery.connections import open_session
-from exports.delivery.verdicts.evidence import AboutToPublish, Evidence, Found, LaterCheck, Published, encode
+from exports.delivery.evidence import AboutToPublish, Evidence, Found, LaterCheck, Published, encode
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import load_case
-from exports.sftp.connection import ConnectError
 from exports.states import Status
 from exports.support.failpoints import failpoint
-from reconciliation.control_files import are_control_files_missing, deliver_missing_files
+from exports.transports.sftp.client.connection import ConnectError
+from exports.transports.sftp.connections import open_session
+from exports.transports.sftp.control_files import are_control_files_missing, deliver_missing_files
 
 logger = logging.getLogger(__name__)
 

@@ -17,8 +17,7 @@ from exports.contracts.contract import Contract
 from exports.contracts.delivery import ExistenceCheck
 from exports.contracts.name_patterns import convert_name, depends_only_on_key, is_unique, list_parts, parse_name
 from exports.contracts.versions import find_contract, load_versions
-from exports.delivery.connections import open_session
-from exports.delivery.verdicts.evidence import Found
+from exports.delivery.evidence import Found
 from exports.leases import claim_next
 from exports.models import ExportJob, RewindScan
 from exports.models.base import ClockTimestamp
@@ -29,8 +28,9 @@ from exports.queries.rewind_review import (
     list_possible_versions,
 )
 from exports.queries.rewinds import find_open_rewind
-from exports.sftp.connection import ConnectError
 from exports.states import Status, derive_delivery_key
+from exports.transports.sftp.client.connection import ConnectError
+from exports.transports.sftp.connections import open_session
 
 MAX_SCAN_SECONDS = 60.0
 LEASE = timedelta(minutes=3)

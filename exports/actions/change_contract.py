@@ -20,12 +20,12 @@ from exports.contracts.versions import Versions, find_contract, get_decision, lo
 from exports.files.baseline import apply_contract_change, list_choices
 from exports.models import ConnectionTest, ContractDecision, Destination, DestinationContract, DestinationSecret, Hold
 from exports.models.base import ClockTimestamp
-from exports.queries.contract_overlaps import find_overlap
 from exports.queue.holds import request_wake_ups
-from exports.sftp.keys import get_public_key
 from exports.sql import execute
 from exports.states import Approval, BaselineChoice, HoldCause
 from exports.support.credentials import Secret, encrypt
+from exports.transports.sftp.client.keys import get_public_key
+from exports.transports.sftp.contract_overlaps import find_overlap
 
 logger = logging.getLogger(__name__)
 

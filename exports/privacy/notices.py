@@ -21,10 +21,7 @@ from exports.contracts.contract import Contract
 from exports.contracts.delivery import Publishing
 from exports.contracts.file_format import Compression
 from exports.contracts.versions import find_contract, load_versions
-from exports.delivery.connections import open_session
-from exports.delivery.session import SftpSession
-from exports.delivery.temporary_files import make_temporary_name
-from exports.delivery.verdicts.evidence import Reply, ServerResponse
+from exports.delivery.evidence import Reply, ServerResponse
 from exports.errors import ExportError, describe_internal_error, redact
 from exports.files.baseline import resend_keys
 from exports.files.packing import pack
@@ -37,6 +34,9 @@ from exports.privacy.disclosures import find_confirmed_disclosures
 from exports.privacy.identifiers import Identifiers, find_identifiers
 from exports.queries.rewinds import find_open_rewind
 from exports.support.printable import make_printable
+from exports.transports.sftp.connections import open_session
+from exports.transports.sftp.session import SftpSession
+from exports.transports.sftp.temporary_files import make_temporary_name
 
 logger = logging.getLogger(__name__)
 

@@ -10,7 +10,7 @@ from django.db.models import BooleanField, Exists, Func, OuterRef, Q, QuerySet, 
 from django.db.models.functions import Coalesce, Now
 
 from exports.access import TenantScope
-from exports.delivery.verdicts.evidence import decode
+from exports.delivery.evidence import decode
 from exports.models import (
     AttemptProgress,
     Destination,

@@ -10,8 +10,8 @@ from django.db.models import QuerySet
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import ControlContent
 from exports.contracts.versions import find_contract
-from exports.delivery.verdicts.control_files import list_files
-from exports.delivery.verdicts.evidence import (
+from exports.delivery.control_files import list_files
+from exports.delivery.evidence import (
     AboutToPublish,
     Acknowledged,
     Binding,
@@ -20,7 +20,7 @@ from exports.delivery.verdicts.evidence import (
     Unreadable,
     decode,
 )
-from exports.delivery.verdicts.facts import Case, ExpectedFile
+from exports.delivery.facts import Case, ExpectedFile
 from exports.models import AuthorizedFile, DestinationContract, ExportAttemptEvent, ExportJob
 from exports.states import EventKind, Status
 

@@ -8,9 +8,9 @@ from typing import assert_never
 
 from django.template.defaultfilters import filesizeformat
 
-from exports.delivery.verdicts import evidence
-from exports.delivery.verdicts.facts import ExpectedFile, is_same_file
-from exports.delivery.verdicts.proof_rules import Conclusion
+from exports.delivery import evidence
+from exports.delivery.facts import ExpectedFile, is_same_file
+from exports.delivery.proof_rules import Conclusion
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.history import History, load_history

@@ -10,7 +10,7 @@ from uuid import UUID
 from django.db.models import Model, Q, QuerySet, Window
 from django.db.models.functions import RowNumber
 
-from exports.delivery.verdicts.evidence import Evidence, Published, decode
+from exports.delivery.evidence import Evidence, Published, decode
 from exports.models import (
     AttemptProgress,
     AuthorizedFile,

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Final
 from django.utils import timezone
 from rest_framework import serializers
 
-from exports.delivery.verdicts.evidence import AboutToPublish
+from exports.delivery.evidence import AboutToPublish
 from exports.models import ExportAttemptEvent
 from exports.queries.evidence_text import (
     describe_contradiction,

@@ -9,8 +9,8 @@ from uuid import UUID
 
 from django.db.models import Max, Q
 
-from exports.delivery.verdicts.facts import Case
-from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, evaluate
+from exports.delivery.facts import Case
+from exports.delivery.proof_rules import Conclusion, Evaluator, evaluate
 from exports.models import DatabaseRewind, ExportJob
 from exports.queries.delivery_case import load_cases
 from exports.queries.exports import any_of

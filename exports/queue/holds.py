@@ -24,13 +24,11 @@ from django.db.models.functions import Coalesce
 
 from exports import metrics, sql
 from exports.conf import get_settings
-from exports.contracts.contract import Contract
 from exports.contracts.versions import find_contract
 from exports.files.safety import Finding
 from exports.leases import earliest, time_until
 from exports.models import Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
-from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.states import HoldCause, Status
 from exports.support.failpoints import failpoint
 
@@ -93,15 +91,6 @@ def hold_destination(
         created_by=created_by,
         for_seconds=HOLD_SECONDS.get(cause),
         has_new_host_key=has_new_host_key,
-    )
-
-
-def record_connection_error(destination_id: UUID, contract: Contract, error: Exception) -> None:
-    """Store the latest connection error as the reason for a destination's `Unreachable` hold."""
-    holds = Hold.objects.filter(destination_id=destination_id, cause=HoldCause.UNREACHABLE, ended_at=None)
-    holds.update(
-        reason=contract.add_contact(str(error)),
-        has_new_host_key=isinstance(error, ConnectError) and error.kind is ConnectFailure.HOST_KEY,
     )
 
 

@@ -13,13 +13,13 @@ from django.db import DatabaseError, InterfaceError
 from exports import metrics
 from exports.contracts.contract import Contract
 from exports.database.lost_response import retry_idempotent
-from exports.delivery.verdicts.evidence import AboutToPublish, Evidence, Interrupted, encode
+from exports.delivery.evidence import AboutToPublish, Evidence, Interrupted, encode
 from exports.files.names import find_file_time, reserve_name
 from exports.models import ExportAttemptEvent, ExportJob, Selection
 from exports.queue.holds import end_refused_hold, hold_destination, wake_next
-from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.states import HoldCause, PublishingResult
 from exports.support.stop_signal import StopReason, StopSignal
+from exports.transports.sftp.client.connection import ConnectError, ConnectFailure
 from exports.worker.lease_renewer import HeldLease
 from exports.worker.process import WorkerProcess
 from exports.worker.progress import ProgressTracker

@@ -13,8 +13,8 @@ from typing import assert_never
 from django.db import connection
 
 from exports import metrics
-from exports.delivery.verdicts.evidence import Evidence, encode
-from exports.delivery.verdicts.proof_rules import Conclusion, Verdict
+from exports.delivery.evidence import Evidence, encode
+from exports.delivery.proof_rules import Conclusion, Verdict
 from exports.states import FailureReason, Status
 from exports.worker.attempt import Attempt
 from exports.worker.preparing import Prepared, prepare

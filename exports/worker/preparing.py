@@ -12,27 +12,27 @@ from functools import partial
 from typing import Final, assert_never
 
 from exports import metrics
-from exports.delivery.connections import SessionPool
-from exports.delivery.preflight import PartnerRefusedError
-from exports.delivery.publishing import PartnerDelivery
-from exports.delivery.reused_names import stat_final_names
-from exports.delivery.session import SftpSession
-from exports.delivery.verdicts.evidence import Found, NotPublished, NotPublishedReason
-from exports.delivery.verdicts.facts import ExpectedFile
+from exports.delivery.evidence import Found, NotPublished, NotPublishedReason
+from exports.delivery.facts import ExpectedFile
 from exports.errors import BuildInterruptedError, BuildStoppedError, ExportBuildError
 from exports.files.builder import build
 from exports.files.selections import get_conditions, get_rule
 from exports.files.spool import ExportFile
-from exports.queries.contract_overlaps import find_overlap, was_approved_untested
 from exports.queries.delivery_case import add_earlier_files, build_case
 from exports.queue.holds import hold_for_review, hold_uncollected
-from exports.sftp.connection import ConnectError
 from exports.states import Authorization, FailureReason, HoldCause
 from exports.support.failpoints import failpoint
 from exports.support.stop_signal import StopReason
+from exports.transports.sftp.client.connection import ConnectError
+from exports.transports.sftp.connections import SessionPool
+from exports.transports.sftp.contract_overlaps import find_overlap, was_approved_untested
+from exports.transports.sftp.fencing import begin_fencing
+from exports.transports.sftp.preflight import PartnerRefusedError
+from exports.transports.sftp.publishing import PartnerDelivery
+from exports.transports.sftp.reused_names import stat_final_names
+from exports.transports.sftp.session import SftpSession
 from exports.worker.attempt import Attempt
 from exports.worker.contact_bitmap import record_piece, split_bitmap
-from exports.worker.fencing import begin_fencing
 from exports.worker.file_checks import find_unaccepted_findings
 from exports.worker.progress import Phase
 from exports.worker.writes import FinalWriteResult

@@ -26,7 +26,7 @@ from exports.admin.forms import (
 )
 from exports.admin.status_text import NOT_FOUND
 from exports.admin.views import Notice
-from exports.delivery.verdicts.evidence import AccessRevoked, Document, PartnerStatement, encode
+from exports.delivery.evidence import AccessRevoked, Document, PartnerStatement, encode
 from exports.models import Destination, ExportAttemptEvent, ExportJob
 from exports.states import EventKind, Status
 from reconciliation.actions import UserEvidence, add_evidence

@@ -19,9 +19,9 @@ from exports.admin.exports.action_page import export_url, render_export_page
 from exports.admin.formats import time_tag
 from exports.admin.forms import INCOMPLETE_FORM, ActionForm, hidden_uuid
 from exports.admin.status_text import label_outcome
-from exports.delivery.verdicts.evidence import PartnerStatement, decode
-from exports.delivery.verdicts.facts import Case
-from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, Verdict, evaluate
+from exports.delivery.evidence import PartnerStatement, decode
+from exports.delivery.facts import Case
+from exports.delivery.proof_rules import Conclusion, Evaluator, Verdict, evaluate
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries import delivery_case
 from exports.queries.delivery_case import read_expected_file

@@ -14,7 +14,7 @@ from exports.actions.create_replacement import (
     ReplacementResult,
     create_replacement,
 )
-from exports.delivery.verdicts.evidence import PartnerStatement
+from exports.delivery.evidence import PartnerStatement
 from exports.models import ExportJob
 from exports.states import FailureReason, Status
 from reconciliation.actions import (

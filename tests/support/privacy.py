@@ -6,8 +6,7 @@ from unittest.mock import patch
 
 from django.db import connection
 
-from exports.delivery.delivery_connection import DeliveryAbortedError
-from exports.delivery.verdicts.evidence import NotPublishedReason
+from exports.delivery.evidence import NotPublishedReason
 from exports.models import ExportJob, PrivacyRequest, RequestKind, Tenant
 from exports.models.base import ClockTimestamp
 from exports.operations.pruning import remove_expired
@@ -16,6 +15,7 @@ from exports.privacy.requests import Decisions, record_request
 from exports.privacy.subjects import Subject, search_person
 from exports.states import Status
 from exports.support import failpoints
+from exports.transports.sftp.delivery_connection import DeliveryAbortedError
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.queries import reload
 from tests.support.roles import role, run_as

@@ -11,7 +11,7 @@ from uuid import UUID
 
 from django.db import connections
 
-from exports.delivery.verdicts.evidence import (
+from exports.delivery.evidence import (
     AboutToPublish,
     Document,
     Evidence,

@@ -38,9 +38,9 @@ from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.contract import Contract, list_problems
 from exports.contracts.versions import find_contract, get_decision, load_versions
 from exports.models import ConnectionTest, Destination, DestinationContract
-from exports.queries.contract_overlaps import find_overlap
 from exports.queries.evidence_text import format_actor
 from exports.states import Approval, BaselineChoice
+from exports.transports.sftp.contract_overlaps import find_overlap
 
 REFRESH_SECONDS: Final = 2
 """How often the browser reloads the page during a connection test."""

@@ -31,12 +31,12 @@ from exports.contracts.contract import Contract, list_problems
 from exports.contracts.drafts import Draft, find_problems, make_preview_contract
 from exports.contracts.presets import load_presets
 from exports.contracts.versions import find_contract
-from exports.delivery.connections import fetch_host_key
 from exports.errors import SelectionError
 from exports.files.preview import preview_file
 from exports.files.source import ContactQuery
 from exports.models import ConnectionTest, Contact
-from exports.sftp.connection import ConnectError
+from exports.transports.sftp.client.connection import ConnectError
+from exports.transports.sftp.connections import fetch_host_key
 
 FETCH_TIMEOUT_SECONDS: Final = 10.0
 """The timeout for fetching a host key. The key is fetched during a web request, so a user is waiting."""

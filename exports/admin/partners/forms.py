@@ -24,8 +24,8 @@ from exports.contracts.pgp import find_usable_keys
 from exports.contracts.presets import load_presets
 from exports.contracts.selection import SelectionTerms, add_default_marker
 from exports.files.conditions import Fields
-from exports.sftp.keys import InvalidCredentialError, KeyType, check_private_key, generate_private_key
 from exports.support.credentials import Secret
+from exports.transports.sftp.client.keys import InvalidCredentialError, KeyType, check_private_key, generate_private_key
 
 SECRET_INPUTS: Final = ("password", "private_key", "passphrase", "certificate")
 MAX_PASTED_LENGTH: Final = 20_000

@@ -13,8 +13,8 @@ from exports.admin.partners.base import PartnerMixin, version_url
 from exports.admin.views import ConsoleFormView
 from exports.contracts.contract import Contract
 from exports.contracts.versions import find_contract
-from exports.delivery.connections import fetch_host_key
-from exports.sftp.connection import ConnectError
+from exports.transports.sftp.client.connection import ConnectError
+from exports.transports.sftp.connections import fetch_host_key
 
 
 class HostKeyForm(forms.Form):

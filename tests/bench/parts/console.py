@@ -17,7 +17,7 @@ from django.test.utils import override_settings
 
 from config import startup
 from exports.actions.change_contract import propose_contract
-from exports.delivery.verdicts import evidence
+from exports.delivery import evidence
 from exports.models import Destination, Tenant
 from exports.models.contacts import create_default_fields
 from tests.bench import datasets

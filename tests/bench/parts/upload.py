@@ -8,8 +8,8 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
-from exports.delivery.session import OpenFile
-from exports.delivery.verdicts.evidence import Reply
+from exports.delivery.evidence import Reply
+from exports.transports.sftp.session import OpenFile
 from tests.bench.bench import Bench
 from tests.bench.programs import run_program
 from tests.bench.results import Figure, compare

@@ -7,7 +7,7 @@ import pytest
 from django.db import connections
 from django.test.utils import CaptureQueriesContext
 
-from exports.delivery.verdicts import evidence as seen
+from exports.delivery import evidence as seen
 from exports.files.safety import Check, Finding
 from exports.models import Destination, ExportJob, Hold
 from exports.queue.holds import hold_for_review

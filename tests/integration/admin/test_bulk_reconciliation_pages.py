@@ -5,7 +5,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 
 from config.dev.partner import PartnerAccount
 from exports.actions.create_export import Created
-from exports.delivery.verdicts.evidence import Document
+from exports.delivery.evidence import Document
 from exports.models import BulkAction, BulkActionItem, Destination, ExportAttemptEvent, ExportJob
 from exports.states import EventKind, Status
 from tests.support import decisions, transitions

@@ -24,9 +24,9 @@ from exports.models import (
     DestinationSecret,
     Tenant,
 )
-from exports.sftp.connection import ConnectError, ConnectFailure
-from exports.sftp.keys import get_public_key
 from exports.support.credentials import Secret, decrypt
+from exports.transports.sftp.client.connection import ConnectError, ConnectFailure
+from exports.transports.sftp.client.keys import get_public_key
 from tests.support.console.pages import fields_of, sign_in_as, signed_in, submit_form, text_of
 from tests.support.constants import UNUSED_HOST_KEY
 from tests.support.contracts import CID, approve, decline, finish_test, get_active_version_id, make_contract, propose

@@ -12,7 +12,7 @@ from django.db import connections
 from django.test.utils import CaptureQueriesContext
 from django.utils.html import strip_tags
 
-from exports.delivery.verdicts import evidence as seen
+from exports.delivery import evidence as seen
 from exports.models import Destination, ExportJob
 from exports.queries.evidence_text import failure_detail
 from exports.queries.history import load_histories

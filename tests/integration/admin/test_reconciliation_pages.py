@@ -12,8 +12,8 @@ from django.contrib.auth.models import User
 
 from config.dev.processes import PROJECT
 from exports.actions.create_export import Created
-from exports.delivery.verdicts import evidence as seen
-from exports.delivery.verdicts.evidence import Found, LaterCheck, Reply, StatResult
+from exports.delivery import evidence as seen
+from exports.delivery.evidence import Found, LaterCheck, Reply, StatResult
 from exports.models import Destination, ExportAttemptEvent, ExportJob, Tenant
 from exports.states import EventKind, FailureReason, Status
 from tests.support import decisions, transitions

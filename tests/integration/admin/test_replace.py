@@ -8,7 +8,7 @@ from datetime import timedelta
 import pytest
 from django.utils import timezone
 
-from exports.delivery.verdicts.evidence import encode
+from exports.delivery.evidence import encode
 from exports.models import Destination, ExportJob, OverwriteAgreement, Tenant
 from exports.states import FailureReason, Status
 from tests.support import decisions, transitions

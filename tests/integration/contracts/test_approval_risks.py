@@ -8,7 +8,7 @@ import pytest
 from config.dev.partner import PartnerAccount
 from exports.actions import change_contract
 from exports.actions.change_contract import OVERWRITE_RISK_ACCEPTED, ApprovalResult
-from exports.delivery.verdicts.evidence import Acknowledged, Binding
+from exports.delivery.evidence import Acknowledged, Binding
 from exports.models import ConnectionTest, ContractDecision, Destination, DestinationContract, Hold
 from exports.states import Status
 from tests.support import decisions

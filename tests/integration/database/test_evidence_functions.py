@@ -2,7 +2,7 @@
 
 import pytest
 
-from exports.delivery.verdicts.evidence import Acknowledged, Binding, encode
+from exports.delivery.evidence import Acknowledged, Binding, encode
 from tests.support.database.guards import Sandbox
 
 

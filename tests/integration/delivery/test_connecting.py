@@ -18,11 +18,11 @@ from paramiko.common import AUTH_SUCCESSFUL, OPEN_SUCCEEDED
 
 from exports.compat.ssh_transport import Transport
 from exports.conf import get_settings
-from exports.delivery import connections
-from exports.delivery.connections import fetch_host_key
-from exports.sftp.connection import ConnectError, ConnectFailure
 from exports.support.credentials import Secret
 from exports.support.stop_signal import StopReason, StopSignal
+from exports.transports.sftp import connections
+from exports.transports.sftp.client.connection import ConnectError, ConnectFailure
+from exports.transports.sftp.connections import fetch_host_key
 from tests.support.sftp.flaky_server import PASSWORD, Behaviour, PasswordServer, run_asyncssh, run_flaky_server
 from tests.support.sftp.partner import TestPartner
 from tests.support.sftp.servers import make_contract, make_key, private_text, public_line, run_openssh, write_private

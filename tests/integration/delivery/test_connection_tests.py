@@ -10,8 +10,8 @@ import pytest
 from config.dev.directory import find_free_port
 from exports.contracts.connection_report import ConnectionReport, StepName
 from exports.contracts.delivery import ExistenceCheck, Publishing
-from exports.delivery import connection_test, connections
-from exports.delivery.connection_test import run_connection_test
+from exports.transports.sftp import connection_test, connections
+from exports.transports.sftp.connection_test import run_connection_test
 from tests.support.sftp.flaky_server import Behaviour, FlakyFiles, run_flaky_server
 from tests.support.sftp.partner import TestPartner
 from tests.support.sftp.servers import make_key, public_line, run_openssh, run_proftpd

@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from exports.delivery import delivery_connection, final_names, publishing
-from exports.delivery.verdicts.proof_rules import Conclusion
+from exports.delivery.proof_rules import Conclusion
 from exports.errors import ExportError
+from exports.transports.sftp import delivery_connection, final_names, publishing
 from tests.support.sftp.flaky_server import Behaviour, collect_files_immediately, run_flaky_server
 from tests.support.sftp.partner import DeliveryAttempt, TestPartner
 

@@ -15,8 +15,8 @@ import pytest
 from config.dev.demo.receivers import WebhookReceiver
 from config.dev.directory import find_free_port
 from exports.notifications.connections import NotificationError, post
-from exports.sftp.connection import ConnectError
 from exports.support.proxy import parse_proxy
+from exports.transports.sftp.client.connection import ConnectError
 from tests.support.dependencies import require_program
 from tests.support.sftp.partner import DeliveryAttempt, TestPartner
 from tests.support.sftp.servers import run_openssh

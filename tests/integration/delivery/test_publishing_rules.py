@@ -16,12 +16,12 @@ from unittest.mock import patch
 import asyncssh
 import pytest
 
-from exports.delivery import delivery_connection, final_names, temporary_files
-from exports.delivery.preflight import EarlierFile
-from exports.delivery.verdicts.evidence import AboutToPublish, Published, Reply
-from exports.delivery.verdicts.proof_rules import Conclusion, Proof
+from exports.delivery.evidence import AboutToPublish, Published, Reply
+from exports.delivery.proof_rules import Conclusion, Proof
 from exports.states import HoldCause
 from exports.support.stop_signal import StopSignal
+from exports.transports.sftp import delivery_connection, final_names, temporary_files
+from exports.transports.sftp.preflight import EarlierFile
 from tests.support.sftp.flaky_server import Behaviour, FlakyFiles, collect_files_immediately, run_flaky_server
 from tests.support.sftp.partner import DeliveryAttempt, MemoryRecorder, TestPartner
 

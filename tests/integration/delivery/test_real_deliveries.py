@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 
 from exports.contracts.delivery import ControlContent
-from exports.delivery import temporary_files
-from exports.delivery.verdicts.proof_rules import Conclusion
+from exports.delivery.proof_rules import Conclusion
 from exports.support import failpoints
+from exports.transports.sftp import temporary_files
 from tests.support.dependencies import require_program
 from tests.support.sftp.partner import DeliveryAttempt, TestPartner
 from tests.support.sftp.servers import run_openssh, run_proftpd

@@ -10,14 +10,14 @@ import asyncssh
 import pytest
 
 from exports.contracts.connection_report import ConnectionReport, StepName
-from exports.delivery import connections
-from exports.delivery.connection_test import run_connection_test
-from exports.delivery.preflight import PartnerRefusedError
-from exports.delivery.verdicts.evidence import ServerResponse
-from exports.delivery.verdicts.proof_rules import Conclusion, Proof
-from exports.sftp.keys import InvalidCredentialError, KeyType, generate_private_key, get_public_key
+from exports.delivery.evidence import ServerResponse
+from exports.delivery.proof_rules import Conclusion, Proof
 from exports.states import HoldCause
 from exports.support.credentials import Secret
+from exports.transports.sftp import connections
+from exports.transports.sftp.client.keys import InvalidCredentialError, KeyType, generate_private_key, get_public_key
+from exports.transports.sftp.connection_test import run_connection_test
+from exports.transports.sftp.preflight import PartnerRefusedError
 from tests.support.dependencies import require_program
 from tests.support.sftp.flaky_server import Behaviour, FlakyFiles, run_flaky_server
 from tests.support.sftp.partner import DeliveryAttempt, TestPartner

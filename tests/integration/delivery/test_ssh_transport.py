@@ -12,7 +12,7 @@ import pytest
 from paramiko.common import cMSG_USERAUTH_REQUEST
 
 from exports.compat.ssh_transport import Transport
-from exports.sftp.keys import load_private_key
+from exports.transports.sftp.client.keys import load_private_key
 from tests.support.sftp.partner import TestPartner
 from tests.support.sftp.servers import run_openssh
 from tests.support.waiting import WAIT_TIMEOUT_SECONDS, wait_until

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from exports.delivery.verdicts.evidence import PartnerStatement
+from exports.delivery.evidence import PartnerStatement
 from exports.models import Destination
 from exports.states import FailureReason, Status
 from reconciliation.actions import DecisionResult

@@ -15,8 +15,8 @@ from tests.support.mutants.python_mutants import assert_detected
 pytestmark = pytest.mark.mutants
 
 RULES = {
-    "exports.delivery.verdicts.proof_rules": "tests/unit/delivery/test_proof_rules.py",
-    "exports.contracts.overlaps": "tests/unit/contracts/test_overlaps.py",
+    "exports.delivery.proof_rules": "tests/unit/delivery/test_proof_rules.py",
+    "exports.transports.sftp.overlaps": "tests/unit/contracts/test_overlaps.py",
 }
 """Modules in which every condition is mutated, each with the unit tests that must notice."""
 

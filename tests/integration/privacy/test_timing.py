@@ -12,9 +12,7 @@ from django.db import connection
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
 from exports.contacts.store import save_contacts
-from exports.delivery.delivery_connection import DeliveryAbortedError
-from exports.delivery.session import SftpSession
-from exports.delivery.verdicts.evidence import NotPublishedReason
+from exports.delivery.evidence import NotPublishedReason
 from exports.files.baseline import resend_all
 from exports.models import Contact, DeltaRow, Destination, ExportJob, FormerIdentifiers, PrivacyNotice
 from exports.models.base import ClockTimestamp
@@ -23,6 +21,8 @@ from exports.privacy.disclosures import find_disclosures
 from exports.queries.evidence_text import failure_detail
 from exports.states import FailureReason, Status
 from exports.support import failpoints
+from exports.transports.sftp.delivery_connection import DeliveryAbortedError
+from exports.transports.sftp.session import SftpSession
 from reconciliation.polling import poll_destination
 from tests.support.contacts import delete
 from tests.support.factories import ContractDecisionFactory, ContractFactory, ExportFactory, Recipient, RecipientFactory

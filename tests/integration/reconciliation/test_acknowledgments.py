@@ -15,7 +15,7 @@ from django.utils import timezone
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
 from exports.contracts.delivery import AcknowledgedBy, ControlFile, ExistenceCheck
-from exports.delivery.verdicts.evidence import Acknowledged, Binding, Reply
+from exports.delivery.evidence import Acknowledged, Binding, Reply
 from exports.models import Destination, ExportAttemptEvent, ExportJob, Hold
 from exports.queries.delivery_case import load_evidence
 from exports.states import EventKind, Status

@@ -10,7 +10,7 @@ from config.dev.partner import PartnerAccount
 from exports.access import APPROVERS
 from exports.actions.create_export import Created
 from exports.actions.create_replacement import ReplacementRefused
-from exports.delivery.verdicts.evidence import PartnerStatement
+from exports.delivery.evidence import PartnerStatement
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.operations.pruning import remove_expired
 from exports.queue.replacements import OVERWRITES_CONTROL_FILES

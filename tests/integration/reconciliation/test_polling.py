@@ -15,12 +15,12 @@ from django.db.models import F
 from config.dev.partner import PartnerAccount
 from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.delivery import Publishing
-from exports.delivery.temporary_files import make_temporary_name
 from exports.models import ConnectionTest, Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
 from exports.queue import holds
 from exports.queue.holds import hold_destination
 from exports.states import HoldCause, Status
+from exports.transports.sftp.temporary_files import make_temporary_name
 from reconciliation.connection_tests import end_interrupted_tests
 from reconciliation.polling import find_due_destinations, poll_destination
 from tests.support.constants import ALIASES

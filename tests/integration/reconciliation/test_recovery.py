@@ -17,12 +17,12 @@ from django.db import connections
 
 from config.dev.partner import PartnerAccount
 from exports.contracts.delivery import ExistenceCheck
-from exports.delivery.connections import open_session
-from exports.delivery.verdicts.evidence import Found, LaterCheck, Reply, StatResult
+from exports.delivery.evidence import Found, LaterCheck, Reply, StatResult
 from exports.models import Destination, DestinationContract, ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import load_evidence
 from exports.states import Authorization, EventKind, Status
 from exports.support import failpoints
+from exports.transports.sftp.connections import open_session
 from reconciliation import recovery, remote_file_checks
 from reconciliation.managers import OutcomeManager
 from tests.support.constants import ALIASES, CONTENT

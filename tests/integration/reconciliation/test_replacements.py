@@ -16,7 +16,7 @@ from exports.actions.create_replacement import (
     ReplacementExists,
     create_replacement,
 )
-from exports.delivery.verdicts.evidence import Acknowledged, Binding
+from exports.delivery.evidence import Acknowledged, Binding
 from exports.models import Destination, ExportJob
 from exports.states import Authorization, FailureReason, Status
 from reconciliation.actions import DecisionResult, count_evidence

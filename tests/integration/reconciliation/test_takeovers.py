@@ -11,7 +11,7 @@ from uuid import UUID
 import pytest
 from django.db import connections
 
-from exports.delivery.verdicts.evidence import encode
+from exports.delivery.evidence import encode
 from exports.models import Destination, ExportAttemptEvent, ExportJob
 from exports.states import Authorization, CancellationOutcome, EventKind, FailureReason, Status, WriteResult
 from exports.support import failpoints

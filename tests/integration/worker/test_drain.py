@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from exports.delivery import delivery_connection
 from exports.models import ExportAttemptEvent
 from exports.states import FailureReason, Status
+from exports.transports.sftp import delivery_connection
 from reconciliation import recovery
 from tests.support import transitions
 from tests.support.factories import ExportFactory, Recipient

@@ -16,7 +16,7 @@ from config.dev.partner import PartnerAccount
 from exports.actions.create_export import Created
 from exports.contracts.contract import Contract
 from exports.states import Status
-from exports.worker.fencing import begin_fencing
+from exports.transports.sftp.fencing import begin_fencing
 from reconciliation.actions import DecisionResult
 from tests.support import decisions
 from tests.support.constants import ALIASES

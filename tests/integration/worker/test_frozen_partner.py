@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from exports.delivery import delivery_connection, publishing
 from exports.models import ExportAttemptEvent, Hold
 from exports.states import Status
+from exports.transports.sftp import delivery_connection, publishing
 from reconciliation import recovery
 from tests.support import transitions
 from tests.support.factories import ExportFactory, RecipientFactory

@@ -11,7 +11,7 @@ from django.db.models import F
 
 from config.dev.partner import PartnerAccount
 from exports.actions.create_replacement import ReplacementRefused
-from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, evaluate
+from exports.delivery.proof_rules import Conclusion, Evaluator, evaluate
 from exports.models import ExportJob, FeedEvent, Hold
 from exports.queries.delivery_case import load_case
 from exports.queue.holds import run_once

@@ -16,7 +16,7 @@ from config.processes import PROCESSES
 from exports import metrics
 from exports.conf import ExportSettings
 from exports.database.roles import DEFAULTS
-from exports.delivery.verdicts.proof_rules import RULES, UNPROVEN
+from exports.delivery.proof_rules import RULES, UNPROVEN
 from exports.states import TRANSITIONS
 from tests.support.docs.pages import DOCS
 

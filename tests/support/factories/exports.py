@@ -12,7 +12,7 @@ import factory
 from factory.base import Factory
 from factory.django import DjangoModelFactory
 
-from exports.delivery.verdicts.evidence import Found, Reply, StatResult
+from exports.delivery.evidence import Found, Reply, StatResult
 from exports.files.contact_set import PART_SIZE
 from exports.models import AttemptProgress, Destination, ExportedContacts, ExportJob
 from exports.states import Authorization, FailureReason, Status, WriteResult, derive_delivery_key

@@ -8,7 +8,7 @@ from functools import partial
 from typing import Any
 
 from exports.contacts.store import save_contacts
-from exports.delivery.verdicts.evidence import NotPublished, NotPublishedReason, encode
+from exports.delivery.evidence import NotPublished, NotPublishedReason, encode
 from exports.files.contact_set import ContactSet
 from exports.files.counts import BuildCounts, UsedList
 from exports.models import Contact, ContactStore, ExportAttemptEvent, ExportJob

@@ -23,8 +23,7 @@ from exports.actions.holds import EndHoldRequest, end_hold
 from exports.contacts.conditions import POSTAL_ADDRESS
 from exports.contacts.store import delete_contacts, save_contacts
 from exports.contracts.contract import Contract
-from exports.delivery.delivery_connection import DeliveryAbortedError
-from exports.delivery.verdicts.evidence import NotPublishedReason
+from exports.delivery.evidence import NotPublishedReason
 from exports.files.baseline import list_choices, resend_all
 from exports.files.builder import build
 from exports.imports.runner import import_file
@@ -48,6 +47,7 @@ from exports.states import BaselineChoice, FieldType, LinkState, Status
 from exports.support import failpoints
 from exports.support.credentials import Secret
 from exports.support.stop_signal import StopSignal
+from exports.transports.sftp.delivery_connection import DeliveryAbortedError
 from reconciliation.actions import DecisionResult
 from reconciliation.polling import poll_destination
 from tests.support import contracts, decisions, privacy

@@ -12,17 +12,17 @@ from typing import Any
 from uuid import UUID
 
 from exports.contracts.contract import Contract
-from exports.delivery import connections
-from exports.delivery.preflight import EarlierFile
-from exports.delivery.publishing import PartnerDelivery
-from exports.delivery.session import OpenFile, SftpSession
-from exports.delivery.verdicts.control_files import list_files
-from exports.delivery.verdicts.evidence import AboutToPublish, Evidence, Reply
-from exports.delivery.verdicts.facts import Case, ExpectedFile
-from exports.delivery.verdicts.proof_rules import Conclusion, Verdict
+from exports.delivery.control_files import list_files
+from exports.delivery.evidence import AboutToPublish, Evidence, Reply
+from exports.delivery.facts import Case, ExpectedFile
+from exports.delivery.proof_rules import Conclusion, Verdict
 from exports.states import HoldCause, PublishingResult
 from exports.support.credentials import Secret
 from exports.support.stop_signal import StopSignal
+from exports.transports.sftp import connections
+from exports.transports.sftp.preflight import EarlierFile
+from exports.transports.sftp.publishing import PartnerDelivery
+from exports.transports.sftp.session import OpenFile, SftpSession
 
 
 @dataclass(frozen=True)

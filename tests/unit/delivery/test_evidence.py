@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from exports.delivery.verdicts.evidence import (
+from exports.delivery.evidence import (
     MAX_DETAIL_LENGTH,
     AboutToPublish,
     AccessRevoked,

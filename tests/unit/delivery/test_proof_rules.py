@@ -13,8 +13,8 @@ import pytest
 
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import IfNameTaken, Publishing
-from exports.delivery.verdicts import proof_rules
-from exports.delivery.verdicts.evidence import (
+from exports.delivery import proof_rules
+from exports.delivery.evidence import (
     AboutToPublish,
     AccessRevoked,
     Acknowledged,
@@ -36,8 +36,8 @@ from exports.delivery.verdicts.evidence import (
     StatResult,
     Unreadable,
 )
-from exports.delivery.verdicts.facts import After, Before, Case, ExpectedFile, Facts, Temporary, read_facts
-from exports.delivery.verdicts.proof_rules import Conclusion, Evaluator, apply_rules, evaluate, find_obstacle
+from exports.delivery.facts import After, Before, Case, ExpectedFile, Facts, Temporary, read_facts
+from exports.delivery.proof_rules import Conclusion, Evaluator, apply_rules, evaluate, find_obstacle
 
 HOST_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f"
 CONTRACT = Contract(host="partner.example", user="acme", columns=("email",), host_keys=(HOST_KEY,), folder="/in")

@@ -4,8 +4,8 @@ from typing import Any
 
 import pytest
 
-from exports.delivery.verdicts import evidence as seen
-from exports.delivery.verdicts.facts import ExpectedFile
+from exports.delivery import evidence as seen
+from exports.delivery.facts import ExpectedFile
 from exports.queries.evidence_text import EvidenceSide, classify_evidence
 
 SHA256 = "a" * 64

@@ -9,7 +9,7 @@ from enum import StrEnum
 from typing import Final, Self
 
 from exports.contracts.contract import Contract
-from exports.delivery.verdicts.evidence import (
+from exports.delivery.evidence import (
     AboutToPublish,
     Acknowledged,
     Binding,

@@ -8,11 +8,11 @@ from django.db.models import Exists, F, OuterRef, Q
 from django.utils import timezone
 
 from exports.contracts.contract import Contract
-from exports.contracts.overlaps import Overlap, compare_contracts
 from exports.contracts.versions import find_contract
 from exports.models import ConnectionTest, Destination, DestinationContract, ExportAttemptEvent, ExportJob
 from exports.queries.responses import find_awaiting_response
 from exports.states import EventKind, Status
+from exports.transports.sftp.overlaps import Overlap, compare_contracts
 
 
 @dataclass(frozen=True, slots=True)

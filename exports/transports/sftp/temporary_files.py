@@ -15,13 +15,13 @@ from typing import BinaryIO, Final
 from uuid import UUID
 
 from exports.contracts.contract import Contract
-from exports.delivery.delivery_connection import RetryableError
-from exports.delivery.session import OpenFile, SftpSession
-from exports.delivery.verdicts.control_files import render_control_file
-from exports.delivery.verdicts.evidence import Found, Reply, ServerResponse, StatResult
-from exports.delivery.verdicts.facts import ExpectedFile
-from exports.sftp.upload import Progress
+from exports.delivery.control_files import render_control_file
+from exports.delivery.evidence import Found, Reply, ServerResponse, StatResult
+from exports.delivery.facts import ExpectedFile
 from exports.support.failpoints import failpoint
+from exports.transports.sftp.client.upload import Progress
+from exports.transports.sftp.delivery_connection import RetryableError
+from exports.transports.sftp.session import OpenFile, SftpSession
 
 _UUID: Final = "-".join(f"[0-9a-f]{{{digits}}}" for digits in (8, 4, 4, 4, 12))
 MAX_VISIBILITY_DELAY_SECONDS: Final = 5.0

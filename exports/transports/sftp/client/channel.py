@@ -11,9 +11,9 @@ from typing import Final, TypeVar
 
 import paramiko
 
-from exports.sftp.packets import OK, MalformedPacketError, PacketReader, PacketType, uint32
 from exports.support.network import before_remote_wait
 from exports.support.printable import make_printable
+from exports.transports.sftp.client.packets import OK, MalformedPacketError, PacketReader, PacketType, uint32
 
 MAX_RESPONSE_BYTES: Final = 512 * 1024
 """The maximum size of an SFTP response. The largest legitimate responses are folder listings of 256 KiB."""

@@ -8,9 +8,16 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import BinaryIO, Final
 
-from exports.sftp.channel import ConnectionLostError, SftpChannel, StatusError, raise_for_status
-from exports.sftp.packets import MalformedPacketError, PacketReader, PacketType, string, uint32, uint64
-from exports.sftp.requests import WRITE_OVERHEAD_BYTES, Requests
+from exports.transports.sftp.client.channel import ConnectionLostError, SftpChannel, StatusError, raise_for_status
+from exports.transports.sftp.client.packets import (
+    MalformedPacketError,
+    PacketReader,
+    PacketType,
+    string,
+    uint32,
+    uint64,
+)
+from exports.transports.sftp.client.requests import WRITE_OVERHEAD_BYTES, Requests
 
 Progress = Callable[[int], None]
 """A callback for upload progress. Its argument is the number of bytes confirmed by the server.

@@ -11,13 +11,13 @@ from uuid import UUID
 from django.db.models import OuterRef, QuerySet
 
 from exports.contracts.contract import Contract
-from exports.delivery.reused_names import stat_final_names
-from exports.delivery.session import SftpSession
-from exports.delivery.verdicts.evidence import Found
+from exports.delivery.evidence import Found
 from exports.files.names import find_file_time
 from exports.models import ExportJob, Hold
 from exports.models.base import ClockTimestamp
 from exports.states import HoldCause, Status
+from exports.transports.sftp.reused_names import stat_final_names
+from exports.transports.sftp.session import SftpSession
 
 POLL_INTERVAL: Final = timedelta(seconds=15)
 

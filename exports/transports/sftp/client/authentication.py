@@ -11,9 +11,9 @@ import paramiko
 
 from exports.compat.ssh_transport import Transport
 from exports.errors import ExportError
-from exports.sftp.keys import InvalidCredentialError, load_private_key
 from exports.support.credentials import Secret
 from exports.support.printable import make_printable
+from exports.transports.sftp.client.keys import InvalidCredentialError, load_private_key
 
 Step = Callable[[], Sequence[str]]
 """A function that tries one SSH authentication method and returns the methods that the server still requires."""

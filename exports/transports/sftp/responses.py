@@ -5,9 +5,9 @@ from collections.abc import Sequence
 from typing import Final
 
 from exports.contracts.contract import ResponseFile
-from exports.delivery.session import SftpSession
-from exports.delivery.verdicts.evidence import Acknowledged, Binding, Found, StatResult
-from exports.delivery.verdicts.facts import Case, ExpectedFile
+from exports.delivery.evidence import Acknowledged, Binding, Found, StatResult
+from exports.delivery.facts import Case, ExpectedFile
+from exports.transports.sftp.session import SftpSession
 
 MAX_RESPONSE_BYTES: Final = 16_384
 """The size limit for reading a partner's acknowledgment or rejection file.

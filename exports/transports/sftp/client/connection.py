@@ -12,13 +12,13 @@ from paramiko.ssh_exception import IncompatiblePeer
 
 from exports.compat.ssh_transport import Transport
 from exports.errors import ExportError
-from exports.sftp.authentication import AuthenticationError, authenticate
-from exports.sftp.channel import ConnectionLostError, SftpChannel
-from exports.sftp.keys import InvalidCredentialError
-from exports.sftp.requests import OPENSSH_ONLY
 from exports.support.credentials import Secret
 from exports.support.network import AddressError, Network, OutboundConnection, before_remote_wait, resolve
 from exports.support.printable import make_printable
+from exports.transports.sftp.client.authentication import AuthenticationError, authenticate
+from exports.transports.sftp.client.channel import ConnectionLostError, SftpChannel
+from exports.transports.sftp.client.keys import InvalidCredentialError
+from exports.transports.sftp.client.requests import OPENSSH_ONLY
 
 CIPHERS: Final = ("aes128-gcm@openssh.com", "aes256-gcm@openssh.com", "aes128-ctr", "aes192-ctr", "aes256-ctr")
 """The SSH ciphers in order of preference.

@@ -7,9 +7,7 @@ from uuid import UUID
 
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import Publishing
-from exports.delivery.session import SftpSession
-from exports.delivery.temporary_files import File, list_local_files, make_temporary_name
-from exports.delivery.verdicts.evidence import (
+from exports.delivery.evidence import (
     AboutToPublish,
     FileToPublish,
     Found,
@@ -20,8 +18,10 @@ from exports.delivery.verdicts.evidence import (
     Reply,
     ServerResponse,
 )
-from exports.delivery.verdicts.facts import Case
-from exports.delivery.verdicts.proof_rules import find_missing_files
+from exports.delivery.facts import Case
+from exports.delivery.proof_rules import find_missing_files
+from exports.transports.sftp.session import SftpSession
+from exports.transports.sftp.temporary_files import File, list_local_files, make_temporary_name
 
 
 def are_control_files_missing(case: Case | None) -> bool:

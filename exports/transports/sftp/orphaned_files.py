@@ -13,13 +13,13 @@ from django.db.models import Max, Q
 
 from exports import metrics
 from exports.contracts.contract import Contract
-from exports.delivery.delivery_connection import GRACE_SECONDS
-from exports.delivery.session import SftpSession
-from exports.delivery.temporary_files import parse_temporary_name
-from exports.delivery.verdicts.evidence import CleanedUp, Reply, encode
+from exports.delivery.evidence import CleanedUp, Reply, encode
 from exports.models import Destination, ExportAttemptEvent, ExportJob
 from exports.models.base import ClockTimestamp
 from exports.states import EventKind, Status
+from exports.transports.sftp.delivery_connection import GRACE_SECONDS
+from exports.transports.sftp.session import SftpSession
+from exports.transports.sftp.temporary_files import parse_temporary_name
 
 logger = logging.getLogger(__name__)
 

@@ -8,24 +8,28 @@ rename. If the files cannot be removed, the later attempt waits until the frozen
 has passed.
 """
 
+from __future__ import annotations
+
 import time
 from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime, timedelta
 from functools import lru_cache, partial
-from typing import Final
+from typing import TYPE_CHECKING, Final
 from uuid import UUID
 
 from exports.contracts.contract import Contract
-from exports.delivery.connections import open_session
-from exports.delivery.preflight import EarlierFile
-from exports.delivery.verdicts.evidence import AboutToPublish, Fenced, encode
+from exports.delivery.evidence import AboutToPublish, Fenced, encode
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import load_contract, load_evidence
-from exports.sftp.connection import ConnectError
 from exports.sql import execute
-from exports.worker.attempt import Attempt
+from exports.transports.sftp.client.connection import ConnectError
+from exports.transports.sftp.connections import open_session
+from exports.transports.sftp.preflight import EarlierFile
+
+if TYPE_CHECKING:
+    from exports.worker.attempt import Attempt
 
 MAX_CLOCK_SKEW: Final = timedelta(minutes=1)
 

@@ -9,8 +9,8 @@ import itertools
 from collections.abc import Callable, Iterator
 from typing import Final, TypeVar
 
-from exports.sftp.channel import ConnectionLostError, SftpChannel, StatusError
-from exports.sftp.packets import (
+from exports.transports.sftp.client.channel import ConnectionLostError, SftpChannel, StatusError
+from exports.transports.sftp.client.packets import (
     EOF,
     NO_ATTRIBUTES,
     OPEN_READ,

@@ -17,27 +17,7 @@ from typing import BinaryIO, Final
 from uuid import UUID
 
 from exports.contracts.delivery import Publishing
-from exports.delivery.connections import SessionPool
-from exports.delivery.delivery_connection import (
-    BACKOFF_SECONDS,
-    SHUTDOWN_TIMEOUT_SECONDS,
-    DeliveryAbortedError,
-    DeliveryConnection,
-    DeliveryRecorder,
-    RetryableError,
-)
-from exports.delivery.final_names import NOT_OBSERVED, FinalNames
-from exports.delivery.preflight import EarlierFile, PartnerRefusedError, remove_earlier_files, require_visibility
-from exports.delivery.responses import find_earlier_acknowledgment
-from exports.delivery.reused_names import find_existing_responses
-from exports.delivery.session import SftpSession
-from exports.delivery.temporary_files import (
-    CollectedOnCloseError,
-    File,
-    TemporaryFiles,
-    list_local_files,
-)
-from exports.delivery.verdicts.evidence import (
+from exports.delivery.evidence import (
     AboutToPublish,
     CleanedUp,
     Evidence,
@@ -53,8 +33,8 @@ from exports.delivery.verdicts.evidence import (
     ServerResponse,
     StatResult,
 )
-from exports.delivery.verdicts.facts import Case, Facts, read_facts
-from exports.delivery.verdicts.proof_rules import (
+from exports.delivery.facts import Case, Facts, read_facts
+from exports.delivery.proof_rules import (
     Conclusion,
     Evaluator,
     Verdict,
@@ -64,12 +44,32 @@ from exports.delivery.verdicts.proof_rules import (
     is_unpublished,
 )
 from exports.errors import BuildStoppedError
-from exports.sftp.connection import ConnectError, ConnectFailure
-from exports.sftp.packets import UNSUPPORTED
-from exports.sftp.upload import Progress
 from exports.states import HoldCause, PublishingResult
 from exports.support.failpoints import failpoint
 from exports.support.stop_signal import StopSignal
+from exports.transports.sftp.client.connection import ConnectError, ConnectFailure
+from exports.transports.sftp.client.packets import UNSUPPORTED
+from exports.transports.sftp.client.upload import Progress
+from exports.transports.sftp.connections import SessionPool
+from exports.transports.sftp.delivery_connection import (
+    BACKOFF_SECONDS,
+    SHUTDOWN_TIMEOUT_SECONDS,
+    DeliveryAbortedError,
+    DeliveryConnection,
+    DeliveryRecorder,
+    RetryableError,
+)
+from exports.transports.sftp.final_names import NOT_OBSERVED, FinalNames
+from exports.transports.sftp.preflight import EarlierFile, PartnerRefusedError, remove_earlier_files, require_visibility
+from exports.transports.sftp.responses import find_earlier_acknowledgment
+from exports.transports.sftp.reused_names import find_existing_responses
+from exports.transports.sftp.session import SftpSession
+from exports.transports.sftp.temporary_files import (
+    CollectedOnCloseError,
+    File,
+    TemporaryFiles,
+    list_local_files,
+)
 
 MAX_PREPARE_TRIES: Final = 5
 """The maximum number of SFTP connections that an export attempt may open while preparing a delivery.

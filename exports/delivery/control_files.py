@@ -8,7 +8,7 @@ from typing import assert_never
 
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import ControlContent
-from exports.delivery.verdicts.facts import ExpectedFile
+from exports.delivery.facts import ExpectedFile
 
 
 def render_control_file(content: ControlContent, data: ExpectedFile) -> bytes:

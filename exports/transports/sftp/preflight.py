@@ -5,14 +5,14 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
 from exports.contracts.contract import Contract
-from exports.delivery.session import SftpSession
-from exports.delivery.verdicts.evidence import (
+from exports.delivery.evidence import (
     Found,
     Reply,
     StatResult,
 )
 from exports.errors import BuildStoppedError, ExportError
 from exports.support.stop_signal import StopSignal
+from exports.transports.sftp.session import SftpSession
 
 
 class PartnerRefusedError(ExportError):

@@ -7,14 +7,14 @@ from contextlib import contextmanager, suppress
 from typing import Final, Protocol, TypeVar
 
 from exports.contracts.contract import Contract
-from exports.delivery.connections import SessionPool
-from exports.delivery.session import SftpSession
-from exports.delivery.verdicts.evidence import AboutToPublish, Evidence, Interrupted, NotPublishedReason
+from exports.delivery.evidence import AboutToPublish, Evidence, Interrupted, NotPublishedReason
 from exports.errors import BuildStoppedError
-from exports.sftp.connection import ConnectError
 from exports.states import HoldCause, PublishingResult
 from exports.support.failpoints import failpoint
 from exports.support.stop_signal import StopSignal
+from exports.transports.sftp.client.connection import ConnectError
+from exports.transports.sftp.connections import SessionPool
+from exports.transports.sftp.session import SftpSession
 
 BACKOFF_SECONDS: Final = (0.0, 1.0, 2.0, 5.0, 10.0, 20.0, 30.0)
 """The successive delays between retries of a delivery step. The last value applies to all further retries."""

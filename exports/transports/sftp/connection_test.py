@@ -14,10 +14,10 @@ from collections.abc import Callable
 from exports.contracts.connection_report import ConnectionReport, Findings, Step, StepName
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import ExistenceCheck, Publishing
-from exports.delivery.session import OpenFile, SftpSession
-from exports.delivery.temporary_files import MAX_VISIBILITY_DELAY_SECONDS, STAT_INTERVAL_SECONDS
-from exports.delivery.verdicts.evidence import Found, Reply, ServerResponse
-from exports.sftp.connection import ConnectError
+from exports.delivery.evidence import Found, Reply, ServerResponse
+from exports.transports.sftp.client.connection import ConnectError
+from exports.transports.sftp.session import OpenFile, SftpSession
+from exports.transports.sftp.temporary_files import MAX_VISIBILITY_DELAY_SECONDS, STAT_INTERVAL_SECONDS
 
 MAX_TEST_SECONDS = 60.0
 """The time limit for a whole connection test. Testing a nearby server takes less than three seconds."""

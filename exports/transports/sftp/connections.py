@@ -17,11 +17,11 @@ from exports.conf import get_settings
 from exports.contracts.checks import HOST_KEY_TYPES
 from exports.contracts.contract import Contract
 from exports.database.lost_response import retry_idempotent
-from exports.delivery.session import SftpSession
 from exports.models import DestinationSecret
-from exports.sftp.connection import ConnectError, ConnectFailure, SftpConnection
 from exports.support.credentials import Secret, SecretError, decrypt
 from exports.support.stop_signal import StopSignal
+from exports.transports.sftp.client.connection import ConnectError, ConnectFailure, SftpConnection
+from exports.transports.sftp.session import SftpSession
 
 MAX_IDLE_SECONDS: Final = 10.0
 """How many seconds an unused SFTP session stays in the pool.

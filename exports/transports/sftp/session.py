@@ -15,10 +15,11 @@ from typing import BinaryIO, Final
 
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import ExistenceCheck
-from exports.delivery.verdicts.evidence import Found, Reply, ServerResponse, StatResult
-from exports.sftp.channel import ConnectionLostError, StatusError
-from exports.sftp.connection import SftpConnection
-from exports.sftp.packets import (
+from exports.delivery.evidence import Found, Reply, ServerResponse, StatResult
+from exports.support.periodic import PeriodicThread
+from exports.transports.sftp.client.channel import ConnectionLostError, StatusError
+from exports.transports.sftp.client.connection import SftpConnection
+from exports.transports.sftp.client.packets import (
     NO_SUCH_FILE,
     OPEN_WRITE_NEW,
     OPEN_WRITE_REPLACE,
@@ -26,9 +27,8 @@ from exports.sftp.packets import (
     PERMISSION_DENIED,
     Attributes,
 )
-from exports.sftp.requests import FSYNC, POSIX_RENAME, Requests
-from exports.sftp.upload import Progress, begin_write
-from exports.support.periodic import PeriodicThread
+from exports.transports.sftp.client.requests import FSYNC, POSIX_RENAME, Requests
+from exports.transports.sftp.client.upload import Progress, begin_write
 
 DEADLINE_POLL_SECONDS: Final = 0.2
 _NOT_ALLOWED: Final = StatResult(found=Found.HIDDEN, text="the contract does not allow checking for files")

@@ -5,9 +5,9 @@ acknowledgment or rejection files.
 """
 
 from exports.contracts.contract import Contract
-from exports.delivery.delivery_connection import RetryableError
-from exports.delivery.session import SftpSession
-from exports.delivery.verdicts.evidence import Found, StatResult
+from exports.delivery.evidence import Found, StatResult
+from exports.transports.sftp.delivery_connection import RetryableError
+from exports.transports.sftp.session import SftpSession
 
 
 def stat_final_names(session: SftpSession, contract: Contract, name: str) -> set[Found]:

@@ -6,20 +6,7 @@ from typing import Final
 
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import Publishing
-from exports.delivery.delivery_connection import (
-    DeliveryAbortedError,
-    DeliveryConnection,
-    DeliveryRecorder,
-    RetryableError,
-)
-from exports.delivery.session import SftpSession
-from exports.delivery.temporary_files import (
-    MAX_VISIBILITY_DELAY_SECONDS,
-    STAT_INTERVAL_SECONDS,
-    File,
-    TemporaryFiles,
-)
-from exports.delivery.verdicts.evidence import (
+from exports.delivery.evidence import (
     Found,
     Interrupted,
     PublishedFile,
@@ -27,9 +14,22 @@ from exports.delivery.verdicts.evidence import (
     ServerResponse,
     StatResult,
 )
-from exports.sftp.packets import PERMISSION_DENIED, UNSUPPORTED
-from exports.sftp.upload import Progress
 from exports.support.failpoints import failpoint
+from exports.transports.sftp.client.packets import PERMISSION_DENIED, UNSUPPORTED
+from exports.transports.sftp.client.upload import Progress
+from exports.transports.sftp.delivery_connection import (
+    DeliveryAbortedError,
+    DeliveryConnection,
+    DeliveryRecorder,
+    RetryableError,
+)
+from exports.transports.sftp.session import SftpSession
+from exports.transports.sftp.temporary_files import (
+    MAX_VISIBILITY_DELAY_SECONDS,
+    STAT_INTERVAL_SECONDS,
+    File,
+    TemporaryFiles,
+)
 
 MIN_RENAME_WAIT_SECONDS: Final = 2.0
 """The minimum time to wait before checking whether an unanswered rename request succeeded.

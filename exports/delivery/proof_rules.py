@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import Final, assert_never
 
-from exports.delivery.verdicts.evidence import (
+from exports.delivery.evidence import (
     AccessRevoked,
     Binding,
     Found,
@@ -21,7 +21,7 @@ from exports.delivery.verdicts.evidence import (
     Reply,
     StatResult,
 )
-from exports.delivery.verdicts.facts import (
+from exports.delivery.facts import (
     After,
     Before,
     Case,

@@ -1,1 +1,0 @@
-"""Pure functions that derive the outcome of a delivery from its evidence and contract."""

@@ -1,0 +1,1 @@
+"""The SFTP transport: everything that connects to a partner's server or reads its terms."""
