@@ -148,16 +148,7 @@ CREATE INDEX ix_x_export_jobs_unknown ON export_jobs (destination_id, delivery_a
 CREATE STATISTICS st_x_export_jobs_failures (mcv) ON status, failure_reason FROM export_jobs;
 """
 
-ATTEMPT_EVENTS = r"""
--- Parses the detail of an evidence event. Invalid JSON becomes an empty object, so that it cannot break a query.
--- jsonb cannot store NUL characters.
-CREATE FUNCTION exports_evidence(detail text) RETURNS jsonb LANGUAGE plpgsql IMMUTABLE STRICT AS $evidence$
-BEGIN
-    RETURN replace(detail, '\u0000', '\u0020')::jsonb;
-EXCEPTION WHEN data_exception OR program_limit_exceeded THEN
-    RETURN '{}';
-END $evidence$;
-
+ATTEMPT_EVENTS = """
 CREATE TABLE export_attempt_events (
     id           bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
     job_id       uuid NOT NULL REFERENCES export_jobs (id),
@@ -201,18 +192,6 @@ CREATE INDEX ix_x_attempt_events_rare ON export_attempt_events (kind, id)
 -- Recent events, for metrics. Rows are inserted in time order, so a small BRIN index is sufficient.
 CREATE INDEX ix_x_attempt_events_time ON export_attempt_events USING brin (recorded_at)
     WITH (pages_per_range = 32, autosummarize = on);
-
--- Whether evidence is part of an ordinary delivery: a step of the attempt, or a positive acknowledgment.
-CREATE FUNCTION exports_is_routine_evidence(detail text) RETURNS boolean LANGUAGE plpgsql IMMUTABLE COST 1000 AS $routine$
-BEGIN
-    RETURN public.exports_evidence(detail) @> ANY (ARRAY[
-        '{"kind": "about_to_publish"}', '{"kind": "published"}', '{"kind": "not_published"}', '{"kind": "interrupted"}',
-        '{"kind": "acknowledged", "accepted": true}']::jsonb[]);
-END $routine$;
-
--- The remaining evidence, which the console checks for contradictions.
-CREATE INDEX ix_x_attempt_events_late ON export_attempt_events (id)
-    WHERE kind = 'DeliveryEvidence' AND NOT exports_is_routine_evidence(detail);
 """
 
 CANCELLATION_REQUESTS = """

@@ -27,11 +27,8 @@ WRITES_SQL = re.compile(
     rf"(?:public\.)?\"?(?:{'|'.join(PROTOCOL_TABLES + HISTORY_TABLES)})\b(?!\.)",
     re.IGNORECASE,
 )
-RETENTION = re.compile(r"\$retention\$.*?\$retention\$", re.DOTALL)
-"""A regex that matches the SQL of the data retention functions.
-
-Only those functions may delete expired history.
-"""
+RETENTION = {"exports_prune", "exports_remove_expired"}
+"""The only database functions that may delete expired history."""
 DEMO_HISTORY = PROJECT / "config" / "dev" / "demo" / "backdate.sql"
 """The SQL script that builds the demo's history.
 
@@ -109,7 +106,7 @@ def test_python_code_never_writes_directly_to_the_state_tables() -> None:
 
 def test_statement_registry_includes_every_sql_file_that_changes_export_state() -> None:
     writing = {file.stem for file in sql_files() if file != DEMO_HISTORY and WRITES_SQL.search(_without_comments(file))}
-    assert writing <= STATEMENTS.keys()
+    assert writing <= STATEMENTS.keys() | RETENTION
 
 
 def test_migrations_do_not_write_to_export_state_tables() -> None:
@@ -117,7 +114,7 @@ def test_migrations_do_not_write_to_export_state_tables() -> None:
         text = file.read_text(encoding="utf-8")
         assert "exports.sql" not in text, file
         assert "STATEMENTS" not in text, file
-        assert not WRITES_SQL.search(RETENTION.sub("", text)), file
+        assert not WRITES_SQL.search(text), file
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,34 @@
+"""The current text of each database function and trigger, in a file of the same name.
+
+Migrations install them, and a test compares the migrated database with these files. CONTRIBUTING.md explains how to
+change one.
+
+Each kind of violation has its own SQLSTATE:
+
+- XJ001: invalid creation of an export
+- XJ002: transition not allowed for this role
+- XJ003: precondition of the transition not met
+- XJ004: column may not change in this transition
+- XJ005: event kind not allowed for this role
+- XJ006: change committed without its required history record or wake-up message
+- XJ007: contract activated without approval
+
+The table owner is exempt from these checks so that fixtures can be loaded. Unknown roles, including
+superusers, are rejected. Table names are schema-qualified so that temporary tables cannot shadow them.
+The triggers on the protocol tables have no WHEN clauses. PostgreSQL would parse such a clause for every
+statement, which takes more time than the clause saves.
+"""
+
+from pathlib import Path
+
+TRIGGER_PREFIX = "tg_"
+
+
+def list_files() -> list[Path]:
+    """Return the files of the functions, followed by those of the triggers."""
+    return sorted(Path(__file__).parent.glob("*.sql"), key=lambda file: (file.stem.startswith(TRIGGER_PREFIX), file))
+
+
+def read_all() -> str:
+    """Return one script that creates all functions and triggers."""
+    return "\n".join(file.read_text(encoding="utf-8") for file in list_files())

@@ -1,0 +1,26 @@
+-- Purpose: Remembers the addresses that a contact drops, and when its ID passes to plainly someone else: a person with
+-- another name and none of the identifiers, apart from shared ones (I16). A sample of a value's holders decides whether
+-- it is shared, because a placeholder can have very many. 10 is `MIN_SHARING_NAMES`.
+-- Locks: none.
+-- Role: the caller's.
+-- Returns: the new row.
+CREATE OR REPLACE FUNCTION contacts_follow_person() RETURNS trigger LANGUAGE plpgsql SET jit = off SET enable_seqscan = off AS $$
+BEGIN
+    NEW.former_email_hashes := ARRAY(
+        SELECT unnest(OLD.former_email_hashes || OLD.email_hashes) EXCEPT SELECT unnest(NEW.email_hashes) ORDER BY 1);
+    -- A field's new role changes the hashes, but no value.
+    IF OLD.name_hash <> NEW.name_hash AND OLD.updated_at <> NEW.updated_at
+       AND (OLD.postal_hash = NEW.postal_hash) IS NOT TRUE THEN
+        IF NOT EXISTS (
+            SELECT FROM unnest(OLD.email_hashes || OLD.phone_hashes) kept (hash)
+            WHERE kept.hash = ANY (NEW.email_hashes || NEW.phone_hashes)
+              AND (SELECT count(DISTINCT holder) < 10 FROM (
+                       SELECT coalesce(name_hash, id) AS holder FROM public.contacts
+                       WHERE (email_hashes || phone_hashes || former_email_hashes || (name_hash # postal_hash)) @> ARRAY[kept.hash]
+                         AND external_id IS NOT NULL AND kept.hash <> ALL (former_email_hashes) LIMIT 200) holders)
+        ) THEN
+            SELECT revision + 1 INTO STRICT NEW.first_revision FROM public.contact_stores WHERE tenant_id = NEW.tenant_id;
+        END IF;
+    END IF;
+    RETURN NEW;
+END $$;

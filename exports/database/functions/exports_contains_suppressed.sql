@@ -1,0 +1,17 @@
+-- Purpose: Checks a built file against the privacy requests (I11). `members` has 65536 bits for each of `parts`.
+-- VOLATILE, so that it sees what was committed while its caller waited for a lock.
+-- Locks: none.
+-- Role: the caller's.
+-- Returns: whether the file contains a contact that is left out now, or one that may have dropped a request's address
+-- only after the build's snapshot.
+CREATE OR REPLACE FUNCTION exports_contains_suppressed(tenant uuid, built_revision bigint, parts int[], members bytea) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET jit = off AS $$
+BEGIN
+    RETURN EXISTS (
+        SELECT FROM public.privacy_requests r JOIN public.privacy_links l ON l.request_id = r.id
+        WHERE r.tenant_id = tenant AND r.lifted_at IS NULL
+          AND get_bit(members, (array_position(parts, (l.contact_id >> 16)::int) - 1) * 65536 + (l.contact_id & 65535)) = 1
+          AND (l.excluded_at IS NOT NULL OR l.state = 'Former' AND EXISTS (
+                   SELECT FROM public.former_identifiers f
+                   WHERE f.contact_id = l.contact_id AND f.last_revision >= built_revision OFFSET 0)));
+END $$;

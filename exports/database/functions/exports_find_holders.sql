@@ -1,0 +1,18 @@
+-- Purpose: Finds the contacts, live or deleted, that hold each hash. The indexed expression is `LookupHashes`. Hashes
+-- are keyed by tenant.
+-- Locks: none.
+-- Role: the caller's.
+-- Returns: each hash's holders, and whether live contacts with `min_names` names share it. The holders of a shared
+-- value, and those that once had a value, are returned only if it was entered.
+CREATE OR REPLACE FUNCTION exports_find_holders(hashes bigint[], entered boolean[], min_names int)
+RETURNS TABLE (hash bigint, is_entered boolean, is_shared boolean, numbers bigint[])
+LANGUAGE sql STABLE SET jit = off SET enable_seqscan = off AS $$
+    SELECT given.hash, given.is_entered, holders.names >= min_names,
+           coalesce(CASE WHEN given.is_entered OR holders.names < min_names THEN holders.numbers END, '{}')
+    FROM unnest(hashes, entered) given (hash, is_entered),
+    LATERAL (SELECT count(DISTINCT coalesce(name_hash, id))
+                        FILTER (WHERE external_id IS NOT NULL AND given.hash <> ALL (former_email_hashes)) AS names,
+                    array_agg(id) FILTER (WHERE given.is_entered OR given.hash <> ALL (former_email_hashes)) AS numbers
+             FROM public.contacts
+             WHERE (email_hashes || phone_hashes || former_email_hashes || (name_hash # postal_hash)) @> ARRAY[given.hash]) holders
+$$;

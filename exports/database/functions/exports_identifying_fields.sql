@@ -1,0 +1,28 @@
+-- Purpose: Lists the fields by which a partner can find a person in the files of one contract version: the contact ID,
+-- the delta key, email addresses and phone numbers, and, in files without the ID, the name and postal address.
+-- Locks: none.
+-- Role: the caller's.
+-- Returns: the fields. A notice repeats whole cells, so the fields that are joined with these are included, with NULL
+-- in is_postal.
+CREATE OR REPLACE FUNCTION exports_identifying_fields(contract uuid) RETURNS TABLE (key text, array_index int, is_postal boolean)
+LANGUAGE sql STABLE AS $$
+    WITH sent AS (
+        SELECT col.number, part.key, f.position, f.role,
+               (part.key = 'external_id' OR f.type IN ('email', 'phone')
+                OR coalesce(nullif(col.header, ''), col.field) = c.terms ->> 'key_column') IS TRUE AS is_direct
+        FROM public.destination_contracts c
+        JOIN public.destinations d ON d.id = c.destination_id
+        CROSS JOIN ROWS FROM (jsonb_to_recordset(c.terms -> 'columns') AS (field text, header text, joined_with text[]))
+                   WITH ORDINALITY col (field, header, joined_with, number)
+        CROSS JOIN unnest(array_prepend(col.field, col.joined_with)) part (key)
+        LEFT JOIN public.contact_fields f ON f.tenant_id = d.tenant_id AND f.key = part.key
+        WHERE c.id = contract),
+    identifying AS (
+        SELECT * FROM sent
+        WHERE is_direct OR role IN ('given_name', 'family_name', 'street', 'postal_code', 'city')
+                           AND NOT EXISTS (SELECT FROM sent WHERE key = 'external_id'))
+    SELECT s.key, s.position, NOT bool_or(i.is_direct)
+    FROM sent s LEFT JOIN identifying i ON i.key = s.key
+    WHERE s.number IN (SELECT number FROM identifying)
+    GROUP BY 1, 2
+$$;
