@@ -179,7 +179,7 @@ class Claim(StrEnum):
     FULL = "Full"
     """The destination has reached its concurrency limit."""
     LOST = "Lost"
-    """The export was not claimed, because another transaction had already claimed, canceled or changed it."""
+    """The export was not claimed, because another transaction had already claimed, cancelled or changed it."""
     UNKNOWN = "Unknown"
     """The worker cannot determine whether it claimed the export.
 

@@ -112,7 +112,7 @@ CancellationResult = Recorded | NotFound | RequestIdReused | Busy
 def request_cancellation(request: CancellationInput) -> CancellationResult:
     """Process a request to cancel an export, and record the outcome.
 
-    A queued export is canceled. For a running export, a stop is requested. The call is idempotent:
+    A queued export is cancelled. For a running export, a stop is requested. The call is idempotent:
     repeating it with the same request ID returns the original outcome.
 
     The caller must check that the actor has the required permission and can access the tenant.

@@ -34,6 +34,7 @@ from exports.queries.attention import (
 )
 from exports.queries.exports import any_of
 from exports.queries.holds import ActiveHold, Scope
+from exports.support.dates import format_day
 
 COUNT_CACHE_SECONDS: Final = 30
 MAX_UNDECIDED: Final = 1_000
@@ -93,7 +94,7 @@ def _list_expiring_keys(request: HttpRequest, scope: TenantScope) -> Iterator[At
     partners = scope.narrow(Destination.objects.filter(is_enabled=True)).exclude(active_contract__terms__pgp_keys="")
     for partner_id, name, keys in partners.values_list("id", "name", "active_contract__terms__pgp_keys"):
         if expiry := find_expiry(keys or ""):
-            summary = f"Valid until {expiry:%Y-%m-%d}; later exports are held. Ask the partner for a new key."
+            summary = f"Valid until {format_day(expiry)}. Later exports are held. Ask the partner for a new key."
             url = reverse("admin:exports_destination_change", args=[partner_id])
             yield AttentionItem("amber", "PGP key", name, summary, None, "Open partner", url)
 
@@ -194,9 +195,7 @@ def list_items(request: HttpRequest, max_exports: int) -> list[AttentionItem]:
         action, url = row.action or ("Open", page)
         subject = row.job.destination.name
         summary = row.state.summary
-        exports.append(
-            AttentionItem(badge.tone, str(badge.label), subject, summary, row.history.since, action, url, page)
-        )
+        exports.append(AttentionItem(badge.tone, badge.label, subject, summary, row.history.since, action, url, page))
     others = _run_providers(request)
     return [
         *(item for item in others if item.tone == "red"),

@@ -1,14 +1,14 @@
 """Formatting of timestamps and counts for the console. Each timestamp has a tooltip with the UTC time."""
 
-from datetime import UTC, datetime, timedelta
+from datetime import datetime, timedelta
 
 from django.db.models import Model, QuerySet
 from django.template.loader import render_to_string
 from django.utils import timezone
-from django.utils.formats import date_format
 from django.utils.safestring import SafeString
 
 from exports.files.columns import FORMULA_STARTS
+from exports.support.dates import format_time, format_utc
 
 MINUTE = timedelta(minutes=1)
 HOUR = timedelta(hours=1)
@@ -42,7 +42,7 @@ def time_tag(at: datetime) -> SafeString:
 def moment_tag(at: datetime) -> SafeString:
     """Format a time in the user's time zone, to the minute. Omit the date if it is today."""
     local = timezone.localtime(at)
-    return _wrap_time(at, date_format(local, "H:i" if local.date() == timezone.localdate() else "j M Y, H:i"))
+    return _wrap_time(at, f"{local:%H:%M}" if local.date() == timezone.localdate() else format_time(local))
 
 
 def clock_tag(at: datetime, same_day_as: datetime | None = None) -> SafeString:
@@ -52,12 +52,7 @@ def clock_tag(at: datetime, same_day_as: datetime | None = None) -> SafeString:
     """
     local = timezone.localtime(at)
     is_same_day = same_day_as is not None and timezone.localdate(same_day_as) == local.date()
-    return _wrap_time(at, date_format(local, "H:i:s" if is_same_day else "j M Y, H:i:s"))
-
-
-def format_utc(at: datetime) -> str:
-    """Return a time in UTC, to the second."""
-    return f"{at.astimezone(UTC):%Y-%m-%d %H:%M:%S} UTC"
+    return _wrap_time(at, f"{local:%H:%M:%S}" if is_same_day else f"{format_time(local)}:{local:%S}")
 
 
 def _wrap_time(at: datetime, text: str, *, is_relative: bool = False) -> SafeString:

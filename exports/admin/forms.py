@@ -14,6 +14,7 @@ from django.http import HttpRequest, QueryDict
 from django.utils import timezone
 
 from exports.models import Destination
+from exports.support.dates import format_time
 from exports.support.ids import validate_request_id
 
 MAX_REASON_LENGTH = 2_000
@@ -47,7 +48,7 @@ class ActionForm(forms.Form):
         super().__init__(*args, **kwargs)
         self.label_suffix = ""
         for field in self.fields.values():
-            if str(field.error_messages["required"]) == str(DEFAULT_REQUIRED_MESSAGE):
+            if field.error_messages["required"] == DEFAULT_REQUIRED_MESSAGE:
                 field.error_messages["required"] = f"Fill in “{field.label}”."
 
     @property
@@ -160,7 +161,7 @@ def _format_value(field: BoundField, value: Any) -> str:
         return str(dict(field.field.choices).get(value, value))  # type: ignore[arg-type] # the choices have no option groups
     if value in (None, ""):
         return "—"
-    return f"{timezone.localtime(value):%Y-%m-%d %H:%M}" if isinstance(value, datetime) else str(value)
+    return format_time(timezone.localtime(value)) if isinstance(value, datetime) else str(value)
 
 
 class DateRangeForm(forms.Form):

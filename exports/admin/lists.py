@@ -44,7 +44,7 @@ class KeysetChangeList(CursorChangeList):
     page: Page[Model]
 
     def get_title(self) -> str:
-        return str(self.model_admin.list_title)
+        return self.model_admin.list_title
 
     def load_page(self, request: HttpRequest, rows: QuerySet[Model]) -> list[Model]:
         """Return one page of `rows`, limited to the selected tenant if there is one.

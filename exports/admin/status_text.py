@@ -154,7 +154,7 @@ def _describe_queued(held: ActiveHold | None) -> StatusText:
         detail = "The partner's limit of concurrent exports is reached. Nothing has been sent."
         return StatusText(waiting, "Waiting for its turn.", detail, "Waiting for earlier exports")
     headline = format_html("On hold since {}:", moment_tag(held.since)) if held.since else "On hold:"
-    return StatusText(ON_HOLD, headline, "{}. Nothing has been sent.".format(held.reason.rstrip(".")), held.reason)
+    return StatusText(ON_HOLD, headline, f"{held.reason.rstrip('.')}. Nothing has been sent.", held.reason)
 
 
 def _describe_delay(start: datetime) -> StatusText:
@@ -202,7 +202,7 @@ def describe_next(job: ExportJob, held: ActiveHold | None, rejections: tuple[str
     """
     match Status(job.status):
         case Status.QUEUED if rejections:
-            return "It will not be allowed: {}".format(" ".join(rejections))
+            return f"It will not be allowed: {' '.join(rejections)}"
         case Status.QUEUED:
             return _describe_hold_end(held) if held else _describe_start()
         case Status.RUNNING if job.stop_request_id is None:
@@ -346,7 +346,7 @@ def label_hold(hold: Hold | ActiveHold) -> str:
     """Return a short label for a hold's cause."""
     if hold.has_new_host_key:
         return "Host key changed"
-    return str(HOLD_CAUSES[HoldCause(hold.cause)]) if hold.cause else "On hold"
+    return HOLD_CAUSES[HoldCause(hold.cause)] if hold.cause else "On hold"
 
 
 def format_hold_target(hold: Hold) -> str:
@@ -370,7 +370,7 @@ def label_outcome(event: ExportAttemptEvent) -> str:
     """
     if event.outcome is None:
         return event.detail or ""
-    label = str(BADGES[event.outcome].label)
+    label = BADGES[event.outcome].label
     if event.kind == EventKind.CORRECTED:
         previous = Status.FAILED if event.outcome == Status.COMPLETED else Status.COMPLETED
         label = f"{BADGES[previous].label} → {label}"

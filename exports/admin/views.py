@@ -104,7 +104,7 @@ class ConsoleMixin(PermissionRequiredMixin, ContextMixin):
 
     def get_title(self) -> str:
         """Return the page heading."""
-        return str(self.title)
+        return self.title
 
     def get_breadcrumbs(self) -> Breadcrumbs:
         """Return the label and URL of each parent page, outermost first."""

@@ -92,7 +92,7 @@ class CreationBody(StrictSerializer):
     not_before = AwareDateTimeField(
         required=False,
         validators=[validate_start_time],
-        help_text="The earliest start. Until then the export stays Queued and can be canceled.",
+        help_text="The earliest start. Until then the export stays Queued and can be cancelled.",
     )
 
 
@@ -208,7 +208,7 @@ class HeldSerializer(serializers.Serializer[ActiveHold]):
 class ExportSerializer(serializers.ModelSerializer[ExportJob]):
     """An export.
 
-    The `cancellable` field predicts the result of canceling the export now. If the export is on hold, the
+    The `cancellable` field predicts the result of cancelling the export now. If the export is on hold, the
     `held` field contains the reason.
     """
 

@@ -20,7 +20,7 @@ Progress = Callable[[int, int], None]
 
 
 class ImportStoppedError(ExportError):
-    """The import was canceled, or its lease expired."""
+    """The import was cancelled, or its lease expired."""
 
 
 def lease_expiry() -> Expression:
@@ -58,7 +58,7 @@ class ImportLease:
         self._thread.join(get_settings().lease_seconds)
 
     def checkpoint(self, rows_read: int, percent: int) -> None:
-        """Record an import's progress. Raise ImportStoppedError if the import was canceled or its lease was lost."""
+        """Record an import's progress. Raise ImportStoppedError if the import was cancelled or its lease was lost."""
         self._rows_read = rows_read
         self._percent = percent
         if self._on_progress:

@@ -45,7 +45,7 @@ def submit_import(record: ContactImport, file: IO[bytes]) -> None:
 def start_sync(sync: DatabaseSync, created_by: str, *, needs_review: bool = False) -> ContactImport:
     """Queue an import for a `DatabaseSync`, or return the import that is already in progress.
 
-    If `needs_review` is true, an unfinished import is canceled and replaced. The first import for each
+    If `needs_review` is true, an unfinished import is cancelled and replaced. The first import for each
     `DatabaseSync` waits until a user maps the columns to contact fields.
     """
     with transaction.atomic():
@@ -97,7 +97,7 @@ def confirm_import(record: ContactImport, preview_digest: str, confirmed_by: str
 def cancel_import(record: ContactImport, canceled_by: str) -> bool:
     """Cancel an import, or return False if it has already finished.
 
-    A canceled import changes no contacts, even if it was running.
+    A cancelled import changes no contacts, even if it was running.
     """
     imports = ContactImport.objects.filter(id=record.id)
     return finish_imports(imports, ImportStatus.CANCELED, detail=f"Cancelled by {canceled_by.removeprefix('user:')}.")

@@ -131,7 +131,7 @@ class DeliveryTerms(Terms):
     """An acknowledgment automatically completes an export whose outcome is unknown."""
 
     console_cancellation_seconds: int = Field(60, ge=0, le=86_400, title="Cancellation window in the console (seconds)")
-    """How long an export created in the console waits before it starts, so that a mistake can be canceled."""
+    """How long an export created in the console waits before it starts, so that a mistake can be cancelled."""
     cancellation_seconds: int = Field(0, ge=0, le=86_400, title="Cancellation window for API and schedules (seconds)")
     """How long an export created by an API client or a schedule waits before it starts."""
 

@@ -17,6 +17,8 @@ from typing import Final
 from pysequoia import ArmorKind, Cert, Tsk, armor, encrypt
 from pysequoia.packet import Packet, PacketPile, PublicKeyAlgorithm, SignatureType, Tag
 
+from exports.support.dates import format_day
+
 EXPIRY_WARNING_PERIOD: Final = timedelta(days=30)
 """How far in advance to warn that a PGP key will expire, so that a new key can be obtained and approved."""
 MAX_CHARACTERS: Final = 100_000
@@ -170,7 +172,7 @@ def find_usable_keys(text: str) -> list[RecipientKey]:
 def describe_keys(text: str) -> Iterator[str]:
     """Yield each key's fingerprint, user IDs and expiry date."""
     for key in read_keys(text):
-        expiry = "does not expire" if key.expires_at == _NEVER else f"expires on {key.expires_at:%Y-%m-%d}"
+        expiry = "does not expire" if key.expires_at == _NEVER else f"expires on {format_day(key.expires_at)}"
         note = " (legacy key: workers need GnuPG)" if key.is_legacy else ""
         yield f"{key.fingerprint} {', '.join(key.user_ids)}, {expiry}{note}"
 

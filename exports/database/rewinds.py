@@ -1,7 +1,7 @@
 """Detects a database rewind, and freezes all exports until a user has reviewed the rewind.
 
 A rewind is a loss of committed transactions, caused by a restore or by a failover to a lagging
-replica. A delivered or canceled export can then appear as queued again. Every invariant assumes that
+replica. A delivered or cancelled export can then appear as queued again. Every invariant assumes that
 committed transactions are never lost.
 
 The rewind check looks for four signs:

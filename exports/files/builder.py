@@ -77,7 +77,7 @@ _LABELS: Final = "SELECT label FROM contact_fields WHERE tenant_id = %(tenant_id
 _NON_BLOCKING: Final = 1
 _UNTRANSLATABLE_CHARACTER: Final = "22P05"
 _FAILURES: Final = {
-    "57014": ("The database canceled the build: it took too long, or an administrator ended it.", ""),
+    "57014": ("The database cancelled the build: it took too long, or an administrator ended it.", ""),
     "42501": ("The worker's database role may not read the contacts.", "Run provision_roles."),
     "53100": ("The disk of the database is full.", ""),
 }

@@ -165,7 +165,7 @@ class ContactImport(models.Model):
     If the actual changes turn out to have a different digest, the user must confirm the import again.
     """
     detail = models.TextField(default="")
-    """The reason why the import is waiting, has failed or was canceled."""
+    """The reason why the import is waiting, has failed or was cancelled."""
 
     attempt_id = models.UUIDField(null=True)
     lease_expires_at = models.DateTimeField(null=True)

@@ -8,6 +8,7 @@ import uuid
 from django.db import models
 
 from exports.models.base import ClockTimestamp, unconstrained_foreign_key
+from exports.support.dates import format_utc
 
 
 class DatabaseIdentity(models.Model):
@@ -60,7 +61,7 @@ class DatabaseRewind(models.Model):
         default_permissions = ()
 
     def __str__(self) -> str:
-        return f"Database rewind detected {self.detected_at:%Y-%m-%d %H:%M} UTC"
+        return f"Database rewind detected {format_utc(self.detected_at)}"
 
 
 class RewindScan(models.Model):

@@ -10,6 +10,7 @@ from django.db import models
 
 from exports.models.base import ClockTimestamp, unconstrained_foreign_key
 from exports.models.destinations import Destination
+from exports.support.dates import format_utc
 from exports.support.ids import derive_id
 
 CRON_FIELDS = 5
@@ -114,4 +115,4 @@ class ScheduleRun(models.Model):
         constraints = (models.UniqueConstraint(fields=("schedule", "due_at"), name="uq_schedule_runs_due"),)
 
     def __str__(self) -> str:
-        return f"{self.due_at}: {self.outcome}"
+        return f"{format_utc(self.due_at)}: {self.outcome}"

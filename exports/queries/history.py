@@ -79,7 +79,7 @@ class History:
 
     @property
     def cancellation(self) -> CancellationRequest | None:
-        """The request that canceled the export while it was still queued, or None."""
+        """The request that cancelled the export while it was still queued, or None."""
         return self._cancellation(self.job.cancellation_request_id)
 
     @property

@@ -203,7 +203,7 @@ def run_once() -> WakeResult:
     due.update(ended_at=F("until"), ended_by=MAINTENANCE, ended_reason="The hold expired.")
     canceled = ExportJob.objects.filter(id=OuterRef("job_id"), status=Status.CANCELED)
     obsolete = holds.filter(Exists(canceled), cause=HoldCause.DELAYED, ended_at=None)
-    obsolete.update(ended_at=ClockTimestamp(), ended_by=MAINTENANCE, ended_reason="The export was canceled.")
+    obsolete.update(ended_at=ClockTimestamp(), ended_by=MAINTENANCE, ended_reason="The export was cancelled.")
     # Such a partner is not polled, and its exports must be woken to be rejected.
     is_disabled = Q(destination__is_enabled=False) | Q(tenant__is_active=False)
     unpolled = holds.filter(is_disabled, cause=HoldCause.UNREACHABLE, ended_at=None)

@@ -11,15 +11,18 @@ from django.template.defaultfilters import pluralize
 from django.template.loader import render_to_string
 
 from exports.admin.access import TENANT_FIELD, selected_tenant
-from exports.admin.formats import clock_tag, format_utc, moment_tag, render_component, time_tag
+from exports.admin.formats import clock_tag, moment_tag, render_component, time_tag
 from exports.admin.forms import DEFAULT_REQUIRED_MESSAGE
 from exports.admin.status_text import BADGES, OUTCOMES, Badge, label_outcome
 from exports.queries.evidence_text import format_actor
 from exports.queries.keyset import Page
+from exports.support.dates import format_day, format_utc, format_zoned
 
 register = template.Library()
 register.filter("actor", format_actor)
 register.filter("clock", clock_tag)
+register.filter("day", format_day, expects_localtime=True)
+register.filter("zoned", format_zoned, expects_localtime=True)
 register.filter("outcome", label_outcome)
 
 NO_VALUE = "\N{EN DASH}"
@@ -46,7 +49,7 @@ def in_utc(at: datetime | None) -> str:
 @register.filter
 def cancellation_outcome(outcome: str) -> str:
     """Describe the recorded outcome of a cancellation request."""
-    return str(OUTCOMES[outcome])
+    return OUTCOMES[outcome]
 
 
 @register.filter
@@ -95,7 +98,7 @@ def badge(label: str, tone: str = "grey", mark: str = "") -> dict[str, Any]:
 def status_badge(status: Badge | str) -> dict[str, Any]:
     """Render a status badge. `status` is either a `Badge` object or an export status."""
     found = status if isinstance(status, Badge) else BADGES[status]
-    return badge(str(found.label), found.tone, found.mark)
+    return badge(found.label, found.tone, found.mark)
 
 
 @register.inclusion_tag("components/status_bars.html")

@@ -79,7 +79,7 @@ class Attempt:
     def watch(self, claimed_at: float) -> Iterator[None]:
         """Keep this attempt's lease alive while the `with` block runs, and watch for reasons to stop.
 
-        The attempt's stop signal is set if the export is canceled or the lease is lost. It is also set if the
+        The attempt's stop signal is set if the export is cancelled or the lease is lost. It is also set if the
         worker is shutting down and the drain timeout expires.
 
         Args:

@@ -63,7 +63,7 @@ class EvidenceForm(ActionForm):
 
     def explain(self, case: AttemptCase) -> str:  # noqa: ARG002 - used by a subclass
         """Return help text that explains what this kind of evidence can prove about a delivery."""
-        return str(self.help)
+        return self.help
 
     def make_record(self, observed_by: str) -> UserEvidence:
         """Build an evidence record from the validated form data.
@@ -111,7 +111,7 @@ class StatementForm(EvidenceForm):
 
     def explain(self, case: AttemptCase) -> str:
         """Return help text that describes the proof needed from the partner."""
-        return str(self.help) if case.proven_status is Status.COMPLETED else case.missing_proof
+        return self.help if case.proven_status is Status.COMPLETED else case.missing_proof
 
     def make_record(self, observed_by: str) -> UserEvidence:
         """Build a `PartnerStatement` evidence record from the form's data."""
@@ -153,7 +153,7 @@ def evidence_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
     attempts = _find_attempts(job)
     if not attempts:
         notice = Notice("grey", "No worker has started this export, so there is nothing to add.")
-        return render_export_notice(request, job, str(TITLE), notice, status=200)
+        return render_export_notice(request, job, TITLE, notice, status=200)
     form = KINDS.get(request.GET.get("kind", ""), StatementForm)(posted_data(request), attempts=attempts)
     if form.is_valid():
         return _add(request, job, UUID(form.cleaned_data["attempt_id"]), form.make_record(actor_name(request.user)))
@@ -161,7 +161,7 @@ def evidence_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
         request,
         job,
         "admin/reconciliation/evidence.html",
-        str(TITLE),
+        TITLE,
         status=400 if form.errors else 200,
         form=form,
         kinds=[(name, kind.title, type(form) is kind) for name, kind in KINDS.items()],
@@ -175,7 +175,7 @@ def _add(request: HttpRequest, job: ExportJob, attempt_id: UUID, evidence: UserE
     same = {"job_id": job.id, "attempt_id": attempt_id, "kind": EventKind.DELIVERY_EVIDENCE, "detail": encode(evidence)}
     recorded = ExportAttemptEvent.objects.filter(**same).exists()
     if not recorded and not add_evidence(job.tenant_id, job.id, attempt_id, evidence):
-        return render_export_notice(request, job, str(TITLE), Notice("red", str(NOT_FOUND)), status=404)
+        return render_export_notice(request, job, TITLE, Notice("red", NOT_FOUND), status=404)
     if isinstance(evidence, PartnerStatement) and evidence.lacks_control_files:  # Poll the partner immediately.
         Destination.objects.using(ALIAS).filter(id=job.destination_id).update(polled_at=None)
     messages.success(request, "The evidence was added.")

@@ -83,7 +83,7 @@ def correct_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
     """
     case = load_attempt_case(job)
     if notice := _find_obstacle(request, case):
-        return render_export_notice(request, job, str(TITLE), notice, status=409 if request.method == "POST" else 200)
+        return render_export_notice(request, job, TITLE, notice, status=409 if request.method == "POST" else 200)
     form = CorrectForm(posted_data(request), case=case)
     return _correct(request, job, form) if form.is_valid() else _render_form(request, job, form)
 
@@ -91,7 +91,7 @@ def correct_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
 def _render_form(request: HttpRequest, job: ExportJob, form: CorrectForm) -> HttpResponseBase:
     new_status = OPPOSITE.get(Status(form.case.job.status), Status.COMPLETED)
     choices = [(BADGES[new_status].label, describe_consequences(form.case, new_status))]
-    return render_case(request, job, str(TITLE), form, choices)
+    return render_case(request, job, TITLE, form, choices)
 
 
 def _correct(request: HttpRequest, job: ExportJob, form: CorrectForm) -> HttpResponseBase:
@@ -113,11 +113,11 @@ def _correct(request: HttpRequest, job: ExportJob, form: CorrectForm) -> HttpRes
         case DecisionResult.NO_RESPONSE:
             return render_busy(request, BUSY_UNKNOWN, export_url(job.id), seconds=1)
         case DecisionResult.NOT_FOUND:
-            return render_export_notice(request, job, str(TITLE), Notice("red", str(NOT_FOUND)), status=404)
+            return render_export_notice(request, job, TITLE, Notice("red", NOT_FOUND), status=404)
         case _:
             changed = Notice("amber", "The record or its replacement has changed. Nothing was recorded.")
             notice = _find_obstacle(request, load_attempt_case(job)) or changed
-            return render_export_notice(request, job, str(TITLE), notice, status=409)
+            return render_export_notice(request, job, TITLE, notice, status=409)
 
 
 def _find_obstacle(request: HttpRequest, case: AttemptCase) -> Notice | None:

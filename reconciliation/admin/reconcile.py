@@ -57,14 +57,14 @@ def reconcile_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
     """Show the page for reconciling an export's unknown outcome, or record the submitted outcome."""
     case = load_attempt_case(job)
     if notice := _find_obstacle(case):
-        return render_export_notice(request, job, str(TITLE), notice, status=409 if request.method == "POST" else 200)
+        return render_export_notice(request, job, TITLE, notice, status=409 if request.method == "POST" else 200)
     form = ReconcileForm(posted_data(request), case=case)
     return _reconcile(request, job, form) if form.is_valid() else _render_form(request, job, form)
 
 
 def _render_form(request: HttpRequest, job: ExportJob, form: ReconcileForm) -> HttpResponseBase:
     choices = [(label, describe_consequences(form.case, Status(value))) for value, label in CHOICES]
-    return render_case(request, job, str(TITLE), form, choices)
+    return render_case(request, job, TITLE, form, choices)
 
 
 def _reconcile(request: HttpRequest, job: ExportJob, form: ReconcileForm) -> HttpResponseBase:
@@ -89,14 +89,14 @@ def _reconcile(request: HttpRequest, job: ExportJob, form: ReconcileForm) -> Htt
         case DecisionResult.AGAINST_EVIDENCE | DecisionResult.NEW_EVIDENCE:  # the new form shows the error
             return _render_form(request, job, ReconcileForm(request.POST, case=load_attempt_case(job)))
         case DecisionResult.NOT_FOUND:
-            return render_export_notice(request, job, str(TITLE), Notice("red", str(NOT_FOUND)), status=404)
+            return render_export_notice(request, job, TITLE, Notice("red", NOT_FOUND), status=404)
         case DecisionResult.NO_RESPONSE:
             return render_busy(request, BUSY_UNKNOWN, export_url(job.id), seconds=1)
         case _:
             notice = _find_obstacle(load_attempt_case(job)) or Notice(
                 "amber", "Nothing was recorded. Reload the export."
             )
-            return render_export_notice(request, job, str(TITLE), notice, status=409)
+            return render_export_notice(request, job, TITLE, notice, status=409)
 
 
 def _find_obstacle(case: AttemptCase) -> Notice | None:

@@ -10,6 +10,7 @@ from django.db import OperationalError, transaction
 from django.http import HttpResponse
 from django.shortcuts import get_object_or_404, redirect
 from django.urls import reverse
+from django.utils import timezone
 
 from exports.access import actor_name
 from exports.admin.access import selected_scope, tenant_scope
@@ -40,6 +41,7 @@ from exports.models import (
 )
 from exports.queries.keyset import Keyset
 from exports.states import ListKind, Status
+from exports.support.dates import format_day
 
 MAX_OFFERED_EXPORTS: Final = 100
 
@@ -107,8 +109,8 @@ class RecipientsForm(ModeForm):
         names = dict(CreationRequest.objects.filter(job_id__in=rows).values_list("job_id", "name"))
         self.jobs = {str(job.id): job for job in jobs if job.id in rows}
         labels = {
-            key: f"{names.get(job.id) or job.id.hex[:8]} · {job.destination.name} · {job.created_at:%Y-%m-%d} · "
-            f"{rows[job.id]:,} rows"
+            key: f"{names.get(job.id) or job.id.hex[:8]} · {job.destination.name} · "
+            f"{format_day(timezone.localdate(job.created_at))} · {rows[job.id]:,} rows"
             for key, job in self.jobs.items()
         }
         self.fields["export"].choices = {"": "Choose an export"} | labels  # type: ignore[attr-defined]
@@ -196,7 +198,7 @@ class ListFormView(ListMixin, ConsoleFormView):
     permission_required = "exports.change_identifierlist"
 
     def get_title(self) -> str:
-        return str(self.title).format(self.target.name)
+        return self.title.format(self.target.name)
 
     def get_breadcrumbs(self) -> Breadcrumbs:
         return [("Lists", reverse("admin:lists")), (self.target.name, reverse("admin:list", args=[self.target.id]))]

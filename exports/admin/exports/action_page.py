@@ -17,7 +17,6 @@ from django.shortcuts import render
 from django.template.response import TemplateResponse
 from django.urls import URLPattern, path, reverse
 from django.utils import timezone
-from django.utils.formats import date_format
 
 from exports.access import actor_name
 from exports.admin.access import per_request, require_permission, tenant_scope
@@ -29,6 +28,7 @@ from exports.queries.exports import as_uuid, find_export
 from exports.queries.history import load_history
 from exports.queries.holds import find_hold
 from exports.states import TERMINAL
+from exports.support.dates import format_time
 
 ORDER = ("cancel", "terms", "reconcile", "replace", "again", "correct", "evidence", "dismiss")
 """The order in which an export's actions are displayed, with the most likely action first."""
@@ -134,11 +134,9 @@ def repeat_url(job: ExportJob) -> str:
 
 
 def format_export_title(job: ExportJob) -> str:
-    """Return an export's title, such as "Adline, 31 Jan 06:00", after its name if it has one."""
+    """Return an export's title, such as "Adline, 31 Jan 2027 06:00", after its name if it has one."""
     name = CreationRequest.objects.filter(job_id=job.id).values_list("name", flat=True).first()
-    created = timezone.localtime(job.created_at)
-    pattern = "j M H:i" if created.year == timezone.localdate().year else "j M Y H:i"
-    title = f"{job.destination.name}, {date_format(created, pattern)}"
+    title = f"{job.destination.name}, {format_time(timezone.localtime(job.created_at))}"
     return f"{name} · {title}" if name else title
 
 
@@ -184,7 +182,7 @@ def render_busy(request: HttpRequest, message: str, back: str, seconds: int) -> 
     The page does not query the database, which may be unavailable.
     """
     context = {
-        "notice": Notice("amber", str(message)),
+        "notice": Notice("amber", message),
         "back": back,
     }
     response = render(request, "admin/exports/busy.html", context, status=503)

@@ -198,7 +198,7 @@ def render_bulk(request: HttpRequest, action: BulkAction, template: str, **conte
     kind = BULK_ACTION_TYPES[action.kind]
     breadcrumbs = [("Exports", reverse("admin:exports_exportjob_changelist"))]
     return render_page(
-        request, template, str(kind.title), breadcrumbs, action=action, is_dangerous=kind.is_dangerous, **context
+        request, template, kind.title, breadcrumbs, action=action, is_dangerous=kind.is_dangerous, **context
     )
 
 
@@ -292,13 +292,12 @@ def download_results_view(request: HttpRequest, action_id: UUID) -> HttpResponse
     text = io.StringIO()
     writer = csv.writer(text)
     writer.writerow(("export", "tenant", "destination", "outcome", "reason"))
-    labels = {outcome: str(label) for outcome, label in RESULTS.items()}
     pending = "Not done yet"
     for result in _list_results(request, action):
         cells = (
             result.tenant_slug,
             result.partner,
-            labels[result.outcome] if result.outcome else pending,
+            RESULTS[result.outcome] if result.outcome else pending,
             action.reason,
         )
         writer.writerow((result.job_id, *map(escape_formula, cells)))

@@ -79,7 +79,7 @@ def _render_form(request: HttpRequest, job: ExportJob, form: CancelForm, *, stat
         new_url = next_request_query(request)
         links = (("Show the outcome", outcome_url), ("Make a new request", new_url))
         context["notice"] = Notice("grey", "You have already made this request.", (), links)
-    return render_export_page(request, job, "admin/exports/form.html", str(TITLE), status=status, **context)
+    return render_export_page(request, job, "admin/exports/form.html", TITLE, status=status, **context)
 
 
 def _respond(request: HttpRequest, job: ExportJob, result: CancellationResult) -> HttpResponseBase:
@@ -91,11 +91,9 @@ def _respond(request: HttpRequest, job: ExportJob, result: CancellationResult) -
             return render_busy(request, message, export_url(job.id), retry_after_seconds)
         case RequestIdReused():
             links = (("Make a new request", export_url(job.id, "cancel") + next_request_query(request)),)
-            return render_export_notice(
-                request, job, str(TITLE), Notice("red", str(REQUEST_ID_REUSED), links=links), status=409
-            )
+            return render_export_notice(request, job, TITLE, Notice("red", REQUEST_ID_REUSED, links=links), status=409)
         case NotFound():
-            return render_export_notice(request, job, str(TITLE), Notice("red", str(NOT_FOUND)), status=404)
+            return render_export_notice(request, job, TITLE, Notice("red", NOT_FOUND), status=404)
         case _:
             assert_never(result)
 

@@ -73,23 +73,23 @@ def terms_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
     partners = enabled if request.method == "POST" else enabled.exclude(id=job.destination_id)
     obstacle = _find_obstacle(job, has_choice=partners.exists())
     if obstacle and request.method != "POST":
-        return render_export_notice(request, job, str(TITLE), Notice("grey", obstacle), status=200)
+        return render_export_notice(request, job, TITLE, Notice("grey", obstacle), status=200)
     form = TermsForm(posted_data(request), partners=partners, initial={"expected_version": job.version})
     match current_step(request, form):
         case FormStep.FILL_IN:
             status = 400 if form.errors else 200
             return render_export_page(
-                request, job, "admin/exports/form.html", str(TITLE), form=form, status=status, needs_confirmation=True
+                request, job, "admin/exports/form.html", TITLE, form=form, status=status, needs_confirmation=True
             )
         case FormStep.REVIEW if job.version != form.cleaned_data["expected_version"] or obstacle:
             return _render_conflict(request, job, form, job)
         case FormStep.REVIEW:
             effects = [
-                "It goes to {} instead of {}.".format(form.cleaned_data["destination"].name, job.destination.name),
+                f"It goes to {form.cleaned_data['destination'].name} instead of {job.destination.name}.",
                 "The new partner's cancellation window starts when you confirm.",
                 "If the export starts before you confirm, nothing is changed.",
             ]
-            return render_confirmation(request, job, str(TITLE), form, effects=effects, button="Change partner")
+            return render_confirmation(request, job, TITLE, form, effects=effects, button="Change partner")
         case FormStep.EXECUTE:
             return _change(request, job, form)
         case step:
@@ -135,7 +135,7 @@ def _change(request: HttpRequest, job: ExportJob, form: TermsForm) -> HttpRespon
         case NotChanged(current):
             return _render_conflict(request, job, form, current)
         case ExportNotFound():
-            return render_export_notice(request, job, str(TITLE), Notice("red", str(NOT_FOUND)), status=404)
+            return render_export_notice(request, job, TITLE, Notice("red", NOT_FOUND), status=404)
         case TermsBusy(retry_after_seconds):
             return render_busy(request, BUSY_UNKNOWN, export_url(job.id), retry_after_seconds)
         case result:
@@ -163,7 +163,7 @@ def _render_conflict(request: HttpRequest, job: ExportJob, form: TermsForm, curr
         )
     links = (("Start again", export_url(job.id, "terms")),)
     notice = Notice("amber", "Nothing was changed.", (explanation,), links)
-    return render_export_notice(request, fresh, str(TITLE), notice, status=409)
+    return render_export_notice(request, fresh, TITLE, notice, status=409)
 
 
 TERMS = ExportAction(

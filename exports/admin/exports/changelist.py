@@ -115,7 +115,7 @@ def _build_tabs(counts: Counter[str]) -> Iterator[tuple[str, str, str]]:
     """Yield a tuple for each tab of the export list: (query string value, label, formatted count)."""
     for key, (label, statuses) in TABS.items():
         count = sum(counts[status] for status in statuses)
-        yield key, str(label), format_count(count, MAX_TAB_COUNT) if count else ""
+        yield key, label, format_count(count, MAX_TAB_COUNT) if count else ""
 
 
 @require_safe

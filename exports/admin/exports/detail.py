@@ -91,7 +91,7 @@ def _list_buttons(
     next_steps = ("correct",) if state.badge is DISPUTED else ("reconcile", "replace")
     primary = next((name for name in next_steps if name in actions), None)
     for name, action in sorted(actions.items(), key=lambda item: item[0] != primary):
-        label = "Undo dismissal" if name == "dismiss" and history.dismissal else str(action.label)
+        label = "Undo dismissal" if name == "dismiss" and history.dismissal else action.label
         style = "dangerous" if action.is_dangerous else ""
         yield label, export_url(job.id, name), "primary" if name == primary else style
 

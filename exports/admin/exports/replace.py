@@ -54,14 +54,14 @@ def replace_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
     if form.is_valid():
         return _replace(request, job, form)
     if notice := _find_obstacle(request, history):
-        return render_export_notice(request, job, str(TITLE), notice, status=409 if form.is_bound else 200)
+        return render_export_notice(request, job, TITLE, notice, status=409 if form.is_bound else 200)
     return _render_form(request, job, form)
 
 
 def _render_form(request: HttpRequest, job: ExportJob, form: ReplaceForm) -> HttpResponseBase:
     context: dict[str, Any] = {"form": form, "button": "Replace", "is_dangerous": not form.is_unsent}
     status = 400 if form.errors else 200
-    return render_export_page(request, job, "admin/exports/replace.html", str(TITLE), status=status, **context)
+    return render_export_page(request, job, "admin/exports/replace.html", TITLE, status=status, **context)
 
 
 def _replace(request: HttpRequest, job: ExportJob, form: ReplaceForm) -> HttpResponseBase:
@@ -90,14 +90,14 @@ def _replace(request: HttpRequest, job: ExportJob, form: ReplaceForm) -> HttpRes
             notice = _describe_existing(request, other_id)
         case IdReused():
             links = (("Make a new request", request.path + next_request_query(request)),)
-            notice = Notice("red", str(REQUEST_ID_REUSED), links=links)
+            notice = Notice("red", REQUEST_ID_REUSED, links=links)
         case action.OriginalNotFound():
-            return render_export_notice(request, job, str(TITLE), Notice("red", str(NOT_FOUND)), status=404)
+            return render_export_notice(request, job, TITLE, Notice("red", NOT_FOUND), status=404)
         case ResultUnknown():
             return render_busy(request, BUSY_UNKNOWN, export_url(job.id), seconds=1)
         case result:
             assert_never(result)
-    return render_export_notice(request, job, str(TITLE), notice, status=409)
+    return render_export_notice(request, job, TITLE, notice, status=409)
 
 
 def may_be_replaced(job: ExportJob) -> bool:

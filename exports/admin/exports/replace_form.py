@@ -102,7 +102,7 @@ class ReplaceForm(ActionForm):
             self.add_error("deduplicates_source", "State where it is documented that the partner ignores duplicates.")
         answers = None if self.errors else self.get_answers()
         if answers and not answers.why_nevertheless and (objections := list_objections(self.original, answers)):
-            self.add_error("why_nevertheless", "{} Explain why that risk is acceptable.".format(" ".join(objections)))
+            self.add_error("why_nevertheless", f"{' '.join(objections)} Explain why that risk is acceptable.")
         return self.cleaned_data
 
     def get_answers(self) -> Answers | None:

@@ -181,7 +181,7 @@ class StartExportView(SelectionFormView):
             case creation.Created(job) | creation.Repeated(job):
                 return redirect(export_url(job.id))
             case creation.IdReused():
-                notice = Notice("red", str(REQUEST_ID_REUSED), links=(("Start again", self.request.get_full_path()),))
+                notice = Notice("red", REQUEST_ID_REUSED, links=(("Start again", self.request.get_full_path()),))
                 return render_notice(self.request, self.get_title(), self.get_breadcrumbs(), notice, status=409)
             case creation.ResultUnknown():
                 return render_busy(self.request, BUSY_UNKNOWN, self.get_cancel_url(), seconds=1)
@@ -203,7 +203,7 @@ def run_again_view(request: HttpRequest, job: ExportJob) -> HttpResponse:
     if (replacement := load_history(original).replacement) is not None:
         links.insert(0, ("Open its replacement", export_url(replacement.id)))
     elif REPLACE.is_allowed(request):
-        links.insert(0, (str(REPLACE.label), export_url(original.id, REPLACE.name)))
+        links.insert(0, (REPLACE.label, export_url(original.id, REPLACE.name)))
     else:
         notes.append("Replacing requires the role Export replacement approvers.")
     text = "A replacement reuses the delivery key, so that the partner can recognize a duplicate."

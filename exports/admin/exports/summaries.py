@@ -61,4 +61,4 @@ def _choose_action(
     if held is not None and held.cause == HoldCause.GUARD and request.user.has_perm("exports.release_guard"):
         return "Review", reverse("admin:exports_hold_end", args=[held.id])
     actions = find_actions(request, job, candidates)
-    return next(((str(actions[name].label), export_url(job.id, name)) for name in candidates if name in actions), None)
+    return next(((actions[name].label, export_url(job.id, name)) for name in candidates if name in actions), None)

@@ -89,8 +89,8 @@ def _describe(event: ExportAttemptEvent, history: History) -> Entry:
         case EventKind.REQUEUED_BY_RECOVERY if event.detail == RETURNED:
             return Entry(at, "Queued again; the attempt does not count")
         case EventKind.DELIVERY_AUTHORIZED | EventKind.STOPPED:
-            return Entry(at, str(TITLES[kind]))
-    return Entry(at, str(TITLES[kind]), actor, make_printable(label_outcome(event)))
+            return Entry(at, TITLES[kind])
+    return Entry(at, TITLES[kind], actor, make_printable(label_outcome(event)))
 
 
 @dataclass(frozen=True, slots=True)
@@ -117,7 +117,7 @@ def build_stages(history: History, state: StatusText) -> list[Stage]:
     if job.status in {Status.COMPLETED, Status.OUTCOME_UNKNOWN}:
         passed.append(Stage("Sent", _measure(job.delivery_authorized_at, times.get(EventKind.FINISHED)), "green"))
 
-    current = Stage(str(state.badge.label), clock_tag(history.since, job.created_at), state.badge.tone)
+    current = Stage(state.badge.label, clock_tag(history.since, job.created_at), state.badge.tone)
     if state.badge.tone == "blue" and state.summary:
         current = replace(current, note=state.summary)
     note = "Not reached" if job.status in TERMINAL else ""

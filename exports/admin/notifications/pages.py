@@ -39,7 +39,7 @@ def find_subscriptions(request: HttpRequest) -> QuerySet[Subscription]:
 
 
 def _get_title(kind: str) -> str:
-    return str(TEXTS[FeedKind(kind)][0])
+    return TEXTS[FeedKind(kind)][0]
 
 
 class AddSubscriptionView(ConsoleFormView):

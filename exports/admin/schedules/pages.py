@@ -22,6 +22,7 @@ from exports.contracts.versions import find_contract
 from exports.files.selections import save_selection
 from exports.models import AuditEntry, Destination, RunOutcome, Schedule, ScheduleRun, Selection
 from exports.queries.keyset import Keyset
+from exports.support.dates import format_zoned
 
 MAX_UPCOMING_RUNS = 5
 MAX_RECENT_RUNS = 20
@@ -167,7 +168,7 @@ class ScheduleAdmin(ConsoleAdmin):
         """Show the next due time in the schedule's time zone."""
         if schedule.next_run_at is None:
             return "Disabled"
-        local = f"{schedule.next_run_at.astimezone(ZoneInfo(schedule.time_zone)):%a %Y-%m-%d %H:%M %Z}"
+        local = format_zoned(schedule.next_run_at.astimezone(ZoneInfo(schedule.time_zone)))
         return f"Due since {local}" if schedule.next_run_at < timezone.now() else local
 
     @admin.display(description="last run")

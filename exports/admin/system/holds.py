@@ -149,7 +149,7 @@ def end_links(request: HttpRequest, holds: Iterable[Hold]) -> Links:
             url = reverse("admin:exports_destination_host_key", args=[hold.destination_id])
             links.append(("Review new host key", url))
         elif may_end(request, hold):
-            links.append((str(END_HOLD[HoldCause(hold.cause)]), reverse("admin:exports_hold_end", args=[hold.id])))
+            links.append((END_HOLD[HoldCause(hold.cause)], reverse("admin:exports_hold_end", args=[hold.id])))
     return links
 
 
@@ -220,9 +220,7 @@ def freeze_view(request: HttpRequest) -> HttpResponseBase:
     everything = {"tenant_id": None, "destination_id": None}
     target = _HoldTarget("Stop all exports", reverse("admin:exports_hold_changelist"), everything)
     if not covers_all_tenants(request):
-        return render_notice(
-            request, target.title, _breadcrumbs(), Notice("amber", str(ALL_TENANTS_REQUIRED)), status=403
-        )
+        return render_notice(request, target.title, _breadcrumbs(), Notice("amber", ALL_TENANTS_REQUIRED), status=403)
     return _open_hold_view(request, target)
 
 
@@ -257,7 +255,7 @@ def _open_hold_view(request: HttpRequest, target: _HoldTarget) -> HttpResponseBa
                 return HttpResponseRedirect(target.url)
             case IdReused():
                 return render_notice(
-                    request, target.title, _breadcrumbs(), Notice("red", str(REQUEST_ID_REUSED)), status=409
+                    request, target.title, _breadcrumbs(), Notice("red", REQUEST_ID_REUSED), status=409
                 )
             case result:
                 assert_never(result)
@@ -308,7 +306,7 @@ def end_view(request: HttpRequest, hold_id: UUID) -> HttpResponseBase:
     if not may_end(request, hold):
         if hold.cause != HoldCause.FROZEN or not request.user.has_perm("exports.change_hold"):
             raise PermissionDenied
-        return render_notice(request, title, _breadcrumbs(), Notice("amber", str(ALL_TENANTS_REQUIRED)), status=403)
+        return render_notice(request, title, _breadcrumbs(), Notice("amber", ALL_TENANTS_REQUIRED), status=403)
     form = EndForm(posted_data(request))
     if request.method == "POST" and form.is_valid():
         return _end(request, hold, form, title)

@@ -19,6 +19,7 @@ from exports.models import RewindSignal, Tenant
 from exports.queries.rewind_review import Review
 from exports.queries.rewinds import find_open_rewind
 from exports.states import Status
+from exports.support.dates import format_utc
 
 MAX_ITEMS = 100
 """The maximum number of items that the review page for a database rewind shows or saves at once.
@@ -106,7 +107,7 @@ class RewindReviewView(ConsoleView):
             for item, decision in form.get_decisions():
                 act = send_item if decision is Decision.SEND else drop_item
                 act(review.rewind, item, actor_name(self.request.user))
-                detail = f"{decision.label}: export {item.export_id}, due {item.due_at:%Y-%m-%d %H:%M} UTC"
+                detail = f"{decision.label}: export {item.export_id}, due {format_utc(item.due_at)}"
                 audit(self.request, "Reviewed after a database rewind", item.partner.destination, detail)
                 saved += 1
         except ReviewError as error:

@@ -32,7 +32,7 @@ BEGIN
     WHEN 'schedule_runs' THEN
         IF NEW.outcome <> 'Started' THEN
             INSERT INTO public.feed_events (tenant_id, destination_id, kind, detail)
-            SELECT d.tenant_id, d.id, 'schedule.' || NEW.outcome, to_char(NEW.due_at AT TIME ZONE 'UTC', '"Due "YYYY-MM-DD HH24:MI" UTC."')
+            SELECT d.tenant_id, d.id, 'schedule.' || NEW.outcome, to_char(NEW.due_at AT TIME ZONE 'UTC', '"Due "FMDD Mon YYYY HH24:MI" UTC."')
             FROM public.schedules s JOIN public.destinations d ON d.id = s.destination_id WHERE s.id = NEW.schedule_id;
         END IF;
     END CASE;

@@ -74,7 +74,7 @@ def test_all_overdue_runs_except_the_latest_are_marked_missed() -> None:
     assert outcomes(schedule) == [MISSED, MISSED, MISSED, STARTED]
     events = FeedEvent.objects.filter(destination=schedule.destination)
     assert set(events.values_list("kind", "detail")) == {
-        ("schedule.Missed", f"Due {new_year(years):%Y-%m-%d} 00:00 UTC.") for years in (1, 2, 3)
+        ("schedule.Missed", f"Due {new_year(years):%-d %b %Y} 00:00 UTC.") for years in (1, 2, 3)
     }
     assert ExportJob.objects.count() == 1
 

@@ -34,7 +34,7 @@ def test_schedule_shows_next_five_runs_in_its_time_zone(ann: RoleClient, destina
     assert response["Location"] == get_url(schedule)
     assert (schedule.cron_line, schedule.window_hours, schedule.waits) == ("30 6 * * 1", 12, False)
     shown = text_of(ann.get(get_url(schedule)))
-    assert len(re.findall(r"Mon \d{4}-\d\d-\d\d 06:30 CES?T", shown)) == 5
+    assert len(re.findall(r"Mon \d+ \w{3} \d{4} 06:30 CES?T", shown)) == 5
     assert "Created schedule by ann, now Enabled. At 06:30 on Monday (Europe/Berlin)." in shown
     assert "At 06:30 on Monday (Europe/Berlin)" in text_of(ann.get(LIST))
 
@@ -92,8 +92,8 @@ def test_scheduled_runs_are_listed_with_their_exports(operator: RoleClient, dest
 
     page = operator.get(get_url(schedule))
 
-    assert f"{now:%a %Y-%m-%d} 00:00 UTC Started" in text_of(page)
-    assert f"{last:%a %Y-%m-%d} 00:00 UTC Missed: not started within the maximum delay" in text_of(page)
+    assert f"{now:%-d %b %Y} 00:00 UTC Started" in text_of(page)
+    assert f"{last:%-d %b %Y} 00:00 UTC Missed: not started within the maximum delay" in text_of(page)
     assert f"/admin/exports/exportjob/{job.id}/change/" in page.content.decode()
     assert str(job.id) in operator.get(f"/admin/exports/exportjob/?created_by={schedule.actor}").content.decode()
     assert "· a schedule" in text_of(operator.get(f"/admin/exports/exportjob/{job.id}/change/"))

@@ -175,7 +175,7 @@ def test_exports_are_held_while_all_pgp_keys_are_expired(tenant: Tenant, key: st
 def test_pgp_key_description_shows_owner_fingerprint_and_expiry(key: str, old_key: str) -> None:
     (shown,) = describe_keys(key)
 
-    assert "Partner <files@partner.example>, expires on 20" in shown
+    assert "Partner <files@partner.example>, expires on " in shown
     assert len(shown.split()[0]) == 40
     assert find_expiry(old_key) is not None
     assert find_expiry(key + old_key) is None
@@ -191,7 +191,7 @@ def test_pgp_key_expires_when_all_its_encryption_subkeys_have_expired(partner: G
 
     assert expiry is not None
     assert timedelta(days=19) < expiry - datetime.now(UTC) <= timedelta(days=20)
-    assert f"expires on {expiry:%Y-%m-%d}" in next(describe_keys(expiring))
+    assert f"expires on {expiry:%-d %b %Y}" in next(describe_keys(expiring))
 
     partner.run("--quick-add-key", fingerprint, "cv25519", "encr", "never")
     assert find_expiry(partner.run("--armor", "--export", fingerprint).decode()) is None

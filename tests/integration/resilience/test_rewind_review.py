@@ -379,7 +379,7 @@ def test_console_shows_possible_data_loss_after_a_restore(recipient: Recipient, 
     (recipient.inbox / name).touch()
     rewind_and_scan()
     rewind = DatabaseRewind.objects.get()
-    start, end = (f"{moment:%Y-%m-%d %H:%M:%S}" for moment in (rewind.lost_from, rewind.detected_at))
+    start, end = (f"{moment:%-d %b %Y %H:%M:%S}" for moment in (rewind.lost_from, rewind.detected_at))
 
     assert timedelta(hours=1) <= rewind.detected_at - rewind.lost_from < timedelta(hours=2)
     assert f"Changes made between {start} and {end} may be lost." in text_of(administrator.get(REVIEW_URL))

@@ -1,5 +1,5 @@
 -- Invariant: I9
--- Violation: an export was canceled or stopped without a matching cancellation request.
+-- Violation: an export was cancelled or stopped without a matching cancellation request.
 SELECT j.id, 'is ' || j.status || ' by request ' || named.request_id || ', which is '
              || coalesce('recorded as ' || r.outcome, 'not recorded')
 FROM export_jobs j
