@@ -240,7 +240,7 @@ class ExportJobManager(StatementManager[Model]):
             checked_version=checked_version,
             attempt_id=attempt_id,
             worker_id=worker_id,
-            contract_id=str(contract_id),
+            contract_id=contract_id,
             lease_seconds=lease_seconds,
             destination_id=destination_id,
             max_running=max_running,

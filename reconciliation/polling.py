@@ -229,7 +229,7 @@ def _is_due() -> Q:
     """
     now = ClockTimestamp()
     outages = _find_outages().filter(destination_id=OuterRef("pk")).alias(next_retry=NEXT_RETRY)
-    responds = Q(active_contract__terms__acknowledgment_name__gt="") | Q(active_contract__terms__rejection_name__gt="")
+    responds = Q(active_contract__response_hours__isnull=False)
     interval_elapsed = Q(Exists(ExportJob.objects.filter(destination_id=OuterRef("pk")))) & (
         Q(polled_at=None)
         | Q(polled_at__lt=now - IDLE_POLL_INTERVAL)

@@ -14,6 +14,7 @@ from django.db import transaction
 
 from exports.access import find_possible_aliases
 from exports.conf import get_settings
+from exports.contracts.columns import derive_columns
 from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.contract import Contract
 from exports.contracts.versions import Versions, find_contract, get_decision, load_versions
@@ -59,7 +60,8 @@ def propose_contract(
     Returns:
         The new version, or None if another version was proposed in the meantime.
     """
-    terms = contract.model_dump(mode="json")
+    columns = derive_columns(contract)
+    terms = columns["terms"]
     with transaction.atomic(durable=True):
         credentials = DestinationSecret.objects.filter(destination=destination)
         assert contract.credential_id is None or credentials.filter(id=contract.credential_id).exists()  # noqa: S101 - an internal invariant
@@ -72,9 +74,9 @@ def propose_contract(
         version = DestinationContract.objects.create(
             destination=destination,
             version=expected_version + 1,
-            terms=terms,
             reason=reason,
             created_by=proposed_by,
+            **columns,
         )
         if not versions.redirects_credential(terms):
             ConnectionTest.objects.create(contract=version, requested_by=proposed_by)

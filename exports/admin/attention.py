@@ -24,6 +24,7 @@ from exports.admin.system.health import get_stalls, list_outages, list_stalls
 from exports.admin.system.rewinds import list_open_rewind
 from exports.admin.views import AttentionItem, ConsoleView
 from exports.contracts.pgp import find_expiry
+from exports.contracts.versions import find_contract
 from exports.health import OUTAGES, Stall, Work
 from exports.models import Destination, ExportJob
 from exports.queries.attention import (
@@ -91,9 +92,9 @@ def _choose_waiting_action(request: HttpRequest, partner: Destination, held: Act
 def _list_expiring_keys(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
     if not request.user.has_perm("exports.view_destination"):
         return
-    partners = scope.narrow(Destination.objects.filter(is_enabled=True)).exclude(active_contract__terms__pgp_keys="")
-    for partner_id, name, keys in partners.values_list("id", "name", "active_contract__terms__pgp_keys"):
-        if expiry := find_expiry(keys or ""):
+    partners = scope.narrow(Destination.objects.filter(is_enabled=True, active_contract__is_encrypted=True))
+    for partner_id, name, contract_id in partners.values_list("id", "name", "active_contract_id"):
+        if (contract := find_contract(contract_id)) and (expiry := find_expiry(contract.pgp_keys)):
             summary = f"Valid until {format_day(expiry)}. Later exports are held. Ask the partner for a new key."
             url = reverse("admin:exports_destination_change", args=[partner_id])
             yield AttentionItem("amber", "PGP key", name, summary, None, "Open partner", url)

@@ -329,9 +329,23 @@ class EventSerializer(serializers.ModelSerializer[ExportAttemptEvent]):
     For a `DeliveryEvidence` event, `detail` is a string that contains a JSON object.
     """
 
+    contract_id = serializers.UUIDField(
+        read_only=True, allow_null=True, help_text="For a `Claimed` event, the contract version of the attempt."
+    )
+
     class Meta:
         model = ExportAttemptEvent
-        fields = ("id", "attempt_id", "kind", "version", "worker_id", "observed_by", "detail", "recorded_at")
+        fields = (
+            "id",
+            "attempt_id",
+            "kind",
+            "version",
+            "contract_id",
+            "worker_id",
+            "observed_by",
+            "detail",
+            "recorded_at",
+        )
 
     def to_representation(self, instance: ExportAttemptEvent) -> dict[str, Any]:
         """Serialize the event. If the event records a user's decision, append a note to `detail`."""

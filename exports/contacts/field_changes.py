@@ -6,13 +6,12 @@ Converting a field to another type or deleting it rewrites the values stored in 
 by the import pipeline, with the field's current values as input instead of a file.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from typing import Any, Final
 from uuid import UUID
 
 from django.db import transaction
-from django.db.models import Q
 
 from exports.contacts.conditions import Stored, list_field_keys, read_stored, rewrite_stored
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields, validate_key
@@ -45,27 +44,22 @@ _OUTDATED: Final = "The field has been renamed or deleted since this change was 
 def find_partners_using(field: ContactField) -> list[str]:
     """Return the names of the partners that have any contract version that uses `field`."""
     versions = DestinationContract.objects.filter(destination__tenant_id=field.tenant_id)
-    uses = _in_rule(field, "terms__one_row_per")
-    for column in (field.key, {"field": field.key}, {"joined_with": [field.key]}):
-        uses |= Q(terms__columns__contains=[column])
-    names = set(versions.filter(uses).values_list("destination__name", flat=True))
-    conditions = versions.values_list("destination__name", "terms__filters")
-    return sorted(names | {name for name, stored in conditions if _is_tested(field, stored or [])})
+    return sorted({each.destination.name for each in versions.select_related("destination") if _is_used(field, each)})
 
 
-def _is_tested(field: ContactField, stored: Stored) -> bool:
-    return field.key in list_field_keys(read_stored(stored))
+def _is_used(field: ContactField, version: DestinationContract) -> bool:
+    return any(field.key in cell for cell in version.cell_fields) or _is_tested(
+        field, version.terms.get("filters", []), version.terms.get("one_row_per")
+    )
 
 
-def _in_rule(field: ContactField, path: str) -> Q:
-    """Return a filter for the records whose `OneRowPer`, stored at `path`, uses the field."""
-    return Q((f"{path}__contains", {"field": field.key})) | Q((f"{path}__contains", {"prefer": field.key}))
+def _is_tested(field: ContactField, conditions: Stored, one_row_per: Mapping[str, str] | None) -> bool:
+    return field.key in list_field_keys(read_stored(conditions)) or field.key in (one_row_per or {}).values()
 
 
 def _find_selections(field: ContactField) -> list[Selection]:
     selections = Selection.objects.filter(tenant_id=field.tenant_id).defer("numbers")
-    with_rule = set(selections.filter(_in_rule(field, "one_row_per")))
-    return [each for each in selections if each in with_rule or _is_tested(field, each.conditions)]
+    return [each for each in selections if _is_tested(field, each.conditions, each.one_row_per)]
 
 
 def rename_field(field: ContactField, key: str) -> None:
@@ -201,10 +195,11 @@ def _update_conditions(field: ContactField, changes: dict[str, Any]) -> None:
             rule = selection.one_row_per.items()
             selection.one_row_per = {name: changes["field"] if key == field.key else key for name, key in rule}
         selection.save(update_fields=["conditions", "one_row_per"])
-    drafts = ContractDraft.objects.filter(destination__tenant_id=field.tenant_id, changes__has_key="filters")
+    drafts = ContractDraft.objects.filter(destination__tenant_id=field.tenant_id)
     for draft in drafts.select_for_update(of=["self"]):
-        draft.changes["filters"] = update(draft.changes["filters"])
-        draft.save(update_fields=["changes"])
+        if "filters" in draft.changes:
+            draft.changes["filters"] = update(draft.changes["filters"])
+            draft.save(update_fields=["changes"])
 
 
 def _queue_preview(field: ContactField, name: str, settings: ImportSettings, created_by: str) -> ContactImport:

@@ -108,7 +108,7 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
 
     @property
     def is_sequential(self) -> bool:
-        """Whether files must arrive in order. The database function `exports_is_sequential` has the same rule."""
+        """Whether files must arrive in order."""
         return self.only_changes or self.has_reusable_name
 
     @property
@@ -139,6 +139,11 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms, ConnectionTerms):
     def location(self) -> str:
         """The remote location as `user@host:folder`. File names must be unique within a location."""
         return f"{self.user}@{self.host.lower()}:{self.folder}"
+
+    @property
+    def place(self) -> str:
+        """The server and folder, whatever the user. A replacement must go to the same place as its original (I8)."""
+        return f"{self.host.lower()}:{self.port}:{self.folder}"
 
     def final_name(self, delivery_key: str, file_time: datetime | None = None, number: int = 1) -> str:
         """Return the file name generated from the contract's pattern.

@@ -76,8 +76,9 @@ class Draft:
         if "credential_id" in changes:
             # Pin the server's terms, so that another user's proposal cannot send the new credential elsewhere.
             changes |= {name: values[name] for name in _SERVER_TERMS}
+        row = {"changes": changes, "credential_id": changes.get("credential_id")}
         self.record, _ = ContractDraft.objects.update_or_create(
-            **self._key, defaults={"changes": changes, "base_version": self.record.base_version}
+            **self._key, defaults=row | {"base_version": self.record.base_version}
         )
 
     def discard(self) -> None:

@@ -15,15 +15,17 @@ from exports.states import Approval
 
 
 @lru_cache(maxsize=1_024)
-def find_contract(version_id: UUID | str | None) -> Contract | None:
+def find_contract(version_id: UUID | None) -> Contract | None:
     """Return the terms of a contract version, or None if the version is missing or no longer valid.
 
     The result is cached, because versions are immutable.
     """
+    if version_id is None:
+        return None
     try:
-        version = DestinationContract.objects.get(id=UUID(str(version_id)))
+        version = DestinationContract.objects.get(id=version_id)
         return Contract.model_validate(version.terms)
-    except (ValueError, ValidationError, DestinationContract.DoesNotExist):
+    except (ValidationError, DestinationContract.DoesNotExist):
         return None
 
 

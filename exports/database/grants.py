@@ -127,7 +127,11 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         )
         | update("name is_enabled active_contract_id wake_requested_at"),
         "contract_drafts": EDIT,
-        "destination_contracts": insert("id destination_id version terms reason created_by created_at"),
+        "destination_contracts": insert(
+            "id destination_id version terms reason created_by created_at account location place credential_id"
+            " is_sequential has_reusable_name has_numbered_name is_encrypted cell_fields key_field key_format"
+            " sends_removals response_hours may_reject acknowledgment_completes keep_days"
+        ),
         "contract_decisions": insert(
             "contract_id decision proposed_by decided_by is_self_approved baseline reason decided_at"
         ),
@@ -195,7 +199,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
             " expected_file_sha256 delivery_authorized_at woken_at failure_reason sweep_count"
         ),
         "deliveries": READ,
-        "export_attempt_events": insert(f"{EVENT} version worker_id"),
+        "export_attempt_events": insert(f"{EVENT} version worker_id contract_id"),
         "cancellation_requests": READ,
         "outbox": insert(WAKE_UP),
         "file_names": insert(FILE_NAME) | {"UPDATE": "is_consumed", "DELETE": ALL},

@@ -63,7 +63,8 @@ class DestinationSecret(models.Model):
 class DestinationContract(models.Model):
     """An immutable version of a partner's contract. It becomes active when it is approved.
 
-    `terms` is the JSON of `exports.contracts.contract.Contract`.
+    `terms` is the JSON of `exports.contracts.contract.Contract`. Queries use the columns that
+    `exports.contracts.columns` derives from it.
 
     Each export attempt records the contract version under which it started. The same version applies if the
     attempt is later recovered or reconciled.
@@ -76,6 +77,29 @@ class DestinationContract(models.Model):
     reason = models.TextField()
     created_by = models.TextField()
     created_at = models.DateTimeField(db_default=ClockTimestamp())
+
+    account = models.TextField()
+    """Who holds the delivered files."""
+    location = models.TextField()
+    """Where file names must be unique."""
+    place = models.TextField()
+    """Where the replacement of a file must go."""
+    credential_id = models.UUIDField(null=True)
+    is_sequential = models.BooleanField()
+    has_reusable_name = models.BooleanField()
+    has_numbered_name = models.BooleanField()
+    is_encrypted = models.BooleanField()
+    cell_fields = models.JSONField()
+    """For each column of the file, a list of the keys of the fields that it discloses."""
+    key_field = models.TextField(null=True)
+    """The field that identifies a contact in a delta. None if the contract sends full files."""
+    key_format = models.TextField(null=True)
+    sends_removals = models.BooleanField()
+    response_hours = models.PositiveIntegerField(null=True)
+    """How long the partner may take to acknowledge or reject a file. None if it does neither."""
+    may_reject = models.BooleanField()
+    acknowledgment_completes = models.BooleanField()
+    keep_days = models.PositiveIntegerField()
 
     class Meta:
         db_table = "destination_contracts"
@@ -96,6 +120,8 @@ class ContractDraft(models.Model):
     base_version = models.PositiveIntegerField()
     """The contract's latest version number at the time this draft was created."""
     changes = models.JSONField(default=dict)
+    credential_id = models.UUIDField(null=True)
+    """The credential in `changes`, if any. It is not pruned while the draft exists."""
     offered_host_key = models.TextField(default="")
     """The SSH host key that was fetched from the draft contract's SFTP server.
 

@@ -147,6 +147,8 @@ class ExportAttemptEvent(StatementOwned):
     """
     recorded_at = models.DateTimeField()
 
+    contract = unconstrained_foreign_key("exports.DestinationContract", null=True)
+    """For a `Claimed` event, the contract version that applies to the whole attempt."""
     outcome = models.TextField(null=True)
     """The export's new status, for `Finished`, `ResolvedByRecovery`, `Reconciled` and `Corrected` events."""
     explanation = models.TextField(null=True)

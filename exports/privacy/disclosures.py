@@ -16,7 +16,7 @@ from exports.sql import execute
 from exports.states import Status
 
 _FILES: Final = """
-SELECT f.job_id, claim.detail::uuid, f.revision, array_agg(contact.id),
+SELECT f.job_id, claim.contract_id, f.revision, array_agg(contact.id),
        bool_or(j.status = 'Failed') AND NOT EXISTS (
            SELECT FROM exports_history(f.job_id, f.attempt_id)
            WHERE kind IN ('Finished', 'ResolvedByRecovery') AND outcome = 'Completed'
@@ -26,7 +26,7 @@ JOIN exported_contacts c ON c.part = (contact.id >> 16)::int AND get_bit(c.membe
 JOIN authorized_files f ON f.attempt_id = c.attempt_id
 JOIN export_jobs j ON j.id = f.job_id AND j.tenant_id = %(tenant_id)s
 JOIN export_attempt_events claim ON (claim.job_id, claim.attempt_id, claim.kind) = (f.job_id, f.attempt_id, 'Claimed')
-GROUP BY f.attempt_id, claim.detail, j.delivery_authorized_at
+GROUP BY f.attempt_id, claim.contract_id, j.delivery_authorized_at
 ORDER BY j.delivery_authorized_at DESC
 """
 

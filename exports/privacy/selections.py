@@ -110,15 +110,14 @@ def erase_from_drafts(person: PersonalValues) -> None:
 
     This function must be called in a transaction.
     """
-    drafts = ContractDraft.objects.filter(destination__tenant_id=person.tenant_id, changes__has_key="filters")
+    drafts = ContractDraft.objects.filter(destination__tenant_id=person.tenant_id)
     for draft in drafts.select_for_update(of=["self"]):
-        if person.count_in(draft.changes["filters"]):
+        if person.count_in(draft.changes.get("filters", [])):
             draft.changes["filters"] = person.remove_from(draft.changes["filters"])
             draft.save(update_fields=["changes"])
 
 
 def find_mentioning_contracts(person: PersonalValues) -> list[UUID]:
     """Return the IDs of the contract versions whose filter conditions contain a person's data."""
-    versions = DestinationContract.objects.filter(destination__tenant_id=person.tenant_id, terms__has_key="filters")
-    conditions = dict(versions.values_list("id", "terms__filters"))
-    return [version_id for version_id, stored in conditions.items() if person.count_in(stored)]
+    versions = DestinationContract.objects.filter(destination__tenant_id=person.tenant_id)
+    return [version.id for version in versions if person.count_in(version.terms.get("filters", []))]

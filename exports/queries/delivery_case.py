@@ -40,16 +40,20 @@ def load_cases(jobs: Sequence[ExportJob]) -> dict[UUID, Case | None]:
     events = ExportAttemptEvent.objects.filter(
         job_id__in=[job.id for job in jobs], kind__in=(EventKind.CLAIMED, EventKind.DELIVERY_EVIDENCE)
     )
-    details: dict[tuple[UUID, UUID | None, str], list[str | None]] = defaultdict(list)
-    for job_id, attempt_id, kind, detail in events.order_by("id").values_list("job_id", "attempt_id", "kind", "detail"):
-        details[job_id, attempt_id, kind].append(detail)
+    contract_ids: dict[tuple[UUID, UUID | None], UUID | None] = {}
+    details: dict[tuple[UUID, UUID | None], list[str | None]] = defaultdict(list)
+    rows = events.order_by("id").values_list("job_id", "attempt_id", "kind", "contract_id", "detail")
+    for job_id, attempt_id, kind, contract_id, detail in rows:
+        if kind == EventKind.CLAIMED:
+            contract_ids[job_id, attempt_id] = contract_id
+        else:
+            details[job_id, attempt_id].append(detail)
     replacements = _load_replacement_files(jobs)
     cases: dict[UUID, Case | None] = {}
     for job in jobs:
-        claimed = details[job.id, job.attempt_id, EventKind.CLAIMED]
-        evidence = details[job.id, job.attempt_id, EventKind.DELIVERY_EVIDENCE]
+        evidence = details[job.id, job.attempt_id]
         file = read_expected_file(job)
-        contract = find_contract(claimed[0] if claimed else None)
+        contract = find_contract(contract_ids.get((job.id, job.attempt_id)))
         cases[job.id] = None
         if file is not None and contract is not None:
             case = build_case(job, contract, file, tuple(map(decode, evidence)))
@@ -75,11 +79,9 @@ def _load_replacement_files(jobs: Sequence[ExportJob]) -> dict[UUID | None, Expe
 def find_same_name_exports(job: ExportJob, contract: Contract) -> QuerySet[ExportJob]:
     """Return the other exports that were authorized to deliver under the same file name as `job`.
 
-    The search covers every destination that has ever used the host, account and folder in `contract`.
+    The search covers every destination that has ever used the location of `contract`.
     """
-    sharing = DestinationContract.objects.filter(
-        terms__host__iexact=contract.host, terms__user=contract.user, terms__folder=contract.folder
-    )
+    sharing = DestinationContract.objects.filter(location=contract.location)
     jobs = ExportJob.objects.filter(destination_id__in=sharing.values("destination_id"))
     return jobs.filter(expected_file_name=job.expected_file_name).exclude(id=job.id)
 
@@ -136,7 +138,7 @@ def load_contract(job: ExportJob) -> Contract | None:
     if job.attempt_id is None:
         return None
     claimed = ExportAttemptEvent.objects.filter(job_id=job.id, attempt_id=job.attempt_id, kind=EventKind.CLAIMED)
-    return find_contract(claimed.values_list("detail", flat=True).first())
+    return find_contract(claimed.values_list("contract_id", flat=True).first())
 
 
 def load_evidence(job: ExportJob) -> tuple[Evidence, ...]:

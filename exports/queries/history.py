@@ -26,7 +26,6 @@ from exports.models import (
     Selection,
     TermsChange,
 )
-from exports.queries.exports import as_uuid
 from exports.states import EventKind, Status
 
 _JobRecord = TypeVar("_JobRecord", ExportAttemptEvent, CancellationRequest, ExportRejection)
@@ -202,8 +201,8 @@ class History:
     @cached_property
     def contract_version(self) -> DestinationContract | None:
         """The contract version that applied when a worker claimed the export for its current attempt."""
-        claimed = [as_uuid(event.detail or "") for event in self.attempt_events if event.kind == EventKind.CLAIMED]
-        return DestinationContract.objects.select_related("decision").filter(id__in=list(filter(None, claimed))).first()
+        claimed = [event.contract_id for event in self.attempt_events if event.contract_id]
+        return DestinationContract.objects.select_related("decision").filter(id__in=claimed).first()
 
 
 def load_histories(jobs: Iterable[ExportJob]) -> dict[UUID, History]:

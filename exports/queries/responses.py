@@ -6,7 +6,6 @@ from uuid import UUID
 
 from django.db.models import Exists, OuterRef, Q, QuerySet
 
-from exports.contracts.versions import find_contract
 from exports.models import DestinationContract, ExportAttemptEvent, ExportJob
 from exports.models.base import EvidenceJSON
 from exports.states import EventKind, Status
@@ -21,11 +20,11 @@ def find_awaiting_response(destination_id: UUID, since: datetime) -> QuerySet[Ex
     The `since` argument is the time of the last successful poll. Deadlines are compared with that time rather
     than the current time, so that a rejection is not missed after a pause or an outage.
     """
-    version_ids: dict[tuple[int, bool], list[str]] = defaultdict(list)
-    for version_id in DestinationContract.objects.filter(destination_id=destination_id).values_list("id", flat=True):
-        contract = find_contract(version_id)
-        if contract is not None and (contract.acknowledgment_name or contract.rejection_name):
-            version_ids[contract.acknowledgment_hours, bool(contract.rejection_name)].append(str(version_id))
+    version_ids: dict[tuple[int, bool], list[UUID]] = defaultdict(list)
+    versions = DestinationContract.objects.filter(destination_id=destination_id)
+    for version_id, hours, may_reject in versions.values_list("id", "response_hours", "may_reject"):
+        if hours is not None:
+            version_ids[hours, may_reject].append(version_id)
     claims = ExportAttemptEvent.objects.filter(
         job_id=OuterRef("id"), attempt_id=OuterRef("attempt_id"), kind=EventKind.CLAIMED
     )
@@ -34,7 +33,7 @@ def find_awaiting_response(destination_id: UUID, since: datetime) -> QuerySet[Ex
         # A partner can acknowledge receipt and reject the content later.
         has_final_response = has_response(accepted=False) if may_reject else has_response()
         is_recent = Q(status=Status.COMPLETED, delivery_authorized_at__gt=since - timedelta(hours=hours))
-        awaited |= is_recent & Exists(claims.filter(detail__in=ids)) & ~has_final_response
+        awaited |= is_recent & Exists(claims.filter(contract_id__in=ids)) & ~has_final_response
     return ExportJob.objects.filter(awaited, destination_id=destination_id)
 
 

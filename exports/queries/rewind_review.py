@@ -64,8 +64,8 @@ def list_possible_versions(destination: Destination, rewind: DatabaseRewind) -> 
     claims = ExportAttemptEvent.objects.filter(
         job__destination=destination, job__status__in=UNFINISHED, kind=EventKind.CLAIMED
     )
-    claimed_ids = set(claims.values_list("detail", flat=True))
-    return [version for version in versions.all if version in possible or str(version.id) in claimed_ids]
+    claimed_ids = set(claims.values_list("contract_id", flat=True))
+    return [version for version in versions.all if version in possible or version.id in claimed_ids]
 
 
 def list_missed_runs(schedule: Schedule, rewind: DatabaseRewind) -> list[datetime]:

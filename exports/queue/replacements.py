@@ -33,14 +33,13 @@ def find_replacement_conflict(job: ExportJob, contract: Contract, *, overwrites:
     claims = ExportAttemptEvent.objects.filter(
         kind=EventKind.CLAIMED, job_id__in=authorized.values("id"), attempt_id__in=authorized.values("attempt_id")
     )
-    for contract_id in claims.exclude(detail=None).values_list("detail", flat=True):
+    for contract_id in claims.exclude(contract=None).values_list("contract_id", flat=True):
         earlier = find_contract(contract_id)
         if earlier is None:
             return UNREADABLE
         if earlier.is_sequential:
             return SEQUENTIAL
-        is_same_server = earlier.host.lower() == contract.host.lower() and earlier.port == contract.port
-        if not is_same_server or earlier.folder != contract.folder:
+        if earlier.place != contract.place:
             return MOVED
         if (earlier.compression, bool(earlier.pgp_keys)) != (contract.compression, bool(contract.pgp_keys)):
             return REPACKAGED

@@ -21,7 +21,7 @@ claimed AS (
       AND j.status || '' = 'Queued' AND j.version = %(checked_version)s::int
     RETURNING j.id, j.attempt_id, j.version, j.claimed_by),
 event AS (
-    INSERT INTO export_attempt_events (job_id, attempt_id, kind, version, worker_id, detail, recorded_at)
-    SELECT id, attempt_id, 'Claimed', version, claimed_by, %(contract_id)s::text, clock_timestamp() FROM claimed)
+    INSERT INTO export_attempt_events (job_id, attempt_id, kind, version, worker_id, contract_id, recorded_at)
+    SELECT id, attempt_id, 'Claimed', version, claimed_by, %(contract_id)s::uuid, clock_timestamp() FROM claimed)
 SELECT CASE WHEN EXISTS (SELECT FROM claimed) THEN 'Claimed' WHEN is_available THEN 'Lost' ELSE 'Full' END AS result
 FROM capacity;

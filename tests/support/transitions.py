@@ -45,7 +45,7 @@ def claim_arguments(
         "checked_version": version or job.version,
         "attempt_id": uuid.uuid4(),
         "worker_id": WORKER_ID,
-        "contract_id": str(get_contract_version(destination).id),
+        "contract_id": get_contract_version(destination).id,
         "lease_seconds": LEASE_SECONDS,
         "destination_id": job.destination_id,
         "max_running": max_running,

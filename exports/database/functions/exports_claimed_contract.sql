@@ -6,6 +6,6 @@ CREATE OR REPLACE FUNCTION exports_claimed_contract(job uuid, attempt uuid) RETU
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (SELECT c FROM public.destination_contracts c
-            WHERE c.id = (SELECT e.detail::uuid FROM public.export_attempt_events e
+            WHERE c.id = (SELECT e.contract_id FROM public.export_attempt_events e
                           WHERE e.job_id = job AND e.attempt_id = attempt AND e.kind = 'Claimed'));
 END $$;

@@ -11,6 +11,5 @@ BEGIN
     RETURN EXISTS (
         SELECT FROM public.destinations d JOIN public.destination_contracts active ON active.id = d.active_contract_id
         WHERE d.id = claimed.destination_id AND d.active_contract_id <> claimed.id
-          AND (original IS NOT NULL OR public.exports_is_sequential(claimed.terms)
-               OR public.exports_is_sequential(active.terms)));
+          AND (original IS NOT NULL OR claimed.is_sequential OR active.is_sequential));
 END $$;

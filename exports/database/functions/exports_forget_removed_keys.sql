@@ -7,13 +7,13 @@
 CREATE OR REPLACE FUNCTION exports_forget_removed_keys(destination uuid) RETURNS void LANGUAGE sql AS $$
     WITH sent AS MATERIALIZED (
         SELECT j.attempt_id, j.delivery_authorized_at, f.id AS file_id,
-               ARRAY[c.terms ->> 'host', c.terms ->> 'port', c.terms ->> 'user', c.terms ->> 'folder'] AS location,
+               ARRAY[c.account, c.location] AS location,
                j.status IN ('Completed', 'Failed')
-               AND e.recorded_at < clock_timestamp() - make_interval(days => (c.terms ->> 'keep_days')::int)
+               AND e.recorded_at < clock_timestamp() - make_interval(days => c.keep_days)
                AND j.id NOT IN (SELECT unnest(export_ids) FROM public.privacy_notices WHERE closed_at IS NULL) AS is_expired
         FROM public.export_jobs j
         JOIN public.export_attempt_events e ON (e.job_id, e.attempt_id, e.kind) = (j.id, j.attempt_id, 'Claimed')
-        JOIN public.destination_contracts c ON c.id::text = e.detail AND c.terms -> 'only_changes' = 'true'
+        JOIN public.destination_contracts c ON c.id = e.contract_id AND c.key_field IS NOT NULL
         LEFT JOIN public.delta_files f ON f.attempt_id = j.attempt_id
         WHERE j.destination_id = destination AND j.delivery_authorized_at IS NOT NULL),
     forgotten AS (

@@ -8,13 +8,11 @@ CREATE OR REPLACE FUNCTION exports_identifying_fields(contract uuid) RETURNS TAB
 LANGUAGE sql STABLE AS $$
     WITH sent AS (
         SELECT col.number, part.key, f.position, f.role,
-               (part.key = 'external_id' OR f.type IN ('email', 'phone')
-                OR coalesce(nullif(col.header, ''), col.field) = c.terms ->> 'key_column') IS TRUE AS is_direct
+               (part.key = 'external_id' OR f.type IN ('email', 'phone') OR part.key = c.key_field) IS TRUE AS is_direct
         FROM public.destination_contracts c
         JOIN public.destinations d ON d.id = c.destination_id
-        CROSS JOIN ROWS FROM (jsonb_to_recordset(c.terms -> 'columns') AS (field text, header text, joined_with text[]))
-                   WITH ORDINALITY col (field, header, joined_with, number)
-        CROSS JOIN unnest(array_prepend(col.field, col.joined_with)) part (key)
+        CROSS JOIN jsonb_array_elements(c.cell_fields) WITH ORDINALITY col (fields, number)
+        CROSS JOIN jsonb_array_elements_text(col.fields) part (key)
         LEFT JOIN public.contact_fields f ON f.tenant_id = d.tenant_id AND f.key = part.key
         WHERE c.id = contract),
     identifying AS (

@@ -7,7 +7,7 @@ CREATE OR REPLACE FUNCTION exports_keys_of_contacts(contact_ids bigint[])
 RETURNS TABLE (destination_id uuid, file_id bigint, key_hash bigint, key text, is_pending boolean)
 LANGUAGE sql STABLE AS $$
     SELECT d.id, r.file_id, r.key_hash, r.key,
-           c.terms @> '{"columns": [{"format": "change"}]}' AND NOT EXISTS (
+           c.sends_removals AND NOT EXISTS (
                SELECT FROM public.exports_rows_of_key(r.key_hash, r.key) later
                JOIN public.exports_delta_files(d.id) carrier ON carrier.id = later.file_id
                WHERE later.file_id >= r.file_id AND (later.row_hash IS NULL OR later.contact_id <> ALL (contact_ids))

@@ -15,7 +15,7 @@ BEGIN
             RETURN final_name = first_name;
         END IF;
     END IF;
-    IF (public.exports_claimed_contract(job, attempt)).terms ->> 'file_name' ~ '[{]n+[}]' THEN
+    IF (public.exports_claimed_contract(job, attempt)).has_numbered_name THEN
         PERFORM FROM public.file_names n WHERE n.job_id = job AND n.name = final_name FOR NO KEY UPDATE;
         RETURN FOUND;
     END IF;

@@ -56,13 +56,13 @@ BEGIN
               AND NOT EXISTS (
                   SELECT FROM destination_contracts c
                   WHERE c.destination_id = s.destination_id AND c.version >= later.version
-                    AND c.terms ->> 'credential_id' = s.id::text))
-          AND NOT EXISTS (SELECT FROM contract_drafts WHERE changes ->> 'credential_id' = s.id::text)
+                    AND c.credential_id = s.id))
+          AND NOT EXISTS (SELECT FROM contract_drafts WHERE credential_id = s.id)
           AND NOT EXISTS (
             SELECT FROM export_jobs j
             JOIN export_attempt_events e ON e.job_id = j.id AND e.attempt_id = j.attempt_id AND e.kind = 'Claimed'
-            JOIN destination_contracts c ON c.id::text = e.detail
-            WHERE j.status IN ('Running', 'Delivering', 'OutcomeUnknown') AND c.terms ->> 'credential_id' = s.id::text)
+            JOIN destination_contracts c ON c.id = e.contract_id
+            WHERE j.status IN ('Running', 'Delivering', 'OutcomeUnknown') AND c.credential_id = s.id)
         RETURNING 1)
     SELECT 'destination_secrets', count(*) FROM pruned;
 

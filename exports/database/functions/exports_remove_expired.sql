@@ -18,24 +18,23 @@ BEGIN
                    SELECT FROM public.export_attempt_events r
                    WHERE r.job_id = e.job_id AND r.attempt_id = e.attempt_id AND r.kind = 'DeliveryEvidence'
                      AND public.exports_evidence(r.detail) ->> 'kind' = 'cleaned_up')) AS was_sent,
-               ARRAY[j.destination_id::text, c.terms ->> 'host', c.terms ->> 'port', c.terms ->> 'user',
-                     c.terms ->> 'folder'] AS location,
+               ARRAY[j.destination_id::text, c.account, c.location] AS location,
                -- Concurrent deliveries can arrive in any order.
                (SELECT greatest(max(r.recorded_at), j.delivery_authorized_at) FROM public.export_attempt_events r
                 WHERE r.job_id = e.job_id AND r.attempt_id = e.attempt_id
                   AND r.kind IN ('Finished', 'ResolvedByRecovery')) AS ended_at,
                -- A replacement does not count, because the partner may have dropped it as a repeat.
                f.attempt_id IS NOT NULL AND j.status = 'Completed' AND j.replaces_job_id IS NULL
-               AND c.terms -> 'only_changes' = 'false' AND f.counts ->> 'before_narrowing' IS NULL
+               AND c.key_field IS NULL AND f.counts ->> 'before_narrowing' IS NULL
                AND NOT EXISTS (SELECT FROM public.export_attempt_events r
                                WHERE r.job_id = e.job_id AND r.kind = 'DeliveryEvidence'
                                  AND public.exports_is_rejection(r.detail)) AS replaces_list
         FROM public.export_attempt_events e
-        JOIN public.destination_contracts c ON c.id::text = e.detail
+        JOIN public.destination_contracts c ON c.id = e.contract_id
         JOIN public.export_jobs j ON j.id = e.job_id
         LEFT JOIN public.authorized_files f ON f.attempt_id = e.attempt_id
         WHERE e.kind = 'Claimed' AND j.status NOT IN ('Queued', 'Running', 'Delivering', 'OutcomeUnknown')
-          AND e.recorded_at < clock_timestamp() - make_interval(days => (c.terms ->> 'keep_days')::int)),
+          AND e.recorded_at < clock_timestamp() - make_interval(days => c.keep_days)),
     replaced AS (
         SELECT location, max(delivery_authorized_at) AS at FROM expired WHERE replaces_list GROUP BY location),
     list AS (  -- a partner holds a file's contacts until a full file replaces its list (I14)

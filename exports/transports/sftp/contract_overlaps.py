@@ -38,7 +38,10 @@ def find_overlap(destination: Destination, contract: Contract, *, has_access: bo
     Anyone can write an account's name into a contract. Contracts of different tenants are therefore compared only
     if both have signed in to the account, which `has_access` states for this one.
     """
-    same_account = DestinationContract.objects.filter(terms__user=contract.user, terms__port=contract.port)
+    # One server can have several host names.
+    same_account = DestinationContract.objects.filter(
+        account__startswith=f"{contract.user}@", account__endswith=f":{contract.port}"
+    )
     others = same_account.exclude(destination_id=destination.id)
     if not has_access:
         others = others.filter(destination__tenant_id=destination.tenant_id)
@@ -70,6 +73,6 @@ def _has_open_deliveries(version: DestinationContract) -> bool:
     delivering = ExportJob.objects.filter(destination_id=partner.id, status=Status.DELIVERING)
     awaiting = find_awaiting_response(partner.id, partner.responses_unread_since or timezone.now())
     claims = ExportAttemptEvent.objects.filter(
-        job_id=OuterRef("id"), attempt_id=OuterRef("attempt_id"), kind=EventKind.CLAIMED, detail=str(version.id)
+        job_id=OuterRef("id"), attempt_id=OuterRef("attempt_id"), kind=EventKind.CLAIMED, contract=version
     )
     return (delivering | awaiting).filter(Exists(claims)).exists()

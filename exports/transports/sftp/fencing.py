@@ -45,9 +45,9 @@ WHERE j.destination_id = %(destination_id)s AND j.status <> 'Delivering'
   AND j.delivery_authorized_at >= coalesce((
       SELECT delivery_authorized_at FROM export_jobs
       WHERE destination_id = %(destination_id)s AND delivery_authorized_at IS NOT NULL
-        AND (NOT %(is_sequential)s OR exports_is_sequential((exports_claimed_contract(id, attempt_id)).terms))
+        AND (NOT %(is_sequential)s OR (exports_claimed_contract(id, attempt_id)).is_sequential)
       ORDER BY delivery_authorized_at DESC LIMIT 1), '-infinity')
-  AND (%(is_sequential)s OR exports_is_sequential(contract.terms))
+  AND (%(is_sequential)s OR contract.is_sequential)
   AND NOT (j.status = 'Completed' AND history.has_ended_itself AND NOT history.is_reconciled)
   AND exports_about_to_publish(j.id, j.attempt_id)
 """
@@ -55,7 +55,7 @@ WHERE j.destination_id = %(destination_id)s AND j.status <> 'Delivering'
 _WAS_SEQUENTIAL: Final = """
 SELECT EXISTS (
     SELECT FROM destination_contracts claimed JOIN destination_contracts earlier USING (destination_id)
-    WHERE claimed.id = %(contract_id)s AND earlier.version < claimed.version AND exports_is_sequential(earlier.terms))
+    WHERE claimed.id = %(contract_id)s AND earlier.version < claimed.version AND earlier.is_sequential)
 """
 
 

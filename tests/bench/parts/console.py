@@ -1,5 +1,6 @@
 """Benchmarks the response times of all console pages against a database with two million exports."""
 
+import json
 import time
 import uuid
 from collections.abc import Iterator
@@ -17,6 +18,7 @@ from django.test.utils import override_settings
 
 from config import startup
 from exports.actions.change_contract import propose_contract
+from exports.contracts.columns import derive_columns
 from exports.delivery import evidence
 from exports.models import Destination, Tenant
 from exports.models.contacts import create_default_fields
@@ -167,7 +169,7 @@ def fill(owner: psycopg.Connection, jobs: int) -> None:
         "jobs": jobs,
         "tenants": TENANTS,
         "queued": jobs // 40,
-        "terms": make_contract(credential_id=uuid.UUID(int=0)).model_dump_json(),
+        "contract": json.dumps(derive_columns(make_contract(credential_id=uuid.UUID(int=0))), default=str),
         "sent": evidence.encode(evidence.AboutToPublish(files=(before,))),
         "answered": evidence.encode(evidence.Published(files=(after,))),
         "looked": evidence.encode(evidence.LaterCheck(files={"contacts.csv": present}, observed_by="recovery")),

@@ -9,8 +9,10 @@ SELECT md5('destination ' || t || ' ' || d)::uuid, md5('tenant ' || t)::uuid, 'p
 FROM generate_series(1, %(tenants)s) AS t, generate_series(1, 5) AS d;
 
 -- All destinations but one have an active contract.
-INSERT INTO destination_contracts (id, destination_id, version, terms, reason, created_by)
-SELECT md5('contract ' || id)::uuid, id, 1, %(terms)s::jsonb, 'agreed by mail', 'user:olga' FROM destinations;
+INSERT INTO destination_contracts
+SELECT version.* FROM destinations d, jsonb_populate_record(NULL::destination_contracts, %(contract)s::jsonb || jsonb_build_object(
+    'id', md5('contract ' || d.id)::uuid, 'destination_id', d.id, 'version', 1, 'reason', 'agreed by mail',
+    'created_by', 'user:olga', 'created_at', clock_timestamp())) version;
 
 UPDATE destinations SET active_contract_id = md5('contract ' || id)::uuid WHERE name <> 'partner-1-1';
 

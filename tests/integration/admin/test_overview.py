@@ -10,7 +10,7 @@ from django.db import connections
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
-from exports.models import Destination, DestinationContract, ExportJob, ProcessHeartbeat, Tenant
+from exports.models import Destination, ExportJob, ProcessHeartbeat, Tenant
 from exports.states import HoldCause
 from tests.support.console.pages import list_export_ids, signed_in, text_of
 from tests.support.constants import ALIASES
@@ -18,6 +18,7 @@ from tests.support.contracts import approve, propose
 from tests.support.factories import (
     AttemptProgressFactory,
     ContactFactory,
+    ContractFactory,
     DestinationFactory,
     ExportFactory,
     HoldFactory,
@@ -172,9 +173,8 @@ def test_overview_shows_a_warning_30_days_before_a_pgp_key_expires(
 ) -> None:
     with run_gnupg() as partner:
         keys = [partner.make_key(f"{lifetime}@partner.example", lifetime) for lifetime in ("31d", "29d")]
-    version = DestinationContract.objects.get(destination=approved_destination)
     for key, is_announced in zip(keys, (False, True), strict=True):
-        DestinationContract.objects.filter(id=version.id).update(terms=version.terms | {"pgp_keys": key})
+        ContractFactory.create(destination=approved_destination, terms={"pgp_keys": key}, active=True)
         assert ("Ask the partner for a new key. Open partner" in overview(viewer)) is is_announced
 
 

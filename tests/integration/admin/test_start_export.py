@@ -6,10 +6,10 @@ import pytest
 from django.contrib.auth.models import Group, Permission, User
 from django.db import connections
 
-from exports.models import Destination, DestinationContract, ExportJob
+from exports.models import Destination, ExportJob
 from exports.queue.policy import NO_CONTRACT
 from tests.support.console.pages import fields_of, get_choices, sign_in_as, submit_form, text_of
-from tests.support.factories import ContactFactory, DestinationFactory, ExportFactory, HoldFactory
+from tests.support.factories import ContactFactory, ContractFactory, DestinationFactory, ExportFactory, HoldFactory
 from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
@@ -24,10 +24,8 @@ def add_contacts(destination: Destination, *names: str) -> None:
 
 def test_confirmation_page_explains_delta_exports(operator: RoleClient, approved_destination: Destination) -> None:
     add_contacts(approved_destination, "zoe")
-    version = DestinationContract.objects.get(destination=approved_destination)
-    DestinationContract.objects.filter(id=version.id).update(
-        terms=version.terms | {"only_changes": True, "key_column": "email"}
-    )
+    terms = {"only_changes": True, "key_column": "email"}
+    ContractFactory.create(destination=approved_destination, terms=terms, active=True)
 
     shown = text_of(submit_form(operator, START, destination=str(approved_destination.id)))
 

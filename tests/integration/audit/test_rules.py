@@ -4,6 +4,7 @@ Each rule that reports violations has at least one test case, which corrupts a v
 then undoes the change. Exports are corrupted as the table owner, to bypass grants and triggers.
 """
 
+import json
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
@@ -58,17 +59,14 @@ def keep_only_request(outcome: str, changes: str) -> str:
     return f"WITH others AS ({others}) {row(changes)}"
 
 
-def claimed_under(terms: str) -> str:
-    """Return SQL that changes the recorded contract terms of an export attempt.
-
-    The SQL copies the attempt's contract, merges the JSON `terms` into the copy, and links the attempt to that
-    copy.
-    """
+def claimed_under(**columns: object) -> str:
+    """Return SQL that links an export's attempt to a copy of its contract version, with other values in `columns`."""
     return f"""WITH changed AS (
-        INSERT INTO destination_contracts (id, destination_id, version, terms, reason, created_by)
-        SELECT gen_random_uuid(), destination_id, 99, terms || '{terms}', reason, created_by
-        FROM exports_claimed_contract(%(job)s, %(attempt)s) RETURNING id)
-        UPDATE export_attempt_events SET detail = (SELECT id FROM changed)
+        INSERT INTO destination_contracts
+        SELECT copy.* FROM exports_claimed_contract(%(job)s, %(attempt)s) claimed, jsonb_populate_record(
+            claimed, jsonb_build_object('id', gen_random_uuid(), 'version', 99) || '{json.dumps(columns)}') copy
+        RETURNING id)
+        UPDATE export_attempt_events SET contract_id = (SELECT id FROM changed)
         WHERE job_id = %(job)s AND kind = 'Claimed'"""
 
 
@@ -207,23 +205,20 @@ VIOLATIONS: dict[str, list[tuple[History, str]]] = {
     "baseline_of_another_key": [
         (
             valid_histories.delivering,
-            claimed_under('{"only_changes": true, "key_column": "email"}')
+            claimed_under(key_field="email", key_format="as_stored")
             + """; INSERT INTO delta_files (attempt_id, job_id, destination_id)
             SELECT attempt_id, id, destination_id FROM export_jobs WHERE id = %(job)s""",
         )
     ],
     "key_sent_under_two_names": [
         (valid_histories.delivering_replacement, row("expected_file_name = 'other.csv'")),
-        (valid_histories.delivering_replacement, claimed_under('{"host": "other.example.org"}')),
-        (valid_histories.delivering_replacement, claimed_under('{"folder": "/other"}')),
+        (valid_histories.delivering_replacement, claimed_under(place="other.example.org:22:/")),
     ],
-    "sequential_file_replaced": [
-        (valid_histories.delivering_replacement, claimed_under('{"file_name": "people.csv"}'))
-    ],
+    "sequential_file_replaced": [(valid_histories.delivering_replacement, claimed_under(is_sequential=True))],
     "sequence_out_of_order": [
         (
             valid_histories.delivering_replacement,
-            claimed_under('{"file_name": "people.csv"}')
+            claimed_under(is_sequential=True)
             + f"""; {EVENT} SELECT id, attempt_id, 'DeliveryEvidence', '{{"kind":"about_to_publish"}}', now()
             FROM export_jobs WHERE id = (SELECT replaces_job_id FROM export_jobs WHERE id = %(job)s)""",
         )

@@ -3,12 +3,16 @@
 A version becomes active when a second user approves it. Approval requires a successful connection test.
 """
 
+import json
 from typing import Any
+from uuid import uuid4
 
 import pytest
 from django.db import IntegrityError, connections, transaction
+from django.utils import timezone
 
 from exports.actions.change_contract import ApprovalResult
+from exports.contracts.columns import derive_columns
 from exports.contracts.versions import find_contract, load_versions
 from exports.models import (
     ConnectionTest,
@@ -209,13 +213,12 @@ def test_contract_lookup_returns_only_valid_versions(destination: Destination) -
     outdated = ContractFactory.create(destination=destination)
     DestinationContract.objects.filter(id=outdated.id).update(terms={"host": ""})
 
-    found = run_as("worker", find_contract, str(version.id))
+    found = run_as("worker", find_contract, version.id)
 
     assert found == make_contract(folder="/in/0")
     with connections["worker"].execute_wrapper(lambda *_: pytest.fail("the contract was not cached")):
-        assert run_as("worker", find_contract, str(version.id)) is found
+        assert run_as("worker", find_contract, version.id) is found
     assert run_as("worker", find_contract, outdated.id) is None
-    assert run_as("worker", find_contract, "returned") is None
     assert run_as("worker", find_contract, None) is None
 
 
@@ -250,10 +253,11 @@ def test_concurrent_contract_proposals_cannot_both_succeed(destination: Destinat
         connection.execute("SELECT 1 FROM destinations WHERE id = %s FOR NO KEY UPDATE", [destination.id])
         waiting = BackgroundCall(lambda: try_to_propose(destination, BOB, expected_version=0))
         wait_until_blocked_by(connection)
+        row = derive_columns(make_contract()) | {"id": uuid4(), "destination_id": destination.id, "version": 1}
+        row |= {"reason": "quicker", "created_by": ANN, "created_at": timezone.now()}
         connection.execute(
-            "INSERT INTO destination_contracts (id, destination_id, version, terms, reason, created_by)"
-            " VALUES (gen_random_uuid(), %s, 1, '{}', 'quicker', %s)",
-            [destination.id, ANN],
+            "INSERT INTO destination_contracts SELECT * FROM json_populate_record(NULL::destination_contracts, %s)",
+            [json.dumps(row, default=str)],
         )
         connection.commit()
 

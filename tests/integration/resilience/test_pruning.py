@@ -11,6 +11,8 @@ from django.db import DatabaseError
 from django.db.models import Model
 from django.utils import timezone
 
+from exports.contracts.drafts import Draft
+from exports.contracts.versions import load_versions
 from exports.models import (
     DestinationContract,
     DestinationSecret,
@@ -103,9 +105,12 @@ def add_contracts() -> Expectations:
 
     contract, of_unknown_export = approve(300)
     unknown = ExportFactory.create(unknown=True)
-    ExportAttemptEvent.objects.filter(job_id=unknown.id, kind=EventKind.CLAIMED).update(detail=str(contract.id))
+    ExportAttemptEvent.objects.filter(job_id=unknown.id, kind=EventKind.CLAIMED).update(contract=contract)
+    of_draft = DestinationSecretFactory.create(destination=destination, created_at=days_ago(250))
+    Draft(destination, "user:ann", load_versions(destination)).save({"credential_id": str(of_draft.id)})
     return {
         of_unknown_export: True,
+        of_draft: True,
         approve(200)[1]: False,
         approve(100)[1]: True,  # superseded only yesterday
         approve(1)[1]: True,

@@ -69,7 +69,7 @@ CROSS JOIN LATERAL (SELECT gen_random_uuid() AS attempt_id, batch.id AS of_each
 CROSS JOIN (VALUES (1, 'Claimed'), (2, 'RequeuedByRecovery')) kind (nth, word)
 ORDER BY id, earlier.attempt_id, kind.nth;
 
-INSERT INTO export_attempt_events (job_id, attempt_id, kind, version, worker_id, detail, recorded_at)
+INSERT INTO export_attempt_events (job_id, attempt_id, kind, version, worker_id, contract_id, recorded_at)
 SELECT id, attempt_id, 'Claimed', 1, 'worker:test', %(contract)s, clock_timestamp() FROM batch;
 
 INSERT INTO cancellation_requests (tenant_id, id, job_id, requested_by, outcome, found_status, found_attempt_id,
@@ -124,7 +124,7 @@ def _insert_batch(
         "count": count,
         "tenant": destination.tenant_id,
         "destination": destination.id,
-        "contract": str(destination.active_contract_id),
+        "contract": destination.active_contract_id,
         "delivering": state in {BatchState.ABOUT_TO_PUBLISH, BatchState.PUBLISHED},
         "stopped": state is BatchState.STOP_REQUESTED,
         "attempts": get_settings().max_attempts if state is BatchState.LAST_ATTEMPT else 1,

@@ -27,7 +27,7 @@ DELIVERIES: LiteralString = """
     INSERT INTO deliveries (tenant_id, delivery_key, original_job_id) SELECT tenant_id, delivery_key, id
     FROM export_jobs"""
 CLAIMS: LiteralString = """
-    INSERT INTO export_attempt_events (job_id, attempt_id, kind, version, worker_id, detail, recorded_at)
+    INSERT INTO export_attempt_events (job_id, attempt_id, kind, version, worker_id, contract_id, recorded_at)
     SELECT id, attempt_id, 'Claimed', 1, claimed_by, %s, created_at FROM export_jobs WHERE attempt_id IS NOT NULL"""
 
 

@@ -53,7 +53,7 @@ def _identities(call: Call) -> dict[str, Any]:
         "request_id": uid(call.request),
         "destination_id": uid(call.destination),
         "original_job_id": uid(call.target),
-        "contract_id": str(uid("contract")),
+        "contract_id": uid("contract"),
         "message_ids": [uid(call.message)],
     }
 

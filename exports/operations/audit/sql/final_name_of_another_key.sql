@@ -3,7 +3,7 @@
 SELECT j.id, 'has key ' || j.delivery_key || ' and final name ' || quote_literal(j.expected_file_name)
 FROM export_jobs j
 WHERE position(j.delivery_key IN j.expected_file_name) = 0
-  AND ((exports_claimed_contract(j.id, j.attempt_id)).terms ->> 'file_name' ~ '[{](key|n+)[}]') IS NOT FALSE
+  AND (exports_claimed_contract(j.id, j.attempt_id)).has_reusable_name IS NOT TRUE
   AND NOT EXISTS (
       SELECT FROM file_names n JOIN export_jobs holder ON holder.id = n.job_id
       WHERE n.destination_id = j.destination_id AND n.name = j.expected_file_name AND n.number IS NOT NULL

@@ -9,6 +9,6 @@ WHERE e.kind = 'Reconciled' AND e.observed_by = 'rule:acknowledgment'
           SELECT FROM export_attempt_events s
           WHERE s.job_id = e.job_id AND s.attempt_id = e.attempt_id AND s.kind = 'DeliveryEvidence' AND s.id < e.id)
       AND EXISTS (
-          SELECT FROM export_attempt_events c JOIN destination_contracts k ON k.id::text = c.detail
+          SELECT FROM export_attempt_events c JOIN destination_contracts k ON k.id = c.contract_id
           WHERE c.job_id = e.job_id AND c.attempt_id = e.attempt_id AND c.kind = 'Claimed'
-            AND k.terms ->> 'acknowledgment_completes' = 'true'));
+            AND k.acknowledgment_completes));

@@ -7,5 +7,4 @@ CROSS JOIN LATERAL exports_claimed_contract(r.id, r.attempt_id) replacing
 WHERE r.replaces_job_id IS NOT NULL AND earlier.delivery_authorized_at < r.delivery_authorized_at
   AND (r.expected_file_name <> earlier.expected_file_name OR EXISTS (
       SELECT FROM exports_claimed_contract(earlier.id, earlier.attempt_id) replaced
-      WHERE lower(replaced.terms ->> 'host') <> lower(replacing.terms ->> 'host')
-         OR replaced.terms ->> 'folder' <> replacing.terms ->> 'folder'));
+      WHERE replaced.place <> replacing.place));
