@@ -18,7 +18,7 @@ from django.db import transaction
 from django.db.models import Max
 
 from exports.contacts.identifiers import Identifiers, get_store
-from exports.contacts.locks import lock_links, try_sharing_store, wait_for_lock
+from exports.contacts.locks import lock_links, share_store, try_sharing_store, wait_for_lock
 from exports.contacts.matching import (
     ENTERED,
     MIN_SHARING_NAMES,
@@ -173,7 +173,7 @@ def load_people(request_ids: Collection[UUID]) -> dict[UUID, Person]:
 
 
 def save_people(people: Mapping[UUID, Person], stored: Mapping[UUID, Person]) -> None:
-    """Write what differs between `people` and their `stored` state. The caller must hold `lock_links`."""
+    """Write what differs between `people` and their `stored` state. Stored requests need `lock_links`."""
     rows: dict[str, list[Row]] = {each: [] for each in (_DROP_SOURCES, _ADD_IDENTIFIERS, _DROP_LINKS, _SAVE_LINKS)}
     for request_id, person in people.items():
         old = stored.get(request_id, Person({}))
@@ -206,6 +206,21 @@ def changing_requests(tenant_id: UUID, request_ids: Collection[UUID]) -> Iterato
         yield StoredDirectory(tenant_id)
         if is_racing:
             PrivacyRequest.objects.filter(tenant_id=tenant_id, id__in=request_ids).update(is_stale=True)
+
+
+@contextmanager
+def adding_requests(tenant_id: UUID) -> Iterator[StoredDirectory]:
+    """Run a block that only adds requests, in one transaction.
+
+    It keeps contacts from changing instead of taking `lock_links`, because no one else can see the new links yet.
+    A long file of objections therefore does not delay other requests.
+
+    Raises:
+        OperationalError: The contacts were locked for more than MAX_LOCK_WAIT_SECONDS.
+    """
+    with transaction.atomic():
+        wait_for_lock(share_store, tenant_id, MAX_LOCK_WAIT_SECONDS)
+        yield StoredDirectory(tenant_id)
 
 
 class Linker:

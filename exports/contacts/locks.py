@@ -33,8 +33,13 @@ def lock_store(tenant_id: UUID) -> None:
     _lock(_STORE.format(tenant_id))
 
 
+def share_store(tenant_id: UUID) -> None:
+    """Keep writers away from a tenant's contacts."""
+    execute("SELECT pg_advisory_xact_lock_shared(hashtextextended(%(name)s, 0))", {"name": _STORE.format(tenant_id)})
+
+
 def try_sharing_store(tenant_id: UUID) -> bool:
-    """Keep writers away from a tenant's contacts. Return False at once if one holds the store lock or waits for it."""
+    """Like `share_store`, but return False at once if a writer holds the store lock or waits for it."""
     query = "SELECT pg_try_advisory_xact_lock_shared(hashtextextended(%(name)s, 0))"
     ((is_locked,),) = execute(query, {"name": _STORE.format(tenant_id)})
     return bool(is_locked)
@@ -51,7 +56,7 @@ def wait_for_lock(
     """Acquire a lock, retrying after each PostgreSQL lock timeout for up to `seconds`.
 
     Args:
-        lock: `lock_fields`, `lock_store` or `lock_links`.
+        lock: One of this module's locking functions.
         tenant_id: The tenant to lock.
         seconds: How long to keep retrying.
         on_retry: Called after each lock timeout. It can raise to stop waiting.

@@ -11,7 +11,7 @@ from uuid import UUID
 from django.db import IntegrityError, transaction
 
 from exports.contacts.identifiers import get_hasher
-from exports.contacts.links import StoredDirectory, changing_requests, load_people, save_people
+from exports.contacts.links import StoredDirectory, adding_requests, changing_requests, load_people, save_people
 from exports.contacts.matching import ENTERED, Person, get_kinds
 from exports.errors import ExportError
 from exports.models import AuditEntry, Destination, PrivacyRequest, RequestKind
@@ -104,7 +104,7 @@ def record_objections(
     errors: dict[UUID, SubjectError] = {}
     people: dict[UUID, Person] = {}
     request_ids = [request.id for request, _ in objections]
-    with changing_requests(tenant_id, request_ids) as directory:
+    with adding_requests(tenant_id) as directory:
         recorded = set(PrivacyRequest.objects.filter(id__in=request_ids).values_list("id", flat=True))
         new = {request.id: (request, subject) for request, subject in objections if request.id not in recorded}
         for request, subject in new.values():

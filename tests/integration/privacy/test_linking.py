@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from typing import Any
 
 import pytest
+from django.db import transaction
 
 from config.dev.partner import PartnerAccount
 from exports.contacts.field_changes import rename_field
@@ -376,6 +377,17 @@ def test_objection_that_races_an_import_neither_waits_nor_misses_a_contact(crm: 
         assert len(crm.object(external_id="A")["matches"]) == 1
 
     assert crm.send() == set()
+
+
+def test_objection_does_not_wait_for_a_file_of_objections(crm: Crm) -> None:
+    crm.upload(f"A,{PAT}", "C,Cy,Cox", "D,Di,Day")
+    tenant = crm.recipient.tenant
+
+    with transaction.atomic():  # on another connection than the API's
+        record_objections(tenant.id, [(PrivacyRequest(tenant=tenant, kind="Objection"), Subject(external_id="C"))])
+        crm.object(external_id="A")
+
+    assert crm.send() == {"D"}
 
 
 def test_batch_of_objections_records_the_valid_ones_once(crm: Crm) -> None:
