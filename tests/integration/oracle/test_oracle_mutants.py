@@ -46,6 +46,17 @@ FAULTS: dict[str, tuple[AbstractContextManager[Any], str]] = {
         patch("exports.files.baseline._has_same_key", lambda old, new: old.only_changes and new.only_changes),
         "I11: the removal row|.*baseline_of_another_key",
     ),
+    "a new key format keeps the baseline": (
+        patch(
+            "exports.files.baseline._has_same_key",
+            lambda old, new: (
+                old.only_changes
+                and new.only_changes
+                and old.columns[old.key_index].field == new.columns[new.key_index].field
+            ),
+        ),
+        "I11: the removal row|.*baseline_of_another_key",
+    ),
     "a new server gets only the changes": (
         patch(
             "exports.actions.change_contract.apply_contract_change",

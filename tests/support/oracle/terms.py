@@ -170,7 +170,7 @@ class Column(NamedTuple):
 
 SEPARATOR = " / "
 ID = Column("external_id")
-KEYS = (ID, Column("email"), Column("email", "sha256"), Column("phone", "e164"))
+KEYS = (ID, Column("email"), Column("email", "sha256"), Column("phone", "e164"), Column("phone", "e164_digits"))
 POSTAL_LAYOUTS = (
     tuple(map(Column, ("given_name", "family_name", "street", "postal_code"))),
     (
@@ -183,7 +183,7 @@ POSTAL_LAYOUTS = (
 CONTACT_DETAILS = (
     *KEYS,
     Column("email", "normalized"),
-    *(Column("phone", name) for name in ("as_stored", "e164_digits", "sha256_digits")),
+    *(Column("phone", name) for name in ("as_stored", "sha256_digits")),
 )
 ATTRIBUTES = (
     *(Column(key, name) for key in OPERATORS if key != "tags" for name in ("as_stored", "normalized")),
@@ -342,7 +342,19 @@ def draw_terms(rng: Random, **fixed: Any) -> Terms:
     return Terms(**{name: draw_term(rng, name) for name in Terms.__annotations__} | fixed)
 
 
+def _reformat(rng: Random, column: Column, choices: Iterable[Column]) -> Column:
+    return rng.choice([each for each in choices if each.field == column.field and each != column] or [column])
+
+
 def change_terms(rng: Random, terms: Terms) -> Terms:
+    """Draw a few terms again, or change only formats: an edit that is easily mistaken for no change."""
+    if rng.random() < 0.3:
+        key = _reformat(rng, terms.key, KEYS)
+        if key != terms.key and rng.random() < 0.7:
+            return replace(terms, key=key)
+        formats = [each for each in (*CONTACT_DETAILS, *ATTRIBUTES) if each == Column(each.field, each.format)]
+        columns = (_reformat(rng, each, formats) if each in formats else each for each in terms.other_columns)
+        return replace(terms, other_columns=tuple(dict.fromkeys(columns)))
     names = [rng.choice(rng.choice((DELTA_TERMS, tuple(CHOICES)))) for _ in range(rng.choice((1, 2, 3)))]
     return replace(terms, **{name: draw_term(rng, name) for name in names})
 
