@@ -9,10 +9,11 @@ import sys
 import django
 from django.conf import settings
 from django.core.exceptions import ImproperlyConfigured
-from django.core.management import execute_from_command_line
+from django.core.management import call_command, execute_from_command_line
 
 from config.env import read_environment
 from config.local_installation import use_local_installation
+from config.management.commands import version
 from config.processes import EXIT_MISCONFIGURED
 
 ROLE_OF_COMMAND = {
@@ -36,8 +37,15 @@ ROLE_OF_COMMAND = {
 LAUNCHERS = {"devstack", "demo", "run", "serve"}
 """Commands that only start other processes, and therefore do not load the application."""
 
-CHECKED_COMMANDS = {"runserver", "import_contacts"} | {
-    command for command, role in ROLE_OF_COMMAND.items() if role != "owner"
+CHECKED_COMMANDS = {
+    "runserver",
+    "import_contacts",
+    "import_list",
+    "import_objections",
+    "setup_link",
+    "createsuperuser",
+    "changepassword",
+    *(command for command, role in ROLE_OF_COMMAND.items() if role != "owner"),
 }
 """Commands that run the startup checks."""
 
@@ -64,6 +72,9 @@ def main() -> None:
     atexit.register(gc.freeze)  # Skips the final garbage collection, which takes longer than most commands.
     command = sys.argv[1] if len(sys.argv) > 1 else "help"
     try:
+        if command in {"version", "--version"}:  # Django would print its own.
+            call_command(version.Command())
+            return
         if command in LAUNCHERS:
             settings.configure(INSTALLED_APPS=["config"])
         else:

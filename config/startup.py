@@ -24,6 +24,7 @@ from config.processes import EXIT_MISCONFIGURED, STARTUP_ERROR_PREFIX
 from config.service_urls import LOOPBACK_HOSTS
 from exports.compat.connection_params import get_connection_params
 from exports.conf import get_settings
+from exports.database.schema import find_mismatch
 from exports.database.sessions import UNSUPPORTED_POOLER, is_transaction_pooler
 
 logger = logging.getLogger(__name__)
@@ -125,7 +126,7 @@ def _find_database_problems(connection: BaseDatabaseWrapper) -> list[str]:
     with psycopg.connect(**parameters, autocommit=True) as session:
         if session.execute(IS_PRIVILEGED).fetchone():
             return [f"{parameters['user']} is a superuser or a member of exports_owner. Run `manage.py setup`."]
-    return []
+        return [mismatch] if (mismatch := find_mismatch(session)) else []
 
 
 def _check_on_first_connection(process: str, alias: str) -> None:

@@ -11,7 +11,7 @@ from django.db.models.signals import post_migrate, pre_migrate
 from exports.compat.connection_params import get_connection_params
 from exports.compat.driver_connection import open_driver_connection
 from exports.conf import get_settings
-from exports.database import grant_check, rewinds, sessions
+from exports.database import grant_check, rewinds, schema, sessions
 from exports.support import failpoints
 
 
@@ -22,6 +22,12 @@ def reject_transaction_pooler(*, using: str, **_: Any) -> None:
     """
     if sessions.is_transaction_pooler(**get_connection_params(connections[using])):
         raise CommandError(sessions.UNSUPPORTED_POOLER)
+
+
+def reject_unknown_schema(*, using: str, **_: Any) -> None:
+    """Refuse to migrate the database of another release. Django would ignore the migrations that it does not know."""
+    if problem := schema.find_unknown(open_driver_connection(connections[using])):
+        raise CommandError(problem)
 
 
 def apply_grants(*, using: str, **_: Any) -> None:
@@ -40,4 +46,5 @@ class ExportsConfig(AppConfig):
         connection_created.connect(rewinds.check_on_connect, dispatch_uid="exports.database.rewinds")
         failpoints.arm_from(get_settings().failpoints)
         pre_migrate.connect(reject_transaction_pooler, sender=self, dispatch_uid="exports.reject_transaction_pooler")
+        pre_migrate.connect(reject_unknown_schema, sender=self, dispatch_uid="exports.reject_unknown_schema")
         post_migrate.connect(apply_grants, sender=self, dispatch_uid="exports.apply_grants")

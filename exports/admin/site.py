@@ -18,7 +18,7 @@ from django.urls import URLPattern, URLResolver, path, re_path, reverse
 from django.utils import timezone
 from django.views.generic import RedirectView
 
-from exports import models
+from exports import __version__, models
 from exports.admin.access import TenantRequiredError
 from exports.admin.attention import AttentionView, count_view, get_cached_item_count, invalidate_item_count
 from exports.admin.contacts.urls import contact_urls
@@ -110,7 +110,11 @@ class ConsoleSite(AdminSite):
         context = {**super().each_context(request), "time_zone": timezone.get_current_timezone_name()}
         if not self.has_permission(request):
             return context
-        context |= {"sidebar": build_sidebar(request), "attention_count": get_cached_item_count(request)}
+        context |= {
+            "sidebar": build_sidebar(request),
+            "attention_count": get_cached_item_count(request),
+            "app_version": __version__,
+        }
         freezes = Hold.objects.filter(cause__in=(HoldCause.FROZEN, HoldCause.REWOUND), ended_at=None)
         frozen = freezes.order_by("-created_at").first()
         if frozen is None:

@@ -68,8 +68,6 @@ AUTHENTICATION_TABLES: dict[str, Privileges] = {
     "auth_group_permissions": READ,
     "auth_permission": READ,
     "django_content_type": READ,
-    # runserver checks for unapplied migrations.
-    "django_migrations": READ,
     "django_session": EDIT,
     "django_admin_log": insert("action_time object_id object_repr action_flag change_message content_type_id user_id"),
     "mfa_authenticator": EDIT,
@@ -296,6 +294,9 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
 
 Sequences are not listed, because a role can use an identity column without privileges on its sequence.
 """
+
+# Every process checks the schema when it starts.
+GRANTS = {role: tables | {"django_migrations": READ} for role, tables in GRANTS.items()}
 
 GRANTS[Role.AUDITOR] = {
     **{table: READ for tables in GRANTS.values() for table in tables},

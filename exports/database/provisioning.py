@@ -20,7 +20,7 @@ from psycopg import Connection, sql
 from psycopg.conninfo import conninfo_to_dict
 from psycopg.errors import InsufficientPrivilege, InvalidGrantOperation
 
-from exports.database import grant_check, roles
+from exports.database import grant_check, roles, schema
 from exports.database.sessions import UNSUPPORTED_POOLER, is_transaction_pooler
 from exports.errors import ExportError
 from exports.states import Role
@@ -95,6 +95,9 @@ def provision(urls: ConnectionUrls, *, reset_passwords: bool = False) -> list[st
         differences = roles.repair_roles(admin, urls.passwords)
         differences += _ensure_database(admin, urls.database)
         with _connect(urls.role_urls[Role.OWNER]) as owner:
+            # This release would revoke the privileges that a newer one needs.
+            if problem := schema.find_unknown(owner):
+                raise ProvisioningError(problem)
             return differences + _ensure_schema(owner, urls) + grant_check.apply_grants(owner)
 
 

@@ -13,6 +13,7 @@ from urllib.parse import urlsplit, urlunsplit
 from django.db import connections
 
 from config.dev.processes import PROJECT
+from config.env import URL_VARIABLE
 from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
@@ -41,13 +42,12 @@ TIMINGS = {
 
 def worker_environment(broker_url: str, spool: Path, role: str = "worker", **extra: str) -> dict[str, str]:
     """Return the environment variables for a process that connects to the test database as `role`."""
-    variable = f"{role.upper()}_DATABASE_URL"
     return {
         **os.environ,
         **TIMINGS,
         "DJANGO_SETTINGS_MODULE": "config.settings.local",
         "EXPORT_ROLE": role,
-        variable: _in_test_database(os.environ[variable]),
+        **{variable: _in_test_database(os.environ[variable]) for variable in URL_VARIABLE.values()},
         "BROKER_URL": broker_url,
         "EXPORT_SPOOL_DIR": str(spool),
         "PYTHONUNBUFFERED": "1",

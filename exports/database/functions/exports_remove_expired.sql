@@ -1,5 +1,5 @@
 -- Purpose: Deletes history whose retention period has passed (I7). Each event keeps its time and author; evidence loses
--- its text. The caller has no privilege on any table.
+-- its text. The caller has no privilege on the history.
 -- Locks: the rows that it changes.
 -- Role: exports_owner (SECURITY DEFINER), for exports_retention.
 -- Returns: the numbers of deleted bitmap parts and of events that lost their text.

@@ -3,8 +3,11 @@
 from typing import Any
 
 from django.core.management.base import BaseCommand, CommandError
+from django.db import connection
 
+from exports.compat.driver_connection import open_driver_connection
 from exports.conf import get_settings
+from exports.database.schema import find_mismatch
 from exports.models import ContactStore, DatabaseSync, DestinationSecret, SubscriptionSecret
 from exports.support.credentials import SecretError, rotate
 
@@ -20,6 +23,8 @@ class Command(BaseCommand):
 
     def handle(self, *_: Any, **__: Any) -> None:
         """Re-encrypt each credential, and exit with status 1 if any cannot be decrypted."""
+        if mismatch := find_mismatch(open_driver_connection(connection)):
+            raise CommandError(mismatch)
         keys = get_settings().credential_keys
         problems = []
         rows: list[Any] = [

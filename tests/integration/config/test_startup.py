@@ -16,6 +16,7 @@ from config.dev.stack import Stack
 from config.env import URL_VARIABLE, read_environment
 from config.processes import EXIT_MISCONFIGURED, PROCESSES
 from tests.support.installation import run_python, run_service, wait_for
+from tests.support.processes import worker_environment
 from tests.support.servers.tls import make_certificate, terminate_tls
 
 PRODUCTION = {"DJANGO_SETTINGS_MODULE": "config.settings.base"}
@@ -52,11 +53,11 @@ def test_celery_worker_refuses_to_run_under_the_owner_role() -> None:
     assert "Only migrations may log in as exports_owner" in result.stderr
 
 
+@pytest.mark.django_db
 @pytest.mark.parametrize("command", ["-m celery -A config worker", "manage.py serve beat"])
 def test_password_is_not_sent_to_an_unverified_broker(stack: Stack, tmp_path: Path, command: str) -> None:
     with terminate_tls(make_certificate(tmp_path), stack.broker.port) as (port, received):
-        environment = os.environ | PRODUCTION | {"EXPORT_ROLE": "worker", "EXPORT_SPOOL_DIR": str(tmp_path / "spool")}
-        environment["BROKER_URL"] = f"rediss://:hunter2@127.0.0.1:{port}/0"
+        environment = worker_environment(f"rediss://:hunter2@127.0.0.1:{port}/0", tmp_path / "spool") | PRODUCTION
         with run_service([sys.executable, *command.split()], environment, tmp_path / "log") as process:
             wait_for(process, lambda: received or "certificate verify failed" in process.read_output())
 
