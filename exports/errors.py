@@ -13,6 +13,10 @@ class ExportError(Exception):
         super().__init__(message or (type(self).__doc__ or "").strip())
 
 
+class ArchivedError(ExportError):
+    """This partner is archived, so it cannot be changed."""
+
+
 class ExportBuildError(ExportError):
     """The file could not be built. Nothing was sent."""
 

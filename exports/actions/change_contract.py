@@ -13,6 +13,7 @@ from typing import Final
 from django.db import transaction
 
 from exports.access import find_possible_aliases
+from exports.actions.change_destination import lock_unarchived
 from exports.conf import get_settings
 from exports.contracts.columns import derive_columns
 from exports.contracts.connection_report import ConnectionReport
@@ -38,12 +39,13 @@ def store_credential(destination: Destination, secret: Secret, created_by: str) 
 
     Raise InvalidCredentialError if the private key is unusable.
     """
-    return DestinationSecret.objects.create(
-        destination=destination,
-        ciphertext=encrypt(secret, get_settings().credential_keys),
-        public_key=get_public_key(secret) if secret.private_key else "",
-        created_by=created_by,
-    )
+    with transaction.atomic():
+        return DestinationSecret.objects.create(
+            destination=lock_unarchived(destination),
+            ciphertext=encrypt(secret, get_settings().credential_keys),
+            public_key=get_public_key(secret) if secret.private_key else "",
+            created_by=created_by,
+        )
 
 
 def propose_contract(
@@ -258,12 +260,7 @@ def _overlaps(version: DestinationContract, *, has_access: bool) -> bool:
 
 
 def _lock_versions(destination: Destination) -> Versions:
-    """Lock a destination and return its contract versions.
-
-    The lock does not block new exports, because their foreign key check needs only FOR KEY SHARE.
-    """
-    rows = Destination.objects.select_for_update(no_key=True)
-    return load_versions(rows.get(id=destination.id))
+    return load_versions(lock_unarchived(destination))
 
 
 def _activate(confirmed: ContractDecision, *, is_first: bool) -> None:

@@ -7,6 +7,7 @@ from uuid import UUID
 
 from django.db import IntegrityError, transaction
 
+from exports.errors import ArchivedError
 from exports.models import Destination, Tenant
 
 
@@ -26,6 +27,17 @@ def create_destination(tenant: Tenant, name: str, *, destination_id: UUID) -> De
         return None
 
 
+def lock_unarchived(destination: Destination) -> Destination:
+    """Lock a destination until the transaction ends and return its current state, or raise ArchivedError.
+
+    The lock does not block new exports, because their foreign key check needs only FOR KEY SHARE.
+    """
+    locked = Destination.objects.select_for_update(no_key=True).get(id=destination.id)
+    if locked.archived_at:
+        raise ArchivedError
+    return locked
+
+
 def change_destination(destination: Destination, *, name: str, is_enabled: bool) -> bool:
     """Rename, enable or disable a destination. The caller must check access to the tenant.
 
@@ -33,6 +45,8 @@ def change_destination(destination: Destination, *, name: str, is_enabled: bool)
     """
     try:
         with transaction.atomic():
+            if is_enabled:
+                lock_unarchived(destination)
             Destination.objects.filter(id=destination.id).update(name=name, is_enabled=is_enabled)
     except IntegrityError:
         return False

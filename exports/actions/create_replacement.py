@@ -187,7 +187,9 @@ def find_original(tenant_id: UUID, job_id: UUID) -> ExportJob | None:
 
 
 def find_refusal(job: ExportJob, *, overwrites: bool = False) -> str:
-    """Return why the partner's active contract does not allow this export to be replaced, or an empty string."""
+    """Return why the partner or its active contract does not allow this export to be replaced, or an empty string."""
+    if job.destination.archived_at:
+        return "The partner is archived, so nothing can be sent to it."
     contract = find_contract(job.destination.active_contract_id)
     if contract is None:
         return ""

@@ -56,7 +56,7 @@ def run_next(schedule_id: UUID) -> bool:
     """
     with transaction.atomic(durable=True):
         due = Schedule.objects.filter(id=schedule_id, next_run_at__lte=ClockTimestamp())
-        locked = due.select_related("destination").select_for_update(skip_locked=True, of=("self",))
+        locked = due.select_related("destination__tenant").select_for_update(skip_locked=True, of=("self",))
         schedule = locked.annotate(now=ClockTimestamp()).first()
         if schedule is None or schedule.next_run_at is None:
             return False
@@ -70,6 +70,8 @@ def run_next(schedule_id: UUID) -> bool:
             is_overtaken = following is not None and following <= schedule.now
             is_blocked = _is_previous_unfinished(schedule)
             outcome = decide(is_late=is_late or is_overtaken, is_blocked=is_blocked, waits=schedule.waits)
+            if not (schedule.destination.is_enabled and schedule.destination.tenant.is_active):
+                outcome = RunOutcome.DISABLED  # The policy would reject the export.
             if outcome is None:
                 return False
             record_run(schedule, due_at, outcome)

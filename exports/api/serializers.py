@@ -297,6 +297,9 @@ class DestinationSerializer(serializers.ModelSerializer[Destination]):
     contract_version = serializers.IntegerField(
         source="active_contract.version", allow_null=True, help_text="Null until approval; exports wait until then."
     )
+    archived_at = serializers.DateTimeField(
+        allow_null=True, help_text="When the partnership ended. An archived partner stays disabled."
+    )
     accepts_selection = serializers.SerializerMethodField(help_text="False for deltas and reusable file names.")
     per_export_columns = serializers.SerializerMethodField(help_text="The keys that `column_values` must have.")
 
@@ -308,6 +311,7 @@ class DestinationSerializer(serializers.ModelSerializer[Destination]):
             "tenant",
             "tenant_id",
             "is_enabled",
+            "archived_at",
             "contract_version",
             "accepts_selection",
             "per_export_columns",

@@ -241,7 +241,7 @@ def _require_unused(field: ContactField) -> None:
     if partners := find_partners_using(field):
         raise ContactDataError(f"The field “{field.key}” is used by contracts with: {', '.join(partners)}.")
     selections = _find_selections(field)
-    if Schedule.objects.filter(selection__in=selections).exists():
+    if Schedule.objects.filter(selection__in=selections, destination__archived_at=None).exists():
         raise ContactDataError(f"The field “{field.key}” is used by a schedule. Change its conditions first.")
     unbuilt = ExportJob.objects.filter(tenant_id=field.tenant_id, status__in=(Status.QUEUED, Status.RUNNING))
     if CreationRequest.objects.filter(job_id__in=unbuilt.values("id"), selection__in=selections).exists():

@@ -76,7 +76,11 @@ def find_contracts(lists: Collection[IdentifierList]) -> dict[UUID, list[Destina
     versions = DestinationContract.objects.filter(destination__tenant_id__in={each.tenant_id for each in lists})
     later = versions.filter(destination_id=OuterRef("destination_id"), version__gt=OuterRef("version"))
     is_current = Q(destination__active_contract_id=F("id")) | (Q(decision=None) & ~Exists(later))
-    current = versions.filter(is_current).select_related("destination").order_by("destination__name", "version")
+    current = (
+        versions.filter(is_current, destination__archived_at=None)
+        .select_related("destination")
+        .order_by("destination__name", "version")
+    )
     return {
         target.id: [
             each
@@ -88,9 +92,9 @@ def find_contracts(lists: Collection[IdentifierList]) -> dict[UUID, list[Destina
 
 
 def find_schedules(target: IdentifierList) -> list[Schedule]:
-    schedules = Schedule.objects.filter(selection__tenant_id=target.tenant_id).select_related(
-        "selection", "destination"
-    )
+    schedules = Schedule.objects.filter(
+        selection__tenant_id=target.tenant_id, destination__archived_at=None
+    ).select_related("selection", "destination")
     return [each for each in schedules if each.selection and _is_tested(target, each.selection.conditions)]
 
 

@@ -121,9 +121,10 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         | {"UPDATE": "used_at", "DELETE": ALL},
         # A destination's tenant is immutable, because its exports belong to that tenant.
         "destinations": insert(
-            "id tenant_id name is_enabled active_contract_id polled_at responses_unread_since wake_requested_at"
+            "id tenant_id name is_enabled archived_at active_contract_id polled_at responses_unread_since"
+            " wake_requested_at"
         )
-        | update("name is_enabled active_contract_id wake_requested_at"),
+        | update("name is_enabled archived_at active_contract_id wake_requested_at"),
         "contract_drafts": EDIT,
         "destination_contracts": insert(
             "id destination_id version terms reason created_by created_at account location place credential_id"

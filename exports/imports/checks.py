@@ -96,7 +96,7 @@ class Checks:
         self._strangers = 0
         last_number = Contact.all_objects.aggregate(last=Max("id", default=0))["last"]
         self._existed = sql.SQL("contact.id <= {}").format(last_number)
-        for partner, version_id in Destination.objects.filter(tenant_id=tenant_id).values_list(
+        for partner, version_id in Destination.objects.filter(tenant_id=tenant_id, archived_at=None).values_list(
             "name", "active_contract"
         ):
             if contract := version_id and find_contract(version_id):

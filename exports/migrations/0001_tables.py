@@ -372,6 +372,7 @@ class Migration(migrations.Migration):
                 ("tenant", models.ForeignKey("exports.tenant", models.PROTECT, related_name="destinations")),
                 ("name", models.CharField(max_length=200)),
                 ("is_enabled", models.BooleanField(default=True)),
+                ("archived_at", models.DateTimeField(null=True, editable=False)),
                 ("polled_at", models.DateTimeField(null=True, editable=False)),
                 ("responses_unread_since", models.DateTimeField(null=True, editable=False)),
                 ("wake_requested_at", models.DateTimeField(null=True, editable=False)),
@@ -379,7 +380,13 @@ class Migration(migrations.Migration):
             options={
                 "db_table": "destinations",
                 "ordering": ("name",),
-                "constraints": [models.UniqueConstraint(fields=("tenant", "name"), name="uq_destinations_tenant_name")],
+                "constraints": [
+                    models.UniqueConstraint(fields=("tenant", "name"), name="uq_destinations_tenant_name"),
+                    models.CheckConstraint(
+                        condition=models.Q(archived_at=None) | models.Q(is_enabled=False),
+                        name="ck_destinations_archived",
+                    ),
+                ],
             },
         ),
         migrations.CreateModel(

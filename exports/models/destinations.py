@@ -20,6 +20,8 @@ class Destination(models.Model):
     tenant = models.ForeignKey(Tenant, on_delete=models.PROTECT, related_name="destinations")
     name = models.CharField(max_length=200)
     is_enabled = models.BooleanField(default=True)
+    archived_at = models.DateTimeField(null=True, editable=False)
+    """When the partnership was ended. An archived destination has no credentials, and stays disabled."""
     active_contract = models.ForeignKey(
         "exports.DestinationContract", on_delete=models.PROTECT, related_name="+", null=True, blank=True
     )
@@ -36,7 +38,12 @@ class Destination(models.Model):
     class Meta:
         db_table = "destinations"
         ordering = ("name",)
-        constraints = (models.UniqueConstraint(fields=("tenant", "name"), name="uq_destinations_tenant_name"),)
+        constraints = (
+            models.UniqueConstraint(fields=("tenant", "name"), name="uq_destinations_tenant_name"),
+            models.CheckConstraint(
+                condition=models.Q(archived_at=None) | models.Q(is_enabled=False), name="ck_destinations_archived"
+            ),
+        )
 
     def __str__(self) -> str:
         return self.name

@@ -94,6 +94,7 @@ class RunOutcome(models.TextChoices):
     STARTED = "Started", "Started"
     MISSED = "Missed", "Missed: not started within the maximum delay"
     SKIPPED = "Skipped", "Skipped: the previous export was unfinished"
+    DISABLED = "Disabled", "Skipped: exports to the partner were disabled"
 
 
 class ScheduleRun(models.Model):

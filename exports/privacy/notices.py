@@ -169,6 +169,8 @@ def _send(notice: PrivacyNotice, content: Content) -> str:
         name = f"{name}.pgp"
         body = encrypted.getvalue()
     if contract.notices_to.startswith("/"):
+        if notice.destination.archived_at:
+            raise NoticeError("The partner is archived, so the notice cannot be uploaded. Contact the partner.")
         _upload(contract, name, body)
     elif "://" in contract.notices_to:
         _post(notice, contract, body)

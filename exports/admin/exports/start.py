@@ -224,7 +224,7 @@ RUN_AGAIN = ExportAction(
     label="Run again",
     permission="add_exportjob",
     view=run_again_view,
-    is_offered=lambda job: job.status in TERMINAL,
+    is_offered=lambda job: job.status in TERMINAL and job.destination.is_enabled,
 )
 SEND_NOW = ExportAction(
     name="send_now",

@@ -105,6 +105,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
     permission_required = "exports.view_destinationcontract"
     template_name = "admin/exports/partner/version.html"
     form_class = DecisionForm
+    allows_archived = True
 
     @cached_property
     def version(self) -> DestinationContract:
@@ -192,7 +193,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
             earlier=earlier,
             status_notice=self._describe_state(),
             authors=self.versions.authors if self.is_proposed else [version.created_by],
-            may_test=self.versions.may_test(version),
+            may_test=self.versions.may_test(version) and not self.destination.archived_at,
             redirects_credential=self.is_proposed and self.versions.redirects_credential(version.terms),
             **kwargs,
         )

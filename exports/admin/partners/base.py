@@ -1,17 +1,18 @@
 """Shared code for the partner pages: loading a partner, and building URLs and breadcrumbs."""
 
 from functools import cached_property
-from typing import Any
+from typing import Any, ClassVar
 from uuid import UUID
 
-from django.http import HttpRequest
+from django.http import HttpRequest, HttpResponse, HttpResponseBase
 from django.shortcuts import get_object_or_404
 from django.urls import reverse
 
 from exports.admin.access import tenant_scope
-from exports.admin.views import Breadcrumbs, ConsoleMixin
+from exports.admin.views import Breadcrumbs, ConsoleMixin, Notice, render_notice
 from exports.contacts.fields import get_fields
 from exports.contracts.versions import Versions, load_versions
+from exports.errors import ArchivedError
 from exports.files.conditions import Fields
 from exports.models import Destination, DestinationContract, DestinationSecret
 
@@ -35,7 +36,6 @@ def destination_url(destination: Destination, page: str = "change") -> str:
 
 
 def version_url(version: DestinationContract) -> str:
-    """Return the URL of a contract version's page."""
     return reverse("admin:exports_destinationcontract_change", args=[version.id])
 
 
@@ -49,6 +49,20 @@ class PartnerMixin(ConsoleMixin):
     """A view mixin that loads the partner identified by the URL parameter `destination_id`."""
 
     kwargs: dict[str, Any]
+    allows_archived: ClassVar[bool] = False
+    """Whether the page can be opened for an archived partner."""
+
+    def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
+        if self.has_permission() and self.destination.archived_at and not self.allows_archived:
+            return self.respond_if_archived()
+        try:
+            return super().dispatch(request, *args, **kwargs)
+        except ArchivedError:
+            return self.respond_if_archived()
+
+    def respond_if_archived(self) -> HttpResponse:
+        notice = Notice("grey", str(ArchivedError()))
+        return render_notice(self.request, self.get_title(), self.get_breadcrumbs(), notice, status=409)
 
     @cached_property
     def destination(self) -> Destination:
@@ -57,17 +71,14 @@ class PartnerMixin(ConsoleMixin):
 
     @cached_property
     def versions(self) -> Versions:
-        """The versions of the partner's contract."""
         return load_versions(self.destination)
 
     @cached_property
     def contact_fields(self) -> Fields:
-        """The contact fields of the partner's tenant."""
         return get_fields(self.destination.tenant_id)
 
     def get_breadcrumbs(self) -> Breadcrumbs:
         return get_breadcrumbs(self.destination)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the partner to the context."""
         return super().get_context_data(destination=self.destination, **kwargs)

@@ -12,6 +12,7 @@ from exports.access import actor_name
 from exports.admin.contract_text import describe_term, get_label
 from exports.admin.lists import ConsoleAdmin
 from exports.admin.partners.approval import VersionView
+from exports.admin.partners.archive import ArchiveView, DeletionRequestView, may_hold_data
 from exports.admin.partners.base import PartnerMixin, find_public_key, get_breadcrumbs
 from exports.admin.partners.editor import ConnectionStep, DiscardDraftView, FileStep, ReviewStep, SelectionStep
 from exports.admin.partners.host_key import HostKeyView
@@ -127,6 +128,8 @@ class DestinationAdmin(ConsoleAdmin):
             ("<uuid:destination_id>/change/", PartnerView.as_view(), "change"),
             ("<uuid:destination_id>/host-key/", HostKeyView.as_view(), "host_key"),
             ("<uuid:destination_id>/settings/", SettingsView.as_view(), "settings"),
+            ("<uuid:destination_id>/archive/", ArchiveView.as_view(), "archive"),
+            ("<uuid:destination_id>/deletion-request/", DeletionRequestView.as_view(), "deletion_request"),
             ("<uuid:destination_id>/resend/", ResendView.as_view(), "resend"),
             ("<uuid:destination_id>/contract/", ConnectionStep.as_view(), ConnectionStep.step),
             ("<uuid:destination_id>/contract/selection/", SelectionStep.as_view(), SelectionStep.step),

@@ -95,12 +95,18 @@ class SettingsView(PartnerMixin, ConsoleFormView):
 
     permission_required = "exports.change_destination"
     form_class = SettingsForm
+    allows_archived = True  # so that its name can be freed for a new partner
+
+    def get_form(self, form_class: Any = None) -> Any:
+        form = super().get_form(form_class)
+        if self.destination.archived_at:
+            form.fields["state"] = forms.CharField(widget=forms.HiddenInput, disabled=True)
+        return form
 
     def get_title(self) -> str:
         return f"Settings of {self.destination.name}"
 
     def get_initial(self) -> dict[str, Any]:
-        """Return the partner's current settings as the form's initial values."""
         return {"name": self.destination.name, "state": ENABLED if self.destination.is_enabled else DISABLED}
 
     def form_valid(self, form: SettingsForm) -> HttpResponse:
@@ -122,7 +128,7 @@ class SettingsView(PartnerMixin, ConsoleFormView):
         queued = ExportJob.objects.filter(destination=self.destination, status=Status.QUEUED).count()
         effects = (
             f"Queued exports are rejected permanently (currently {queued:,}).",
-            "New exports are rejected as well. Exports that have started continue.",
+            "New exports are rejected as well, and schedules skip their runs. Exports that have started continue.",
             "To delay exports without rejecting them, pause the partner instead.",
         )
         self.template_name = "admin/exports/check.html"

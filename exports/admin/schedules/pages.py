@@ -108,6 +108,12 @@ class ScheduleView(AddScheduleView):
             **kwargs,
         )
 
+    def form_valid(self, form: ScheduleForm) -> HttpResponse:
+        if self.schedule.destination.archived_at:
+            messages.warning(self.request, "The partner is archived, so its schedules cannot be changed.")
+            return redirect("admin:exports_schedule_change", self.schedule.id)
+        return super().form_valid(form)
+
     def save(self, form: ScheduleForm) -> Schedule:
         """Update the schedule. Existing exports keep their contact selection."""
         rows = Schedule.objects.filter(id=self.schedule.id)
@@ -168,6 +174,8 @@ class ScheduleAdmin(ConsoleAdmin):
         """Show the next due time in the schedule's time zone."""
         if schedule.next_run_at is None:
             return "Disabled"
+        if not schedule.destination.is_enabled:
+            return "Skipped while the partner is disabled"
         local = format_zoned(schedule.next_run_at.astimezone(ZoneInfo(schedule.time_zone)))
         return f"Due since {local}" if schedule.next_run_at < timezone.now() else local
 

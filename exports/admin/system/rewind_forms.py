@@ -83,9 +83,9 @@ class FinishForm(forms.Form):
     cancellations = forms.BooleanField(label="Cancellations and pauses are entered again")
     privacy_requests = forms.BooleanField(label="Privacy requests are entered again")
     imports = forms.BooleanField(label="Contact imports and edits are repeated")
-    contracts = forms.BooleanField(label="Contract and schedule changes are made again")
+    contracts = forms.BooleanField(label="Changes to partners, contracts and schedules are made again")
     access = forms.BooleanField(label="Revoked API tokens and user access are revoked again")
-    deltas = forms.BooleanField(label="Delta partners will replace their lists with the next file")
+    deltas = forms.BooleanField(label="Partners that get only changes will replace their lists with the next file")
     reason = forms.CharField(
         label="What happened",
         help_text="Saved permanently in the audit log.",

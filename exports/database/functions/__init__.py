@@ -12,6 +12,7 @@ Each kind of violation has its own SQLSTATE:
 - XJ005: event kind not allowed for this role
 - XJ006: change committed without its required history record or wake-up message
 - XJ007: contract activated without approval
+- XJ008: archiving undone
 
 The table owner is exempt from these checks so that fixtures can be loaded. Unknown roles, including
 superusers, are rejected. Table names are schema-qualified so that temporary tables cannot shadow them.

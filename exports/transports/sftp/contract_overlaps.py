@@ -47,7 +47,8 @@ def find_overlap(destination: Destination, contract: Contract, *, has_access: bo
         others = others.filter(destination__tenant_id=destination.tenant_id)
     passed = ConnectionTest.objects.filter(contract=OuterRef("id"), finished_at__isnull=False, report__problem="")
     is_credible = Q(destination__tenant_id=destination.tenant_id) | ~_is_approved_untested() | Q(Exists(passed))
-    versions = others.annotate(is_in_force=Q(is_credible, destination__active_contract_id=F("id")))
+    is_active = Q(destination__active_contract_id=F("id"), destination__archived_at=None)
+    versions = others.annotate(is_in_force=is_credible & is_active)
     for version in versions.select_related("destination").order_by("created_at"):
         other = find_contract(version.id)
         overlap = other and compare_contracts(contract, other)
@@ -71,7 +72,8 @@ def _has_open_deliveries(version: DestinationContract) -> bool:
     """Return whether an export that was authorized under a version may still be published or get a response."""
     partner = version.destination
     delivering = ExportJob.objects.filter(destination_id=partner.id, status=Status.DELIVERING)
-    awaiting = find_awaiting_response(partner.id, partner.responses_unread_since or timezone.now())
+    unread_since = None if partner.archived_at else partner.responses_unread_since
+    awaiting = find_awaiting_response(partner.id, unread_since or timezone.now())
     claims = ExportAttemptEvent.objects.filter(
         job_id=OuterRef("id"), attempt_id=OuterRef("attempt_id"), kind=EventKind.CLAIMED, contract=version
     )

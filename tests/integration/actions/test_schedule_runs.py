@@ -11,7 +11,7 @@ from django.utils import timezone
 
 from exports.actions import run_schedules
 from exports.actions.run_schedules import run
-from exports.models import ExportJob, FeedEvent, OutboxMessage, RunOutcome, Schedule, ScheduleRun
+from exports.models import Destination, ExportJob, FeedEvent, OutboxMessage, RunOutcome, Schedule, ScheduleRun, Tenant
 from tests.support.factories import ScheduleFactory
 from tests.support.roles import run_as
 from tests.support.transitions import cancel
@@ -66,6 +66,21 @@ def test_schedule_does_not_run_twice_even_if_the_clock_goes_back() -> None:
 
     assert ExportJob.objects.count() == 1
     assert outcomes(schedule) == [STARTED]
+
+
+@pytest.mark.parametrize(("model", "switch"), [(Destination, "is_enabled"), (Tenant, "is_active")])
+def test_schedule_creates_no_exports_while_they_would_be_rejected(model: Any, switch: str) -> None:
+    schedule = ScheduleFactory.create()
+    model.objects.update(**{switch: False})
+    run_as("api", run)
+    assert not ExportJob.objects.exists()
+    assert not FeedEvent.objects.filter(kind__startswith="schedule").exists()
+
+    model.objects.update(**{switch: True})
+    make_next_run_due()
+    run_as("api", run)
+
+    assert outcomes(schedule) == [RunOutcome.DISABLED, STARTED]
 
 
 def test_all_overdue_runs_except_the_latest_are_marked_missed() -> None:

@@ -58,6 +58,8 @@ RECORD_PAGES = {
         "contract_file",
         "contract_review",
         "contract_discard",
+        "archive",
+        "deletion_request",
         "resend",
         "host_key",
         "settings",

@@ -7,6 +7,7 @@ FROM (VALUES ('export_jobs', 'tg_export_jobs_creation'), ('export_jobs', 'tg_exp
              ('export_attempt_events', 'tg_export_attempt_events_rejection'),
              ('contacts', 'tg_contacts_identifiers'), ('export_jobs', 'tg_export_jobs_reopen_requests'),
              ('contacts', 'tg_contacts_person'), ('contacts', 'tg_contacts_changes'), ('destinations', 'tg_destinations_active'),
+             ('destinations', 'tg_destinations_archive'),
              ('contact_imports', 'tg_contact_imports_feed'), ('schedule_runs', 'tg_schedule_runs_feed'),
              ('holds', 'tg_holds_feed'), ('destination_contracts', 'tg_destination_contracts_feed')) guard (on_table, name)
 WHERE NOT EXISTS (

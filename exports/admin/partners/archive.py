@@ -1,0 +1,154 @@
+"""The pages that archive a partner and ask it to delete the data that it received."""
+
+import logging
+from collections.abc import Iterator
+from functools import cached_property
+from typing import Any, Final
+
+from django import forms
+from django.conf import settings
+from django.contrib import messages
+from django.core.mail import EmailMessage
+from django.db.models import Max, Min
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from django.template.defaultfilters import pluralize
+from django.template.loader import render_to_string
+from django.utils import timezone
+
+from exports.access import actor_name
+from exports.actions.archive_destination import archive_destination, find_cancellable, find_delivering
+from exports.admin.access import audit, current_user
+from exports.admin.forms import ActionForm, long_text
+from exports.admin.partners.base import PartnerMixin, destination_url
+from exports.admin.views import ConsoleFormView, Notice
+from exports.contracts.versions import find_contract
+from exports.models import Destination, ExportJob
+from exports.queries.responses import find_awaiting_response
+from exports.states import Status
+
+logger = logging.getLogger(__name__)
+
+SUBJECT: Final = "Please delete the personal data that you received from us"
+UNFINISHED: Final = Notice(
+    "amber",
+    "The partner is disabled, but not archived yet.",
+    ("An export is being delivered, or could not be cancelled just now. Archive the partner when it has ended.",),
+)
+
+
+def may_hold_data(destination: Destination) -> bool:
+    """Return whether any delivery was authorized. Even a failed one can leave a file behind."""
+    return ExportJob.objects.filter(destination=destination, delivery_authorized_at__isnull=False).exists()
+
+
+def _count(number: int, noun: str) -> str:
+    return f"{number:,} {noun}{pluralize(number)}"
+
+
+class ArchiveForm(ActionForm):
+    reason = long_text("Reason", help_text="Saved permanently in the audit log.", rows=2)
+
+
+class ArchiveView(PartnerMixin, ConsoleFormView):
+    permission_required = "exports.change_destination"
+    form_class = ArchiveForm
+    submit_label = "Archive permanently"
+    is_dangerous = True
+
+    def get_title(self) -> str:
+        return f"Archive {self.destination.name}"
+
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        return super().get_context_data(effects=list(self._list_effects()), **kwargs)
+
+    def _list_effects(self) -> Iterator[str]:
+        destination = self.destination
+        yield "Nothing is exported to this partner again. To work with it later, add it as a new partner."
+        if count := destination.schedules.exclude(next_run_at=None).count():
+            yield f"Stops {_count(count, 'schedule')}."
+        if count := find_cancellable(destination).count():
+            yield f"Cancels {_count(count, 'export')}."
+        if count := find_delivering(destination).count():
+            yield f"Cannot cancel {_count(count, 'export')} in delivery. Until then, the partner is only disabled."
+        if self.versions.proposed or destination.drafts.exists():
+            yield "Discards contract changes that are not approved."
+        if destination.secrets.exists():
+            yield "Deletes the stored passwords and keys."
+        awaited = find_awaiting_response(destination.id, timezone.now())
+        if count := awaited.filter(status=Status.OUTCOME_UNKNOWN).count():
+            yield f"Stops checking {_count(count, 'export')} with an unknown outcome. You can still reconcile by hand."
+        if count := awaited.filter(status=Status.COMPLETED).count():
+            yield f"Stops waiting for the partner to acknowledge or reject {_count(count, 'file')}."
+        contract = find_contract(destination.active_contract_id)
+        if contract and contract.notices_to.startswith("/"):
+            yield "Privacy notices can no longer be uploaded, so each one becomes a task."
+        yield "Keeps the exports, receipts, contracts and the record of who was in each file."
+
+    def form_valid(self, form: ArchiveForm) -> HttpResponse:
+        destination = self.destination
+        reason = form.cleaned_data["reason"]
+        if not archive_destination(destination, archived_by=actor_name(self.request.user), reason=reason):
+            return self.render_to_response(self.get_context_data(form=form, notice=UNFINISHED), status=409)
+        return self.respond_if_archived()
+
+    def respond_if_archived(self) -> HttpResponse:
+        page = "deletion_request" if may_hold_data(self.destination) else "change"
+        return redirect(destination_url(self.destination, page))
+
+
+class DeletionRequestForm(ActionForm):
+    to = forms.EmailField(label="Send to")
+
+
+class DeletionRequestView(PartnerMixin, ConsoleFormView):
+    """Shows a letter that asks an archived partner to delete its data (GDPR article 28(3)(g)), and emails it."""
+
+    permission_required = "exports.change_destination"
+    template_name = "admin/exports/partner/deletion_request.html"
+    form_class = DeletionRequestForm
+    allows_archived = True
+
+    def get_title(self) -> str:
+        return f"Ask {self.destination.name} to delete its data"
+
+    @cached_property
+    def letter(self) -> str:
+        """The text of the request. It names no contact, so it may go to any address."""
+        authorized = ExportJob.objects.filter(destination=self.destination)
+        period = authorized.aggregate(first=Min("delivery_authorized_at"), last=Max("delivery_authorized_at"))
+        context = period | {"destination": self.destination}
+        return render_to_string("admin/exports/partner/deletion_request.txt", context).strip()
+
+    def get_initial(self) -> dict[str, Any]:
+        contract = find_contract(self.destination.active_contract_id)
+        address = contract.notices_to if contract else ""
+        return {"to": "" if "/" in address else address}
+
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        return super().get_context_data(subject=SUBJECT, can_send=settings.HAS_MAIL_SERVER, **kwargs)
+
+    def get(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
+        return super().get(request, *args, **kwargs) if self._applies() else self._leave()
+
+    def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
+        return super().post(request, *args, **kwargs) if self._applies() else self._leave()
+
+    def _applies(self) -> bool:
+        return self.destination.archived_at is not None and may_hold_data(self.destination)
+
+    def _leave(self) -> HttpResponse:
+        return redirect(destination_url(self.destination))
+
+    def form_valid(self, form: DeletionRequestForm) -> HttpResponse:
+        address = form.cleaned_data["to"]
+        sender = current_user(self.request).email
+        try:
+            EmailMessage(SUBJECT, self.letter, to=[address], reply_to=[sender] if sender else None).send()
+        except OSError as error:
+            logger.warning("deletion_request_not_sent", extra={"error": type(error).__name__})
+            form.add_error(None, "The email could not be sent. Copy the text, or check MAIL_URL.")
+            return self.form_invalid(form)
+        audit(self.request, "Sent deletion request", self.destination, f"To {address}.")
+        messages.success(self.request, "The deletion request was sent.")
+        return self._leave()
