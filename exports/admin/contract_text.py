@@ -171,8 +171,13 @@ def describe_format(column: Column) -> str:
 
 def describe_column(column: Column, fields: Fields) -> str:
     """Return a column as text, such as "MAIL: Email (SHA-256)"."""
+    content = describe_content(column, fields)
+    return f"{column.header}: {content}" if column.header else content
+
+
+def describe_content(column: Column, fields: Fields) -> str:
     if not column.has_contact_data:
-        return f"{column.header}: {describe_format(column)}"
+        return describe_format(column)
     text = " + ".join(get_field_label(key, fields) for key in column.field_keys)
     notes = {
         describe_format(column): column.format is not ColumnFormat.AS_STORED,
@@ -182,7 +187,7 @@ def describe_column(column: Column, fields: Fields) -> str:
     }
     if applicable := [note for note, applies in notes.items() if applies]:
         text += f" ({', '.join(applicable)})"
-    return f"{column.header}: {text}" if column.header else text
+    return text
 
 
 def describe_term(name: str, value: Any, fields: Fields) -> list[str]:

@@ -3,6 +3,7 @@
 from datetime import datetime, timedelta
 
 from django.db.models import Model, QuerySet
+from django.template.defaultfilters import pluralize
 from django.template.loader import render_to_string
 from django.utils import timezone
 from django.utils.safestring import SafeString
@@ -68,6 +69,11 @@ def render_active_badge(*, is_active: bool) -> SafeString:
     """Return a badge that reads "Active" or "Inactive"."""
     label, tone = ("Active", "green") if is_active else ("Inactive", "grey")
     return render_component("badge", label=label, tone=tone)
+
+
+def counted(count: int, noun: str) -> str:
+    """Format a count with a regular noun, such as "1 export" or "1,200 exports"."""
+    return f"{count:,} {noun}{pluralize(count)}"
 
 
 def format_count(count: int, limit: int) -> str:

@@ -7,11 +7,10 @@ from typing import Any
 
 from django import forms, template
 from django.forms.formsets import BaseFormSet
-from django.template.defaultfilters import pluralize
 from django.template.loader import render_to_string
 
 from exports.admin.access import TENANT_FIELD, selected_tenant
-from exports.admin.formats import clock_tag, moment_tag, render_component, time_tag
+from exports.admin.formats import clock_tag, counted, moment_tag, render_component, time_tag
 from exports.admin.forms import DEFAULT_REQUIRED_MESSAGE
 from exports.admin.status_text import BADGES, OUTCOMES, Badge, label_outcome
 from exports.queries.evidence_text import format_actor
@@ -21,6 +20,7 @@ from exports.support.dates import format_day, format_utc, format_zoned
 register = template.Library()
 register.filter("actor", format_actor)
 register.filter("clock", clock_tag)
+register.filter("counted", counted)
 register.filter("day", format_day, expects_localtime=True)
 register.filter("zoned", format_zoned, expects_localtime=True)
 register.filter("outcome", label_outcome)
@@ -56,12 +56,6 @@ def cancellation_outcome(outcome: str) -> str:
 def number(value: float | str | None) -> str:
     """Format a number with thousands separators. Return a dash if the value is missing."""
     return f"{value:,}" if isinstance(value, int | float) else value or NO_VALUE
-
-
-@register.filter
-def counted(count: int, noun: str) -> str:
-    """Format a count with a regular noun, such as "1 export" or "1,200 exports"."""
-    return f"{count:,} {noun}{pluralize(count)}"
 
 
 @register.filter

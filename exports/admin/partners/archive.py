@@ -12,13 +12,13 @@ from django.core.mail import EmailMessage
 from django.db.models import Max, Min
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
-from django.template.defaultfilters import pluralize
 from django.template.loader import render_to_string
 from django.utils import timezone
 
 from exports.access import actor_name
 from exports.actions.archive_destination import archive_destination, find_cancellable, find_delivering
 from exports.admin.access import audit, current_user
+from exports.admin.formats import counted
 from exports.admin.forms import ActionForm, long_text
 from exports.admin.partners.base import PartnerMixin, destination_url
 from exports.admin.views import ConsoleFormView, Notice
@@ -42,10 +42,6 @@ def may_hold_data(destination: Destination) -> bool:
     return ExportJob.objects.filter(destination=destination, delivery_authorized_at__isnull=False).exists()
 
 
-def _count(number: int, noun: str) -> str:
-    return f"{number:,} {noun}{pluralize(number)}"
-
-
 class ArchiveForm(ActionForm):
     reason = long_text("Reason", help_text="Saved permanently in the audit log.", rows=2)
 
@@ -66,20 +62,20 @@ class ArchiveView(PartnerMixin, ConsoleFormView):
         destination = self.destination
         yield "Nothing is exported to this partner again. To work with it later, add it as a new partner."
         if count := destination.schedules.exclude(next_run_at=None).count():
-            yield f"Stops {_count(count, 'schedule')}."
+            yield f"Stops {counted(count, 'schedule')}."
         if count := find_cancellable(destination).count():
-            yield f"Cancels {_count(count, 'export')}."
+            yield f"Cancels {counted(count, 'export')}."
         if count := find_delivering(destination).count():
-            yield f"Cannot cancel {_count(count, 'export')} in delivery. Until then, the partner is only disabled."
+            yield f"Cannot cancel {counted(count, 'export')} in delivery. Until then, the partner is only disabled."
         if self.versions.proposed or destination.drafts.exists():
             yield "Discards contract changes that are not approved."
         if destination.secrets.exists():
             yield "Deletes the stored passwords and keys."
         awaited = find_awaiting_response(destination.id, timezone.now())
         if count := awaited.filter(status=Status.OUTCOME_UNKNOWN).count():
-            yield f"Stops checking {_count(count, 'export')} with an unknown outcome. You can still reconcile by hand."
+            yield f"Stops checking {counted(count, 'export')} with an unknown outcome. You can still reconcile by hand."
         if count := awaited.filter(status=Status.COMPLETED).count():
-            yield f"Stops waiting for the partner to acknowledge or reject {_count(count, 'file')}."
+            yield f"Stops waiting for the partner to acknowledge or reject {counted(count, 'file')}."
         contract = find_contract(destination.active_contract_id)
         if contract and contract.notices_to.startswith("/"):
             yield "Privacy notices can no longer be uploaded, so each one becomes a task."

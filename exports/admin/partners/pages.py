@@ -1,45 +1,55 @@
 """The partner list page, the partner detail page, and the URL patterns for all partner pages."""
 
+from collections.abc import Iterator
+from contextlib import suppress
+from functools import cache
 from typing import Any, Final
 
 from django.contrib import admin
-from django.db.models import Exists, OuterRef, QuerySet, Subquery
-from django.http import HttpRequest
+from django.db import OperationalError
+from django.db.models import Exists, Model, OuterRef, QuerySet, Subquery
+from django.http import HttpRequest, HttpResponse
 from django.template.loader import render_to_string
 from django.urls import URLPattern, path, reverse
+from django.utils.html import format_html, format_html_join
+from django.utils.text import capfirst
+from django.views import View
 
 from exports.access import actor_name
-from exports.admin.contract_text import describe_term, get_label
-from exports.admin.lists import ConsoleAdmin
+from exports.admin.access import tenant_scope
+from exports.admin.exports.summaries import build_rows
+from exports.admin.formats import counted, time_tag
+from exports.admin.lists import ConsoleAdmin, KeysetChangeList
 from exports.admin.partners.approval import VersionView
 from exports.admin.partners.archive import ArchiveView, DeletionRequestView, may_hold_data
-from exports.admin.partners.base import PartnerMixin, find_public_key, get_breadcrumbs
+from exports.admin.partners.base import PartnerMixin, destination_url, find_public_key, get_breadcrumbs
 from exports.admin.partners.editor import ConnectionStep, DiscardDraftView, FileStep, ReviewStep, SelectionStep
 from exports.admin.partners.host_key import HostKeyView
 from exports.admin.partners.resend import ResendView
 from exports.admin.partners.settings import AddPartnerView, SettingsView
-from exports.admin.system.holds import hold_links
+from exports.admin.partners.summary import Summary
+from exports.admin.system.holds import end_links
 from exports.admin.views import Breadcrumbs, ConsoleView
+from exports.contacts.fields import get_fields
 from exports.contracts.contract import Contract
-from exports.contracts.drafts import GROUPS
 from exports.contracts.pgp import find_expiry
 from exports.contracts.versions import find_contract, get_decision
+from exports.errors import SelectionError
+from exports.files.source import ContactQuery
 from exports.models import AuditEntry, AuthorizedFile, ConnectionTest, Destination, DestinationContract, ExportJob, Hold
 from exports.queries.evidence_text import format_actor
+from exports.queries.exports import visible_exports
 from exports.queries.keyset import Keyset
 from exports.states import Approval, HoldCause, Status
 
-MAX_RECENT: Final = 8
+MAX_RECENT: Final = 5
 """The maximum number of exports, and of audit log entries, shown on a partner's page."""
-_GROUP_TITLES: Final = ("Connection", "Contacts and columns", "File", "Delivery")
-_ALWAYS_SHOWN: Final = {"port", "filters", "file_name", "delimiter", "encoding", "pgp_keys", "publishing", "keep_days"}
-"""The contract terms that always appear on a partner's page, even if they are set to their defaults."""
 
 
 def get_state(destination: Destination, *, is_held: bool) -> dict[str, str]:
     """Return the label and color (`tone`) of a partner's status badge."""
     if not destination.is_enabled:
-        return {"label": "Disabled", "tone": "grey"}
+        return {"label": "Archived" if destination.archived_at else "Disabled", "tone": "grey"}
     if destination.active_contract_id is None:
         return {"label": "No approved contract", "tone": "grey"}
     return {"label": "On hold", "tone": "amber"} if is_held else {"label": "Active", "tone": "green"}
@@ -50,11 +60,18 @@ def _find_holds(destination: Destination | OuterRef) -> QuerySet[Hold]:
     return Hold.objects.filter(destination=destination, job_id=None, ended_at=None).exclude(cause=HoldCause.FULL)
 
 
+def _find_completion_times(destination: Destination | OuterRef) -> QuerySet[Any]:
+    completed = ExportJob.objects.filter(destination=destination, status=Status.COMPLETED)
+    latest_first = completed.filter(delivery_authorized_at__isnull=False).order_by("-delivery_authorized_at")
+    return latest_first.values_list("delivery_authorized_at", flat=True)
+
+
 class PartnerView(PartnerMixin, ConsoleView):
-    """The page that shows a partner's active contract, health, schedules and recent exports."""
+    """The page that says who a partner gets, what, when and how, and shows its recent exports."""
 
     permission_required = "exports.view_destination"
     template_name = "admin/exports/partner/partner.html"
+    allows_archived = True
 
     def get_title(self) -> str:
         return self.destination.name
@@ -63,62 +80,90 @@ class PartnerView(PartnerMixin, ConsoleView):
         return get_breadcrumbs()
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the partner's terms, holds, schedules and history to the context."""
+        request = self.request
         destination = self.destination
-        holds = list(_find_holds(destination).order_by("created_at"))
-        tests = ConnectionTest.objects.filter(contract=self.versions.active or self.versions.latest)
-        jobs = ExportJob.objects.filter(destination=destination)
-        delivered = jobs.filter(status=Status.COMPLETED, delivery_authorized_at__isnull=False)
+        versions = self.versions
+        is_archived = destination.archived_at is not None
+        contract = find_contract(destination.active_contract_id)
+        holds = [(hold, end_links(request, [hold])) for hold in _find_holds(destination).order_by("created_at")]
         file_rows = AuthorizedFile.objects.filter(attempt_id=OuterRef("attempt_id")).values("rows")
-        recent = jobs.annotate(rows=Subquery(file_rows)).order_by("-created_at", "-id")[:MAX_RECENT]
+        jobs = visible_exports(tenant_scope(request)).filter(destination=destination).annotate(rows=Subquery(file_rows))
         context = super().get_context_data(
             partner_state=get_state(destination, is_held=bool(holds)),
             holds=holds,
-            hold_links=hold_links(self.request, tenant_id=destination.tenant_id, destination_id=destination.id),
-            versions=self.versions,
-            draft=destination.drafts.filter(author=actor_name(self.request.user)).exclude(changes={}).first(),
-            test=tests.order_by("-requested_at").first(),
-            last_delivery=delivered.order_by("-delivery_authorized_at").first(),
-            recent=recent,
+            more=list(self._list_further_actions(contract, [hold for hold, _ in holds])),
+            may_edit=self._may("add_destinationcontract") and not is_archived,
+            offers_deletion_request=is_archived and self._may("change_destination") and may_hold_data(destination),
+            versions=versions,
+            other_versions=[each for each in versions.all if each != versions.active],
+            draft=destination.drafts.filter(author=actor_name(request.user)).exclude(changes={}).first(),
+            last_completed_at=_find_completion_times(destination).first(),
+            recent=build_rows(request, list(jobs.order_by("-created_at", "-id")[:MAX_RECENT])),
             schedules=destination.schedules.order_by("next_run_at"),
             history=AuditEntry.objects.about(destination)[:MAX_RECENT],
             **kwargs,
         )
-        if contract := find_contract(destination.active_contract_id):
-            context["groups"] = self._describe_terms(contract)
-            context["pgp_expiry"] = find_expiry(contract.pgp_keys)
+        if contract:
+            context["summary"] = Summary(destination, contract, self.contact_fields)
+            context["test"] = ConnectionTest.objects.filter(contract=versions.active).order_by("-requested_at").first()
+            context["pgp_expiry"] = None if is_archived else find_expiry(contract.pgp_keys)
             context["public_key"] = find_public_key(contract.credential_id)
         return context
 
-    def _describe_terms(self, contract: Contract) -> list[dict[str, Any]]:
-        """Return the contract's terms for display, as one dict per group.
+    def _may(self, permission: str) -> bool:
+        return self.request.user.has_perm(f"exports.{permission}")
 
-        Each dict has three keys:
+    def _list_further_actions(self, contract: Contract | None, holds: list[Hold]) -> Iterator[tuple[str, str]]:
+        destination = self.destination
+        query = {"destination": str(destination.id)}
+        if destination.is_enabled:
+            if self._may("add_schedule"):
+                yield "Add a schedule", reverse("admin:exports_schedule_add", query=query)
+            if self._may("add_exportjob") and contract and contract.only_changes:
+                yield "Resend all contacts", destination_url(destination, "resend")
+            if self._may("add_hold") and all(hold.cause != HoldCause.PAUSED for hold in holds):
+                yield "Pause", reverse("admin:exports_hold_pause", query=query)
+        if self._may("change_destination"):
+            yield "Settings", destination_url(destination, "settings")
+            if not destination.archived_at:
+                yield "Archive", destination_url(destination, "archive")
 
-        - `title`: The heading of the group.
-        - `notable`: The terms that differ from their defaults or are always shown.
-        - `defaults`: All other terms.
 
-        Each term is a (label, lines of text) tuple.
-        """
-        groups = []
-        for title, group in zip(_GROUP_TITLES, GROUPS, strict=True):
-            described: dict[str, Any] = {"title": title, "notable": [], "defaults": []}
-            for name, info in group.model_fields.items():
-                value = getattr(contract, name)
-                kind = "notable" if name in _ALWAYS_SHOWN or value != info.default else "defaults"
-                described[kind].append((get_label(name), describe_term(name, value, self.contact_fields)))
-            groups.append(described)
-        return groups
+class CountView(PartnerMixin, View):
+    """Counts the contacts that the approved contract selects. The partner's page does not wait for this."""
+
+    permission_required = "exports.view_destination"
+
+    def get(self, *_: Any, **__: Any) -> HttpResponse:
+        text = "the contacts below"
+        if contract := find_contract(self.destination.active_contract_id):
+            with suppress(SelectionError, OperationalError):
+                text = counted(
+                    ContactQuery(self.destination.tenant_id, contract, self.contact_fields).count(), "contact"
+                )
+        return HttpResponse(text, content_type="text/plain")
+
+
+class PartnerChangeList(KeysetChangeList):
+    """Gives each partner the attribute `summary`, which is None without a valid contract."""
+
+    def load_page(self, request: HttpRequest, rows: QuerySet[Model]) -> list[Model]:
+        partners: list[Any] = super().load_page(request, rows)
+        fields = cache(get_fields)
+        for each in partners:
+            contract = None if each.archived_at else find_contract(each.active_contract_id)
+            each.summary = contract and Summary(each, contract, fields(each.tenant_id))
+        return partners
 
 
 class DestinationAdmin(ConsoleAdmin):
-    """The list of partners."""
-
     keyset = Keyset(("name", "id"), descending=False)
     list_title = "Partners"
-    list_display = ("name", "tenant", "state", "server")
-    list_select_related = ("tenant", "active_contract")
+    list_display = ("name", "tenant", "state", "who", "what", "when", "last_export")
+    list_select_related = ("tenant",)
+
+    def get_changelist(self, request: HttpRequest, **kwargs: Any) -> type[KeysetChangeList]:  # noqa: ARG002 - the framework's signature
+        return PartnerChangeList
 
     def get_urls(self) -> list[URLPattern]:
         """Replace the admin's default URLs with those of the partner list and the partner pages."""
@@ -128,6 +173,7 @@ class DestinationAdmin(ConsoleAdmin):
             ("<uuid:destination_id>/change/", PartnerView.as_view(), "change"),
             ("<uuid:destination_id>/host-key/", HostKeyView.as_view(), "host_key"),
             ("<uuid:destination_id>/settings/", SettingsView.as_view(), "settings"),
+            ("<uuid:destination_id>/count/", CountView.as_view(), "count"),
             ("<uuid:destination_id>/archive/", ArchiveView.as_view(), "archive"),
             ("<uuid:destination_id>/deletion-request/", DeletionRequestView.as_view(), "deletion_request"),
             ("<uuid:destination_id>/resend/", ResendView.as_view(), "resend"),
@@ -141,27 +187,43 @@ class DestinationAdmin(ConsoleAdmin):
         return [path(route, protect(view), name=f"exports_destination_{name}") for route, view, name in pages]
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Destination]:
-        """Annotate each partner with `is_held`."""
-        partners: QuerySet[Destination] = (
-            super().get_queryset(request).annotate(is_held=Exists(_find_holds(OuterRef("id"))))
+        partners: QuerySet[Destination] = super().get_queryset(request)
+        return partners.prefetch_related("schedules").annotate(
+            is_held=Exists(_find_holds(OuterRef("id"))),
+            last_completed_at=Subquery(_find_completion_times(OuterRef("id"))[:1]),
         )
-        return partners
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
-        """Return the link to the page that adds a partner."""
         may_add = request.user.has_perm("exports.add_destination")
         return [("Add a partner", reverse("admin:exports_destination_new"))] if may_add else []
 
     @admin.display(description="state")
     def state(self, destination: Any) -> str:
-        """Render the partner's status badge."""
         return render_to_string("components/badge.html", get_state(destination, is_held=destination.is_held))
 
-    @admin.display(description="server")
-    def server(self, destination: Destination) -> str | None:
-        """Show the SFTP address in the partner's active contract as "user@host:port"."""
-        terms = destination.active_contract.terms if destination.active_contract else {}
-        return f"{terms['user']}@{terms['host']}:{terms['port']}" if terms else None
+    @admin.display(description="who")
+    def who(self, destination: Any) -> str | None:
+        if not destination.summary:
+            return None
+        first, *others = destination.summary.who or ["All contacts"]
+        if len(others) > 2:  # noqa: PLR2004 - three lines at most
+            others[1:] = [counted(len(others) - 1, "more condition")]
+        return format_html("{}{}", first, format_html_join("", "<br>and {}", ([each] for each in others)))
+
+    @admin.display(description="what")
+    def what(self, destination: Any) -> str | None:
+        summary: Summary | None = destination.summary
+        if summary is None:
+            return None
+        return f"{summary.what}, only changes" if summary.contract.only_changes else summary.what
+
+    @admin.display(description="when")
+    def when(self, destination: Any) -> str | None:
+        return capfirst(destination.summary.when) if destination.summary and destination.is_enabled else None
+
+    @admin.display(description="last export")
+    def last_export(self, destination: Any) -> str | None:
+        return time_tag(destination.last_completed_at) if destination.last_completed_at else None
 
 
 class DestinationContractAdmin(ConsoleAdmin):
@@ -183,12 +245,10 @@ class DestinationContractAdmin(ConsoleAdmin):
 
     @admin.display(description="partner")
     def partner(self, version: DestinationContract) -> str:
-        """Show the partner's name."""
         return version.destination.name
 
     @admin.display(description="decision")
     def outcome(self, version: DestinationContract) -> str | None:
-        """Show whether the contract version was approved or declined."""
         if (decision := get_decision(version)) is None:
             return None
         verb = "Approved" if decision.decision == Approval.CONFIRMED else "Declined"
@@ -196,5 +256,4 @@ class DestinationContractAdmin(ConsoleAdmin):
 
     @admin.display(description="author")
     def author(self, version: DestinationContract) -> str:
-        """Show who proposed the version."""
         return format_actor(version.created_by)

@@ -3,7 +3,6 @@
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import assert_never
-from urllib.parse import urlencode
 from uuid import UUID
 
 from django.contrib import admin, messages
@@ -153,17 +152,12 @@ def end_links(request: HttpRequest, holds: Iterable[Hold]) -> Links:
     return links
 
 
-def hold_links(request: HttpRequest, *, tenant_id: UUID, destination_id: UUID | None) -> Links:
-    """Return the links for pausing a destination or tenant and for ending its holds.
-
-    A link is included only if the user has permission to use it.
-    """
-    scope = {"destination_id": destination_id} if destination_id else {"destination_id": None, "tenant_id": tenant_id}
-    holds = list(Hold.objects.filter(**scope, job_id=None, ended_at=None).select_related("tenant", "destination"))
+def hold_links(request: HttpRequest, tenant_id: UUID) -> Links:
+    """Return the links for pausing a tenant and for ending its holds, as far as the user may use them."""
+    holds = list(Hold.objects.filter(tenant_id=tenant_id, destination=None, job_id=None, ended_at=None))
     links = end_links(request, holds)
     if request.user.has_perm("exports.add_hold") and not any(hold.cause == HoldCause.PAUSED for hold in holds):
-        target = {"destination": destination_id} if destination_id else {"tenant": tenant_id}
-        links.append(("Pause", f"{reverse('admin:exports_hold_pause')}?{urlencode(target)}"))
+        links.append(("Pause", reverse("admin:exports_hold_pause", query={"tenant": str(tenant_id)})))
     return links
 
 

@@ -108,7 +108,7 @@ class TenantAdmin(ConsoleAdmin):
         """Return the links for listing a tenant's exports, pausing or resuming the tenant, and editing it."""
         links = [
             *export_list_links(request, tenant=obj.slug),
-            *hold_links(request, tenant_id=obj.id, destination_id=None),
+            *hold_links(request, obj.id),
         ]
         if request.user.has_perm("exports.change_tenant"):
             links.append(("Edit", reverse("admin:tenant_edit", args=[obj.id])))

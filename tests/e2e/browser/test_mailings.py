@@ -1,4 +1,4 @@
-"""A charity's jobs in the browser, from an empty installation: an appeal, a question about it, and a delta.
+"""A charity's jobs in the browser, from an empty installation: an appeal, a question, a delta, and an archiving.
 
 The expected rows are computed from the CRM's file, without the application's code, and compared with the files on an
 OpenSSH server.
@@ -285,6 +285,45 @@ def send_deltas(tab: BrowserTab, actions: ActionCounter, partner: TestPartner, d
     assert f"0 added, 1 changed, {LEAVERS} removed" in tab.text()
 
 
+def end_partnership(tab: BrowserTab, actions: ActionCounter, partner: TestPartner, donors: list[Donor]) -> None:
+    page = tab.page
+    received = set(partner.root.iterdir())
+    navigate(page, "Partners", "Adline")
+    expect(page.locator(".partner-summary")).to_contain_text(f"changes to {sum(map(may_be_mailed, donors)):,} contacts")
+    page.get_by_role("link", name="New export").click()
+    press(page, "Start the export")
+    page.get_by_role("button", name="Send now").wait_for()
+    queued = page.url
+
+    with actions.counting("ending a partnership"):
+        navigate(page, "Partners", "Adline")
+        page.get_by_text("More", exact=True).click()
+        tab.check_accessibility("partner")
+        page.get_by_role("link", name="Archive").click()
+        expect(page.locator("main")).to_contain_text("Stops 1 schedule. Cancels 1 export.", use_inner_text=True)
+        page.get_by_label("Reason").fill("The agreement has ended")
+        tab.check_accessibility("archive")
+        press(page, "Archive permanently")
+        page.context.grant_permissions(["clipboard-read", "clipboard-write"])
+        press(page, "Copy")
+    page.get_by_role("button", name="Copied").wait_for()
+    assert "Please delete all personal data" in page.evaluate("navigator.clipboard.readText()")
+    tab.check_accessibility("deletion-request")
+    page.get_by_role("link", name="Back").click()
+    assert "Nightly changes Stopped" in tab.text()
+    assert tab.text().count("Delivered") == 2
+    tab.open(queued)
+    expect(page.locator("#badge")).to_contain_text("Cancelled")
+
+    # Both partners have the same folder, so a later file to the other one shows that the first got nothing.
+    navigate(page, "Exports", "Summer appeal")
+    page.get_by_role("link", name="Run again").click()
+    page.get_by_label("Campaign").fill("AUT27")
+    press(page, "Start the export")
+    assert send_now(page, partner) == write_appeal(donors, "AUT27")
+    assert len(set(partner.root.iterdir()) - received) == 1
+
+
 def test_charity_sends_appeals_and_deltas_without_a_spreadsheet(
     chromium: Browser, directory: Path, tmp_path: Path, record_property: Callable[[str, object], None]
 ) -> None:
@@ -306,6 +345,7 @@ def test_charity_sends_appeals_and_deltas_without_a_spreadsheet(
         send_appeals(tab, actions, partner, donors)
         explain_appeal(tab, actions, donors)
         send_deltas(tab, actions, partner, donors)
+        end_partnership(tab, actions, partner, donors)
 
         assert manage({"RUN_DIR": str(directory)}, "audit_exports") == "violations: 0\n"
     record_property("actions", actions.counts)

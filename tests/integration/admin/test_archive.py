@@ -10,6 +10,7 @@ from config.dev.partner import PartnerAccount
 from config.service_urls import mail_options
 from exports.actions import archive_destination, run_schedules
 from exports.actions.change_contract import ApprovalResult, store_credential
+from exports.actions.request_cancellation import request_cancellation
 from exports.contacts.lists import find_contracts
 from exports.errors import ArchivedError
 from exports.models import (
@@ -46,10 +47,12 @@ from tests.support.factories import (
 from tests.support.lists import not_on
 from tests.support.privacy import deliver, deliver_unknown, erase, process_requests
 from tests.support.queries import reload
-from tests.support.roles import role, run_as
+from tests.support.roles import RoleClient, role, run_as
 from tests.support.worker import LocalWorker, paused_at
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+SMTP = "django.core.mail.backends.smtp.EmailBackend"
 
 
 def get_url(destination: Destination, page: str) -> str:
@@ -66,19 +69,19 @@ def archive(destination: Destination) -> Any:
 @pytest.fixture
 def mail_server(settings: Any) -> Any:
     with MailServer() as server:
-        for name, value in (mail_options(server.url) | {"HAS_MAIL_SERVER": True}).items():
+        for name, value in (mail_options(server.url) | {"HAS_MAIL_SERVER": True, "EMAIL_BACKEND": SMTP}).items():
             setattr(settings, name, value)
         yield server
 
 
 @pytest.mark.usefixtures("check_invariants")
 def test_archiving_stops_everything_of_that_partner_and_keeps_its_records(
-    recipient: Recipient, local_worker: LocalWorker
+    recipient: Recipient, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
     destination = recipient.destination
     delivered = deliver(recipient, local_worker)
     running, queued = (ExportFactory.create(destination=destination) for _ in range(2))
-    other = RecipientFactory.create(tenant=recipient.tenant, account=recipient.account).destination
+    other = RecipientFactory.create(tenant=recipient.tenant, account=partner, destination__name="Other").destination
     others = ExportFactory.create(destination=other)
     ScheduleFactory.create(destination=destination)
     ContractDraftFactory.create(destination=destination)
@@ -111,10 +114,13 @@ def test_archiving_stops_everything_of_that_partner_and_keeps_its_records(
     assert not ContractDraft.objects.exists()
     assert not Hold.objects.filter(job_id=None, ended_at=None).exists()
     assert destination.id not in run_as("acknowledger", find_due_destinations)
-    assert "declined this version" in text_of(web_client.get(f"/admin/exports/destinationcontract/{proposed.id}/change/"))
+    assert "declined this version" in text_of(
+        web_client.get(f"/admin/exports/destinationcontract/{proposed.id}/change/")
+    )
     for page in ("receipt", "contacts"):
         assert web_client.get(f"{EXPORTS}{delivered.id}/{page}/").status_code == 200
-    listed = ApiTestClientFactory.create(tenants=[recipient.tenant]).get("/api/v1/destinations/").json()["results"]
+    headers = ApiTestClientFactory.create(tenants=[recipient.tenant]).headers
+    listed = RoleClient().get("/api/v1/destinations/", headers=headers).json()["results"]
     assert [each["id"] for each in listed if each["archived_at"]] == [str(destination.id)]
 
 
@@ -123,10 +129,9 @@ def test_export_that_is_authorized_during_archiving_keeps_its_credential(
 ) -> None:
     destination = recipient.destination
     job = ExportFactory.create(destination=destination, running=True)
-    request_cancellation = archive_destination.request_cancellation
 
     def authorize_first(request: Any) -> object:
-        transitions.authorize(job)
+        transitions.authorize(job, destination)
         return request_cancellation(request)
 
     monkeypatch.setattr(archive_destination, "request_cancellation", authorize_first)
@@ -157,7 +162,7 @@ def test_archived_partner_can_be_renamed_and_nothing_else(recipient: Recipient) 
     schedule = ScheduleFactory.create(destination=destination)
     web_client = sign_in_with_all_roles(recipient.tenant)
     schedule_url = f"/admin/exports/schedule/{schedule.id}/change/"
-    opened_earlier = fields_of(web_client.get(schedule_url))
+    opened_earlier = fields_of(web_client.get(schedule_url)) | {"window_hours": "12"}
     assert archive(destination)["Location"] == get_url(destination, "change")
 
     for page in ("contract", "contract/file", "contract/review", "host-key", "resend"):
@@ -185,7 +190,9 @@ def test_archived_partner_releases_its_lists_and_file_names(destination: Destina
     contract = make_contract(file_name="c_{nnn}.csv", acknowledgment_name="/done/{name}", filters=[not_on("Register")])
     approve(propose(destination, contract=contract))
     successor = DestinationFactory.create(tenant=destination.tenant)
-    version = propose(successor, contract=make_contract(file_name="c_{nnn}.csv", acknowledgment_name="/done/{name}", folder="/new"))
+    version = propose(
+        successor, contract=make_contract(file_name="c_{nnn}.csv", acknowledgment_name="/done/{name}", folder="/new")
+    )
     assert approve(version) is ApprovalResult.OVERLAPS
 
     archive(destination)

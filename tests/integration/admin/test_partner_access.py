@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 ADMINISTRATORS = "Export administrators"
-PARTNER_PAGES = ("settings", "host_key", *STEPS, "contract_discard")
+PARTNER_PAGES = ("settings", "archive", "deletion_request", "host_key", *STEPS, "contract_discard")
 INVALID_DATA = {"confirmed": "yes"}
 """Deliberately incomplete form data, so that even an authorized POST request changes nothing."""
 
@@ -73,6 +73,7 @@ def count_rows() -> tuple[int, ...]:
 def test_every_partner_url_is_covered_by_an_access_test() -> None:
     covered = {*create_records(TenantFactory.create()), *((table, "new") for table in NEW)} - {("client", "issue")}
     covered.add(("destination", "resend"))  # for operators; test_sequential_partners.py checks its permissions
+    covered.add(("destination", "count"))  # for everyone; see test_partners.py
 
     tables = ("destination", "destinationcontract", "tenant", "contact")
     assert covered == {(table, name) for table in tables for name in list_custom_urls(table)}
@@ -88,7 +89,7 @@ def test_partner_and_client_pages_are_restricted_to_administrators(group: str) -
     before = count_rows()
 
     for key, url in own.items():
-        allowed = (302, 302) if key[1] == "contract_discard" else (200, 400)
+        allowed = (302, 302) if key[1] in {"contract_discard", "deletion_request"} else (200, 400)
         found = (web_client.get(url).status_code, web_client.post(url, INVALID_DATA).status_code)
         assert found == (allowed if is_allowed else (403, 403)), key
     for key, url in inaccessible.items():

@@ -2,12 +2,14 @@
 
 import pytest
 
+from exports.contacts.store import save_contacts
 from exports.contracts.contract import Contract
 from exports.models import ConnectionTest, Destination, DestinationContract, Tenant
 from tests.support.console.pages import sign_in_as, submit_and_confirm, submit_form, text_of
 from tests.support.contracts import approve as confirm_contract
 from tests.support.contracts import finish_test, get_active_version_id, propose, try_to_propose
-from tests.support.factories import DestinationFactory, ExportFactory
+from tests.support.factories import DestinationFactory, ExportFactory, ListFactory, ScheduleFactory
+from tests.support.lists import not_on
 from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
@@ -144,8 +146,30 @@ def test_partner_pages_show_contract_state(ann: RoleClient, destination: Destina
     assert "Review version 1" in text_of(ann.get(f"{PARTNERS}{destination.id}/change/"))
     confirm_contract(version)
 
-    assert "us@sftp.example.org:22" in text_of(ann.get(PARTNERS))
+    assert "Active All contacts" in text_of(ann.get(PARTNERS))
     assert "Approved by bob: as in the letter" in text_of(ann.get("/admin/exports/destinationcontract/"))
+
+
+def test_partner_pages_say_who_gets_what_and_when(tenant: Tenant) -> None:
+    countries = {"a": "DE", "b": "DE", "c": "FR"}
+    save_contacts(tenant.id, {key: {"country": code, "email": f"{key}@example.org"} for key, code in countries.items()})
+    ListFactory.create(tenant=tenant, name="Opt-outs", kind="email", content="b@example.org")
+    terms = {
+        "filters": [{"field": "country", "operator": "is", "values": ["DE"]}, not_on("Opt-outs", "email")],
+        "columns": ["external_id", {"field": "given_name", "joined_with": ["family_name"], "header": "NAME"}],
+    }
+    destination = DestinationFactory.create(tenant=tenant, approved=True, terms=terms)
+    ScheduleFactory.create(destination=destination, cron_line="0 6 * * 1")
+    viewer = sign_in_as("Export viewers", tenant)
+
+    page = text_of(viewer.get(f"{PARTNERS}{destination.id}/change/"))
+
+    assert viewer.get(f"{PARTNERS}{destination.id}/count/").text == "1 contact"
+    assert "with 2 columns, at 06:00 on Monday (UTC), as a CSV file over SFTP." in page
+    assert "Country is DE and Email address is not on list Opt-outs" in page
+    assert page.index("NAME Given name + Family name") < page.index("Server")
+    row = "Country is DE and Email address is not on list Opt-outs 2 columns At 06:00 on Monday (UTC)"
+    assert row in text_of(viewer.get(PARTNERS))
 
 
 # Permissions
@@ -168,6 +192,6 @@ def test_cannot_open_a_partner_of_another_tenant(ann: RoleClient) -> None:
     version = try_to_propose(other)
     assert version is not None
 
-    for path in (contract_url(other), f"{PARTNERS}{other.id}/settings/", f"{PARTNERS}{other.id}/change/"):
-        assert ann.get(path).status_code == 404
+    for page in ("contract", "settings", "change", "count"):
+        assert ann.get(f"{PARTNERS}{other.id}/{page}/").status_code == 404
     assert ann.post(version_url(version), {"do": "decline", "reason": "x"}).status_code == 404

@@ -59,6 +59,7 @@ RECORD_PAGES = {
         "contract_review",
         "contract_discard",
         "archive",
+        "count",
         "deletion_request",
         "resend",
         "host_key",

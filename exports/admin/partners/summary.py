@@ -1,0 +1,92 @@
+"""Says who a partner gets, what, and when, for the partner's page and the list of partners."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Final
+
+from exports.admin.contract_text import describe_condition, describe_content, describe_rule, describe_term, get_label
+from exports.admin.formats import counted
+from exports.contacts.conditions import find_list_conditions
+from exports.contracts.contract import Contract
+from exports.contracts.file_format import Compression
+from exports.files.conditions import Fields
+from exports.models import Destination, IdentifierList, Schedule
+
+_SUMMARIZED: Final = {"filters", "one_row_per", "columns", "only_changes", "notices_to"}
+
+
+@dataclass(frozen=True)
+class Summary:
+    """An approved contract and its partner's schedules, in words."""
+
+    destination: Destination
+    contract: Contract
+    fields: Fields
+
+    @cached_property
+    def schedules(self) -> list[Schedule]:
+        """The schedules that create exports."""
+        return [each for each in self.destination.schedules.all() if each.next_run_at and self.destination.is_enabled]
+
+    @property
+    def is_upper_limit(self) -> bool:
+        """Whether the usual export may have fewer contacts than the contract selects."""
+        if self.contract.is_sequential:
+            return False
+        return not self.schedules or any(each.selection_id for each in self.schedules)
+
+    @property
+    def who(self) -> list[str]:
+        return [describe_condition(entry, self.fields) for entry in self.contract.filters]
+
+    @property
+    def conditions(self) -> Iterator[tuple[str, IdentifierList | None]]:
+        """Each condition or group. One that tests a list comes with that list in place of its name."""
+        lists = IdentifierList.objects.filter(tenant_id=self.destination.tenant_id)
+        for entry, text in zip(self.contract.filters, self.who, strict=True):
+            names = [name for condition in find_list_conditions([entry]) for name in condition.values]
+            tested = lists.filter(name__in=names).first()
+            yield text.removesuffix(tested.name if tested else ""), tested
+
+    @property
+    def one_row_per(self) -> str:
+        return describe_rule(self.contract.one_row_per, self.fields) if self.contract.one_row_per else ""
+
+    @property
+    def what(self) -> str:
+        return counted(len(self.contract.columns), "column")
+
+    @property
+    def columns(self) -> list[tuple[str, str]]:
+        """Each column's header and content."""
+        return [(column.title, describe_content(column, self.fields)) for column in self.contract.columns]
+
+    @property
+    def when(self) -> str:
+        """A phrase such as "at 06:00 on Monday (Europe/Berlin)"."""
+        match self.schedules:
+            case []:
+                return "on request"
+            case [schedule]:
+                text = str(schedule)
+                return text[0].lower() + text[1:]
+        return f"on {len(self.schedules)} schedules"
+
+    @property
+    def file(self) -> str:
+        """A phrase such as "an encrypted CSV file"."""
+        if self.contract.pgp_keys:
+            return "an encrypted CSV file"
+        return "a CSV file" if self.contract.compression is Compression.NONE else "a compressed CSV file"
+
+    @property
+    def example_name(self) -> str:
+        return self.contract.final_name("…")
+
+    @property
+    def settings(self) -> Iterator[tuple[str, list[str]]]:
+        """The label and lines of each term that the other properties do not cover."""
+        for name, value in self.contract:
+            if name not in _SUMMARIZED:
+                yield get_label(name), describe_term(name, value, self.fields)
