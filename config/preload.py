@@ -24,6 +24,7 @@ MODULES = (
     "django.db.migrations",
     "exports.contracts.contract",
     "exports.delivery.evidence",
+    "exports.transports.sftp.terms",
     "fido2.server",
     "jwt",
     "kombu.transport.redis",

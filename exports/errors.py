@@ -44,6 +44,12 @@ class BuildStoppedError(ExportError):
     """The build was stopped on request; its partial file is removed."""
 
 
+class PartnerUnavailableError(ExportError):
+    """The partner's server cannot be reached, or refuses what every export needs. The message is shown to users."""
+
+    has_new_host_key = False
+
+
 class DirectWriteError(ExportError):
     """This table cannot be written with save() or delete(). Use the statement methods of its manager."""
 

@@ -366,6 +366,12 @@ class Approval(StrEnum):
     DECLINED = "Declined"
 
 
+class TransportKind(StrEnum):
+    """How files reach a partner. Each value is the name of a package in `exports.transports`."""
+
+    SFTP = "sftp"
+
+
 class BaselineChoice(StrEnum):
     """The starting point for delta files after a contract change.
 

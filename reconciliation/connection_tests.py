@@ -5,13 +5,12 @@ from datetime import timedelta
 from functools import partial
 from uuid import UUID
 
-from exports.contracts.connection_report import ConnectionReport
+from exports.contracts.connection_report import MAX_TEST_SECONDS, ConnectionReport
 from exports.contracts.versions import find_contract, load_versions
 from exports.leases import claim_next
 from exports.models import ConnectionTest
 from exports.models.base import ClockTimestamp
-from exports.transports.sftp.connection_test import MAX_TEST_SECONDS, run_connection_test
-from exports.transports.sftp.connections import open_session
+from exports.transports.base import get_transport
 
 logger = logging.getLogger(__name__)
 
@@ -31,7 +30,7 @@ def _test_connection(test: ConnectionTest) -> ConnectionReport:
     if load_versions(test.contract.destination).redirects_credential(test.contract.terms):
         return ConnectionReport(problem="The stored credential belongs to another server. Enter it again.")
     try:
-        return run_connection_test(contract, open_session, partial(_save_report, test))
+        return get_transport(contract).test_connection(partial(_save_report, test))
     except Exception:
         logger.exception("connection_test_failed", extra={"connection_test_id": str(test.id)})
         return ConnectionReport(problem="The test failed with an internal error. See the worker's log.")

@@ -226,7 +226,7 @@ class _Run:
         if verdict.conclusion is not Conclusion.OUTCOME_UNKNOWN:
             return self._end(job, Result.NOT_DELIVERED, verdict.reason)
         if (
-            case.contract.can_check_files
+            case.terms.can_check_files
             and not _was_checked(case)
             and not (self._has_checked_servers and _is_overdue(job))
         ):

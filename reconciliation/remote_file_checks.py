@@ -11,19 +11,15 @@ results are used the next time the job runs.
 import logging
 import threading
 import time
-from functools import partial
+from itertools import groupby
 from uuid import UUID
 
 from django.db import DatabaseError, InterfaceError, connection
 
-from exports.delivery.evidence import AboutToPublish, Evidence, Found, LaterCheck, Published, encode
-from exports.models import ExportAttemptEvent, ExportJob
-from exports.queries.delivery_case import load_case
-from exports.states import Status
-from exports.support.failpoints import failpoint
-from exports.transports.sftp.client.connection import ConnectError
-from exports.transports.sftp.connections import open_session
-from exports.transports.sftp.control_files import are_control_files_missing, deliver_missing_files
+from exports.errors import PartnerUnavailableError
+from exports.models import ExportJob
+from exports.queries.delivery_case import load_contracts
+from exports.transports.base import get_transport
 
 logger = logging.getLogger(__name__)
 
@@ -79,55 +75,15 @@ def _check_destination(jobs: list[ExportJob], observed_by: str) -> None:
 
     If the server stops responding, skip the remaining files. The recovery job checks them on its next run.
     """
-    session = contract = None
     try:
-        for job in jobs:
-            case = load_case(job)
-            if case is None:
-                continue
-            if session is None or contract != case.contract:
-                if session is not None:
-                    session.close()
-                contract = case.contract
-                session = open_session(contract)
-                session.set_deadline(contract.deadline_seconds)  # Reading back a large file takes time.
-            needs_control_files = job.status == Status.OUTCOME_UNKNOWN and are_control_files_missing(case)
-            record_intent = partial(_record_intent, job, observed_by=observed_by)
-            if needs_control_files and (
-                published := tuple(deliver_missing_files(session, case, job.get_attempt_id(), record_intent))
-            ):
-                _append(job, Published(files=published), observed_by)
-            failpoint("recover.stat.before")
-            files = {file.name: session.inspect(file.name) for file in case.files}
-            failpoint("recover.stat.after")
-            if any(stat.found is Found.NO_RESPONSE for stat in files.values()):
-                return
-            _append(job, LaterCheck(files=files), observed_by)
-    except (ConnectError, DatabaseError, InterfaceError) as error:
+        contracts = load_contracts(jobs)
+        for contract, group in groupby(jobs, lambda job: contracts[job.id]):
+            if contract is not None:
+                get_transport(contract).check_files(list(group), observed_by)
+    except (PartnerUnavailableError, DatabaseError, InterfaceError) as error:
         context = {"destination_id": str(jobs[0].destination_id), "error": type(error).__name__, "detail": str(error)}
         logger.warning("remote_file_check_failed", extra=context)
     except Exception:
         logger.exception("remote_file_check_failed", extra={"destination_id": str(jobs[0].destination_id)})
     finally:
-        if session is not None:
-            session.close()
         connection.close()
-
-
-def _record_intent(job: ExportJob, record: AboutToPublish, observed_by: str) -> bool:
-    """Record the intent to publish a file, and return whether publishing is still allowed.
-
-    The record is saved first. The function then checks that no later export has fenced this attempt.
-    An export that starts fencing after this check will find the record and can remove the temporary file.
-    """
-    _append(job, record, observed_by)
-    case = load_case(job)
-    return case is not None and not case.is_fenced
-
-
-def _append(job: ExportJob, record: Evidence, observed_by: str) -> None:
-    failpoint("recover.evidence.before")
-    ExportAttemptEvent.objects.append_evidence(
-        job_id=job.id, attempt_id=job.get_attempt_id(), observed_by=observed_by, detail=encode(record)
-    )
-    failpoint("recover.evidence.after")

@@ -3,21 +3,18 @@
 The record of a delivery can be lost in a database rewind, such as a restore from backup.
 
 A scan changes nothing on the server. It runs in the partner poll, because the admin
-console cannot decrypt SFTP credentials.
+console cannot decrypt credentials.
 """
 
 from collections.abc import Iterable
-from contextlib import closing
 from datetime import timedelta
 from uuid import UUID
 
 from django.db.models import F, Q, QuerySet
 
 from exports.contracts.contract import Contract
-from exports.contracts.delivery import ExistenceCheck
-from exports.contracts.name_patterns import convert_name, depends_only_on_key, is_unique, list_parts, parse_name
+from exports.contracts.name_patterns import depends_only_on_key, is_unique, list_parts, parse_name
 from exports.contracts.versions import find_contract, load_versions
-from exports.delivery.evidence import Found
 from exports.leases import claim_next
 from exports.models import ExportJob, RewindScan
 from exports.models.base import ClockTimestamp
@@ -29,10 +26,8 @@ from exports.queries.rewind_review import (
 )
 from exports.queries.rewinds import find_open_rewind
 from exports.states import Status, derive_delivery_key
-from exports.transports.sftp.client.connection import ConnectError
-from exports.transports.sftp.connections import open_session
+from exports.transports.base import get_transport
 
-MAX_SCAN_SECONDS = 60.0
 LEASE = timedelta(minutes=3)
 """How long a scan of a partner's server is leased to one worker.
 
@@ -97,40 +92,8 @@ def _search_under(contract: Contract | None, scan: RewindScan) -> tuple[set[str]
     """
     if contract is None:
         return set(), "The contract is no longer valid."
-    if contract.existence_check is ExistenceCheck.NOT_ALLOWED:
-        return set(), "The contract does not allow listing files."
-    try:
-        session = open_session(contract)
-    except ConnectError as error:
-        return set(), str(error)
-    predicted = _predict_names(scan, contract)
-    locations = _list_locations(contract)
-    names: set[str] = set()
-    with closing(session):
-        session.set_deadline(MAX_SCAN_SECONDS)
-        listings = {folder: session.list_names(folder) for folder in dict(locations)}
-        for folder, pattern in locations:
-            # Some servers hide a folder's content, but still respond to a stat of a known name.
-            known = list(filter(None, (convert_name(name, contract.file_name, pattern) for name in predicted)))
-            results = session.stat_many(known, folder) | (listings[folder] or {})
-            present = [name for name, result in results.items() if result.found is Found.PRESENT and result.is_file]
-            names.update(filter(None, (convert_name(name, pattern, contract.file_name) for name in present)))
-    errors = [f"The folder {folder} could not be listed." for folder, listing in listings.items() if listing is None]
-    return _filter_unrecorded(names, scan, contract), " ".join(errors)
-
-
-def _list_locations(contract: Contract) -> list[tuple[str, str]]:
-    """Return the locations to search on a partner's server, as (folder, file name pattern) pairs.
-
-    The search is not limited to data files. It includes control files, acknowledgment files and rejection
-    files, because these may remain on the server after the partner has picked up the data file.
-    """
-    pattern = contract.file_name
-    return [
-        (contract.folder, pattern),
-        *((contract.folder, control.get_name(pattern)) for control in contract.control_files),
-        *((response.folder, response.name) for response in contract.list_responses(pattern)),
-    ]
+    names, error = get_transport(contract).scan(_predict_names(scan, contract))
+    return _filter_unrecorded(names, scan, contract), error
 
 
 def _predict_names(scan: RewindScan, contract: Contract) -> list[str]:

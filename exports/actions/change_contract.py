@@ -1,6 +1,6 @@
 """Actions for changing a contract.
 
-One user proposes a version, the SFTP connection is tested, and a second user approves the version.
+One user proposes a version, the connection is tested, and a second user approves the version.
 
 Every version is kept permanently (invariant I7). The database ensures that only an approved version
 can be active.
@@ -16,7 +16,6 @@ from exports.access import find_possible_aliases
 from exports.actions.change_destination import lock_unarchived
 from exports.conf import get_settings
 from exports.contracts.columns import derive_columns
-from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.contract import Contract
 from exports.contracts.versions import Versions, find_contract, get_decision, load_versions
 from exports.files.baseline import apply_contract_change, list_choices
@@ -26,24 +25,22 @@ from exports.queue.holds import request_wake_ups
 from exports.sql import execute
 from exports.states import Approval, BaselineChoice, HoldCause
 from exports.support.credentials import Secret, encrypt
-from exports.transports.sftp.client.keys import get_public_key
-from exports.transports.sftp.contract_overlaps import find_overlap
+from exports.transports.base import get_transport, get_transport_class
 
 logger = logging.getLogger(__name__)
 
 OVERWRITE_RISK_ACCEPTED: Final = "Accepted that the server overwrites a file that appears just before publishing."
 
 
-def store_credential(destination: Destination, secret: Secret, created_by: str) -> DestinationSecret:
-    """Encrypt and store an SFTP credential for use in a future contract version.
-
-    Raise InvalidCredentialError if the private key is unusable.
-    """
+def store_credential(
+    destination: Destination, secret: Secret, created_by: str, public_key: str = ""
+) -> DestinationSecret:
+    """Encrypt and store a credential for use in a future contract version. `public_key` is shown to users."""
     with transaction.atomic():
         return DestinationSecret.objects.create(
             destination=lock_unarchived(destination),
             ciphertext=encrypt(secret, get_settings().credential_keys),
-            public_key=get_public_key(secret) if secret.private_key else "",
+            public_key=public_key,
             created_by=created_by,
         )
 
@@ -66,7 +63,9 @@ def propose_contract(
     terms = columns["terms"]
     with transaction.atomic(durable=True):
         credentials = DestinationSecret.objects.filter(destination=destination)
-        assert contract.credential_id is None or credentials.filter(id=contract.credential_id).exists()  # noqa: S101 - an internal invariant
+        credential = contract.connection.credential
+        assert contract.connection.kind == destination.kind  # noqa: S101 - an internal invariant
+        assert credential is None or credentials.filter(id=credential).exists()  # noqa: S101 - an internal invariant
         versions = _lock_versions(destination)
         latest = versions.latest
         if latest and latest == versions.base and (latest.created_by, latest.terms) == (proposed_by, terms):
@@ -234,12 +233,13 @@ def has_overwrite_risk(version: DestinationContract) -> bool:
     This is no risk under a contract that overwrites files by agreement.
     """
     contract = find_contract(version.id)
-    if contract is not None and contract.overwrites:
+    if contract is not None and contract.proof.overwrites:
         return False
     reports = ConnectionTest.objects.filter(contract=version, finished_at__isnull=False).values_list(
         "report", flat=True
     )
-    return any(ConnectionReport.model_validate(report).refuses_taken_names is False for report in reports)
+    report_class = get_transport_class(version.destination.kind).report_class
+    return any(report_class.model_validate(report).refuses_taken_names is False for report in reports)
 
 
 def _overlaps(version: DestinationContract, *, has_access: bool) -> bool:
@@ -250,9 +250,9 @@ def _overlaps(version: DestinationContract, *, has_access: bool) -> bool:
     contract = find_contract(version.id)
     if contract is None:
         return False
-    lock = {"account": f"approval {contract.account}"}
+    lock = {"account": f"approval {contract.connection.account}"}
     execute("SELECT pg_advisory_xact_lock(hashtextextended(%(account)s, 0))", lock, prepare=False)
-    if found := find_overlap(version.destination, contract, has_access=has_access):
+    if found := get_transport(contract).find_overlap(version.destination, has_access=has_access):
         # The approver is not told about another tenant's partner, so the log is the only way to find it.
         ids = {"destination_id": str(version.destination_id), "other_destination_id": str(found.destination.id)}
         logger.warning("contract_overlaps", extra=ids)

@@ -9,9 +9,12 @@ from django.db import IntegrityError, transaction
 
 from exports.errors import ArchivedError
 from exports.models import Destination, Tenant
+from exports.states import TransportKind
 
 
-def create_destination(tenant: Tenant, name: str, *, destination_id: UUID) -> Destination | None:
+def create_destination(
+    tenant: Tenant, name: str, *, destination_id: UUID, kind: TransportKind = TransportKind.SFTP
+) -> Destination | None:
     """Create a destination. Repeating the call with the same arguments returns the same destination.
 
     Exports to the new destination wait until it has an approved contract. The caller must check access to the
@@ -19,10 +22,10 @@ def create_destination(tenant: Tenant, name: str, *, destination_id: UUID) -> De
 
     Returns:
         The destination, or None if the name or the ID is taken. The name is taken if another of the tenant's
-        destinations has it. The ID is taken if it belongs to a destination with a different tenant or name.
+        destinations has it. The ID is taken if it belongs to a destination with a different tenant, name or kind.
     """
     try:
-        return Destination.objects.get_or_create(id=destination_id, tenant=tenant, name=name)[0]
+        return Destination.objects.get_or_create(id=destination_id, tenant=tenant, name=name, kind=kind)[0]
     except IntegrityError:
         return None
 

@@ -19,9 +19,9 @@ from exports.contacts.conditions import (
 )
 from exports.contacts.field_types import TYPES
 from exports.contacts.fields import get_fields
-from exports.contracts.checks import decode_host_key, fingerprint
-from exports.contracts.contract import Contract
-from exports.contracts.delivery import ControlContent, ControlFile, ExistenceCheck, Publishing
+from exports.contracts.base import ShownAs
+from exports.contracts.contract import Contract, get_term
+from exports.contracts.delivery import ControlContent, ControlFile
 from exports.contracts.file_format import Encoding, LineBreaks, LineEnd
 from exports.contracts.pgp import describe_keys
 from exports.contracts.selection import Column
@@ -69,10 +69,6 @@ FORMAT_LABELS: Final = {
     ColumnFormat.CHANGE: "Change marker",
 }
 _CHOICE_LABELS: Final[dict[StrEnum, str]] = {
-    Publishing.RENAME: "Upload, then rename",
-    Publishing.DIRECT: "Write directly",
-    ExistenceCheck.STAT: "Check each name",
-    ExistenceCheck.LIST: "List the folder",
     Encoding.UTF_8: "UTF-8",
     Encoding.UTF_8_SIG: "UTF-8 with byte order mark",
     Encoding.LATIN_1: "ISO 8859-1",
@@ -92,8 +88,8 @@ _STEP_REASONS: Final = {
 
 
 def get_label(name: str) -> str:
-    """Return the label of a `Contract` field."""
-    return Contract.model_fields[name].title or name.replace("_", " ").capitalize()
+    """Return the label of a contract term."""
+    return get_term(name).title or name.replace("_", " ").capitalize()
 
 
 def get_field_label(key: str, fields: Fields) -> str:
@@ -103,15 +99,7 @@ def get_field_label(key: str, fields: Fields) -> str:
 
 def describe_choice(choice: StrEnum) -> str:
     """Return the label of an enum member."""
-    return _CHOICE_LABELS.get(choice) or choice.name.replace("_", " ").capitalize()
-
-
-def describe_host_key(key: str) -> str:
-    """Return a host key's type and fingerprint. If `key` cannot be parsed, return it unchanged."""
-    try:
-        return f"{key.split(maxsplit=1)[0]} {fingerprint(decode_host_key(key))}"
-    except (ValueError, IndexError):
-        return key
+    return _CHOICE_LABELS.get(choice) or getattr(choice, "label", "") or choice.name.replace("_", " ").capitalize()
 
 
 def join_values(values: Sequence[str]) -> str:
@@ -194,16 +182,12 @@ def describe_term(name: str, value: Any, fields: Fields) -> list[str]:
     """Return the validated value of a contract term as lines of text."""
     if value in (None, "", ()):
         return ["None: all contacts are sent" if name == "filters" else "None"]
-    match name, value:
-        case _, tuple():
-            return [line for item in value for line in describe_term(name, item, fields)]
-        case "credential_id", _:
-            return [f"Stored credential {str(value)[:8]}"]
-        case "host_keys", _:
-            return [describe_host_key(value)]
-        case "pgp_keys", _:
-            return list(describe_keys(value))
-    return [_describe_value(value, fields)]
+    if isinstance(value, tuple):
+        return [line for item in value for line in describe_term(name, item, fields)]
+    if name == "pgp_keys":
+        return list(describe_keys(value))
+    shown_as = [each.describe(value) for each in get_term(name).metadata if isinstance(each, ShownAs)]
+    return shown_as or [_describe_value(value, fields)]
 
 
 def _describe_value(value: object, fields: Fields) -> str:
@@ -232,9 +216,9 @@ def list_changes(
     """
     changes = []
     for name, new in after.items():
-        info = Contract.model_fields[name]
+        info = get_term(name)
         default = None if info.is_required() else info.default
-        old = getattr(before, name) if before else default
+        old = before.flat_terms[name] if before else default
         # A first version always lists its conditions, so that sending everyone is a visible decision.
         if old != new or (before is None and name == "filters"):
             changes.append((get_label(name), describe_term(name, old, fields), describe_term(name, new, fields)))

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from datetime import date, datetime, time
 from enum import Enum, auto
-from typing import Any
+from typing import Any, TypeVar
 
 from django import forms
 from django.core.exceptions import ValidationError
@@ -26,6 +26,8 @@ CHANGE = "change"
 """The `name` attribute of the button that leads from a confirmation page back to the form."""
 DEFAULT_REQUIRED_MESSAGE = forms.Field().error_messages["required"]
 INCOMPLETE_FORM = "This page is incomplete. Nothing was changed. Reload it and try again."
+
+FieldT = TypeVar("FieldT", bound=forms.Field)
 
 
 class FormStep(Enum):
@@ -112,7 +114,7 @@ def short_text(label: str, *, required: bool = True, help_text: str = "", **kwar
     )
 
 
-def conditional(field: forms.CharField) -> forms.CharField:
+def conditional(field: FieldT) -> FieldT:
     """Mark a field as conditionally required, so that it is not labelled as optional.
 
     The form's `clean()` enforces the requirement.

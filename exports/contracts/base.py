@@ -1,9 +1,11 @@
 """Base classes and value types shared by a contract's connection, selection, file and delivery terms."""
 
-from collections.abc import Iterator
-from typing import Annotated, Self
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from typing import Annotated, Any, Self
 
 from pydantic import AfterValidator, BaseModel, ConfigDict, Field, model_validator
+from pydantic.fields import FieldInfo
 from pydantic_core import PydanticCustomError
 
 from exports.contracts import checks
@@ -25,6 +27,11 @@ class ContractPart(BaseModel):
 class Terms(ContractPart):
     """A group of related contract terms. Each group can be validated on its own."""
 
+    @classmethod
+    def list_terms(cls) -> dict[str, FieldInfo]:
+        """Return the terms that a user edits, by name."""
+        return dict(cls.model_fields)
+
     def find_conflicts(self) -> Iterator[tuple[str, str]]:
         """Yield (field name, message) for each field that conflicts with another. Overrides must call super()."""
         yield from ()
@@ -35,3 +42,10 @@ class Terms(ContractPart):
         if conflicts := dict(self.find_conflicts()):
             raise PydanticCustomError("conflict", "Some fields conflict: {fields}", {"fields": conflicts})
         return self
+
+
+@dataclass(frozen=True, slots=True)
+class ShownAs:
+    """In a term's `Annotated` type: the function that turns the value, or each of several values, into text."""
+
+    describe: Callable[[Any], str]

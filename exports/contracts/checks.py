@@ -1,14 +1,9 @@
 """Validators for single contract values. Each returns the cleaned value or raises ValueError."""
 
-import base64
-import binascii
-import hashlib
 import ipaddress
 import re
 import zoneinfo
-from collections.abc import Iterable
 from functools import cache
-from itertools import takewhile
 from typing import Final
 
 from django.core.exceptions import ValidationError
@@ -17,9 +12,6 @@ from django.core.validators import validate_email
 from exports.contracts import name_patterns
 from exports.support.printable import CONTROL_CHARACTER
 
-HOST_KEY_TYPES: Final = ("ssh-ed25519", "ecdsa-sha2-nistp256", "ecdsa-sha2-nistp384", "ecdsa-sha2-nistp521", "ssh-rsa")
-"""The accepted host key types. RSA keys must use SHA-2 signatures."""
-
 _LABEL: Final = re.compile(r"(?!-)[A-Za-z0-9_-]{1,63}(?<!-)", re.ASCII)
 _URL: Final = re.compile(r"https?://\S+")
 _URL_WITH_CREDENTIALS: Final = re.compile(r"https?://[^/?#]*@")
@@ -27,8 +19,6 @@ _NAME_CHARACTERS: Final = re.compile(r"[A-Za-z0-9._-]*", re.ASCII)
 _MAX_HOST_LENGTH: Final = 253  # RFC 1035
 _MAX_PATH_BYTES: Final = 1024
 _MAX_PATTERN_LENGTH: Final = 120  # Keeps expanded temporary names below the usual limit of 255 bytes.
-_RFC_4716_BEGIN: Final = re.compile(r"-+ ?BEGIN SSH2 PUBLIC KEY ?-+")
-_MAX_KEY_LENGTH: Final = 16_384  # a 16 kbit RSA key has 2.7 KB of base64
 
 
 def check_host(value: str) -> str:
@@ -84,7 +74,7 @@ def check_suffix(value: str) -> str:
     """Require a non-empty, portable file name suffix."""
     if not value:
         raise ValueError("Enter the end of the name, such as .ready.")
-    return _check_pattern(value, "")
+    return check_pattern(value, "")
 
 
 def check_file_name(value: str) -> str:
@@ -101,7 +91,7 @@ def check_file_name(value: str) -> str:
         raise ValueError("Use only these placeholders: {key} {nnn} {yyyy} {yy} {mm} {dd} {hh} {mi} {ss} {unix}.")
     if len(set(parts)) < len(parts):
         raise ValueError("Use each placeholder only once. {mm} is the month and {mi} is the minute.")
-    _check_pattern(example, "")
+    check_pattern(example, "")
     return value
 
 
@@ -118,26 +108,7 @@ def check_time_zone(value: str) -> str:
     return value
 
 
-def check_temporary_name(value: str) -> str:
-    """Validate the pattern for temporary file names. It must contain {name} once, plus a prefix or suffix."""
-    if value == "{name}":
-        raise ValueError("A temporary name must differ from the final name.")
-    return _check_pattern(value, "{name}")
-
-
-def check_acknowledgment_name(value: str) -> str:
-    """Validate the path pattern of an acknowledgment file. An empty value is allowed.
-
-    The file name part of the path must contain {name} or {stem} exactly once.
-    """
-    if value:
-        folder, _, name = value.rpartition("/")
-        check_folder(folder)
-        _check_pattern(name, "{stem}" if "{stem}" in name else "{name}")
-    return value
-
-
-def _check_pattern(value: str, placeholder: str) -> str:
+def check_pattern(value: str, placeholder: str) -> str:
     """Validate a pattern for file names.
 
     If `placeholder` is not empty, the pattern must contain it exactly once. All other characters must be
@@ -170,63 +141,3 @@ def describe_character(character: str) -> str:
     """Return a character with its code point, such as “李” (U+674E)."""
     shown = f"“{character}” " if character.isprintable() else ""
     return f"{shown}(U+{ord(character):04X})"
-
-
-def split_host_keys(texts: object) -> object:
-    """Return one line per SSH host key in a list of texts, without the comment lines that ssh-keyscan prints.
-
-    A key in the RFC 4716 format, which spans several lines, is converted to the OpenSSH format.
-    """
-    if not isinstance(texts, list | tuple) or not all(isinstance(each, str) for each in texts):
-        return texts
-    keys = []
-    lines = (line.strip() for text in texts for line in text.splitlines() or [""])
-    for line in lines:
-        if _RFC_4716_BEGIN.fullmatch(line):
-            keys.append(_convert_rfc_4716(takewhile(lambda each: not each.startswith("----"), lines)))
-        elif not line.startswith("#"):
-            keys.append(line)
-    return keys
-
-
-def _convert_rfc_4716(lines: Iterable[str]) -> str:
-    """Convert the lines between a key's markers. Headers contain a colon, and a backslash continues them."""
-    body = "".join(line for line in "\n".join(lines).replace("\\\n", "").split("\n") if ":" not in line)
-    try:
-        blob = base64.b64decode(body, validate=True)
-    except ValueError:
-        raise ValueError("The key is damaged. Paste it whole, from BEGIN SSH2 PUBLIC KEY to END.") from None
-    key_type = blob[4 : 4 + int.from_bytes(blob[:4], "big")].decode(errors="replace")
-    return f"{key_type} {body}"
-
-
-def check_host_key(value: str) -> str:
-    """Validate an OpenSSH public key, and return only its type and Base64 text.
-
-    The key type must be in HOST_KEY_TYPES. Any host name or comment in `value` is dropped.
-    """
-    parts = value.split()
-    if len(parts) > 1 and parts[1].startswith(("ssh-", "ecdsa-")):
-        del parts[0]  # ssh-keyscan and known_hosts put the host name first.
-    if len(value) > _MAX_KEY_LENGTH or len(parts) < 2:  # noqa: PLR2004 - a type and a key
-        raise ValueError("Paste the server's public key: its type, a space, and its base64 text.")
-    if parts[0] not in HOST_KEY_TYPES:
-        raise ValueError(f"The key must be of type {', '.join(HOST_KEY_TYPES)}.")
-    name = parts[0].encode()
-    try:
-        blob = decode_host_key(" ".join(parts))
-    except binascii.Error:
-        blob = b""
-    if not blob.startswith(len(name).to_bytes(4, "big") + name):
-        raise ValueError("The base64 text does not hold a key of the type it names. Copy the whole line.")
-    return " ".join(parts[:2])
-
-
-def decode_host_key(value: str) -> bytes:
-    """Decode a public key from the OpenSSH text format ("<type> <base64>") to bytes."""
-    return base64.b64decode(value.split()[1], validate=True)
-
-
-def fingerprint(blob: bytes) -> str:
-    """Return a public key's fingerprint as ssh-keygen prints it."""
-    return "SHA256:" + base64.b64encode(hashlib.sha256(blob).digest()).decode().rstrip("=")

@@ -1,43 +1,125 @@
-"""Contract terms that identify the partner's SFTP server and our account on it."""
+"""The terms that say how files reach a partner: a union, tagged by `kind`, with one member per transport.
 
-from typing import Annotated
+Code outside a transport's package sees only the base class, so the type checker keeps it from reading other terms.
+"""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from importlib import import_module
+from typing import TYPE_CHECKING, ClassVar
 from uuid import UUID
 
-from pydantic import AfterValidator, BeforeValidator, Field
+from pydantic import Field
+from pydantic.fields import FieldInfo
 
-from exports.contracts import checks
-from exports.contracts.base import Folder, Line, Terms
+from exports.contracts.base import Line, Terms
+from exports.contracts.delivery import ControlFile
+from exports.states import TransportKind
 
-Host = Annotated[str, AfterValidator(checks.check_host)]
-HostKey = Annotated[str, AfterValidator(checks.check_host_key)]
+if TYPE_CHECKING:
+    from exports.contracts.contract import Contract
+
+
+@dataclass(frozen=True, slots=True)
+class ProofTerms:
+    """What verdicts and other shared code need to know about a transport's terms. The defaults promise nothing."""
+
+    has_reusable_name: bool = False
+    """Unrelated exports can publish under the same name, so files must arrive in order."""
+    overwrites: bool = False
+    """Each file may overwrite the previous file of the same name."""
+    control_files: tuple[ControlFile, ...] = ()
+    uses_temporary_files: bool = False
+    """A failed delivery may leave contacts behind at the partner."""
+    can_fence: bool = False
+    """A later attempt can keep an interrupted one from publishing, by removing its temporary files."""
+    can_check_files: bool = False
+    immediate_pickup: bool = False
+    accepted_is_delivered: bool = False
+    size_identifies: bool = False
+    response_hours: int | None = None
+    """How long the partner may take to acknowledge or reject a file, or None if it does neither."""
+    may_reject: bool = False
+    acknowledgment_completes: bool = False
 
 
 class ConnectionTerms(Terms):
-    """The server, account and folder to which files are sent."""
+    """The base class of each transport's terms. The names of terms must be unique among all transports."""
 
-    host: Host
-    """Host name or IP address of the partner's SFTP server."""
-    port: int = Field(22, ge=1, le=65_535)
-    """Usually 22."""
-    user: Line = Field(min_length=1)
-    """Our user name on the partner's server."""
-    credential_id: UUID | None = Field(None, title="Password or key")
-    """The stored password or private key. It is encrypted and kept outside the contract."""
-    host_keys: Annotated[tuple[HostKey, ...], BeforeValidator(checks.split_host_keys)] = Field(
-        min_length=1, max_length=10
-    )
-    """Public keys that identify the server. Add a new key before the partner switches to it."""
-    folder: Folder = Field(min_length=1)
-    """The folder in which the partner expects the files."""
+    method: ClassVar[str]
+    """Completes "The partner gets a file", such as "over SFTP"."""
+    server_terms: ClassVar[tuple[str, ...]] = ()
+    """The terms that decide where the credential is sent. A list among them may shrink without redirecting it."""
+
+    kind: TransportKind
     contact: Line = Field("", title="Contact at the partner")
     """Shown to operators when a problem needs the partner's help."""
-    test_writes_files: bool = Field(default=True, title="The connection test uploads files")
-    """Clear this if the partner processes every upload and has no test folder. The test then only authenticates."""
-    test_folder: Folder = ""
-    """The folder for the connection test's files. Leave empty to use the delivery folder."""
-    timeout_seconds: int = Field(60, ge=1, le=600, title="Response timeout (seconds)")
-    """How long to wait for one response from the server."""
+    deadline_seconds: int = Field(3_600, ge=10, le=86_400, title="Delivery deadline (seconds)")
+    """How long a delivery may take, including reconnections."""
+
+    @classmethod
+    def list_terms(cls) -> dict[str, FieldInfo]:
+        names = sorted(cls.model_fields, key=ConnectionTerms.model_fields.__contains__)
+        return {name: cls.model_fields[name] for name in names if name != "kind"}
+
+    @classmethod
+    def list_groups(cls) -> tuple[type[Terms], ...]:
+        """Return the group of terms on the editor's first step, followed by any that belong to "File and delivery"."""
+        return (cls,)
+
+    @property
+    def account(self) -> str:
+        """Who holds the delivered files. After a change of account, the partner may be someone else (I11)."""
+        return ""
+
+    @property
+    def location(self) -> str:
+        """The place within which file names must be unique. Contracts of any tenant that share it share sequences."""
+        return ""
+
+    @property
+    def place(self) -> str:
+        """The location, whatever the account. A replacement must go to the same place as its original (I8)."""
+        return self.location
+
+    @property
+    def address(self) -> str:
+        """Where files go, for display."""
+        return ""
+
+    @property
+    def server(self) -> dict[str, str | int] | None:
+        """The `host`, `port`, `user` and `folder` that receipts and messages name, or None if there is no server."""
+        return None
+
+    @property
+    def credential(self) -> UUID | None:
+        """The ID of the `DestinationSecret`. A transport that needs one keeps it in a term named `credential_id`."""
+        return None
+
+    def get_proof_terms(self, file_name: str) -> ProofTerms:  # noqa: ARG002
+        """Return what these terms mean for files whose names follow the pattern `file_name`."""
+        return ProofTerms()
+
+    def find_contract_conflicts(self, contract: "Contract") -> Iterator[tuple[str, str]]:  # noqa: ARG002
+        """Yield (term name, message) for each conflict between these terms and the rest of their contract."""
+        yield from ()
 
     def add_contact(self, message: str) -> str:
         """Return `message` followed by the partner's contact details, if the contract includes them."""
         return f"{message} Ask {self.contact}." if self.contact else message
+
+
+def get_terms_class(kind: str) -> type[ConnectionTerms]:
+    """Return the model of a `TransportKind`'s terms. Raise ValueError for an unknown kind."""
+    terms: type[ConnectionTerms] = import_module(f"exports.transports.{TransportKind(kind)}.terms").TERMS
+    return terms
+
+
+def parse_connection(value: object) -> ConnectionTerms:
+    """Validate a connection's terms with the model that their `kind` names."""
+    if isinstance(value, ConnectionTerms):
+        return value
+    if not isinstance(value, Mapping) or value.get("kind") not in list(TransportKind):
+        raise ValueError(f"The kind must be one of: {', '.join(TransportKind)}.")
+    return get_terms_class(value["kind"]).model_validate(value)

@@ -5,30 +5,34 @@ Each draft belongs to one user, so a proposal never contains another user's unsu
 
 import hashlib
 import json
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
-from functools import cache
-from typing import Any, Final
+from functools import cache, partial
+from typing import Any, get_origin
 
 from pydantic import TypeAdapter, ValidationError
+from pydantic.fields import FieldInfo
 from pydantic_core import to_jsonable_python
 
 from exports.contracts.base import Terms
-from exports.contracts.connection import ConnectionTerms
-from exports.contracts.contract import Contract, list_problems
-from exports.contracts.delivery import DeliveryTerms
+from exports.contracts.connection import get_terms_class
+from exports.contracts.contract import Contract, flatten, get_term, list_groups, list_problems
 from exports.contracts.file_format import FileTerms
 from exports.contracts.selection import SelectionTerms
 from exports.contracts.versions import Versions
 from exports.models import ContractDraft, Destination
 
-GROUPS: Final[tuple[type[Terms], ...]] = (ConnectionTerms, SelectionTerms, FileTerms, DeliveryTerms)
-DEFAULTS: Final = {
-    name: "" if info.is_required() else to_jsonable_python(info.default) for name, info in Contract.model_fields.items()
-} | {"host_keys": [], "columns": []}
-"""The terms of a blank contract, as JSON."""
 
-_SERVER_TERMS: Final = ("host", "port", "user", "host_keys")
+def get_defaults(kind: str) -> dict[str, Any]:
+    """Return the terms of a blank contract of a `TransportKind`, as flat JSON."""
+    terms = {name: info for group in list_groups(kind) for name, info in group.list_terms().items()}
+    return {name: _get_default(info) for name, info in terms.items()}
+
+
+def _get_default(info: FieldInfo) -> object:
+    if info.is_required():
+        return [] if get_origin(info.annotation) is tuple else ""
+    return to_jsonable_python(info.default)
 
 
 class Draft:
@@ -41,28 +45,30 @@ class Draft:
 
     def __init__(self, destination: Destination, author: str, versions: Versions) -> None:
         self._key: dict[str, Any] = {"destination": destination, "author": author}
-        self._versions = versions
-        self._base: dict[str, Any] = DEFAULTS | (versions.base.terms if versions.base else {})
+        self.destination = destination
+        self.versions = versions
+        self._defaults = get_defaults(destination.kind)
+        self._base: dict[str, Any] = self._defaults | flatten(versions.base.terms if versions.base else {})
         stored = ContractDraft.objects.filter(**self._key).first()
         self.record = stored or ContractDraft(**self._key, base_version=versions.latest_number)
         if not (stored or versions.base) and versions.latest and versions.latest.created_by == author:
             # The author of a declined first version corrects it instead of starting over.
-            self.record.changes = versions.latest.terms
+            self.record.changes = flatten(versions.latest.terms)
 
     @property
     def terms(self) -> dict[str, Any]:
-        """All terms of the contract as JSON, including the changes made in this draft."""
-        return {**self._base, **self.record.changes}
+        """All terms of the contract as flat JSON, including the changes made in this draft."""
+        return {**self._base, **self.record.changes, "kind": self.destination.kind}
 
     @property
     def is_outdated(self) -> bool:
         """Whether a new contract version was proposed after the draft was started."""
-        return bool(self.record.base_version != self._versions.latest_number)
+        return bool(self.record.base_version != self.versions.latest_number)
 
     @property
     def fingerprint(self) -> str:
         """A digest that changes whenever the draft or its base version changes."""
-        content = json.dumps([self._versions.latest_number, self.terms], sort_keys=True)
+        content = json.dumps([self.versions.latest_number, self.terms], sort_keys=True)
         return hashlib.sha256(content.encode()).hexdigest()
 
     def save(self, terms: Mapping[str, Any]) -> None:
@@ -71,11 +77,11 @@ class Draft:
         Any term missing from `terms` is reset to its default. If the credential has changed, the terms that
         identify the server are also saved, even if they are unchanged.
         """
-        values = {name: _normalize(name, terms.get(name, default)) for name, default in DEFAULTS.items()}
+        values = {name: _normalize(name, terms.get(name, default)) for name, default in self._defaults.items()}
         changes = {name: value for name, value in values.items() if value != self._base[name]}
         if "credential_id" in changes:
             # Pin the server's terms, so that another user's proposal cannot send the new credential elsewhere.
-            changes |= {name: values[name] for name in _SERVER_TERMS}
+            changes |= {name: values[name] for name in get_terms_class(self.destination.kind).server_terms}
         row = {"changes": changes, "credential_id": changes.get("credential_id")}
         self.record, _ = ContractDraft.objects.update_or_create(
             **self._key, defaults=row | {"base_version": self.record.base_version}
@@ -92,7 +98,8 @@ def find_problems(terms: Mapping[str, Any]) -> list[tuple[str, str]]:
     The contract's terms are divided into groups, and each group is first validated on its own. Rules that span
     several groups are checked only if all groups are valid.
     """
-    return _validate(GROUPS, terms) or _validate([Contract], terms)
+    groups = list_groups(terms["kind"])
+    return _validate([partial(_parse, group) for group in groups], terms) or _validate([Contract.from_flat], terms)
 
 
 def make_preview_contract(terms: Mapping[str, Any]) -> Contract:
@@ -108,11 +115,13 @@ def _parse(group: type[Terms], terms: Mapping[str, Any]) -> Terms:
     return group.model_validate({name: value for name, value in terms.items() if name in group.model_fields})
 
 
-def _validate(groups: Iterable[type[Terms]], terms: Mapping[str, Any]) -> list[tuple[str, str]]:
+def _validate(
+    parsers: Iterable[Callable[[Mapping[str, Any]], Terms]], terms: Mapping[str, Any]
+) -> list[tuple[str, str]]:
     problems: dict[str, list[str]] = {}
-    for group in groups:
+    for parse in parsers:
         try:
-            _parse(group, terms)
+            parse(terms)
         except ValidationError as error:
             problems |= list_problems(error)
     return [(path.partition(".")[0], message) for path, messages in problems.items() for message in messages]
@@ -130,4 +139,4 @@ def _normalize(name: str, value: object) -> object:
 
 @cache
 def _get_adapter(name: str) -> TypeAdapter[Any]:
-    return TypeAdapter(Contract.model_fields[name].rebuild_annotation())
+    return TypeAdapter(get_term(name).rebuild_annotation())

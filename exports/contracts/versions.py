@@ -9,7 +9,8 @@ from uuid import UUID
 
 from pydantic import ValidationError
 
-from exports.contracts.contract import Contract
+from exports.contracts.connection import get_terms_class
+from exports.contracts.contract import Contract, flatten
 from exports.models import ContractDecision, Destination, DestinationContract
 from exports.states import Approval
 
@@ -79,16 +80,21 @@ class Versions:
     def redirects_credential(self, terms: Mapping[str, Any]) -> bool:
         """Return whether using `terms` would send a stored credential to a different server or account.
 
-        Compare the host, port, user and host keys in `terms` with a contract version that uses the same
-        credential: the active version if possible, or else the earliest.
+        Compare the transport's `server_terms` with a contract version that uses the same credential: the active
+        version if possible, or else the earliest.
         """
-        credential_id = terms.get("credential_id")
-        with_credential = [version for version in self.all if version.terms.get("credential_id") == credential_id]
+        new = flatten(terms)
+        credential_id = new.get("credential_id")
+        with_credential = [each for each in self.all if str(each.credential_id) == credential_id]
         if credential_id is None or not with_credential:
             return False
-        trusted = (self.active if self.active and self.active in with_credential else with_credential[-1]).terms
-        is_same_account = all(terms[name] == trusted[name] for name in ("host", "port", "user"))
-        return not (is_same_account and set(terms["host_keys"]) <= set(trusted["host_keys"]))
+        trusted = flatten(
+            (self.active if self.active and self.active in with_credential else with_credential[-1]).terms
+        )
+        return not all(
+            set(new[name]) <= set(trusted[name]) if isinstance(new[name], list) else new[name] == trusted[name]
+            for name in get_terms_class(new["kind"]).server_terms
+        )
 
     def may_test(self, version: DestinationContract) -> bool:
         """Return whether a connection test is allowed for a contract version.

@@ -119,9 +119,9 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "api_client_tenants": insert("client_id tenant_id") | {"DELETE": ALL},
         "api_tokens": insert("digest prefix client_id approver_id request_id created_at expires_at used_at")
         | {"UPDATE": "used_at", "DELETE": ALL},
-        # A destination's tenant is immutable, because its exports belong to that tenant.
+        # A destination's tenant and kind are immutable, because its exports depend on them.
         "destinations": insert(
-            "id tenant_id name is_enabled archived_at active_contract_id polled_at responses_unread_since"
+            "id tenant_id name kind is_enabled archived_at active_contract_id polled_at responses_unread_since"
             " wake_requested_at"
         )
         | update("name is_enabled archived_at active_contract_id wake_requested_at"),

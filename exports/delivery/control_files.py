@@ -6,9 +6,10 @@ Their content depends only on the data file's metadata, so they can be recreated
 import hashlib
 from typing import assert_never
 
-from exports.contracts.contract import Contract
+from exports.contracts.connection import ProofTerms
 from exports.contracts.delivery import ControlContent
-from exports.delivery.facts import ExpectedFile
+from exports.delivery.evidence import LaterCheck, PartnerStatement, Published
+from exports.delivery.facts import Case, ExpectedFile
 
 
 def render_control_file(content: ControlContent, data: ExpectedFile) -> bytes:
@@ -27,10 +28,23 @@ def render_control_file(content: ControlContent, data: ExpectedFile) -> bytes:
             assert_never(content)
 
 
-def list_files(contract: Contract, data: ExpectedFile) -> tuple[ExpectedFile, ...]:
+def list_files(terms: ProofTerms, data: ExpectedFile) -> tuple[ExpectedFile, ...]:
     """Return every file of a delivery in the order of publishing: the data file, then its control files."""
     files = [data]
-    for control in contract.control_files:
+    for control in terms.control_files:
         content = render_control_file(control.content, data)
         files.append(ExpectedFile(control.get_name(data.name), len(content), hashlib.sha256(content).hexdigest()))
     return tuple(files)
+
+
+def are_control_files_missing(case: Case | None) -> bool:
+    """Return whether the partner's latest statement reports that a delivery's control files are missing.
+
+    The report is ignored in either of these cases:
+
+    - The control files were checked or published after the report.
+    - The delivery can no longer publish files, because a later export has fenced it.
+    """
+    records = case.evidence if case and not case.is_fenced else ()
+    relevant = [each for each in records if isinstance(each, PartnerStatement | Published | LaterCheck)]
+    return bool(relevant) and isinstance(relevant[-1], PartnerStatement) and relevant[-1].lacks_control_files

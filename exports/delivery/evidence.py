@@ -37,7 +37,7 @@ class Found(StrEnum):
 
 
 class Reply(StrEnum):
-    """The result of an SFTP request. `NOT_SENT` means that the request to publish a file was never sent."""
+    """The result of a request to a server. `NOT_SENT` means that the request to publish a file was never sent."""
 
     ACCEPTED = "accepted"
     REFUSED = "refused"
@@ -259,7 +259,7 @@ class PartnerStatement(ManualRecord):
 
 
 class AccessRevoked(ManualRecord):
-    """An evidence record stating that the SFTP credential of a delivery attempt was revoked.
+    """An evidence record stating that the credential of a delivery attempt was revoked.
 
     The attempt's worker might be stalled rather than dead. If the worker resumes, it cannot publish the file
     without the credential.

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from typing import Final, Self
 
-from exports.contracts.contract import Contract
+from exports.contracts.connection import ProofTerms
 from exports.delivery.evidence import (
     AboutToPublish,
     Acknowledged,
@@ -62,7 +62,7 @@ class Case:
         may_overwrite: Whether the partner has agreed to an overwrite.
     """
 
-    contract: Contract
+    terms: ProofTerms
     files: tuple[ExpectedFile, ...]
     evidence: Sequence[Evidence] = ()
     original: ExpectedFile | None = None
@@ -177,7 +177,7 @@ def read_facts(case: Case, expected: ExpectedFile) -> Facts:
         after = After.UNKNOWN
     # An overwrite with identical bytes changes nothing visible, so it needs the server's response and a read-back.
     is_read_back = any(is_same_file(each, expected, size_identifies=False) for each in observed)
-    if case.contract.overwrites and reply is Reply.ACCEPTED and is_read_back:
+    if case.terms.overwrites and reply is Reply.ACCEPTED and is_read_back:
         after = After.OURS_BY_CONTENT
     findings = [
         each.files[expected.name]
@@ -192,8 +192,8 @@ def read_facts(case: Case, expected: ExpectedFile) -> Facts:
         after=after,
         temporary=_read_temporary(results, is_direct_and_unsent=directly and reply is Reply.NOT_SENT),
         checked_in_time=bool(published) and published[-1].seconds <= MAX_CHECK_DELAY_SECONDS,
-        accepted_is_delivered=case.contract.accepted_is_delivered,
-        immediate_pickup=case.contract.immediate_pickup,
+        accepted_is_delivered=case.terms.accepted_is_delivered,
+        immediate_pickup=case.terms.immediate_pickup,
         # The record exists only if the delivery was identified, so a file without a hash needs no more than its size.
         found_by_replacement=any(is_same_file(each, expected, size_identifies=True) for each in findings),
     )
@@ -205,7 +205,7 @@ def _may_be_from_replacement(case: Case, after: After) -> bool:
     This is possible if the original export and its replacement have files with the same name, and the
     same size or content.
     """
-    if case.contract.has_reusable_name:
+    if case.terms.has_reusable_name:
         return False
     data = case.files[0]
     if after is After.OURS_BY_SIZE:
@@ -221,7 +221,7 @@ def _discount_after_fence(case: Case) -> Iterator[Evidence]:
     proves nothing, because the later export may have published it.
     """
     unknown = StatResult(found=Found.NO_RESPONSE)
-    is_reusable = case.contract.has_reusable_name
+    is_reusable = case.terms.has_reusable_name
     discounted = {"temporary": unknown, "after": unknown} if is_reusable else {"temporary": unknown}
     is_fenced = False
     for record in case.evidence:
@@ -323,6 +323,6 @@ def find_acknowledgments(case: Case, binding: Binding) -> list[Acknowledged]:
     The `binding` argument specifies which delivery. For example, `Binding.ATTEMPT` means the delivery made
     by the current attempt. The list is empty if the contract defines no acknowledgment or rejection files.
     """
-    if not (case.contract.acknowledgment_name or case.contract.rejection_name):
+    if case.terms.response_hours is None:
         return []
     return [each for each in case.evidence if isinstance(each, Acknowledged) and each.binding is binding]

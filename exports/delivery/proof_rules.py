@@ -285,7 +285,7 @@ def find_obstacle(case: Case, found: Mapping[str, StatResult]) -> NotPublishedRe
         return NotPublishedReason.ORIGINAL_DELIVERED
     data = found.get(case.files[0].name)
     original = case.original
-    if data and original and is_same_file(data, original, size_identifies=case.contract.size_identifies):
+    if data and original and is_same_file(data, original, size_identifies=case.terms.size_identifies):
         return NotPublishedReason.ORIGINAL_DELIVERED
     is_taken = any(each.found is Found.PRESENT for each in found.values())
     return NotPublishedReason.NAME_TAKEN if is_taken and not case.may_overwrite else None
@@ -341,7 +341,7 @@ def _evaluate_denial(case: Case, observed: Verdict) -> Verdict:
     The partner's report is accepted only if both of these conditions are met:
 
     - All other evidence is readable, and none of it contradicts the report.
-    - The SFTP credential that was used for the delivery has been revoked.
+    - The credential that was used for the delivery has been revoked.
     """
     if observed.conclusion is Conclusion.COMPLETED:
         return replace(UNPROVEN, reason=f"The partner says that it has no file, but: {observed.reason}")
@@ -361,7 +361,7 @@ def _identifies(case: Case, statement: PartnerStatement) -> bool:
     the same name.
     """
     described = StatResult(found=Found.PRESENT, size=statement.size, sha256=statement.sha256)
-    agreed = case.contract.size_identifies
+    agreed = case.terms.size_identifies
     others = filter(None, (case.original, *case.namesakes))
     same = any(is_same_file(described, other, size_identifies=agreed) for other in others)
     return is_same_file(described, case.files[0], size_identifies=agreed) and not same
@@ -384,7 +384,7 @@ def _may_conclude(evaluator: Evaluator, verdict: Verdict, case: Case) -> bool:
             return verdict.proof is Proof.NOT_PUBLISHED or (completed and verdict.proof is not Proof.STATEMENT)
         case Evaluator.ACKNOWLEDGER:
             # Both proofs imply Completed.
-            return case.contract.acknowledgment_completes and verdict.proof in {Proof.ACKNOWLEDGMENT, Proof.CONTENT}
+            return case.terms.acknowledgment_completes and verdict.proof in {Proof.ACKNOWLEDGMENT, Proof.CONTENT}
         case Evaluator.USER:
             return completed or verdict.conclusion is Conclusion.NOT_DELIVERED
         case _:

@@ -37,7 +37,7 @@ def list_choices(old: Contract | None, new: Contract) -> tuple[BaselineChoice, .
         return ()
     if not _has_same_key(old, new):
         return (BaselineChoice.NEW_LIST,)
-    if (old.account, old.folder) != (new.account, new.folder):
+    if (old.connection.account, old.connection.location) != (new.connection.account, new.connection.location):
         return (BaselineChoice.SAME_LIST, BaselineChoice.NEW_LIST)
     return ()
 

@@ -371,6 +371,7 @@ class Migration(migrations.Migration):
                 ("id", models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False, serialize=False)),
                 ("tenant", models.ForeignKey("exports.tenant", models.PROTECT, related_name="destinations")),
                 ("name", models.CharField(max_length=200)),
+                ("kind", models.TextField(default="sftp", editable=False)),
                 ("is_enabled", models.BooleanField(default=True)),
                 ("archived_at", models.DateTimeField(null=True, editable=False)),
                 ("polled_at", models.DateTimeField(null=True, editable=False)),

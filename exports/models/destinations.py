@@ -6,7 +6,7 @@ from django.db import models
 
 from exports.models.base import ClockTimestamp
 from exports.models.tenants import Tenant
-from exports.states import Approval
+from exports.states import Approval, TransportKind
 
 
 class Destination(models.Model):
@@ -19,6 +19,8 @@ class Destination(models.Model):
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
     tenant = models.ForeignKey(Tenant, on_delete=models.PROTECT, related_name="destinations")
     name = models.CharField(max_length=200)
+    kind = models.TextField(default=TransportKind.SFTP.value, editable=False)
+    """The `TransportKind` of all its contract versions. No role can change it."""
     is_enabled = models.BooleanField(default=True)
     archived_at = models.DateTimeField(null=True, editable=False)
     """When the partnership was ended. An archived destination has no credentials, and stays disabled."""
@@ -50,7 +52,7 @@ class Destination(models.Model):
 
 
 class DestinationSecret(models.Model):
-    """An encrypted SFTP credential. Only the worker and acknowledger roles can read the ciphertext."""
+    """An encrypted credential. Only the worker and acknowledger roles can read the ciphertext."""
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
     destination = models.ForeignKey(Destination, on_delete=models.PROTECT, related_name="secrets")

@@ -169,7 +169,7 @@ class PrivacyNotice(models.Model):
     destination = models.ForeignKey("exports.Destination", on_delete=models.PROTECT, related_name="+")
     export_ids = ArrayField(models.UUIDField())
     account = models.TextField(default="")
-    """The partner's account that received those exports, as in `Contract.account_name`."""
+    """The partner's account that received those exports, as in `ConnectionTerms.account`."""
     contact_ids = ArrayField(models.BigIntegerField(), db_default=[])
     """The confirmed contacts that the notice names. A contact that is confirmed later gets another notice."""
     created_at = models.DateTimeField(db_default=ClockTimestamp())

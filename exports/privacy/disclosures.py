@@ -8,7 +8,6 @@ from dataclasses import dataclass, replace
 from typing import Final
 from uuid import UUID
 
-from exports.contracts.delivery import Publishing
 from exports.contracts.selection import Column
 from exports.contracts.versions import find_contract
 from exports.models import DestinationContract, ExportJob, PrivacyRequest
@@ -56,7 +55,7 @@ class Disclosure:
     def account(self) -> str:
         """The account to which the file was sent, or an empty string if the contract can no longer be read."""
         contract = find_contract(self.contract.id)
-        return contract.account_name if contract else ""
+        return contract.connection.account if contract else ""
 
     @property
     def columns(self) -> list[Column]:
@@ -79,10 +78,15 @@ def find_disclosures(tenant_id: UUID, contact_ids: Sequence[int]) -> list[Disclo
             contracts[contract_id],
             revision,
             contacts,
-            is_left_behind=lacks_clean_up and contracts[contract_id].terms["publishing"] == Publishing.RENAME,
+            is_left_behind=lacks_clean_up and _may_leave_files(contract_id),
         )
         for job_id, contract_id, revision, contacts, lacks_clean_up in files
     ]
+
+
+def _may_leave_files(contract_id: UUID) -> bool:
+    contract = find_contract(contract_id)
+    return contract is None or contract.proof.uses_temporary_files
 
 
 def find_confirmed_disclosures(request: PrivacyRequest, numbers: Collection[int] | None = None) -> list[Disclosure]:

@@ -1,7 +1,7 @@
 """Sends privacy notices to partners (GDPR article 19).
 
 A notice informs a partner that a person has objected to the use of their data, or that their data has
-been erased. The contract specifies whether a notice is sent by email, webhook or SFTP. Each notice is
+been erased. The contract specifies whether a notice is sent by email, webhook or as a file. Each notice is
 sent at least once.
 """
 
@@ -12,16 +12,14 @@ import logging
 from dataclasses import dataclass
 from datetime import timedelta
 from typing import Any, Final
-from uuid import UUID, uuid4
+from uuid import UUID
 
 from django.core.mail import EmailMessage
 from django.db.models import QuerySet
 
 from exports.contracts.contract import Contract
-from exports.contracts.delivery import Publishing
 from exports.contracts.file_format import Compression
 from exports.contracts.versions import find_contract, load_versions
-from exports.delivery.evidence import Reply, ServerResponse
 from exports.errors import ExportError, describe_internal_error, redact
 from exports.files.baseline import resend_keys
 from exports.files.packing import pack
@@ -34,9 +32,7 @@ from exports.privacy.disclosures import find_confirmed_disclosures
 from exports.privacy.identifiers import Identifiers, find_identifiers
 from exports.queries.rewinds import find_open_rewind
 from exports.support.printable import make_printable
-from exports.transports.sftp.connections import open_session
-from exports.transports.sftp.session import SftpSession
-from exports.transports.sftp.temporary_files import make_temporary_name
+from exports.transports.base import get_transport
 
 logger = logging.getLogger(__name__)
 
@@ -47,7 +43,6 @@ The lease is longer than the maximum time needed to send a notice. Two workers t
 notice concurrently.
 """
 RETRY_AFTER: Final = timedelta(hours=1)
-SFTP_DEADLINE_SECONDS: Final = 60.0
 MAX_FILE_NAMES: Final = 20
 
 
@@ -171,7 +166,7 @@ def _send(notice: PrivacyNotice, content: Content) -> str:
     if contract.notices_to.startswith("/"):
         if notice.destination.archived_at:
             raise NoticeError("The partner is archived, so the notice cannot be uploaded. Contact the partner.")
-        _upload(contract, name, body)
+        get_transport(contract).put_notice(name, body)
     elif "://" in contract.notices_to:
         _post(notice, contract, body)
     else:
@@ -189,7 +184,7 @@ def _find_contract(notice: PrivacyNotice) -> Contract:
     A later account may belong to someone who never had the person, so its terms are not used (invariant I11).
     """
     approved = [find_contract(each.id) for each in load_versions(notice.destination).approved]
-    contract = next((each for each in approved if each and each.account_name == notice.account), None)
+    contract = next((each for each in approved if each and each.connection.account == notice.account), None)
     if contract is not None and contract.notices_to:
         return contract
     if contract is not None and contract is approved[0]:
@@ -200,35 +195,6 @@ def _find_contract(notice: PrivacyNotice) -> Contract:
 def _serialize(notice: PrivacyNotice, data: dict[str, Any]) -> bytes:
     event = {"type": f"person.{notice.request.kind}", "timestamp": notice.created_at.isoformat(), "data": data}
     return json.dumps(event).encode()
-
-
-def _upload(contract: Contract, name: str, body: bytes) -> None:
-    """Publish a notice in the partner's folder for notices, by the same method as the contract's files."""
-    session = open_session(contract.model_copy(update={"folder": contract.notices_to}))
-    try:
-        session.set_deadline(SFTP_DEADLINE_SECONDS)
-        if contract.publishing is Publishing.DIRECT:
-            response = session.put(name, "", io.BytesIO(body), len(body), replace=True)
-        else:
-            response = _upload_and_rename(session, contract, name, body)
-        if response.reply is not Reply.ACCEPTED:
-            raise NoticeError(f"The partner's server did not accept the file: {response.text}")
-    finally:
-        session.close()
-
-
-def _upload_and_rename(session: SftpSession, contract: Contract, name: str, body: bytes) -> ServerResponse:
-    temporary = make_temporary_name(contract, name, uuid4(), 1)
-    response = session.put(temporary, contract.temporary_folder, io.BytesIO(body), len(body), replace=True)
-    if response.reply is Reply.ACCEPTED:
-        response = session.rename(temporary, name)
-    if response.reply is Reply.ACCEPTED:
-        return response
-    if contract.may_remove:
-        session.remove(temporary, contract.temporary_folder)
-    # An earlier try may have published the notice. Most servers refuse to rename over it.
-    found = session.stat_many([name])[name]
-    return ServerResponse(reply=Reply.ACCEPTED) if found.size == len(body) else response
 
 
 def _post(notice: PrivacyNotice, contract: Contract, body: bytes) -> None:

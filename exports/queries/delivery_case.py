@@ -7,6 +7,7 @@ from uuid import UUID
 
 from django.db.models import QuerySet
 
+from exports.contracts.connection import ProofTerms
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import ControlContent
 from exports.contracts.versions import find_contract
@@ -56,9 +57,9 @@ def load_cases(jobs: Sequence[ExportJob]) -> dict[UUID, Case | None]:
         contract = find_contract(contract_ids.get((job.id, job.attempt_id)))
         cases[job.id] = None
         if file is not None and contract is not None:
-            case = build_case(job, contract, file, tuple(map(decode, evidence)))
-            if contract.has_reusable_name:
-                others = find_same_name_exports(job, contract).distinct("expected_file_sha256")
+            case = build_case(job, contract.proof, file, tuple(map(decode, evidence)))
+            if case.terms.has_reusable_name:
+                others = find_same_name_exports(job, contract.connection.location).distinct("expected_file_sha256")
                 case = replace(case, namesakes=tuple(filter(None, map(read_expected_file, others))))
             elif job.id in replacements:
                 case = replace(case, namesakes=(replacements[job.id],))
@@ -76,34 +77,34 @@ def _load_replacement_files(jobs: Sequence[ExportJob]) -> dict[UUID | None, Expe
     return {each.replaces_job_id: file for each in replacements if (file := read_expected_file(each))}
 
 
-def find_same_name_exports(job: ExportJob, contract: Contract) -> QuerySet[ExportJob]:
+def find_same_name_exports(job: ExportJob, location: str) -> QuerySet[ExportJob]:
     """Return the other exports that were authorized to deliver under the same file name as `job`.
 
-    The search covers every destination that has ever used the location of `contract`.
+    The search covers every destination that has ever used `location`.
     """
-    sharing = DestinationContract.objects.filter(location=contract.location)
+    sharing = DestinationContract.objects.filter(location=location)
     jobs = ExportJob.objects.filter(destination_id__in=sharing.values("destination_id"))
     return jobs.filter(expected_file_name=job.expected_file_name).exclude(id=job.id)
 
 
-def build_case(job: ExportJob, contract: Contract, file: ExpectedFile, evidence: tuple[Evidence, ...] = ()) -> Case:
+def build_case(job: ExportJob, terms: ProofTerms, file: ExpectedFile, evidence: tuple[Evidence, ...] = ()) -> Case:
     """Build a `Case` that contains the facts needed to determine whether `file` was delivered.
 
     If `job` is a replacement, the `Case` also includes the original export's file and whether the partner
     acknowledged that file.
     """
-    if file.rows is None and any(control.content is ControlContent.ROW_COUNT for control in contract.control_files):
+    if file.rows is None and any(control.content is ControlContent.ROW_COUNT for control in terms.control_files):
         file = replace(file, rows=AuthorizedFile.objects.get(pk=str(job.attempt_id)).rows)
     original = None
     if job.replaces_job_id is not None:
         original = ExportJob.objects.get(id=job.replaces_job_id, tenant_id=job.tenant_id)
     return Case(
-        contract=contract,
-        files=list_files(contract, file),
+        terms=terms,
+        files=list_files(terms, file),
         evidence=evidence,
         original=read_expected_file(original) if original else None,
         original_acknowledged=original is not None and any(map(_is_acknowledgment, load_evidence(original))),
-        may_overwrite=job.overwrite_agreement_ref is not None or contract.overwrites,
+        may_overwrite=job.overwrite_agreement_ref is not None or terms.overwrites,
     )
 
 
@@ -139,6 +140,13 @@ def load_contract(job: ExportJob) -> Contract | None:
         return None
     claimed = ExportAttemptEvent.objects.filter(job_id=job.id, attempt_id=job.attempt_id, kind=EventKind.CLAIMED)
     return find_contract(claimed.values_list("contract_id", flat=True).first())
+
+
+def load_contracts(jobs: Sequence[ExportJob]) -> dict[UUID, Contract | None]:
+    """Map each export's ID to the result of `load_contract()`, in one query."""
+    claims = ExportAttemptEvent.objects.filter(job_id__in=[job.id for job in jobs], kind=EventKind.CLAIMED)
+    versions = dict(claims.values_list("attempt_id", "contract_id"))
+    return {job.id: find_contract(versions.get(job.get_attempt_id())) for job in jobs}
 
 
 def load_evidence(job: ExportJob) -> tuple[Evidence, ...]:

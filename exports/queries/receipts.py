@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, Final
 from django.utils import timezone
 from rest_framework import serializers
 
+from exports.contracts.versions import find_contract
 from exports.delivery.evidence import AboutToPublish
 from exports.models import ExportAttemptEvent
 from exports.queries.evidence_text import (
@@ -49,12 +50,12 @@ class ReceiptFileSerializer(_Serializer):
 
 
 class ReceiptServerSerializer(_Serializer):
-    """The partner's SFTP server."""
+    """The partner's server."""
 
-    host = serializers.CharField(source="terms.host")
-    port = serializers.IntegerField(source="terms.port")
-    user = serializers.CharField(source="terms.user")
-    folder = serializers.CharField(source="terms.folder")
+    host = serializers.CharField()
+    port = serializers.IntegerField()
+    user = serializers.CharField()
+    folder = serializers.CharField()
     host_keys = serializers.ListField(
         child=serializers.CharField(),
         help_text="The host keys that the server presented during publishing. Empty if publishing never began.",
@@ -154,11 +155,12 @@ def build_receipt(history: History, format_outcome: EventFormatter = format_deta
 
 
 def _describe_server(history: History) -> dict[str, Any] | None:
-    if history.contract_version is None:
+    contract = find_contract(history.contract_version.id) if history.contract_version else None
+    if contract is None or contract.connection.server is None:
         return None
     records = history.evidence.values()
     host_keys = [record.host_key for record in records if isinstance(record, AboutToPublish) and record.host_key]
-    return {"terms": history.contract_version.terms, "host_keys": list(dict.fromkeys(host_keys))}
+    return {**contract.connection.server, "host_keys": list(dict.fromkeys(host_keys))}
 
 
 def _list_decisions(history: History, format_outcome: EventFormatter) -> list[dict[str, Any]]:

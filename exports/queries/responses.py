@@ -2,6 +2,7 @@
 
 from collections import defaultdict
 from datetime import datetime, timedelta
+from typing import Final
 from uuid import UUID
 
 from django.db.models import Exists, OuterRef, Q, QuerySet
@@ -9,6 +10,9 @@ from django.db.models import Exists, OuterRef, Q, QuerySet
 from exports.models import DestinationContract, ExportAttemptEvent, ExportJob
 from exports.models.base import EvidenceJSON
 from exports.states import EventKind, Status
+
+COLLECTOR: Final = "rule:acknowledgment"
+"""The `observed_by` of a response, and the `reconciled_by` of an export that a response has completed."""
 
 
 def find_awaiting_response(destination_id: UUID, since: datetime) -> QuerySet[ExportJob]:

@@ -26,7 +26,7 @@ from exports import metrics, sql
 from exports.conf import get_settings
 from exports.contracts.versions import find_contract
 from exports.files.safety import Finding
-from exports.leases import earliest, time_until
+from exports.leases import earliest, get_retry_delay, time_until
 from exports.models import Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
 from exports.states import HoldCause, Status
@@ -34,6 +34,16 @@ from exports.support.failpoints import failpoint
 
 logger = logging.getLogger(__name__)
 
+MIN_RETRY_DELAY: Final = timedelta(seconds=15)
+"""The minimum delay before retrying the connection to an unreachable partner.
+
+The delay grows during an outage: it is a quarter of the outage's duration so far.
+"""
+MAX_RETRY_DELAY: Final = timedelta(seconds=45)
+"""The longest delay before an unreachable destination is retried.
+
+The delay is short so that waiting exports are delivered within a minute after the server is back online.
+"""
 HOLD_SECONDS: Final = {HoldCause.REFUSED: 40.0}
 """Maps a hold's cause to the number of seconds after which the hold expires.
 
@@ -92,6 +102,22 @@ def hold_destination(
         for_seconds=HOLD_SECONDS.get(cause),
         has_new_host_key=has_new_host_key,
     )
+
+
+def plan_retry(outage: Hold, now: datetime, max_delay: timedelta = MAX_RETRY_DELAY) -> None:
+    """Set when the server of an `Unreachable` hold is polled next."""
+    delay = get_retry_delay((now - outage.created_at) / 4, MIN_RETRY_DELAY, max_delay)
+    Hold.objects.filter(id=outage.id).update(retry_at=ClockTimestamp() + delay)
+
+
+def find_uncollected_holds() -> QuerySet[Hold]:
+    return Hold.objects.filter(cause=HoldCause.UNCOLLECTED, ended_at=None)
+
+
+def find_waiting_exports(destination_id: UUID | OuterRef) -> QuerySet[ExportJob]:
+    """Return a partner's exports that are waiting for a file name to become free, oldest first."""
+    jobs = ExportJob.objects.filter(id__in=find_uncollected_holds().values("job_id"))
+    return jobs.filter(destination_id=destination_id).order_by("created_at")
 
 
 def hold_full(destination_id: UUID, created_by: str) -> None:

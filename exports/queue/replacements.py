@@ -27,7 +27,7 @@ def find_replacement_conflict(job: ExportJob, contract: Contract, *, overwrites:
     """
     if contract.is_sequential:
         return SEQUENTIAL
-    if overwrites and contract.control_files:
+    if overwrites and contract.proof.control_files:
         return OVERWRITES_CONTROL_FILES
     authorized = ExportJob.objects.authorized_for_key(job.original_id)
     claims = ExportAttemptEvent.objects.filter(
@@ -39,7 +39,7 @@ def find_replacement_conflict(job: ExportJob, contract: Contract, *, overwrites:
             return UNREADABLE
         if earlier.is_sequential:
             return SEQUENTIAL
-        if earlier.place != contract.place:
+        if earlier.connection.place != contract.connection.place:
             return MOVED
         if (earlier.compression, bool(earlier.pgp_keys)) != (contract.compression, bool(contract.pgp_keys)):
             return REPACKAGED

@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from datetime import datetime
 from functools import cached_property, partial
-from typing import TypeVar
+from typing import TypeVar, assert_never
 from uuid import UUID
 
 from django.db import DatabaseError, InterfaceError
@@ -13,17 +13,19 @@ from django.db import DatabaseError, InterfaceError
 from exports import metrics
 from exports.contracts.contract import Contract
 from exports.database.lost_response import retry_idempotent
-from exports.delivery.evidence import AboutToPublish, Evidence, Interrupted, encode
+from exports.delivery.evidence import AboutToPublish, Evidence, encode
+from exports.delivery.proof_rules import Conclusion, Verdict
+from exports.errors import PartnerUnavailableError
 from exports.files.names import find_file_time, reserve_name
+from exports.files.spool import ExportFile
 from exports.models import ExportAttemptEvent, ExportJob, Selection
 from exports.queue.holds import end_refused_hold, hold_destination, wake_next
-from exports.states import HoldCause, PublishingResult
+from exports.states import FailureReason, HoldCause, PublishingResult, Status
 from exports.support.stop_signal import StopReason, StopSignal
-from exports.transports.sftp.client.connection import ConnectError, ConnectFailure
 from exports.worker.lease_renewer import HeldLease
 from exports.worker.process import WorkerProcess
 from exports.worker.progress import ProgressTracker
-from exports.worker.writes import AttemptWrites
+from exports.worker.writes import AttemptWrites, FinalWriteResult
 
 logger = logging.getLogger(__name__)
 
@@ -31,7 +33,7 @@ T = TypeVar("T")
 
 
 class Attempt:
-    """One worker's attempt to run an export. Implements `DeliveryRecorder`.
+    """One worker's attempt to run an export. It is also what a transport uses to record a delivery.
 
     From start to finish, the attempt uses the contract version that was active when the export was claimed.
     """
@@ -119,12 +121,12 @@ class Attempt:
 
     def append(self, record: Evidence) -> None:
         """Store an evidence record about this attempt's delivery."""
-        if isinstance(record, Interrupted):
-            metrics.sftp_errors.labels(record.step, "interrupted").inc()
         self.writes.append(encode(record))
 
     def record_intent(self, record: AboutToPublish, *, sends_contacts: bool) -> PublishingResult:
-        return self.writes.record_intent(encode(record), self.contract.deadline_seconds, sends_contacts=sends_contacts)
+        """Run `record_publishing`. Only `RECORDED` allows the files to be published."""
+        deadline_seconds = self.contract.connection.deadline_seconds
+        return self.writes.record_intent(encode(record), deadline_seconds, sends_contacts=sends_contacts)
 
     def append_to_original(self, record: Evidence) -> None:
         """Store an evidence record about the delivery of the export that this one replaces."""
@@ -138,12 +140,41 @@ class Attempt:
             )
         )
 
+    def finish(self, file: ExportFile, verdict: Verdict, evidence: Evidence | None) -> None:
+        """Record the outcome of the delivery, together with its last evidence.
+
+        If the outcome is unknown and the worker's shutdown grace period has ended, store only the evidence. The
+        recovery job then determines the outcome later.
+        """
+        metrics.verdicts.labels(verdict.conclusion, verdict.proof).inc()
+        if verdict.conclusion is Conclusion.COMPLETED:
+            metrics.delivered_bytes.inc(file.bytes)
+        if verdict.conclusion is Conclusion.OUTCOME_UNKNOWN and self.worker.drain.is_over:
+            logger.info("delivery_left_to_recovery")
+            if evidence is not None:
+                self.append(evidence)
+            return
+        status, reason = _get_status(verdict.conclusion)
+        last = None if evidence is None else encode(evidence)
+        written = self.writes.finish_delivery(status, reason, verdict.reason, last)
+        logger.info("delivery_ended", extra={"outcome": status, "proof": verdict.proof, "written": written})
+
+    def release(self) -> None:
+        """End this attempt by releasing its lease, so that the recovery job requeues the export.
+
+        The attempt does not count toward the attempt limit. If a cancellation was requested, the export is
+        marked as `Stopped` instead of being queued.
+        """
+        self.lease.finish()
+        if self.writes.finish_stopped("before delivery") is not FinalWriteResult.APPLIED:
+            self.writes.return_lease()
+
     def hold(self, cause: HoldCause, message: str, *, has_new_host_key: bool = False) -> None:
         """Put the partner's exports on hold, with `message` as the reason.
 
         If the contract includes the partner's contact details, append them to the reason.
         """
-        reason = self.contract.add_contact(message)
+        reason = self.contract.connection.add_contact(message)
         logger.warning("destination_held", extra={"cause": cause, "detail": message})
         self._write_hold(
             lambda: hold_destination(
@@ -151,13 +182,12 @@ class Attempt:
             )
         )
 
-    def hold_unreachable(self, error: Exception) -> None:
+    def hold_unreachable(self, error: PartnerUnavailableError) -> None:
         """Put the partner's exports on hold because the partner's server is unreachable.
 
         The server is then polled periodically. The hold ends when the server works again.
         """
-        has_new_host_key = isinstance(error, ConnectError) and error.kind is ConnectFailure.HOST_KEY
-        self.hold(HoldCause.UNREACHABLE, str(error), has_new_host_key=has_new_host_key)
+        self.hold(HoldCause.UNREACHABLE, str(error), has_new_host_key=error.has_new_host_key)
 
     def end_hold(self) -> None:
         """End the partner's `Refused` hold, if there is one.
@@ -180,3 +210,15 @@ class Attempt:
             self.write_idempotent(write)
         except (DatabaseError, InterfaceError):
             logger.exception("hold_write_failed")
+
+
+def _get_status(conclusion: Conclusion) -> tuple[Status, FailureReason | None]:
+    match conclusion:
+        case Conclusion.COMPLETED:
+            return Status.COMPLETED, None
+        case Conclusion.OUTCOME_UNKNOWN:
+            return Status.OUTCOME_UNKNOWN, None
+        case Conclusion.NOT_DELIVERED | Conclusion.FINAL_NAME_OCCUPIED | Conclusion.ORIGINAL_DELIVERED:
+            return Status.FAILED, FailureReason(conclusion.value)
+        case never:
+            assert_never(never)

@@ -1,6 +1,6 @@
 """The steps of an export attempt that come before the upload.
 
-The worker builds the file, runs the safety checks, connects to the partner's server and authorizes the
+The worker builds the file, runs the safety checks, lets the transport prepare, and authorizes the
 delivery. None of these steps sends contact data. If a step fails, the worker can therefore record the
 failure with a single conditional database write. An attempt that has lost its lease does not write to
 the export's row.
@@ -12,30 +12,20 @@ from functools import partial
 from typing import Final, assert_never
 
 from exports import metrics
-from exports.delivery.evidence import Found, NotPublished, NotPublishedReason
-from exports.delivery.facts import ExpectedFile
-from exports.errors import BuildInterruptedError, BuildStoppedError, ExportBuildError
+from exports.delivery.evidence import NotPublished, NotPublishedReason
+from exports.errors import BuildInterruptedError, BuildStoppedError, ExportBuildError, PartnerUnavailableError
 from exports.files.builder import build
 from exports.files.selections import get_conditions, get_rule
 from exports.files.spool import ExportFile
-from exports.queries.delivery_case import add_earlier_files, build_case
-from exports.queue.holds import hold_for_review, hold_uncollected
-from exports.states import Authorization, FailureReason, HoldCause
+from exports.queue.holds import hold_for_review
+from exports.states import Authorization, FailureReason
 from exports.support.failpoints import failpoint
 from exports.support.stop_signal import StopReason
-from exports.transports.sftp.client.connection import ConnectError
-from exports.transports.sftp.connections import SessionPool
-from exports.transports.sftp.contract_overlaps import find_overlap, was_approved_untested
-from exports.transports.sftp.fencing import begin_fencing
-from exports.transports.sftp.preflight import PartnerRefusedError
-from exports.transports.sftp.publishing import PartnerDelivery
-from exports.transports.sftp.reused_names import stat_final_names
-from exports.transports.sftp.session import SftpSession
+from exports.transports.base import Delivery, get_transport
 from exports.worker.attempt import Attempt
 from exports.worker.contact_bitmap import record_piece, split_bitmap
 from exports.worker.file_checks import find_unaccepted_findings
 from exports.worker.progress import Phase
-from exports.worker.writes import FinalWriteResult
 
 logger = logging.getLogger(__name__)
 
@@ -49,42 +39,43 @@ _REBUILD_CAUSES: Final = {
 
 @dataclass(frozen=True, slots=True)
 class Prepared:
-    """An export that is ready to send: its local file, and the `PartnerDelivery` that will upload the file.
+    """An export that is ready to send: its local file, and the `Delivery` that will hand it over.
 
     The delivery has already been authorized.
     """
 
     file: ExportFile
-    delivery: PartnerDelivery
+    delivery: Delivery
 
 
 def prepare(attempt: Attempt) -> Prepared | None:
-    """Build the export file, connect to the partner's server and authorize the delivery.
+    """Build the export file, let the transport prepare, and authorize the delivery.
 
     Return None if the delivery is not authorized. In that case, the attempt has either ended or been left to the
     recovery job.
     """
     file: ExportFile | None = None
-    delivery: PartnerDelivery | None = None
+    delivery: Delivery | None = None
     is_authorized = False
+    transport = get_transport(attempt.contract)
     try:
-        if _hold_if_overlapping(attempt) or _hold_if_name_taken(attempt):
+        if not transport.is_ready(attempt):
             return None
         file = _build(attempt)
         failpoint("build.after")  # Placed after the assignment, so that `finally` deletes the file.
         if not _hold_if_unsafe(attempt, file):
-            delivery = _plan_delivery(attempt, file)
-            is_authorized = _run_preflight(attempt, delivery) and _authorize(attempt, file)
+            delivery = transport.start(attempt, file)
+            is_authorized = delivery.prepare() and _authorize(attempt, file)
     except BuildStoppedError:
         _end_stopped(attempt)
     except BuildInterruptedError as error:
         logger.warning("build_interrupted", extra={"detail": str(error)})
-        _release(attempt)
+        attempt.release()
     except ExportBuildError as error:
         attempt.writes.finish_failed(FailureReason.BUILD_FAILED, str(error), error.cause)
-    except (ConnectError, PartnerRefusedError) as error:
+    except PartnerUnavailableError as error:
         attempt.hold_unreachable(error)
-        _release(attempt)
+        attempt.release()
     finally:
         if not is_authorized:
             attempt.lease.finish()
@@ -93,58 +84,6 @@ def prepare(attempt: Attempt) -> Prepared | None:
             if delivery is not None:
                 delivery.close()
     return Prepared(file, delivery) if is_authorized and file and delivery else None
-
-
-def _open_session(attempt: Attempt, pool: SessionPool) -> SftpSession:
-    try:
-        return pool.open(attempt.stop)
-    except ConnectError:
-        if attempt.stop.is_set:
-            raise BuildStoppedError from None
-        raise
-
-
-def _hold_if_overlapping(attempt: Attempt) -> bool:
-    """Pause the partner if its contract was approved untested and overlaps another. Return whether it was paused.
-
-    Such a contract has not been compared with those of other tenants. It must sign in first, so that a tenant without
-    access to the account learns nothing, and reserves none of the account's sequence numbers.
-    """
-    if not attempt.read(partial(was_approved_untested, attempt.contract_id)):
-        return False
-    pool = SessionPool(attempt.contract_id, attempt.contract)
-    pool.release(_open_session(attempt, pool))
-    found = attempt.read(lambda: find_overlap(attempt.job.destination, attempt.contract, has_access=True))
-    if found:
-        attempt.hold(HoldCause.PAUSED, found.describe(attempt.job.tenant_id))
-        _release(attempt)
-    return found is not None
-
-
-def _hold_if_name_taken(attempt: Attempt) -> bool:
-    """Put the export on hold if its file name is already in use on the partner's server.
-
-    Return whether the export was put on hold. The hold lasts until the partner removes the existing file.
-
-    This check runs early to avoid two needless steps: building the file, and fencing earlier attempts
-    (blocking them from publishing).
-    """
-    if not attempt.contract.waits_for_collection:
-        return False
-    name = attempt.final_name
-    pool = SessionPool(attempt.contract_id, attempt.contract)
-    session = _open_session(attempt, pool)
-    is_taken = Found.PRESENT in stat_final_names(session, attempt.contract, name)
-    pool.release(session)
-    if is_taken:
-        _wait_for_collection(attempt)
-    return is_taken
-
-
-def _wait_for_collection(attempt: Attempt) -> None:
-    worker = attempt.worker
-    attempt.write_idempotent(partial(hold_uncollected, attempt.job, attempt.final_name, worker.worker_id))
-    _release(attempt)
 
 
 def _build(attempt: Attempt) -> ExportFile:
@@ -178,38 +117,8 @@ def _hold_if_unsafe(attempt: Attempt, file: ExportFile) -> bool:
     if not findings:
         return False
     attempt.write_idempotent(lambda: hold_for_review(attempt.job, findings, attempt.worker.worker_id))
-    _release(attempt)
+    attempt.release()
     return True
-
-
-def _plan_delivery(attempt: Attempt, file: ExportFile) -> PartnerDelivery:
-    contract = attempt.contract
-    data = ExpectedFile(attempt.final_name, file.bytes, file.sha256.hex(), file.rows)
-    case = attempt.read(lambda: add_earlier_files(attempt.job, build_case(attempt.job, contract, data)))
-    pool = SessionPool(attempt.contract_id, contract)
-    return PartnerDelivery(
-        case,
-        attempt.writes.attempt_id,
-        file.open,
-        pool=pool,
-        recorder=attempt,
-        progress=attempt.progress_tracker.uploaded,
-    )
-
-
-def _run_preflight(attempt: Attempt, delivery: PartnerDelivery) -> bool:
-    """Check the partner's folder before the upload, and return whether the delivery may proceed.
-
-    If the final file name is already in use, the export is either put on hold or marked as `Failed`.
-    """
-    verdict = delivery.prepare(attempt.stop, begin_fencing(attempt))
-    if verdict is None:
-        return True
-    if attempt.contract.waits_for_collection:
-        _wait_for_collection(attempt)
-    else:
-        attempt.writes.finish_failed(FailureReason(verdict.conclusion), verdict.reason)
-    return False
 
 
 def _authorize(attempt: Attempt, file: ExportFile) -> bool:
@@ -229,7 +138,7 @@ def _authorize(attempt: Attempt, file: ExportFile) -> bool:
         case Authorization.ORIGINAL_COMPLETED:
             attempt.writes.finish_failed(FailureReason.ORIGINAL_DELIVERED, None)
         case Authorization.FROZEN | Authorization.CONTRACT_CHANGED | Authorization.NAME_NOT_RESERVED:
-            _release(attempt)
+            attempt.release()
         case (
             Authorization.CONTACT_SUPPRESSED
             | Authorization.CONTACT_DELETED
@@ -239,7 +148,7 @@ def _authorize(attempt: Attempt, file: ExportFile) -> bool:
             logger.info("file_outdated", extra={"result": result})
             reason, cause = _REBUILD_CAUSES[result]
             attempt.append(NotPublished(reason=reason, text=f"{cause} after the file was built."))
-            _release(attempt)
+            attempt.release()
         case Authorization.LEASE_LAPSED | Authorization.NOT_OWNER | Authorization.UNKNOWN:
             # Recovery reads from the row whether the attempt was authorized.
             logger.warning("delivery_not_authorized", extra={"result": result})
@@ -266,19 +175,8 @@ def _end_stopped(attempt: Attempt) -> None:
         case StopReason.STOP_REQUESTED:
             attempt.writes.finish_stopped("while preparing")
         case StopReason.DRAINING:
-            _release(attempt)
+            attempt.release()
         case StopReason.LEASE_LOST | None:
             logger.info("attempt_stopped_without_write", extra={"reason": attempt.stop.reason})
         case never:
             assert_never(never)
-
-
-def _release(attempt: Attempt) -> None:
-    """End this attempt by releasing its lease, so that the recovery job requeues the export.
-
-    The attempt does not count toward the attempt limit. If a cancellation was requested, the export is
-    marked as `Stopped` instead of being queued.
-    """
-    attempt.lease.finish()
-    if attempt.writes.finish_stopped("before delivery") is not FinalWriteResult.APPLIED:
-        attempt.writes.return_lease()

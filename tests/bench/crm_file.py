@@ -110,11 +110,11 @@ def deliver_with_script(source: Path, target: Path, partner: TestPartner) -> Non
             number = phonenumbers.parse(row[phone], row[country])
             e164 = phonenumbers.format_number(number, phonenumbers.PhoneNumberFormat.E164)
             writer.writerow([*(row[index] for index in plain), e164, ".".join(reversed(row[birthday].split("-")))])
-    contract = partner.contract
+    terms = partner.terms
     key = paramiko.Ed25519Key.from_private_key(io.StringIO(partner.secret.private_key))
-    with paramiko.Transport((contract.host, contract.port)) as transport:
-        transport.connect(username=contract.user, pkey=key)
+    with paramiko.Transport((terms.host, terms.port)) as transport:
+        transport.connect(username=terms.user, pkey=key)
         sftp = transport.open_sftp_client()
         assert sftp is not None
-        sftp.put(str(target), f"{contract.folder}/script.part")
-        sftp.posix_rename(f"{contract.folder}/script.part", f"{contract.folder}/script.csv")
+        sftp.put(str(target), f"{terms.folder}/script.part")
+        sftp.posix_rename(f"{terms.folder}/script.part", f"{terms.folder}/script.csv")

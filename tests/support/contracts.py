@@ -22,8 +22,8 @@ CID = "user:cid"
 
 def make_contract(**fields: Any) -> Contract:
     """Build an unsaved contract for a fictitious server. Keyword arguments override the default terms."""
-    return Contract(
-        **{
+    return Contract.from_flat(
+        {
             "host": "sftp.example.org",
             "user": "us",
             "columns": COLUMNS,
@@ -32,6 +32,11 @@ def make_contract(**fields: Any) -> Contract:
         }
         | fields
     )
+
+
+def change_terms(contract: Contract, **changes: Any) -> Contract:
+    """Return a validated copy of a contract, with changes to its own terms or those of its connection."""
+    return Contract.from_flat(contract.flat_terms | changes)
 
 
 def try_to_propose(destination: Destination, by: str = ANN, **changes: Any) -> DestinationContract | None:

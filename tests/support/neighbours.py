@@ -60,8 +60,8 @@ def slow_uploads(root: Path, partners: int, each: int) -> Iterator[list[ExportJo
 
     released = threading.Event()
     with run_flaky_server(root, Behaviour(before=stall)) as server:
-        terms = {"host_keys": server.contract.host_keys, "timeout_seconds": 120}
-        destinations = [create_partner(server.contract.port, **terms) for _ in range(partners)]
+        terms = {"host_keys": server.terms.host_keys, "timeout_seconds": 120}
+        destinations = [create_partner(server.terms.port, **terms) for _ in range(partners)]
         jobs = [ExportFactory.create(destination=destination) for destination in destinations for _ in range(each)]
         exports = ExportJob.objects.filter(id__in=[job.id for job in jobs])
         try:

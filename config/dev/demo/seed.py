@@ -182,7 +182,7 @@ def seed_destination(spec: Mapping[str, Any], tenant: Tenant) -> str:
     )
     versions = load_versions(destination)
     active = find_contract(destination.active_contract_id)
-    has_changed = active is None or active != make_contract(spec, active.credential_id)
+    has_changed = active is None or active != make_contract(spec, active.connection.credential)
     if has_changed and (spec["is_agreed"] or not versions.latest_number):
         store_contract(destination, spec, versions.latest_number)
     return str(destination.id)
@@ -204,7 +204,7 @@ def change_columns(destination: Destination, columns: Sequence[str]) -> None:
     destination.refresh_from_db()
     versions = load_versions(destination)
     assert versions.active is not None, "the contract was seeded"  # noqa: S101
-    contract = Contract.model_validate(versions.active.terms | {"columns": columns})
+    contract = Contract.from_flat(versions.active.terms | {"columns": columns})
     _propose(destination, contract, versions.latest_number, approve=True)
 
 
@@ -242,4 +242,4 @@ def make_contract(spec: Mapping[str, Any], credential_id: UUID | None) -> Contra
         "columns": spec["columns"] or SAMPLE_COLUMNS,
         "max_running": 2,
     }
-    return Contract.model_validate(terms | spec.get("contract", {}))
+    return Contract.from_flat(terms | spec.get("contract", {}))

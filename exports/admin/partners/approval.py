@@ -40,7 +40,7 @@ from exports.contracts.versions import find_contract, get_decision, load_version
 from exports.models import ConnectionTest, Destination, DestinationContract
 from exports.queries.evidence_text import format_actor
 from exports.states import Approval, BaselineChoice
-from exports.transports.sftp.contract_overlaps import find_overlap
+from exports.transports.base import get_transport, get_transport_class
 
 REFRESH_SECONDS: Final = 2
 """How often the browser reloads the page during a connection test."""
@@ -127,7 +127,8 @@ class VersionView(PartnerMixin, ConsoleFormView):
     @cached_property
     def report(self) -> ConnectionReport:
         """The report of the latest connection test. The report may be incomplete."""
-        return ConnectionReport.model_validate(self.test.report if self.test and self.test.report else {})
+        report_class = get_transport_class(self.destination.kind).report_class
+        return report_class.model_validate(self.test.report if self.test and self.test.report else {})
 
     @property
     def is_proposed(self) -> bool:
@@ -178,7 +179,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
         contract = find_contract(self.version.id)
         if contract is None or not (self.is_proposed and self.is_ready):
             return ""
-        found = find_overlap(self.destination, contract, has_access=is_tested(self.version))
+        found = get_transport(contract).find_overlap(self.destination, has_access=is_tested(self.version))
         return found.describe(self.destination.tenant_id) if found else ""
 
     def get_title(self) -> str:
@@ -201,18 +202,18 @@ class VersionView(PartnerMixin, ConsoleFormView):
             return context
         fields = self.contact_fields
         before = find_contract(earlier.id) if earlier else None
-        context["may_arrive_out_of_order"] = contract.is_sequential and not contract.can_fence
-        context["changes"] = list_changes(before, dict(contract), fields)
+        context["may_arrive_out_of_order"] = contract.is_sequential and not contract.proof.can_fence
+        context["changes"] = list_changes(before, contract.flat_terms, fields)
         if self.is_proposed and not self.is_testing:
             context["has_overwrite_risk"] = has_overwrite_risk(version)
-            is_unverified = self.report.refuses_taken_names is None and not contract.overwrites
+            is_unverified = self.report.refuses_taken_names is None and not contract.proof.overwrites
             context["may_have_overwrite_risk"] = self.is_ready and is_unverified
             context["effect"] = describe_effect(
                 self.destination, before, contract, fields, show_counts=may_count(self.request, contract, before)
             )
-            context["suggestions"] = list_changes(contract, self.report.suggest_changes(contract), fields)
-            if before is None or before.credential_id != contract.credential_id:
-                context["public_key"] = find_public_key(contract.credential_id)
+            context["suggestions"] = list_changes(contract, self.report.suggest_changes(contract.connection), fields)
+            if before is None or before.connection.credential != contract.connection.credential:
+                context["public_key"] = find_public_key(contract.connection.credential)
         return context
 
     def get(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
@@ -268,7 +269,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
         contract = find_contract(version.id)
         if contract is not None and self.is_proposed:
             try:
-                adapted = Contract.model_validate(contract.model_dump() | self.report.suggest_changes(contract))
+                adapted = Contract.from_flat(contract.model_dump() | self.report.suggest_changes(contract.connection))
             except ValidationError as error:
                 notes = tuple(note for notes in list_problems(error).values() for note in notes)
                 link = ("Edit contract", destination_url(self.destination, "contract_file"))

@@ -16,14 +16,14 @@ from django.views.decorators.debug import sensitive_post_parameters
 from pydantic import ValidationError
 
 from exports.access import actor_name
-from exports.actions.change_contract import propose_contract, store_credential
+from exports.actions.change_contract import propose_contract
 from exports.admin.access import authorize_preview
 from exports.admin.contract_text import get_label, list_changes
 from exports.admin.forms import ActionForm, long_text
 from exports.admin.match_counts import WITHHELD, may_count
 from exports.admin.partners.base import PartnerMixin, destination_url, find_public_key, version_url
 from exports.admin.partners.effect import describe_effect
-from exports.admin.partners.forms import SECRET_INPUTS, ConnectionForm, FileForm, SelectionStepForm, StepForm
+from exports.admin.partners.forms import ConnectionForm, FileForm, SelectionStepForm, StepForm, get_connection_form
 from exports.admin.partners.formsets import parse_header_row
 from exports.admin.views import ConsoleFormView, ConsoleView, reject_null_characters
 from exports.contacts.fields import EXTERNAL_ID
@@ -34,12 +34,7 @@ from exports.contracts.versions import find_contract
 from exports.errors import SelectionError
 from exports.files.preview import preview_file
 from exports.files.source import ContactQuery
-from exports.models import ConnectionTest, Contact
-from exports.transports.sftp.client.connection import ConnectError
-from exports.transports.sftp.connections import fetch_host_key
-
-FETCH_TIMEOUT_SECONDS: Final = 10.0
-"""The timeout for fetching a host key. The key is fetched during a web request, so a user is waiting."""
+from exports.models import Contact
 
 STEPS: Final = {
     "contract": "Connection",
@@ -48,27 +43,6 @@ STEPS: Final = {
     "contract_review": "Test and approve",
 }
 """Maps URL name suffixes to the titles of the editor's steps."""
-_FORMS: Final[dict[str, type[StepForm]]] = {
-    "contract": ConnectionForm,
-    "contract_selection": SelectionStepForm,
-    "contract_file": FileForm,
-}
-
-
-def offer_host_key(request: HttpRequest, draft: Draft) -> None:
-    """Fetch the server's host key and save it with the draft contract, so that the user can verify the key.
-
-    No credential is sent to the server.
-    """
-    if {"host", "port"} & {name for name, _ in find_problems(draft.terms)}:
-        return
-    try:
-        key = fetch_host_key(draft.terms["host"], draft.terms["port"], FETCH_TIMEOUT_SECONDS)
-    except ConnectError as error:
-        key = ""
-        messages.warning(request, f"The host key could not be fetched. {error}")
-    draft.record.offered_host_key = key
-    draft.record.save()
 
 
 class EditorMixin(PartnerMixin):
@@ -83,17 +57,24 @@ class EditorMixin(PartnerMixin):
         return Draft(self.destination, actor_name(self.request.user), self.versions)
 
     @cached_property
+    def step_forms(self) -> dict[str, type[StepForm]]:
+        connection = get_connection_form(self.destination.kind)
+        return {"contract": connection, "contract_selection": SelectionStepForm, "contract_file": FileForm}
+
+    @cached_property
     def problems(self) -> list[tuple[str, str]]:
         """The problems to fix before the draft contract can be proposed, as (editor step, message) pairs."""
-        steps = {name: step for step, form in _FORMS.items() for name in form.list_terms()}
+        steps = {
+            name: step for step, form in self.step_forms.items() for name in form.list_terms(self.destination.kind)
+        }
         terms = self.draft.terms
         problems = [(steps[name], f"{get_label(name)}: {message}") for name, message in find_problems(terms)]
         if not problems:
             try:
-                self.get_query(Contract.model_validate(terms)).validate()
+                self.get_query(Contract.from_flat(terms)).validate()
             except SelectionError as error:
                 problems.append((steps["columns"], str(error)))
-        if not terms.get("credential_id"):
+        if "credential_id" in steps and not terms.get("credential_id"):
             problems.append((steps["credential_id"], "Enter a password or a private key."))
         return problems
 
@@ -132,7 +113,7 @@ class StepView(EditorMixin, ConsoleView):
 
     def get_form(self, terms: dict[str, Any], data: QueryDict | None = None, **kwargs: Any) -> StepForm:
         """Return the form for the current step of the contract editor."""
-        return _FORMS[self.step](data, terms=terms, contact_fields=self.contact_fields, **kwargs)
+        return self.step_forms[self.step](data, terms=terms, contact_fields=self.contact_fields, **kwargs)
 
     def get(self, *_: Any, **__: Any) -> HttpResponse:
         """Show this step's form, filled in from the draft contract."""
@@ -209,47 +190,20 @@ class StepView(EditorMixin, ConsoleView):
         return self.render_to_response(self.get_context_data(form=form, live=live), status=status)
 
 
-@method_decorator(sensitive_post_parameters(*SECRET_INPUTS), name="dispatch")
+@method_decorator(sensitive_post_parameters(), name="dispatch")
 class ConnectionStep(StepView):
-    """Step 1 of the contract editor, which covers the SFTP server and the credential."""
+    """Step 1 of the contract editor, which the partner's transport defines."""
 
     step = "contract"
-    template_name = "admin/exports/partner/step_connection.html"
+
+    def get_template_names(self) -> list[str]:
+        return [get_connection_form(self.destination.kind).template]
 
     def get_form(self, terms: dict[str, Any], data: QueryDict | None = None, **kwargs: Any) -> StepForm:
-        """Return the connection form, with the partner's host keys as choices.
-
-        The host keys were fetched from the partner's server, either by the contract editor or by the latest
-        connection test.
-        """
-        tests = ConnectionTest.objects.filter(contract=self.versions.latest).order_by("-requested_at")
-        offered = (self.draft.record.offered_host_key, tests.values_list("report__offered_host_key", flat=True).first())
-        return super().get_form(terms, data, offered_keys=[key for key in offered if key], **kwargs)
+        return super().get_form(terms, data, draft=self.draft, **kwargs)
 
     def save(self, form: ConnectionForm) -> bool:
-        """Save the connection settings in the draft contract, and store any credential that the user entered.
-
-        Also fetch the server's SSH host key if the server has changed, or if no host key is known yet.
-
-        Returns:
-            True if the settings are valid and the fetched host key still needs the user's verification.
-        """
-        previous_server = (self.draft.terms["host"], self.draft.terms["port"])
-        if form.secret:
-            stored = store_credential(self.destination, form.secret, actor_name(self.request.user))
-            form.terms["credential_id"] = str(stored.id)
-        self.draft.save(form.terms)
-        if "goto" in self.request.POST and "private_key" in form.errors:
-            messages.error(self.request, f"The credential was not saved. {form.errors['private_key'][0]}")
-
-        terms = self.draft.terms
-        has_moved = previous_server != (terms["host"], terms["port"])
-        if has_moved or not (terms["host_keys"] or self.draft.record.offered_host_key):
-            offer_host_key(self.request, self.draft)
-            if form.is_valid() and self.draft.record.offered_host_key not in ("", *terms["host_keys"]):
-                messages.warning(self.request, "This server presents a different host key. Verify it below.")
-                return True
-        return False
+        return form.save(self.request)
 
 
 class SelectionStep(StepView):
@@ -320,14 +274,14 @@ class ReviewStep(EditorMixin, ConsoleFormView):
                 "problems": [(destination_url(self.destination, step), text) for step, text in self.problems]
             }
         active = find_contract(self.destination.active_contract_id)
-        contract = Contract.model_validate(self.draft.terms)
+        contract = Contract.from_flat(self.draft.terms)
         show_counts = self.may_count(contract)
         return context | {
             "effect": describe_effect(self.destination, active, contract, self.contact_fields, show_counts=show_counts),
-            "changes": list_changes(active, dict(contract), self.contact_fields),
+            "changes": list_changes(active, contract.flat_terms, self.contact_fields),
             "earlier": self.versions.active,
             "redirects_credential": self.versions.redirects_credential(contract.model_dump(mode="json")),
-            "public_key": find_public_key(contract.credential_id),
+            "public_key": find_public_key(contract.connection.credential),
         }
 
     def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
@@ -348,7 +302,7 @@ class ReviewStep(EditorMixin, ConsoleFormView):
         if form.cleaned_data["fingerprint"] == self.draft.fingerprint:
             version = propose_contract(
                 self.destination,
-                Contract.model_validate(self.draft.terms),
+                Contract.from_flat(self.draft.terms),
                 expected_version=self.versions.latest_number,
                 reason=form.cleaned_data["reason"],
                 proposed_by=actor_name(self.request.user),

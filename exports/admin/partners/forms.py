@@ -3,42 +3,34 @@
 Their fields, labels, help texts and validation come from the Pydantic models in `exports.contracts`.
 """
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from enum import StrEnum
+from importlib import import_module
 from typing import Any, ClassVar, Final
 
 from django import forms
-from django.http import QueryDict
+from django.http import HttpRequest, HttpResponseBase, QueryDict
 
 from exports.admin.conditions import ContractConditionFormSet, make_rule_inputs, read_rule
-from exports.admin.contract_text import describe_choice, describe_host_key, get_label
+from exports.admin.contract_text import describe_choice, get_label
 from exports.admin.partners.formsets import ColumnFormSet, ControlFileFormSet
 from exports.contracts.base import Terms
 from exports.contracts.checks import list_time_zones
-from exports.contracts.connection import ConnectionTerms
-from exports.contracts.contract import Contract
+from exports.contracts.connection import get_terms_class
+from exports.contracts.contract import get_term
 from exports.contracts.delivery import DeliveryTerms
-from exports.contracts.drafts import find_problems
+from exports.contracts.drafts import Draft, find_problems
 from exports.contracts.file_format import FileTerms
 from exports.contracts.pgp import find_usable_keys
 from exports.contracts.presets import load_presets
 from exports.contracts.selection import SelectionTerms, add_default_marker
 from exports.files.conditions import Fields
-from exports.support.credentials import Secret
-from exports.transports.sftp.client.keys import InvalidCredentialError, KeyType, check_private_key, generate_private_key
+from exports.states import TransportKind
 
-SECRET_INPUTS: Final = ("password", "private_key", "passphrase", "certificate")
 MAX_PASTED_LENGTH: Final = 20_000
 
 _FORMSETS: Final = {"filters": ContractConditionFormSet, "columns": ColumnFormSet, "control_files": ControlFileFormSet}
-_KEY_TEXT: Final = {"rows": 3, "autocomplete": "off", "spellcheck": "false"}
-
-
-class SecretTextarea(forms.Textarea):
-    """A text area that never renders its value."""
-
-    def format_value(self, value: object) -> None:
-        """Return None, so that the secret never appears in the widget's HTML."""
+KEY_TEXT: Final = {"rows": 3, "autocomplete": "off", "spellcheck": "false"}
 
 
 def make_input(name: str) -> forms.Field:
@@ -46,7 +38,7 @@ def make_input(name: str) -> forms.Field:
 
     Text and number fields accept any text, so that a user can save a draft contract with an invalid value.
     """
-    info = Contract.model_fields[name]
+    info = get_term(name)
     options: dict[str, Any] = {"label": get_label(name), "help_text": info.description, "required": False}
     if not info.is_required():
         options["initial"] = info.default
@@ -57,22 +49,17 @@ def make_input(name: str) -> forms.Field:
     if name == "time_zone":
         return forms.ChoiceField(choices=[(zone, zone) for zone in sorted({"UTC", *list_time_zones()})], **options)
     if name == "pgp_keys":
-        return forms.CharField(widget=forms.Textarea(_KEY_TEXT), **options)
+        return forms.CharField(widget=forms.Textarea(KEY_TEXT), **options)
     return forms.CharField(widget=forms.TextInput if info.annotation is str else forms.NumberInput, **options)
 
 
 class StepForm(forms.Form):
     """The base form for one step of the contract editor.
 
-    Each step edits the contract terms in `groups`. The `terms` attribute holds the whole draft contract
-    as JSON. During validation, all submitted values are copied into `terms`, even invalid ones.
+    The `terms` attribute holds the whole draft contract as flat JSON.
+    During validation, all submitted values are copied into `terms`, even invalid ones.
     """
 
-    groups: ClassVar[dict[type[Terms], str]]
-    """The titles of the form's sections, keyed by `Terms` subclass.
-
-    A section is collapsed unless it has errors. The fields in `main_terms` appear outside these sections.
-    """
     main_terms: ClassVar[tuple[str, ...]] = ()
     """The contract terms that are always visible in the form. The other terms are in collapsed sections."""
     custom_terms: ClassVar[tuple[str, ...]] = ()
@@ -81,18 +68,28 @@ class StepForm(forms.Form):
     def __init__(self, data: QueryDict | None, *, terms: dict[str, Any], contact_fields: Fields) -> None:
         super().__init__(data, initial=terms)
         self.terms = dict(terms)
+        self.groups = self.get_groups(terms["kind"])
+        self.term_names = self.list_terms(terms["kind"])
         self.formsets = {
             name: formset(data, contact_fields=contact_fields, rows=terms.get(name, ()))
             for name, formset in _FORMSETS.items()
-            if name in self.list_terms()
+            if name in self.term_names
         }
-        self.plain_terms = [name for name in self.list_terms() if name not in (*self.formsets, *self.custom_terms)]
+        self.plain_terms = [name for name in self.term_names if name not in (*self.formsets, *self.custom_terms)]
         self.fields.update({name: make_input(name) for name in self.plain_terms})
 
     @classmethod
-    def list_terms(cls) -> list[str]:
+    def get_groups(cls, kind: str) -> dict[type[Terms], str]:
+        """Return the groups of terms that this step edits for a `TransportKind`, with the titles of their sections.
+
+        A section is collapsed unless it has errors. The fields in `main_terms` appear outside these sections.
+        """
+        raise NotImplementedError
+
+    @classmethod
+    def list_terms(cls, kind: str) -> list[str]:
         """Return the names of the contract terms that this step of the contract editor covers."""
-        return [name for group in cls.groups for name in group.model_fields]
+        return [name for group in cls.get_groups(kind) for name in group.list_terms()]
 
     @property
     def main_inputs(self) -> list[forms.BoundField]:
@@ -107,7 +104,7 @@ class StepForm(forms.Form):
         """
         collapsed = set(self.plain_terms) - set(self.main_terms)
         for group, title in self.groups.items():
-            inputs = [self[name] for name in group.model_fields if name in collapsed]
+            inputs = [self[name] for name in group.list_terms() if name in collapsed]
             yield title, inputs, any(each.errors for each in inputs)
 
     def is_valid(self) -> bool:
@@ -129,88 +126,40 @@ class StepForm(forms.Form):
 
         for name, message in find_problems(self.terms):
             is_shown_at_row = name in self.formsets and not self.formsets[name].is_valid()
-            if name in self.list_terms() and name not in self.errors and not is_shown_at_row:
+            if name in self.term_names and name not in self.errors and not is_shown_at_row:
                 self.add_error(name if name in self.fields else None, f"{get_label(name)}: {message}")
 
 
 class ConnectionForm(StepForm):
-    """The form for a partner's SFTP server, its host keys and the credential used to authenticate.
+    """The base of each transport's form for the first step of the editor. `template` renders the step."""
 
-    The credential is never rendered, even after a validation error.
-    """
+    template: ClassVar[str]
+    first_terms: ClassVar[tuple[str, ...]] = ()
+    """The terms that are entered when the partner is added."""
+    pages: ClassVar[tuple[tuple[str, Callable[..., HttpResponseBase], str], ...]] = ()
+    """The transport's own pages about a partner: the route below the partner's URL, the view, and the name."""
 
-    groups = {ConnectionTerms: "Connection test, timeout and contact"}
-    main_terms = ("host", "port", "user", "folder")
-    custom_terms = ("credential_id", "host_keys")
-
-    password = forms.CharField(
-        required=False, strip=False, widget=forms.PasswordInput({"autocomplete": "new-password"})
-    )
-    generate_key = forms.ChoiceField(
-        label="Generate a key pair",
-        help_text="You get a public key to send to the partner.",
-        choices=[("", "No"), (KeyType.ED25519, "Ed25519"), (KeyType.RSA, "RSA, for older servers")],
-        required=False,
-    )
-    private_key = forms.CharField(
-        help_text="In OpenSSH or PEM format.",
-        required=False,
-        max_length=MAX_PASTED_LENGTH,
-        widget=SecretTextarea(_KEY_TEXT),
-    )
-    passphrase = forms.CharField(required=False, strip=False, widget=forms.PasswordInput({"autocomplete": "off"}))
-    certificate = forms.CharField(
-        help_text="Only if the partner has signed the key.",
-        required=False,
-        max_length=MAX_PASTED_LENGTH,
-        widget=SecretTextarea(_KEY_TEXT),
-    )
-    pasted_host_keys = forms.CharField(
-        label="Other host keys",
-        help_text="From a .pub file or ssh-keyscan, or a block that starts with BEGIN SSH2 PUBLIC KEY.",
-        required=False,
-        max_length=MAX_PASTED_LENGTH,
-        widget=forms.Textarea(_KEY_TEXT),
-    )
-
-    def __init__(self, data: QueryDict | None, *, offered_keys: list[str], **kwargs: Any) -> None:
+    def __init__(self, data: QueryDict | None, *, draft: Draft, **kwargs: Any) -> None:
         super().__init__(data, **kwargs)
-        self.secret: Secret | None = None
-        """The SFTP credential that the user entered or generated, set during validation. The view must store it."""
-        trusted = data.getlist("host_keys") if data else self.terms.get("host_keys", ())
-        self.fields["host_keys"] = forms.MultipleChoiceField(
-            label="Trusted keys",
-            help_text="Get the fingerprint from the partner through another channel. Select the key if it matches.",
-            choices=[(key, describe_host_key(key)) for key in dict.fromkeys((*trusted, *offered_keys))],
-            required=False,
-            widget=forms.CheckboxSelectMultiple,
-        )
+        self.draft = draft
 
-    def clean(self) -> None:
-        """Combine the host keys that the user selected with any that were pasted, and validate the SFTP credential."""
-        pasted = filter(str.strip, self.cleaned_data.get("pasted_host_keys", "").splitlines())
-        self.terms["host_keys"] = [*self.cleaned_data.get("host_keys", ()), *pasted]
-        if not self.terms["host_keys"]:
-            self.add_error("host_keys", "Select the server's host key, or paste it.")
-        try:
-            self.secret = self._read_secret()
-        except InvalidCredentialError as error:
-            self.add_error("private_key", str(error))
-        else:
-            if not (self.secret or self.terms.get("credential_id")):
-                self.add_error("password", "Enter a password or a private key, or generate a key pair.")
-        super().clean()
+    @classmethod
+    def get_groups(cls, kind: str) -> dict[type[Terms], str]:
+        return {get_terms_class(kind).list_groups()[0]: "Connection test, time limits and contact"}
 
-    def _read_secret(self) -> Secret | None:
-        parts = {name: self.cleaned_data.get(name, "").replace("\r\n", "\n") for name in SECRET_INPUTS}
-        if key_type := self.cleaned_data.get("generate_key"):
-            if parts["private_key"]:
-                raise InvalidCredentialError("Either paste a private key or generate a key pair.")
-            parts["private_key"] = generate_private_key(KeyType(key_type))
-        secret = Secret(**parts)
-        if secret.private_key or secret.passphrase or secret.certificate:
-            check_private_key(secret)
-        return secret if any(parts.values()) else None
+    @classmethod
+    def begin(cls, request: HttpRequest, draft: Draft) -> None:
+        """Complete a new partner's draft, in which the `first_terms` have been saved."""
+
+    def save(self, request: HttpRequest) -> bool:  # noqa: ARG002
+        """Save the input in the draft. Return True if the editor must show this step again."""
+        self.draft.save(self.terms)
+        return False
+
+
+def get_connection_form(kind: str) -> type[ConnectionForm]:
+    form: type[ConnectionForm] = import_module(f"exports.transports.{TransportKind(kind)}.console").FORM
+    return form
 
 
 class SelectionStepForm(StepForm):
@@ -219,7 +168,6 @@ class SelectionStepForm(StepForm):
     The user can define the columns by choosing a preset or pasting a header row.
     """
 
-    groups = {SelectionTerms: "Changes and safety checks"}
     custom_terms = ("one_row_per",)
 
     preset = forms.ChoiceField(
@@ -239,6 +187,10 @@ class SelectionStepForm(StepForm):
         self.fields["key_column"].widget = forms.Select(choices={"": "Choose a column"} | choices)
         self.fields.update(make_rule_inputs(kwargs["contact_fields"], self.terms.get("one_row_per")))
 
+    @classmethod
+    def get_groups(cls, kind: str) -> dict[type[Terms], str]:  # noqa: ARG003
+        return {SelectionTerms: "Changes and safety checks"}
+
     def clean(self) -> None:
         self.terms["one_row_per"] = read_rule(self)
         super().clean()
@@ -248,11 +200,15 @@ class SelectionStepForm(StepForm):
 class FileForm(StepForm):
     """The form for the export file's name, format and delivery options."""
 
-    groups = {
-        FileTerms: "Quoting, header and trailer records, encryption",
-        DeliveryTerms: "Publishing, acknowledgments, limits and privacy",
-    }
     main_terms = ("file_name", "time_zone", "delimiter", "encoding", "line_end", "compression", "header")
+
+    @classmethod
+    def get_groups(cls, kind: str) -> dict[type[Terms], str]:
+        return {
+            FileTerms: "Quoting, header and trailer records, encryption",
+            **dict.fromkeys(get_terms_class(kind).list_groups()[1:], "Publishing and acknowledgments"),
+            DeliveryTerms: "Limits and privacy",
+        }
 
     def clean(self) -> None:
         """Validate the form, and reject expired PGP keys.

@@ -24,7 +24,7 @@ from exports.admin.partners.approval import VersionView
 from exports.admin.partners.archive import ArchiveView, DeletionRequestView, may_hold_data
 from exports.admin.partners.base import PartnerMixin, destination_url, find_public_key, get_breadcrumbs
 from exports.admin.partners.editor import ConnectionStep, DiscardDraftView, FileStep, ReviewStep, SelectionStep
-from exports.admin.partners.host_key import HostKeyView
+from exports.admin.partners.forms import get_connection_form
 from exports.admin.partners.resend import ResendView
 from exports.admin.partners.settings import AddPartnerView, SettingsView
 from exports.admin.partners.summary import Summary
@@ -40,7 +40,7 @@ from exports.models import AuditEntry, AuthorizedFile, ConnectionTest, Destinati
 from exports.queries.evidence_text import format_actor
 from exports.queries.exports import visible_exports
 from exports.queries.keyset import Keyset
-from exports.states import Approval, HoldCause, Status
+from exports.states import Approval, HoldCause, Status, TransportKind
 
 MAX_RECENT: Final = 5
 """The maximum number of exports, and of audit log entries, shown on a partner's page."""
@@ -107,7 +107,7 @@ class PartnerView(PartnerMixin, ConsoleView):
             context["summary"] = Summary(destination, contract, self.contact_fields)
             context["test"] = ConnectionTest.objects.filter(contract=versions.active).order_by("-requested_at").first()
             context["pgp_expiry"] = None if is_archived else find_expiry(contract.pgp_keys)
-            context["public_key"] = find_public_key(contract.credential_id)
+            context["public_key"] = find_public_key(contract.connection.credential)
         return context
 
     def _may(self, permission: str) -> bool:
@@ -171,7 +171,11 @@ class DestinationAdmin(ConsoleAdmin):
             ("", self.changelist_view, "changelist"),
             ("add-partner/", AddPartnerView.as_view(), "new"),
             ("<uuid:destination_id>/change/", PartnerView.as_view(), "change"),
-            ("<uuid:destination_id>/host-key/", HostKeyView.as_view(), "host_key"),
+            *(
+                (f"<uuid:destination_id>/{route}", view, name)
+                for kind in TransportKind
+                for route, view, name in get_connection_form(kind).pages
+            ),
             ("<uuid:destination_id>/settings/", SettingsView.as_view(), "settings"),
             ("<uuid:destination_id>/count/", CountView.as_view(), "count"),
             ("<uuid:destination_id>/archive/", ArchiveView.as_view(), "archive"),

@@ -11,15 +11,22 @@ from django.shortcuts import redirect
 from exports.access import actor_name
 from exports.actions.change_destination import change_destination, create_destination
 from exports.admin.access import audit
-from exports.admin.forms import ActionForm, FormStep, current_step, hidden_uuid, long_text, radio_choice, short_text
+from exports.admin.forms import (
+    ActionForm,
+    FormStep,
+    conditional,
+    current_step,
+    hidden_uuid,
+    long_text,
+    radio_choice,
+)
 from exports.admin.partners.base import PartnerMixin, destination_url, get_breadcrumbs
-from exports.admin.partners.editor import offer_host_key
+from exports.admin.partners.forms import get_connection_form, make_input
 from exports.admin.views import Breadcrumbs, ConsoleFormView
-from exports.contracts.checks import check_host
-from exports.contracts.drafts import Draft
+from exports.contracts.drafts import Draft, find_problems
 from exports.contracts.versions import load_versions
 from exports.models import ExportJob
-from exports.states import Status
+from exports.states import Status, TransportKind
 
 ENABLED: Final = "enabled"
 DISABLED: Final = "disabled"
@@ -28,26 +35,34 @@ MAX_NAME_LENGTH: Final = 200
 
 
 class AddPartnerForm(ActionForm):
-    """The form for entering a new partner's name and server address.
+    """The form for entering a new partner's name, and the first terms of its connection.
 
     The hidden `destination_id` field ensures that submitting the form twice creates only one partner.
     """
 
     destination_id = hidden_uuid()
     name = forms.CharField(label="Name", max_length=MAX_NAME_LENGTH)
-    host = short_text("Host", help_text="Host name or IP address of the partner's SFTP server.")
-    port = forms.IntegerField(label="Port", min_value=1, max_value=65_535, initial=22)
+    kind = forms.ChoiceField(choices=[(kind, kind) for kind in TransportKind], widget=forms.HiddenInput, required=False)
 
-    def clean_host(self) -> str:
-        """Validate the host name or IP address. The same check is used for a contract's `host` field."""
-        try:
-            return check_host(self.cleaned_data["host"])
-        except ValueError as error:
-            raise forms.ValidationError(str(error)) from error
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        for kind in TransportKind:
+            self.fields.update({name: conditional(make_input(name)) for name in get_connection_form(kind).first_terms})
+
+    def clean_kind(self) -> TransportKind:
+        return TransportKind(self.cleaned_data["kind"] or TransportKind.SFTP)
+
+    def clean(self) -> None:
+        """Validate the first terms of the chosen transport by the rules of its contracts, and keep them in `terms`."""
+        if kind := self.cleaned_data.get("kind"):
+            self.terms = {name: self.cleaned_data.get(name, "") for name in get_connection_form(kind).first_terms}
+            for name, message in find_problems(self.terms | {"kind": kind}):
+                if name in self.terms:
+                    self.add_error(name, message)
 
 
 class AddPartnerView(ConsoleFormView):
-    """Creates a partner, fetches its host key and opens the contract editor."""
+    """Creates a partner and opens the contract editor."""
 
     permission_required = ("exports.add_destination", "exports.add_destinationcontract")
     form_class = AddPartnerForm
@@ -67,7 +82,9 @@ class AddPartnerView(ConsoleFormView):
         """Create the partner, and start a draft contract for the user to edit."""
         data = form.cleaned_data
         is_repeated = self.tenant.destinations.filter(id=data["destination_id"]).exists()
-        destination = create_destination(self.tenant, data["name"], destination_id=data["destination_id"])
+        destination = create_destination(
+            self.tenant, data["name"], destination_id=data["destination_id"], kind=data["kind"]
+        )
         if destination is None:
             if self.tenant.destinations.filter(name=data["name"]).exists():
                 form.add_error("name", NAME_TAKEN)
@@ -77,8 +94,8 @@ class AddPartnerView(ConsoleFormView):
         if not is_repeated:
             audit(self.request, "Added partner", destination)
             draft = Draft(destination, actor_name(self.request.user), load_versions(destination))
-            draft.save({"host": data["host"], "port": data["port"]})
-            offer_host_key(self.request, draft)
+            draft.save(form.terms)
+            get_connection_form(destination.kind).begin(self.request, draft)
         return redirect(destination_url(destination, "contract"))
 
 

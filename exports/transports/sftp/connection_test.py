@@ -11,16 +11,14 @@ import time
 import uuid
 from collections.abc import Callable
 
-from exports.contracts.connection_report import ConnectionReport, Findings, Step, StepName
-from exports.contracts.contract import Contract
-from exports.contracts.delivery import ExistenceCheck, Publishing
+from exports.contracts.connection_report import MAX_TEST_SECONDS, Step
 from exports.delivery.evidence import Found, Reply, ServerResponse
 from exports.transports.sftp.client.connection import ConnectError
+from exports.transports.sftp.report import Findings, SftpReport, StepName
 from exports.transports.sftp.session import OpenFile, SftpSession
 from exports.transports.sftp.temporary_files import MAX_VISIBILITY_DELAY_SECONDS, STAT_INTERVAL_SECONDS
+from exports.transports.sftp.terms import ExistenceCheck, Publishing, SftpTerms
 
-MAX_TEST_SECONDS = 60.0
-"""The time limit for a whole connection test. Testing a nearby server takes less than three seconds."""
 MAX_RESPONSE_SECONDS = 20
 """The maximum time to wait for a server response during a connection test.
 
@@ -29,7 +27,7 @@ This limit applies even if the contract has a longer timeout, because a user is 
 FILE_BYTES = 256 * 1024
 """The size of the connection test's file. It is large enough to need pipelined writes, like a real delivery."""
 
-SaveReport = Callable[[ConnectionReport], None]
+SaveReport = Callable[[SftpReport], None]
 
 
 class _TestAbortedError(Exception):
@@ -41,27 +39,27 @@ class _TestAbortedError(Exception):
 
 
 def run_connection_test(
-    contract: Contract, open_session: Callable[[Contract], SftpSession], save: SaveReport = lambda _: None
-) -> ConnectionReport:
+    terms: SftpTerms, open_session: Callable[[SftpTerms], SftpSession], save: SaveReport = lambda _: None
+) -> SftpReport:
     """Test a contract's delivery settings over one SFTP connection, and return a report.
 
     Server errors are recorded in the report instead of being raised.
 
     Args:
-        contract: The contract to test.
-        open_session: A function that takes a contract and opens an SFTP session, or raises ConnectError.
+        terms: The terms to test.
+        open_session: A function that takes terms and opens an SFTP session, or raises ConnectError.
         save: Called with the partial report after each step.
     """
-    seconds = min(contract.timeout_seconds, MAX_RESPONSE_SECONDS)
+    seconds = min(terms.timeout_seconds, MAX_RESPONSE_SECONDS)
     # Always try stat and read-back, because the test determines whether the server allows them.
-    test_contract = contract.model_copy(
+    test_terms = terms.model_copy(
         update={"timeout_seconds": seconds, "existence_check": ExistenceCheck.STAT, "may_read": True}
     )
-    if contract.test_folder:
-        test_contract = test_contract.model_copy(update={"folder": contract.test_folder, "temporary_folder": ""})
-    test = _TestRun(test_contract, save)
+    if terms.test_folder:
+        test_terms = test_terms.model_copy(update={"folder": terms.test_folder, "temporary_folder": ""})
+    test = _TestRun(test_terms, save)
     try:
-        session = open_session(test_contract)
+        session = open_session(test_terms)
     except ConnectError as error:
         test.add_step(StepName.CONNECT, str(error), passed=False)
         return test.finish(problem=str(error), problem_step=StepName.CONNECT, offered_host_key=error.offered_key)
@@ -72,23 +70,23 @@ def run_connection_test(
         return test.finish(problem=str(error), problem_step=error.step)
     finally:
         session.close()
-    if not contract.test_writes_files:
+    if not terms.test_writes_files:
         # Nothing was observed, so the contract's own values are kept.
-        return test.finish(findings=Findings.model_validate(contract, from_attributes=True))
+        return test.finish(findings=Findings.model_validate(terms, from_attributes=True))
     return test.finish(findings=Findings.model_validate(test.findings))
 
 
 class _TestRun:
     """The state of one connection test: its remote files, steps and findings."""
 
-    def __init__(self, contract: Contract, save: SaveReport) -> None:
+    def __init__(self, terms: SftpTerms, save: SaveReport) -> None:
         self.findings: dict[str, object] = {}
-        self._contract = contract
+        self._terms = terms
         self._save = save
-        self._report = ConnectionReport()
+        self._report = SftpReport()
         self._step_started_at = time.monotonic()
         names = [f"connection-test-{uuid.uuid4()}-{number}" for number in (1, 2, 3)]
-        self._first, self._second, self._renamed = (contract.temporary_name.replace("{name}", name) for name in names)
+        self._first, self._second, self._renamed = (terms.temporary_name.replace("{name}", name) for name in names)
         self._written: list[tuple[str, str]] = []
 
     def add_step(self, name: StepName, text: str, *, passed: bool = True) -> None:
@@ -98,7 +96,7 @@ class _TestRun:
         self._step_started_at = now
         self._change(steps=(*self._report.steps, step))
 
-    def finish(self, **found: object) -> ConnectionReport:
+    def finish(self, **found: object) -> SftpReport:
         """Return the final report of the connection test.
 
         The keyword arguments set fields of the report: either the findings or the error that ended the test.
@@ -114,9 +112,9 @@ class _TestRun:
         """Run all steps of the connection test. Raise _TestAbortedError if the test cannot continue."""
         self._report = self._report.model_copy(update={"server": session.server, "host_key": session.host_key})
         self.add_step(
-            StepName.CONNECT, f"Authenticated as {self._contract.user}. The server software is {session.server}."
+            StepName.CONNECT, f"Authenticated as {self._terms.user}. The server software is {session.server}."
         )
-        if not self._contract.test_writes_files:
+        if not self._terms.test_writes_files:
             return
         try:
             content = os.urandom(FILE_BYTES)
@@ -124,7 +122,7 @@ class _TestRun:
             self.add_step(StepName.WRITE, f"A file was written in {self._temporary_folder}.")
             if self._check_visibility(session):
                 self._read(session, content)
-                is_direct = self._contract.publishing is Publishing.DIRECT
+                is_direct = self._terms.publishing is Publishing.DIRECT
                 if is_direct:
                     self._create_again(session)
                 if self._rename(session) and not is_direct:
@@ -134,7 +132,7 @@ class _TestRun:
 
     @property
     def _temporary_folder(self) -> str:
-        return self._contract.upload_folder
+        return self._terms.upload_folder
 
     def _write(self, session: SftpSession, name: str, content: bytes) -> None:
         """Create, write and close a test file, or raise _TestAbortedError."""

@@ -14,14 +14,14 @@ from django.db import DatabaseError, InterfaceError
 
 from exports import metrics
 from exports.conf import get_settings
-from exports.contracts.checks import HOST_KEY_TYPES
-from exports.contracts.contract import Contract
 from exports.database.lost_response import retry_idempotent
 from exports.models import DestinationSecret
 from exports.support.credentials import Secret, SecretError, decrypt
 from exports.support.stop_signal import StopSignal
 from exports.transports.sftp.client.connection import ConnectError, ConnectFailure, SftpConnection
+from exports.transports.sftp.host_keys import HOST_KEY_TYPES
 from exports.transports.sftp.session import SftpSession
+from exports.transports.sftp.terms import SftpTerms
 
 MAX_IDLE_SECONDS: Final = 10.0
 """How many seconds an unused SFTP session stays in the pool.
@@ -30,29 +30,29 @@ The time is short because partners limit the number of concurrent connections.
 """
 
 
-def open_session(contract: Contract, stop: StopSignal | None = None) -> SftpSession:
+def open_session(terms: SftpTerms, stop: StopSignal | None = None) -> SftpSession:
     """Open a session with the contract's stored credential, or raise ConnectError."""
     try:
         with metrics.phase_seconds.labels("connect").time():
-            return connect(contract, _read_secret(contract), stop)
+            return connect(terms, _read_secret(terms), stop)
     except ConnectError as error:
         metrics.sftp_errors.labels("connect", error.kind).inc()
         raise
 
 
-def connect(contract: Contract, secret: Secret, stop: StopSignal | None = None) -> SftpSession:
+def connect(terms: SftpTerms, secret: Secret, stop: StopSignal | None = None) -> SftpSession:
     """Open a session with the given credential.
 
     Raises:
         ConnectError: Connecting failed, exceeded the contract's timeout, or was interrupted by `stop`.
     """
-    connection = _create_connection(contract.host, contract.port, contract.timeout_seconds)
+    connection = _create_connection(terms.host, terms.port, terms.timeout_seconds)
     unregister = stop.on_set(connection.abort) if stop else lambda: None
     try:
-        connection.open(contract.user, secret, contract.host_keys)
+        connection.open(terms.user, secret, terms.host_keys)
     finally:
         unregister()
-    return SftpSession(contract, connection)
+    return SftpSession(terms, connection)
 
 
 def fetch_host_key(host: str, port: int, timeout_seconds: float = 15.0) -> str:
@@ -70,10 +70,10 @@ def _create_connection(host: str, port: int, timeout_seconds: float) -> SftpConn
     )
 
 
-def _read_secret(contract: Contract) -> Secret:
-    stored = DestinationSecret.objects.filter(id__in=[contract.credential_id])
+def _read_secret(terms: SftpTerms) -> Secret:
+    stored = DestinationSecret.objects.filter(id__in=[terms.credential_id])
     try:
-        row = retry_idempotent(stored.first, deadline=time.monotonic() + contract.timeout_seconds)
+        row = retry_idempotent(stored.first, deadline=time.monotonic() + terms.timeout_seconds)
     except (DatabaseError, InterfaceError) as error:
         raise ConnectError(
             ConnectFailure.CREDENTIAL, "The stored credential could not be read from the database."
@@ -96,7 +96,7 @@ class SessionPool:
     """A pool of SFTP sessions for a partner's server. Each contract version has its own pool."""
 
     contract_id: UUID
-    contract: Contract
+    terms: SftpTerms
 
     def open(self, stop: StopSignal | None = None) -> SftpSession:
         """Return a session from the pool, or open a new session. Raise ConnectError if connecting fails.
@@ -109,8 +109,8 @@ class SessionPool:
             session = kept.pop() if kept else None
             _pool[self.contract_id] = kept
         if session is None:
-            return open_session(self.contract, stop)
-        session.set_deadline(self.contract.deadline_seconds)
+            return open_session(self.terms, stop)
+        session.set_deadline(self.terms.deadline_seconds)
         return session
 
     def release(self, session: SftpSession) -> None:

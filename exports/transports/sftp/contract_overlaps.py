@@ -1,6 +1,5 @@
 """Compares a contract with those of all other destinations, in every tenant."""
 
-from dataclasses import dataclass
 from functools import lru_cache
 from uuid import UUID
 
@@ -12,21 +11,9 @@ from exports.contracts.versions import find_contract
 from exports.models import ConnectionTest, Destination, DestinationContract, ExportAttemptEvent, ExportJob
 from exports.queries.responses import find_awaiting_response
 from exports.states import EventKind, Status
-from exports.transports.sftp.overlaps import Overlap, compare_contracts
-
-
-@dataclass(frozen=True, slots=True)
-class OverlappingDestination:
-    """A destination whose contract overlaps another. It may belong to a tenant that the user must not see."""
-
-    destination: Destination
-    overlap: Overlap
-
-    def describe(self, tenant_id: UUID) -> str:
-        """Explain the overlap to a user of the given tenant, revealing nothing else about other tenants."""
-        is_own = self.destination.tenant_id == tenant_id
-        other = f"The contract with {self.destination.name}" if is_own else "Another contract"
-        return f"{other} uses the same account and the same file names. {self.overlap}"
+from exports.transports.base import OverlappingDestination
+from exports.transports.sftp.overlaps import compare_contracts
+from exports.transports.sftp.terms import get_terms
 
 
 def find_overlap(destination: Destination, contract: Contract, *, has_access: bool) -> OverlappingDestination | None:
@@ -38,9 +25,10 @@ def find_overlap(destination: Destination, contract: Contract, *, has_access: bo
     Anyone can write an account's name into a contract. Contracts of different tenants are therefore compared only
     if both have signed in to the account, which `has_access` states for this one.
     """
+    terms = get_terms(contract)
     # One server can have several host names.
     same_account = DestinationContract.objects.filter(
-        account__startswith=f"{contract.user}@", account__endswith=f":{contract.port}"
+        account__startswith=f"{terms.user}@", account__endswith=f":{terms.port}"
     )
     others = same_account.exclude(destination_id=destination.id)
     if not has_access:

@@ -6,15 +6,18 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from typing import Final, Protocol, TypeVar
 
-from exports.contracts.contract import Contract
+from exports import metrics
 from exports.delivery.evidence import AboutToPublish, Evidence, Interrupted, NotPublishedReason
-from exports.errors import BuildStoppedError
+from exports.errors import BuildStoppedError, PartnerUnavailableError
 from exports.states import HoldCause, PublishingResult
 from exports.support.failpoints import failpoint
 from exports.support.stop_signal import StopSignal
 from exports.transports.sftp.client.connection import ConnectError
 from exports.transports.sftp.connections import SessionPool
 from exports.transports.sftp.session import SftpSession
+from exports.transports.sftp.terms import (
+    SftpTerms,
+)
 
 BACKOFF_SECONDS: Final = (0.0, 1.0, 2.0, 5.0, 10.0, 20.0, 30.0)
 """The successive delays between retries of a delivery step. The last value applies to all further retries."""
@@ -78,7 +81,7 @@ class DeliveryRecorder(Protocol):
     def hold(self, cause: HoldCause, message: str) -> None:
         """Put the partner on hold, so that its other exports wait."""
 
-    def hold_unreachable(self, error: Exception) -> None:
+    def hold_unreachable(self, error: PartnerUnavailableError) -> None:
         """Put the partner on hold because its server is unreachable.
 
         The partner's other exports wait until a periodic check finds that the server is working again.
@@ -94,8 +97,8 @@ class DeliveryRecorder(Protocol):
 class DeliveryConnection:
     """Manages the SFTP session of one delivery: reconnects after failures, and enforces the delivery's deadline."""
 
-    def __init__(self, contract: Contract, pool: SessionPool, recorder: DeliveryRecorder) -> None:
-        self._contract: Final = contract
+    def __init__(self, terms: SftpTerms, pool: SessionPool, recorder: DeliveryRecorder) -> None:
+        self._terms: Final = terms
         self._pool: Final = pool
         self._recorder: Final = recorder
         self._session: SftpSession | None = None
@@ -132,7 +135,7 @@ class DeliveryConnection:
     def start(self) -> None:
         """Start the countdown to the delivery's deadline. Call this as soon as the delivery is authorized."""
         self._connected_at = time.monotonic()
-        self._deadline = self._connected_at + self._contract.deadline_seconds + GRACE_SECONDS
+        self._deadline = self._connected_at + self._terms.deadline_seconds + GRACE_SECONDS
         self.session.set_deadline(self._deadline - self._connected_at)
 
     def retry(self, step: Callable[[SftpSession], T]) -> T:
@@ -152,6 +155,7 @@ class DeliveryConnection:
 
         If the server refused the step, also put the partner's other exports on hold.
         """
+        metrics.sftp_errors.labels(error.step, "interrupted").inc()
         self._recorder.append(Interrupted(step=error.step, text=error.text))
         if error.is_refusal:
             self._recorder.hold(HoldCause.REFUSED, error.text)
@@ -215,7 +219,7 @@ class DeliveryConnection:
             with suppress(ConnectError):
                 self._session = self._pool.open()
         if self._session is not None:
-            seconds = SHUTDOWN_TIMEOUT_SECONDS if self._shutdown.is_set() else self._contract.timeout_seconds
+            seconds = SHUTDOWN_TIMEOUT_SECONDS if self._shutdown.is_set() else self._terms.timeout_seconds
             self._session.set_deadline(seconds)
             clean_up(self._session)
             self._pool.release(self._session)

@@ -19,7 +19,6 @@ from functools import lru_cache, partial
 from typing import TYPE_CHECKING, Final
 from uuid import UUID
 
-from exports.contracts.contract import Contract
 from exports.delivery.evidence import AboutToPublish, Fenced, encode
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import load_contract, load_evidence
@@ -27,6 +26,10 @@ from exports.sql import execute
 from exports.transports.sftp.client.connection import ConnectError
 from exports.transports.sftp.connections import open_session
 from exports.transports.sftp.preflight import EarlierFile
+from exports.transports.sftp.terms import (
+    SftpTerms,
+    get_terms,
+)
 
 if TYPE_CHECKING:
     from exports.worker.attempt import Attempt
@@ -61,12 +64,12 @@ SELECT EXISTS (
 
 @dataclass(frozen=True, slots=True)
 class _EarlierAttempt:
-    """An earlier export attempt, described by its contract and the files that it left behind.
+    """An earlier export attempt, described by its terms and the files that it left behind.
 
     Fencing must prevent the attempt from publishing these files.
     """
 
-    contract: Contract
+    terms: SftpTerms
     files: list[EarlierFile]
 
 
@@ -140,12 +143,13 @@ def _record_fence(attempt: Attempt, job_id: UUID, attempt_id: UUID) -> None:
 
 def _load_attempt(attempt: Attempt, job: ExportJob, *, must_wait: bool) -> _EarlierAttempt:
     contract = load_contract(job) or attempt.contract
+    terms = get_terms(contract)
     harmless_at = time.monotonic()
     if must_wait and job.delivery_authorized_at:
-        deadline = job.delivery_authorized_at + timedelta(seconds=contract.deadline_seconds) + MAX_CLOCK_SKEW
+        deadline = job.delivery_authorized_at + timedelta(seconds=terms.deadline_seconds) + MAX_CLOCK_SKEW
         harmless_at += (deadline - datetime.now(UTC)).total_seconds()
 
-    folder = contract.upload_folder
+    folder = terms.upload_folder
     announced = [record for record in load_evidence(job) if isinstance(record, AboutToPublish)]
     files = []
     for name in dict.fromkeys(file.temporary for record in announced for file in record.files):
@@ -154,28 +158,28 @@ def _load_attempt(attempt: Attempt, job: ExportJob, *, must_wait: bool) -> _Earl
         elif attempt.contract.is_sequential or contract.is_sequential:
             # A direct write leaves nothing to remove. Exclusive creation protects a replacement, but not a sequence.
             files.append(EarlierFile(name, None, harmless_at))
-    return _EarlierAttempt(contract, files)
+    return _EarlierAttempt(terms, files)
 
 
 def _fence(attempt: Attempt, earlier: _EarlierAttempt) -> Iterator[EarlierFile]:
     for file in earlier.files:
-        if file.folder is None or earlier.contract.account == attempt.contract.account:
+        if file.folder is None or earlier.terms.account == attempt.contract.connection.account:
             yield file
-        elif not _remove_with_old_account(attempt, earlier.contract, file):
+        elif not _remove_with_old_account(attempt, earlier.terms, file):
             yield replace(file, folder=None)
 
 
-def _remove_with_old_account(attempt: Attempt, contract: Contract, file: EarlierFile) -> bool:
+def _remove_with_old_account(attempt: Attempt, terms: SftpTerms, file: EarlierFile) -> bool:
     """Remove an earlier attempt's file from the partner's server, and return whether the file is gone.
 
     This function connects with the same SFTP account as the earlier attempt. Under the current account, the file's
     path could point to a different folder.
     """
-    if not contract.may_remove:
+    if not terms.may_remove:
         return False
     try:
-        with closing(open_session(contract, attempt.stop)) as session:
-            session.set_deadline(contract.timeout_seconds)
+        with closing(open_session(terms, attempt.stop)) as session:
+            session.set_deadline(terms.timeout_seconds)
             return file.remove(session)
     except ConnectError:
         return False

@@ -4,8 +4,6 @@ import time
 from collections.abc import Callable, Sequence
 from typing import Final
 
-from exports.contracts.contract import Contract
-from exports.contracts.delivery import Publishing
 from exports.delivery.evidence import (
     Found,
     Interrupted,
@@ -30,6 +28,7 @@ from exports.transports.sftp.temporary_files import (
     File,
     TemporaryFiles,
 )
+from exports.transports.sftp.terms import Publishing, SftpTerms
 
 MIN_RENAME_WAIT_SECONDS: Final = 2.0
 """The minimum time to wait before checking whether an unanswered rename request succeeded.
@@ -52,15 +51,15 @@ class FinalNames:
 
     def __init__(
         self,
-        contract: Contract,
+        terms: SftpTerms,
         connection: DeliveryConnection,
         temporaries: TemporaryFiles,
         recorder: DeliveryRecorder,
     ) -> None:
         self.before: StatResults = {}
         """The `StatResult` for each final name before any file is published. The caller sets this attribute."""
-        self._contract: Final = contract
-        self._directly: Final = contract.publishing is Publishing.DIRECT
+        self._terms: Final = terms
+        self._directly: Final = terms.publishing is Publishing.DIRECT
         self._connection: Final = connection
         self._temporaries: Final = temporaries
         self._recorder: Final = recorder

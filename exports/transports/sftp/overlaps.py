@@ -6,6 +6,7 @@ from itertools import product
 
 from exports.contracts import name_patterns
 from exports.contracts.contract import Contract
+from exports.transports.sftp.terms import get_terms
 
 
 class Overlap(StrEnum):
@@ -20,10 +21,10 @@ class Overlap(StrEnum):
 
 def compare_contracts(first: Contract, second: Contract) -> Overlap | None:
     """Return how the contracts of two destinations overlap, or None if they can be in force together."""
-    if first.account != second.account or _share_sequence(first, second):
+    if first.connection.account != second.connection.account or _share_sequence(first, second):
         return None
     for one, other in ((first, second), (second, first)):
-        if one.overwrites and _may_collide(_list_written(one), _list_written(other)):
+        if one.proof.overwrites and _may_collide(_list_written(one), _list_written(other)):
             return Overlap.OVERWRITES
         if _may_collide(_list_responses(one), _list_responses(other) + _list_written(other)):
             return Overlap.RESPONSES
@@ -33,19 +34,20 @@ def compare_contracts(first: Contract, second: Contract) -> Overlap | None:
 def _share_sequence(first: Contract, second: Contract) -> bool:
     """Return whether both draw their numbers from one sequence, which never gives out a name twice."""
     return (
-        first.location == second.location
+        first.connection.location == second.connection.location
         and first.file_name == second.file_name
         and name_patterns.is_numbered(first.file_name)
     )
 
 
 def _list_written(contract: Contract) -> list[str]:
-    names = [contract.file_name, *(control.get_name(contract.file_name) for control in contract.control_files)]
-    return [posixpath.join(contract.folder, name) for name in names]
+    terms = get_terms(contract)
+    names = [contract.file_name, *(control.get_name(contract.file_name) for control in terms.control_files)]
+    return [posixpath.join(terms.folder, name) for name in names]
 
 
 def _list_responses(contract: Contract) -> list[str]:
-    return [response.path for response in contract.list_responses(contract.file_name)]
+    return [response.path for response in get_terms(contract).list_responses(contract.file_name)]
 
 
 def _may_collide(paths: list[str], other_paths: list[str]) -> bool:

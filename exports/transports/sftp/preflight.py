@@ -4,19 +4,15 @@ import time
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
-from exports.contracts.contract import Contract
 from exports.delivery.evidence import (
     Found,
     Reply,
     StatResult,
 )
-from exports.errors import BuildStoppedError, ExportError
+from exports.errors import BuildStoppedError, PartnerUnavailableError
 from exports.support.stop_signal import StopSignal
 from exports.transports.sftp.session import SftpSession
-
-
-class PartnerRefusedError(ExportError):
-    """The partner's server refuses an operation that every export needs. The message is shown to users."""
+from exports.transports.sftp.terms import SftpTerms
 
 
 @dataclass(frozen=True)
@@ -38,7 +34,7 @@ class EarlierFile:
 
 
 def remove_earlier_files(
-    session: SftpSession, contract: Contract, files: Sequence[EarlierFile], stop: StopSignal
+    session: SftpSession, terms: SftpTerms, files: Sequence[EarlierFile], stop: StopSignal
 ) -> None:
     """Remove the temporary files that earlier export attempts left on the server.
 
@@ -49,16 +45,16 @@ def remove_earlier_files(
         BuildStoppedError: The `stop` signal was set while this function was waiting.
     """
     for file in files:
-        if contract.may_remove and (file.remove(session) or session.is_broken):
+        if terms.may_remove and (file.remove(session) or session.is_broken):
             continue
         if stop.wait(max(0.0, file.harmless_at - time.monotonic())):
             raise BuildStoppedError
 
 
-def require_visibility(contract: Contract, results: Collection[StatResult]) -> None:
+def require_visibility(terms: SftpTerms, results: Collection[StatResult], *, has_reusable_name: bool) -> None:
     """Check that the files needed for a delivery are not hidden on the partner's server.
 
-    `results` contains the results of `stat` requests. Raise PartnerRefusedError in any of these cases:
+    `results` contains the results of `stat` requests. Raise PartnerUnavailableError in any of these cases:
 
     - A `stat` request failed.
     - The server hides its files, and the contract reuses file names.
@@ -66,14 +62,14 @@ def require_visibility(contract: Contract, results: Collection[StatResult]) -> N
     """
     for result in results:
         if result.found is Found.NO_RESPONSE:
-            raise PartnerRefusedError(f"The delivery folder cannot be checked: {result.text}.")
+            raise PartnerUnavailableError(f"The delivery folder cannot be checked: {result.text}.")
     is_hidden = any(result.found is Found.HIDDEN for result in results)
-    if is_hidden and contract.needs_visible_files:
-        raise PartnerRefusedError(
+    if is_hidden and terms.needs_visible_files:
+        raise PartnerUnavailableError(
             "The server hides its files, so a delivery could not be proved. "
             "Run the connection test and update the contract."
         )
-    if is_hidden and contract.has_reusable_name:
-        raise PartnerRefusedError(
+    if is_hidden and has_reusable_name:
+        raise PartnerUnavailableError(
             "The server hides its files, so a reusable name is unsafe. Add {nnn} to the file name."
         )

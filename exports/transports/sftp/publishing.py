@@ -16,7 +16,7 @@ from functools import partial
 from typing import BinaryIO, Final
 from uuid import UUID
 
-from exports.contracts.delivery import Publishing
+from exports import metrics
 from exports.delivery.evidence import (
     AboutToPublish,
     CleanedUp,
@@ -43,7 +43,7 @@ from exports.delivery.proof_rules import (
     find_obstacle,
     is_unpublished,
 )
-from exports.errors import BuildStoppedError
+from exports.errors import BuildStoppedError, PartnerUnavailableError
 from exports.states import HoldCause, PublishingResult
 from exports.support.failpoints import failpoint
 from exports.support.stop_signal import StopSignal
@@ -60,7 +60,7 @@ from exports.transports.sftp.delivery_connection import (
     RetryableError,
 )
 from exports.transports.sftp.final_names import NOT_OBSERVED, FinalNames
-from exports.transports.sftp.preflight import EarlierFile, PartnerRefusedError, remove_earlier_files, require_visibility
+from exports.transports.sftp.preflight import EarlierFile, remove_earlier_files, require_visibility
 from exports.transports.sftp.responses import find_earlier_acknowledgment
 from exports.transports.sftp.reused_names import find_existing_responses
 from exports.transports.sftp.session import SftpSession
@@ -69,6 +69,9 @@ from exports.transports.sftp.temporary_files import (
     File,
     TemporaryFiles,
     list_local_files,
+)
+from exports.transports.sftp.terms import (
+    Publishing,
 )
 
 MAX_PREPARE_TRIES: Final = 5
@@ -82,7 +85,7 @@ the attempt releases its lease.
 class PartnerDelivery:
     """Delivers the files of one export attempt to the partner's server.
 
-    Call `prepare` before the delivery is authorized, and `advance` afterwards. Always call `close` at the end.
+    Call `prepare` before the delivery is authorized, and `run` afterwards. Always call `close` at the end.
     """
 
     def __init__(
@@ -95,15 +98,16 @@ class PartnerDelivery:
         recorder: DeliveryRecorder,
         progress: Progress,
     ) -> None:
+        terms = pool.terms
         self._case = case
-        self._contract: Final = case.contract
-        self._directly: Final = case.contract.publishing is Publishing.DIRECT
+        self._terms: Final = terms
+        self._directly: Final = terms.publishing is Publishing.DIRECT
         self._recorder: Final = recorder
         self._progress: Final = progress
-        self._connection: Final = DeliveryConnection(case.contract, pool, recorder)
-        self._temporaries: Final = TemporaryFiles(case.contract, attempt_id)
-        self._unpublished = list_local_files(case.contract, case.files, open_data)
-        self._finals: Final = FinalNames(case.contract, self._connection, self._temporaries, recorder)
+        self._connection: Final = DeliveryConnection(terms, pool, recorder)
+        self._temporaries: Final = TemporaryFiles(terms, attempt_id)
+        self._unpublished = list_local_files(terms, case.files, open_data)
+        self._finals: Final = FinalNames(terms, self._connection, self._temporaries, recorder)
         self._existing_responses: dict[str, StatResult] = {}
         self._has_started = False
         self._published_at = 0.0
@@ -131,7 +135,7 @@ class PartnerDelivery:
 
         Raises:
             ConnectError: There is no stable connection.
-            PartnerRefusedError: The worker cannot write to the folder, or cannot check which files exist.
+            PartnerUnavailableError: The worker cannot write to the folder, or cannot check which files exist.
             BuildStoppedError: `stop` was set.
         """
         for pause in BACKOFF_SECONDS[:MAX_PREPARE_TRIES]:
@@ -140,7 +144,7 @@ class PartnerDelivery:
             session = self._connection.open(stop)
             unregister = stop.on_set(partial(session.set_deadline, SHUTDOWN_TIMEOUT_SECONDS))
             try:
-                remove_earlier_files(session, self._contract, earlier, stop)
+                remove_earlier_files(session, self._terms, earlier, stop)
                 verdict = self._begin(session)
             finally:
                 unregister()
@@ -149,7 +153,7 @@ class PartnerDelivery:
             if not session.is_broken:
                 return verdict
             session.close()
-        raise ConnectError(ConnectFailure.NO_RESPONSE, f"{self._contract.host} repeatedly drops the connection.")
+        raise ConnectError(ConnectFailure.NO_RESPONSE, f"{self._terms.host} repeatedly drops the connection.")
 
     def _advance(self) -> Verdict | None:
         """Try once to upload, verify and publish the remaining files.
@@ -219,11 +223,11 @@ class PartnerDelivery:
         if session.is_broken:
             return None
         if refusal is not None:
-            folder = self._contract.upload_folder
+            folder = self._terms.upload_folder
             message = f"The folder {folder} is missing or not writable (“{refusal.text}”)."
-            raise PartnerRefusedError(message)
+            raise PartnerUnavailableError(message)
         self._hash_existing_file(session, observed)
-        require_visibility(self._contract, observed.values())
+        require_visibility(self._terms, observed.values(), has_reusable_name=self._case.terms.has_reusable_name)
         reason = self._find_obstacle(observed)
         if reason is None:
             return None
@@ -239,7 +243,9 @@ class PartnerDelivery:
 
     def _check_earlier_acknowledgment(self, session: SftpSession) -> None:
         """Record an acknowledgment of the original, whose file the partner may have collected by now."""
-        if not self._case.original_acknowledged and (record := find_earlier_acknowledgment(session, self._case)):
+        if not self._case.original_acknowledged and (
+            record := find_earlier_acknowledgment(session, self._terms, self._case)
+        ):
             self._recorder.append_to_original(record)
             self._case = replace(self._case, original_acknowledged=True)
 
@@ -304,7 +310,9 @@ class PartnerDelivery:
             raise RetryableError("stat", failures[0], is_refusal=not session.is_broken)
         if not self._finals.before:
             self._check_earlier_acknowledgment(session)
-            self._existing_responses = find_existing_responses(session, self._contract, self._case.files[0].name)
+            self._existing_responses = find_existing_responses(
+                session, self._terms, self._case.files[0].name, has_reusable_name=self._case.terms.has_reusable_name
+            )
         return observed
 
     def _record_intent(self, files: Sequence[File], before: dict[str, StatResult], *, sends_contacts: bool) -> None:
@@ -353,7 +361,7 @@ class PartnerDelivery:
         response = next(each.response for each in results if each.response.reply is not Reply.ACCEPTED)
         if response.reply is Reply.NO_RESPONSE:
             # A plain rename may link and then unlink, and the partner may have collected the file in between.
-            return not self._contract.immediate_pickup
+            return not self._terms.immediate_pickup
         if response.code == UNSUPPORTED:
             self._recorder.hold(
                 HoldCause.PAUSED,
@@ -379,6 +387,8 @@ class PartnerDelivery:
         have reached the partner, so the record is `Interrupted` instead.
         """
         is_announced = any(isinstance(each, AboutToPublish) for each in self._case.evidence)
+        if is_announced:
+            metrics.sftp_errors.labels(reason, "interrupted").inc()
         self._record(Interrupted(step=reason, text=text) if is_announced else NotPublished(reason=reason, text=text))
 
     def _record_collected_on_close(self) -> None:

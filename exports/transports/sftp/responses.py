@@ -4,10 +4,10 @@ import re
 from collections.abc import Sequence
 from typing import Final
 
-from exports.contracts.contract import ResponseFile
 from exports.delivery.evidence import Acknowledged, Binding, Found, StatResult
 from exports.delivery.facts import Case, ExpectedFile
 from exports.transports.sftp.session import SftpSession
+from exports.transports.sftp.terms import ResponseFile, SftpTerms
 
 MAX_RESPONSE_BYTES: Final = 16_384
 """The size limit for reading a partner's acknowledgment or rejection file.
@@ -30,12 +30,12 @@ def read_hashes(session: SftpSession, file: ResponseFile, stat: StatResult, sent
     return {found.decode().lower() for found in _HASH.findall(content)}
 
 
-def find_earlier_acknowledgment(session: SftpSession, case: Case) -> Acknowledged | None:
+def find_earlier_acknowledgment(session: SftpSession, terms: SftpTerms, case: Case) -> Acknowledged | None:
     """Look for the acknowledgment of a file that a replacement would repeat (invariant I8).
 
     The result is evidence for the original. Polls cannot be relied on for it, because they skip failed exports.
     """
-    for file in case.contract.list_responses(case.files[0].name) if case.earlier_files else ():
+    for file in terms.list_responses(case.files[0].name) if case.earlier_files else ():
         if not file.accepted or file.disappears or file.path in case.stale_responses:
             continue
         stat = session.stat_many([file.name], file.folder)[file.name]

@@ -4,22 +4,24 @@ Files from the earlier delivery may still be on the partner's server, including 
 acknowledgment or rejection files.
 """
 
-from exports.contracts.contract import Contract
 from exports.delivery.evidence import Found, StatResult
 from exports.transports.sftp.delivery_connection import RetryableError
 from exports.transports.sftp.session import SftpSession
+from exports.transports.sftp.terms import SftpTerms
 
 
-def stat_final_names(session: SftpSession, contract: Contract, name: str) -> set[Found]:
+def stat_final_names(session: SftpSession, terms: SftpTerms, name: str) -> set[Found]:
     """Check whether the data file `name` and its control files exist on the partner's server.
 
     Return the set of results. For example, `{Found.ABSENT}` means that none of the files exists.
     """
-    names = [name, *(control.get_name(name) for control in contract.control_files)]
+    names = [name, *(control.get_name(name) for control in terms.control_files)]
     return {result.found for result in session.stat_many(names).values()}
 
 
-def find_existing_responses(session: SftpSession, contract: Contract, name: str) -> dict[str, StatResult]:
+def find_existing_responses(
+    session: SftpSession, terms: SftpTerms, name: str, *, has_reusable_name: bool
+) -> dict[str, StatResult]:
     """Return any existing acknowledgment and rejection files for the data file `name`, keyed by path.
 
     Call this function before publishing the data file.
@@ -31,11 +33,11 @@ def find_existing_responses(session: SftpSession, contract: Contract, name: str)
         RetryableError: The connection was lost.
     """
     existing = {}
-    for response in contract.list_responses(name):
+    for response in terms.list_responses(name):
         if not response.disappears:
             result = session.inspect(response.name, response.folder)
             if session.is_broken:
                 raise RetryableError("stat", result.text)
-            if result.found is Found.PRESENT or (contract.has_reusable_name and result.found is not Found.ABSENT):
+            if result.found is Found.PRESENT or (has_reusable_name and result.found is not Found.ABSENT):
                 existing[response.path] = result
     return existing

@@ -13,8 +13,6 @@ from dataclasses import dataclass
 from functools import cache
 from typing import BinaryIO, Final
 
-from exports.contracts.contract import Contract
-from exports.contracts.delivery import ExistenceCheck
 from exports.delivery.evidence import Found, Reply, ServerResponse, StatResult
 from exports.support.periodic import PeriodicThread
 from exports.transports.sftp.client.channel import ConnectionLostError, StatusError
@@ -29,6 +27,7 @@ from exports.transports.sftp.client.packets import (
 )
 from exports.transports.sftp.client.requests import FSYNC, POSIX_RENAME, Requests
 from exports.transports.sftp.client.upload import Progress, begin_write
+from exports.transports.sftp.terms import ExistenceCheck, SftpTerms
 
 DEADLINE_POLL_SECONDS: Final = 0.2
 _NOT_ALLOWED: Final = StatResult(found=Found.HIDDEN, text="the contract does not allow checking for files")
@@ -49,10 +48,10 @@ class SftpSession:
     In every method, an empty `folder` argument means the contract's delivery folder.
     """
 
-    def __init__(self, contract: Contract, connection: SftpConnection) -> None:
+    def __init__(self, terms: SftpTerms, connection: SftpConnection) -> None:
         self.server: Final = connection.server_version
         self.host_key: Final = f"{connection.host_key.get_name()} {connection.host_key.fingerprint}"
-        self._contract: Final = contract
+        self._terms: Final = terms
         self._connection: Final = connection
         self._channel: Final = connection.channel
         self._requests: Final = Requests(connection.channel)
@@ -60,7 +59,7 @@ class SftpSession:
         self._has_hashes = "mod_sftp" in self.server or any(
             name.startswith("check-file") for name in self._channel.extensions
         )
-        self._deadline = time.monotonic() + contract.deadline_seconds
+        self._deadline = time.monotonic() + terms.deadline_seconds
         _open_sessions.add(self)
         _watch_deadlines()
 
@@ -99,7 +98,7 @@ class SftpSession:
             folder: The file's folder.
             opened: The function that `open_early()` returned for this file, if any.
         """
-        if not self._contract.may_read or not observed.is_file or observed.found not in (Found.PRESENT, Found.HIDDEN):
+        if not self._terms.may_read or not observed.is_file or observed.found not in (Found.PRESENT, Found.HIDDEN):
             return observed
         return self._read_content(self._path(name, folder), observed, opened)
 
@@ -119,9 +118,7 @@ class SftpSession:
             dictionary is empty if a condition is not met.
         """
         if not (
-            self._contract.may_read
-            and self._contract.existence_check is ExistenceCheck.STAT
-            and self._channel.is_sequential
+            self._terms.may_read and self._terms.existence_check is ExistenceCheck.STAT and self._channel.is_sequential
         ):
             return {}
         return {name: self._requests.begin_open(self._path(name, folder)) for name in names}
@@ -141,7 +138,7 @@ class SftpSession:
         The contract's `existence_check` selects the method. If the folder itself is missing, every result is
         `NO_RESPONSE` rather than `ABSENT`.
         """
-        match self._contract.existence_check:
+        match self._terms.existence_check:
             case ExistenceCheck.STAT:
                 return self.begin_stat_many(names, folder)()
             case ExistenceCheck.LIST:
@@ -157,7 +154,7 @@ class SftpSession:
 
         The checks run only after the server has handled all earlier requests of this session.
         """
-        if self._contract.existence_check is not ExistenceCheck.STAT:
+        if self._terms.existence_check is not ExistenceCheck.STAT:
             return lambda: self.stat_many(names, folder)
         self._channel.barrier()
         waits = {name: self._begin_stat(self._path(name, folder)) for name in names}
@@ -182,7 +179,7 @@ class SftpSession:
         Return None if the contract does not allow reading, the download fails, or the file is larger than
         `max_bytes`.
         """
-        if not self._contract.may_read:
+        if not self._terms.may_read:
             return None
         with suppress(StatusError, ConnectionLostError):
             return self._requests.download(self._path(name, folder), max_bytes)
@@ -214,14 +211,14 @@ class SftpSession:
 
         If the contract's `existence_check` is `stat`, both operations share one network round trip.
         """
-        if self._contract.existence_check is not ExistenceCheck.STAT:
-            return self.stat_many(finals), self.create_unused(temporary, self._contract.temporary_folder)
+        if self._terms.existence_check is not ExistenceCheck.STAT:
+            return self.stat_many(finals), self.create_unused(temporary, self._terms.temporary_folder)
         waits = {name: self._begin_stat(self._path(name, "")) for name in finals}
-        created = self._begin_create(temporary, self._contract.temporary_folder, OPEN_WRITE_UNUSED)
+        created = self._begin_create(temporary, self._terms.temporary_folder, OPEN_WRITE_UNUSED)
         observed = {name: wait() for name, wait in waits.items()}
         file = created()
         observed = self._probe_hidden(observed, "")
-        shares_folder = isinstance(file, OpenFile) and not self._contract.temporary_folder
+        shares_folder = isinstance(file, OpenFile) and not self._terms.temporary_folder
         return (observed if shares_folder else self._check_folder(observed, "")), file
 
     def write(
@@ -270,7 +267,7 @@ class SftpSession:
 
         `replace` selects the `posix-rename` extension, which the server must support.
         """
-        old = self._path(temporary, self._contract.temporary_folder)
+        old = self._path(temporary, self._terms.temporary_folder)
         new = self._path(final, "")
         rename = self._requests.begin_posix_rename if replace else self._requests.begin_rename
         wait = rename(old, new)
@@ -308,7 +305,7 @@ class SftpSession:
         self._connection.close("the connection was closed")
 
     def _path(self, name: str, folder: str) -> str:
-        directory = folder or self._contract.folder
+        directory = folder or self._terms.folder
         return name if directory == "." else f"{directory.rstrip('/')}/{name}"
 
     def _begin_stat(self, path: str) -> Callable[[], StatResult]:
@@ -332,7 +329,7 @@ class SftpSession:
 
         Return `observed` updated with the new results, or unchanged if the contract forbids reading files.
         """
-        if not self._contract.may_read:
+        if not self._terms.may_read:
             return observed
         hidden = [name for name, result in observed.items() if result.found is Found.HIDDEN]
         return observed | {name: self._probe(self._path(name, folder)) for name in hidden}
@@ -355,7 +352,7 @@ class SftpSession:
         found = {each.found for each in observed.values()}
         if Found.ABSENT not in found or Found.PRESENT in found:
             return observed
-        directory = folder or self._contract.folder
+        directory = folder or self._terms.folder
         if self._begin_stat(directory)().found in (Found.PRESENT, Found.HIDDEN):
             return observed
         missing = StatResult(found=Found.NO_RESPONSE, text=f"the folder {directory} does not exist")
@@ -367,7 +364,7 @@ class SftpSession:
         If the listing fails, return a single `StatResult` that describes the failure.
         """
         try:
-            found = self._requests.list_names(folder or self._contract.folder)
+            found = self._requests.list_names(folder or self._terms.folder)
         except StatusError as status:
             hidden = status.code == PERMISSION_DENIED
             return StatResult(found=Found.HIDDEN if hidden else Found.NO_RESPONSE, text=status.text)

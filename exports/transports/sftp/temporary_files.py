@@ -14,7 +14,6 @@ from functools import partial
 from typing import BinaryIO, Final
 from uuid import UUID
 
-from exports.contracts.contract import Contract
 from exports.delivery.control_files import render_control_file
 from exports.delivery.evidence import Found, Reply, ServerResponse, StatResult
 from exports.delivery.facts import ExpectedFile
@@ -22,6 +21,7 @@ from exports.support.failpoints import failpoint
 from exports.transports.sftp.client.upload import Progress
 from exports.transports.sftp.delivery_connection import RetryableError
 from exports.transports.sftp.session import OpenFile, SftpSession
+from exports.transports.sftp.terms import SftpTerms
 
 _UUID: Final = "-".join(f"[0-9a-f]{{{digits}}}" for digits in (8, 4, 4, 4, 12))
 MAX_VISIBILITY_DELAY_SECONDS: Final = 5.0
@@ -56,11 +56,9 @@ class File:
     is_checked: bool = False
 
 
-def list_local_files(
-    contract: Contract, files: Sequence[ExpectedFile], open_data: Callable[[], BinaryIO]
-) -> list[File]:
+def list_local_files(terms: SftpTerms, files: Sequence[ExpectedFile], open_data: Callable[[], BinaryIO]) -> list[File]:
     """Return the files of a delivery: the data file, then its control files."""
-    contents = [render_control_file(each.content, files[0]) for each in contract.control_files]
+    contents = [render_control_file(each.content, files[0]) for each in terms.control_files]
     controls = [File(file, partial(io.BytesIO, content)) for file, content in zip(files[1:], contents, strict=True)]
     return [File(files[0], open_data), *controls]
 
@@ -71,11 +69,11 @@ class TemporaryFiles:
     `upload_seconds` is the duration of the slowest upload.
     """
 
-    def __init__(self, contract: Contract, attempt_id: UUID) -> None:
+    def __init__(self, terms: SftpTerms, attempt_id: UUID) -> None:
         self.upload_seconds = 0.0
-        self._contract: Final = contract
+        self._terms: Final = terms
         self._attempt_id: Final = attempt_id
-        self._folder: Final = contract.temporary_folder
+        self._folder: Final = terms.temporary_folder
         self._numbers: Final = itertools.count(1)
         self._leftovers: Final[set[str]] = set()
         self._uploaded: Final[set[str]] = set()
@@ -85,7 +83,7 @@ class TemporaryFiles:
     @property
     def has_leftovers(self) -> bool:
         """Whether temporary files may remain on the server and the contract allows removing them."""
-        return bool(self._leftovers) and self._contract.may_remove
+        return bool(self._leftovers) and self._terms.may_remove
 
     @property
     def may_hold_contacts(self) -> bool:
@@ -184,13 +182,13 @@ class TemporaryFiles:
             self._remove(session, name)
 
     def _remove(self, session: SftpSession, name: str) -> None:
-        if name in self._leftovers and self._contract.may_remove:
+        if name in self._leftovers and self._terms.may_remove:
             failpoint("delivery.before_remove")
             if session.remove(name, self._folder).reply is Reply.ACCEPTED:
                 self._leftovers.discard(name)
 
     def _allocate_name(self, file: File) -> str:
-        name = make_temporary_name(self._contract, file.expected.name, self._attempt_id, next(self._numbers))
+        name = make_temporary_name(self._terms, file.expected.name, self._attempt_id, next(self._numbers))
         self._leftovers.add(name)
         return name
 
@@ -306,22 +304,22 @@ def explain_refusal(step: str, message: str, response: ServerResponse) -> Retrya
     return RetryableError(step, f"{message} (“{response.text or response.code}”).", is_refusal=True)
 
 
-def make_temporary_name(contract: Contract, final_name: str, attempt_id: UUID, number: int) -> str:
+def make_temporary_name(terms: SftpTerms, final_name: str, attempt_id: UUID, number: int) -> str:
     """Return the temporary file name for one upload within an export attempt.
 
     The `number` argument is part of the name, and must be different for each retry of the upload. Reusing a
     name is unsafe for two reasons: some servers forbid reopening a file, and earlier writes may still be in
     progress.
     """
-    return contract.temporary_name.replace("{name}", f"{final_name}.{attempt_id}.{number}")
+    return terms.temporary_name.replace("{name}", f"{final_name}.{attempt_id}.{number}")
 
 
-def parse_temporary_name(contract: Contract, name: str) -> UUID | None:
+def parse_temporary_name(terms: SftpTerms, name: str) -> UUID | None:
     """Return the attempt ID from a temporary file name, or None if `name` is not a temporary name.
 
     A temporary name also contains the file's final name. That part is not checked against the contract's
     file name pattern, because the file may have been written under an earlier contract version.
     """
-    before, after = map(re.escape, contract.temporary_name.split("{name}"))
+    before, after = map(re.escape, terms.temporary_name.split("{name}"))
     found = re.fullmatch(rf"{before}[A-Za-z0-9._-]+\.({_UUID})\.[0-9]+{after}", name, re.ASCII)
     return UUID(found[1]) if found else None

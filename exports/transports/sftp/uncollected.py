@@ -4,28 +4,18 @@ An export is put on hold if a file with the same name is already on the partner'
 becomes available when the partner downloads and removes that file.
 """
 
-from datetime import timedelta
-from typing import Final
 from uuid import UUID
-
-from django.db.models import OuterRef, QuerySet
 
 from exports.contracts.contract import Contract
 from exports.delivery.evidence import Found
 from exports.files.names import find_file_time
-from exports.models import ExportJob, Hold
+from exports.models import ExportJob
 from exports.models.base import ClockTimestamp
-from exports.states import HoldCause, Status
+from exports.queue.holds import find_uncollected_holds, find_waiting_exports
+from exports.states import Status
 from exports.transports.sftp.reused_names import stat_final_names
 from exports.transports.sftp.session import SftpSession
-
-POLL_INTERVAL: Final = timedelta(seconds=15)
-
-
-def find_waiting_exports(destination_id: UUID | OuterRef) -> QuerySet[ExportJob]:
-    """Return a partner's exports that are waiting for a file name to become free, oldest first."""
-    jobs = ExportJob.objects.filter(id__in=_find_holds().values("job_id"))
-    return jobs.filter(destination_id=destination_id).order_by("created_at")
+from exports.transports.sftp.terms import get_terms, waits_for_collection
 
 
 def release_waiting_exports(session: SftpSession, destination_id: UUID, contract: Contract) -> None:
@@ -40,20 +30,16 @@ def release_waiting_exports(session: SftpSession, destination_id: UUID, contract
     jobs = ExportJob.objects.filter(destination_id=destination_id)
     is_busy = jobs.filter(status__in=(Status.RUNNING, Status.DELIVERING)).exists()
     for job in find_waiting_exports(destination_id):
-        if job.status not in (Status.QUEUED, Status.RUNNING) or not contract.waits_for_collection:
+        if job.status not in (Status.QUEUED, Status.RUNNING) or not waits_for_collection(contract.proof):
             _end_hold(job, "The export no longer needs this name.")
         elif not is_busy:
             file_time = find_file_time(job, contract)
             name = contract.final_name(job.delivery_key, file_time)
-            if stat_final_names(session, contract, name) == {Found.ABSENT}:
+            if stat_final_names(session, get_terms(contract), name) == {Found.ABSENT}:
                 _end_hold(job, f"The name {name} is free.")
                 is_busy = True
 
 
-def _find_holds() -> QuerySet[Hold]:
-    return Hold.objects.filter(cause=HoldCause.UNCOLLECTED, ended_at=None)
-
-
 def _end_hold(job: ExportJob, reason: str) -> None:
-    holds = _find_holds().filter(job_id=job.id)
+    holds = find_uncollected_holds().filter(job_id=job.id)
     holds.update(ended_at=ClockTimestamp(), ended_by="the partner poll", ended_reason=reason)

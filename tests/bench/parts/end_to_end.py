@@ -73,9 +73,9 @@ def _time_plain_tasks(bench: Bench, tenant: Tenant, partner: TestPartner) -> flo
         "PLAIN_DATABASE": bench.url(),
         "PLAIN_TENANT": str(tenant.id),
         "PLAIN_KEY": str(key),
-        "PLAIN_PORT": str(partner.contract.port),
-        "PLAIN_USER": partner.contract.user,
-        "PLAIN_FOLDER": partner.contract.folder,
+        "PLAIN_PORT": str(partner.terms.port),
+        "PLAIN_USER": partner.terms.user,
+        "PLAIN_FOLDER": partner.terms.folder,
     }
     with redis.Redis.from_url(url) as broker:
         broker.flushdb()

@@ -58,10 +58,10 @@ def _time_upload(partner: TestPartner, source: Path) -> float:
 
 def _time_sftp(partner: TestPartner, source: Path, *options: str) -> float:
     """Return how many seconds the `sftp` command takes to connect and upload a file."""
-    contract = partner.contract
+    terms = partner.terms
     target = partner.root / "theirs"
     key_options = ["-oStrictHostKeyChecking=no", "-oUserKnownHostsFile=/dev/null", "-oIdentitiesOnly=yes"]
-    login = ["-i", str(source.with_name("identity")), "-P", str(contract.port), f"{contract.user}@{contract.host}"]
+    login = ["-i", str(source.with_name("identity")), "-P", str(terms.port), f"{terms.user}@{terms.host}"]
     start = time.monotonic()
     run_program(
         [require_program("sftp"), "-q", "-b", "-", *options, *key_options, *login], text=f"put {source} {target}\n"

@@ -47,9 +47,9 @@ def add_partner(page: Page, partner: TestPartner) -> None:
     set_up_partner(
         page,
         name="Mailing house",
-        host=partner.contract.host,
-        port=partner.contract.port,
-        user=partner.contract.user,
+        host=partner.terms.host,
+        port=partner.terms.port,
+        user=partner.terms.user,
         private_key=partner.secret.private_key or "",
         folder=str(partner.root),
         conditions=[("Country", "is", "Germany"), ("Postal consent", "is", "Yes")],

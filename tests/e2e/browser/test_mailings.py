@@ -115,9 +115,9 @@ def add_partner(
     set_up_partner(
         page,
         name=name,
-        host=partner.contract.host,
-        port=partner.contract.port,
-        user=partner.contract.user,
+        host=partner.terms.host,
+        port=partner.terms.port,
+        user=partner.terms.user,
         private_key=partner.secret.private_key or "",
         folder=str(partner.root),
         conditions=MAY_BE_MAILED,

@@ -14,6 +14,7 @@ import pytest
 from config.dev.processes import PROJECT
 from exports.actions.change_contract import ApprovalResult
 from exports.conf import get_settings
+from exports.contracts.contract import flatten
 from exports.models import DestinationContract
 from exports.queue.policy import Allow, PolicyHold, Reject
 from exports.states import Status
@@ -69,7 +70,7 @@ def test_example_policy_can_return_allow_hold_and_reject_decisions(
 def test_example_script_creates_a_partner_that_can_receive_exports(
     stack: Stack, spool: Path, recipient: Recipient, local_worker: LocalWorker, partner: PartnerAccount
 ) -> None:
-    terms = {name: value for name, value in recipient.contract.terms.items() if name != "credential_id"}
+    terms = {name: value for name, value in flatten(recipient.contract.terms).items() if name != "credential_id"}
     contract_id = run_in_shell(
         worker_environment(stack.broker.url(), spool, "api"),
         f"""{get_example("integrating.md", "def propose")}

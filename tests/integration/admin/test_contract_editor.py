@@ -29,7 +29,16 @@ from exports.transports.sftp.client.connection import ConnectError, ConnectFailu
 from exports.transports.sftp.client.keys import get_public_key
 from tests.support.console.pages import fields_of, sign_in_as, signed_in, submit_form, text_of
 from tests.support.constants import UNUSED_HOST_KEY
-from tests.support.contracts import CID, approve, decline, finish_test, get_active_version_id, make_contract, propose
+from tests.support.contracts import (
+    CID,
+    approve,
+    change_terms,
+    decline,
+    finish_test,
+    get_active_version_id,
+    make_contract,
+    propose,
+)
 from tests.support.factories import ContactFactory, ContactFieldFactory, DestinationFactory, UserFactory
 from tests.support.gnupg import run_gnupg
 from tests.support.roles import RoleClient
@@ -49,7 +58,7 @@ def _host_keys(monkeypatch: pytest.MonkeyPatch) -> None:
             raise ConnectError(ConnectFailure.NO_RESPONSE, "away.example did not respond.")
         return UNUSED_HOST_KEY
 
-    monkeypatch.setattr("exports.admin.partners.editor.fetch_host_key", fetch)
+    monkeypatch.setattr("exports.transports.sftp.console.fetch_host_key", fetch)
 
 
 @pytest.fixture
@@ -130,7 +139,7 @@ def test_user_can_paste_a_host_key_if_the_server_is_unreachable(ann: RoleClient)
     submit_form(ann, url(destination), user="us", password="x", folder="/Import/", pasted_host_keys=scanned)
     submit_form(ann, url(destination, "selection"), **columns("email"))
 
-    assert submit(ann, destination).terms["host_keys"] == [OTHER_KEY]
+    assert submit(ann, destination).terms["connection"]["host_keys"] == [OTHER_KEY]
 
 
 def test_invalid_contract_draft_is_saved_but_cannot_be_submitted(ann: RoleClient, destination: Destination) -> None:
@@ -197,7 +206,7 @@ def test_contract_editor_preserves_unedited_terms(ann: RoleClient, destination: 
         assert response.status_code == 302, text_of(response)
 
     html = html.replace("merge_by", "one_row_per")
-    assert [name for name in Contract.model_fields if f'name="{name}' not in html] == ["credential_id"]
+    assert [name for name in contract.flat_terms if f'name="{name}' not in html] == ["kind", "credential_id"]
     assert ContractDraft.objects.get().changes == {"keep_days": 70}
     version = submit(ann, destination)
     assert Contract.model_validate(version.terms) == contract.model_copy(update={"keep_days": 70})
@@ -337,7 +346,7 @@ def test_contract_draft_is_private_and_can_be_discarded(
     bob.post(url(destination, "discard"))
     submit_form(bob, url(destination), folder="/bob")
 
-    assert Contract.model_validate(submit(bob, destination).terms) == contract.model_copy(update={"folder": "/bob"})
+    assert Contract.model_validate(submit(bob, destination).terms) == change_terms(contract, folder="/bob")
     assert "filters-0-field" not in fields_of(ann.get(url(destination, "selection")))
     ann.post(url(destination, "discard"))
     assert "filters-0-field" in fields_of(ann.get(url(destination, "selection")))
@@ -358,7 +367,7 @@ def test_draft_needs_another_review_after_another_user_proposes_a_version(
     assert "includes version 2 by bob" in text_of(conflict)
     assert [ann.post(url(destination, "review"), fields_of(conflict)).status_code for _ in range(2)] == [302, 302]
     version = destination.contracts.latest("version")
-    assert (version.version, version.terms["folder"], version.terms["delimiter"]) == (3, "/bob", ";")
+    assert (version.version, version.terms["connection"]["folder"], version.terms["delimiter"]) == (3, "/bob", ";")
     finish_test(version)
     assert bob.post(version_url(version), {"do": "approve", "reason": "x"}).status_code == 409
 
@@ -394,7 +403,7 @@ def test_new_credential_is_sent_only_to_its_intended_server(
     submit_form(bob, url(destination), host="bob.example", password="bob's")
     assert submit(bob, destination).connection_tests.exists()
 
-    assert submit(ann, destination).terms["host"] == contract.host
+    assert submit(ann, destination).terms["connection"]["host"] == contract.flat_terms["host"]
     submit_form(bob, url(destination), host="bob.example")
     assert not submit(bob, destination).connection_tests.exists()
 
@@ -405,7 +414,7 @@ def test_generated_ssh_key_becomes_active_only_after_approval(ann: RoleClient, d
 
     submit_form(ann, url(destination), generate_key="ed25519")
 
-    stored = DestinationSecret.objects.exclude(id=str(contract.credential_id)).get()
+    stored = DestinationSecret.objects.exclude(id=str(contract.connection.credential)).get()
     public_key = get_public_key(decrypt(bytes(stored.ciphertext), get_settings().credential_keys))
     assert public_key in text_of(ann.get(url(destination, "review")))
     version = submit(ann, destination)

@@ -107,7 +107,7 @@ def test_applying_suggested_settings_creates_a_new_contract_version(ann: RoleCli
     adapted = DestinationContract.objects.get(version=2)
     assert response["Location"] == version_url(adapted)
     contract = read_contract(adapted)
-    assert (contract.existence_check, contract.may_read) == ("list", False)
+    assert (contract.flat_terms["existence_check"], contract.flat_terms["may_read"]) == ("list", False)
 
 
 def test_cannot_apply_suggestions_that_make_the_contract_invalid(ann: RoleClient, destination: Destination) -> None:

@@ -33,7 +33,7 @@ def series(partner: PartnerAccount, local_worker: LocalWorker) -> ExportSeries:
 
 
 def propose_change(series: ExportSeries, **changes: Any) -> str:
-    contract = Contract.model_validate(series.recipient.contract.terms | changes)
+    contract = Contract.from_flat(series.recipient.contract.terms | changes)
     return version_url(propose(series.recipient.destination, contract=contract))
 
 

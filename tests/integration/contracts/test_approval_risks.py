@@ -8,6 +8,7 @@ import pytest
 from config.dev.partner import PartnerAccount
 from exports.actions import change_contract
 from exports.actions.change_contract import OVERWRITE_RISK_ACCEPTED, ApprovalResult
+from exports.contracts.contract import flatten
 from exports.delivery.evidence import Acknowledged, Binding
 from exports.models import ConnectionTest, ContractDecision, Destination, DestinationContract, Hold
 from exports.states import Status
@@ -131,7 +132,7 @@ def redirect_credential(terms: dict[str, Any], password: str = "guessed") -> Des
     """Approve, in a new tenant's console, a version that points a stored credential at another account."""
     destination = DestinationFactory.create(tenant=TenantFactory.create(contacts=2))
     first = ContractFactory.create(destination=destination, password=password, active=True)
-    contract = make_contract(**terms | {"credential_id": first.terms["credential_id"]})
+    contract = make_contract(**flatten(terms) | {"credential_id": flatten(first.terms)["credential_id"]})
     version = propose(destination, contract=contract, is_tested=False)
     approver = sign_in_as(ADMINISTRATORS, destination.tenant)
     assert "same account" not in text_of(approver.get(get_url(version)))

@@ -23,6 +23,7 @@ from exports.support.stop_signal import StopReason, StopSignal
 from exports.transports.sftp import connections
 from exports.transports.sftp.client.connection import ConnectError, ConnectFailure
 from exports.transports.sftp.connections import fetch_host_key
+from exports.transports.sftp.terms import get_terms
 from tests.support.sftp.flaky_server import PASSWORD, Behaviour, PasswordServer, run_asyncssh, run_flaky_server
 from tests.support.sftp.partner import TestPartner
 from tests.support.sftp.servers import make_contract, make_key, private_text, public_line, run_openssh, write_private
@@ -39,7 +40,7 @@ def partner(tmp_path: Path) -> Iterator[TestPartner]:
 def get_connect_error(partner: TestPartner, secret: Secret | None = None, **changes: Any) -> ConnectError:
     """Assert that connecting fails, and return the error."""
     with pytest.raises(ConnectError) as caught:
-        connections.connect(partner.with_terms(**changes).contract, secret or partner.secret)
+        connections.connect(partner.with_terms(**changes).terms, secret or partner.secret)
     return caught.value
 
 
@@ -83,12 +84,12 @@ def test_failed_connection_closes_its_transport(partner: TestPartner, monkeypatc
 
 
 def test_any_approved_host_key_is_accepted(partner: TestPartner) -> None:
-    with partner.with_terms(host_keys=[public_line(make_key()), *partner.contract.host_keys]).session() as session:
+    with partner.with_terms(host_keys=[public_line(make_key()), *partner.terms.host_keys]).session() as session:
         assert session.list_names()
 
 
 def test_fetch_host_key_returns_the_server_key(partner: TestPartner) -> None:
-    assert fetch_host_key("127.0.0.1", partner.contract.port) == partner.contract.host_keys[0]
+    assert fetch_host_key("127.0.0.1", partner.terms.port) == partner.terms.host_keys[0]
 
 
 def test_private_ip_addresses_are_refused_by_default(partner: TestPartner, settings: Any) -> None:
@@ -211,7 +212,7 @@ def test_stop_signal_aborts_a_connection_attempt(partner: TestPartner) -> None:
     threading.Timer(0.2, stop.set, (StopReason.STOP_REQUESTED,)).start()
     with run_stuck_server("authentication") as server, pytest.raises(ConnectError, match="did not respond"):
         # Without the abort, the server would resume before the timeout and cause a different error.
-        connections.connect(partner.with_terms(timeout_seconds=600, **server).contract, partner.secret, stop)
+        connections.connect(partner.with_terms(timeout_seconds=600, **server).terms, partner.secret, stop)
 
 
 class InteractiveServer(PasswordServer):
@@ -241,8 +242,8 @@ def test_password_is_sent_by_keyboard_interactive_authentication(tmp_path: Path)
     """
     key = make_key()
     with run_asyncssh(InteractiveServer, server_host_keys=[key], sftp_factory=True) as port:
-        contract = make_contract(port, "anybody", public_line(key), tmp_path)
-        connections.connect(contract, Secret(password=PASSWORD)).close()
+        terms = get_terms(make_contract(port, "anybody", public_line(key), tmp_path))
+        connections.connect(terms, Secret(password=PASSWORD)).close()
 
 
 class TwoMethodServer(paramiko.ServerInterface):
@@ -307,8 +308,8 @@ def test_ssh_client_follows_the_required_order_of_authentication_methods(
         transport.start_server(threading.Event(), TwoMethodServer(methods))
 
     with listen(serve) as port:
-        contract = make_contract(port, "anybody", f"{host_key.get_name()} {host_key.get_base64()}", Path("/"))
-        connections.connect(contract, Secret(password=PASSWORD, private_key=private_text(KEY))).close()
+        terms = get_terms(make_contract(port, "anybody", f"{host_key.get_name()} {host_key.get_base64()}", Path("/")))
+        connections.connect(terms, Secret(password=PASSWORD, private_key=private_text(KEY))).close()
         for transport in transports:
             transport.close()
 
@@ -318,9 +319,9 @@ def test_authentication_succeeds_with_every_supported_ssh_key_type(shared_direct
     own = make_key(algorithm)
     with run_openssh(shared_directory / f"keys-{algorithm}", host_key=algorithm) as partner:
         (shared_directory / f"keys-{algorithm}" / "authorized_keys").write_text(public_line(own) + "\n")
-        connections.connect(partner.contract, Secret(private_key=private_text(own))).close()
+        connections.connect(partner.terms, Secret(private_key=private_text(own))).close()
         pem = own.export_private_key("pkcs8-pem", passphrase="open sesame").decode()
-        connections.connect(partner.contract, Secret(private_key=pem, passphrase="open sesame")).close()
+        connections.connect(partner.terms, Secret(private_key=pem, passphrase="open sesame")).close()
 
 
 def test_ssh_certificate_requires_the_matching_private_key(shared_directory: Path) -> None:
@@ -335,7 +336,7 @@ def test_ssh_certificate_requires_the_matching_private_key(shared_directory: Pat
     subprocess.run(sign, cwd=directory, check=True, timeout=20)
     certificate = (directory / "user-cert.pub").read_text().strip()
     with run_openssh(directory / "server", f"TrustedUserCAKeys {directory}/ca.pub") as partner:
-        connections.connect(partner.contract, Secret(private_key=private_text(user), certificate=certificate)).close()
+        connections.connect(partner.terms, Secret(private_key=private_text(user), certificate=certificate)).close()
         other = Secret(private_key=private_text(make_key("ssh-rsa")), certificate=certificate)
         assert "does not belong" in str(get_connect_error(partner, other))
 

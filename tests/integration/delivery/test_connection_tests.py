@@ -8,10 +8,10 @@ from typing import Any
 import pytest
 
 from config.dev.directory import find_free_port
-from exports.contracts.connection_report import ConnectionReport, StepName
-from exports.contracts.delivery import ExistenceCheck, Publishing
 from exports.transports.sftp import connection_test, connections
 from exports.transports.sftp.connection_test import run_connection_test
+from exports.transports.sftp.report import SftpReport, StepName
+from exports.transports.sftp.terms import ExistenceCheck, Publishing
 from tests.support.sftp.flaky_server import Behaviour, FlakyFiles, run_flaky_server
 from tests.support.sftp.partner import TestPartner
 from tests.support.sftp.servers import make_key, public_line, run_openssh, run_proftpd
@@ -19,14 +19,14 @@ from tests.support.sftp.servers import make_key, public_line, run_openssh, run_p
 HIDES_FILES = "ForceCommand internal-sftp -P stat,lstat,fstat,opendir,readdir,read"
 
 
-def run_test(partner: TestPartner, **contract: Any) -> tuple[ConnectionReport, dict[str, Any]]:
+def run_test(partner: TestPartner, **contract: Any) -> tuple[SftpReport, dict[str, Any]]:
     """Run a connection test, and return a tuple: (test report, suggested changes to the contract)."""
     partner = partner.with_terms(**contract)
-    report = run_connection_test(partner.contract, partial(connections.connect, secret=partner.secret))
-    return report, report.suggest_changes(partner.contract)
+    report = run_connection_test(partner.terms, partial(connections.connect, secret=partner.secret))
+    return report, report.suggest_changes(partner.terms)
 
 
-def failed_steps(report: ConnectionReport) -> list[StepName]:
+def failed_steps(report: SftpReport) -> list[str]:
     return [step.name for step in report.steps if not step.passed]
 
 
@@ -116,11 +116,9 @@ def test_report_is_partial_if_the_connection_drops(tmp_path: Path) -> None:
         if request == "rename":
             await files.drop()
 
-    reports: list[ConnectionReport] = []
+    reports: list[SftpReport] = []
     with run_flaky_server(tmp_path / "root", Behaviour(before=drop)) as partner:
-        report = run_connection_test(
-            partner.contract, partial(connections.connect, secret=partner.secret), reports.append
-        )
+        report = run_connection_test(partner.terms, partial(connections.connect, secret=partner.secret), reports.append)
     assert "connection broke" in report.problem
     assert [len(each.steps) for each in reports] == [*range(1, len(report.steps) + 1), len(report.steps)]
 
@@ -134,7 +132,7 @@ def test_report_includes_the_server_response_if_the_folder_is_missing(openssh: T
 def test_connection_test_fails_and_reports_an_unknown_host_key(openssh: TestPartner) -> None:
     report, _ = run_test(openssh, host_keys=(public_line(make_key()),))
     assert failed_steps(report) == [StepName.CONNECT]
-    assert report.offered_host_key.split()[:2] == openssh.contract.host_keys[0].split()[:2]
+    assert report.offered_host_key.split()[:2] == openssh.terms.host_keys[0].split()[:2]
 
 
 def test_refused_connection_is_reported(openssh: TestPartner) -> None:

@@ -5,10 +5,10 @@ from pathlib import Path
 
 import pytest
 
-from exports.contracts.delivery import ExistenceCheck
 from exports.delivery.evidence import Found, Reply, ServerResponse
 from exports.transports.sftp.client.connection import ConnectError, ConnectFailure
 from exports.transports.sftp.client.upload import MAX_WRITE_BYTES, WRITE_BYTES
+from exports.transports.sftp.terms import ExistenceCheck
 from tests.support.sftp.hostile_server import MAX_WRITE_FILE, Quirk, run_hostile_server
 from tests.support.sftp.partner import DeliveryAttempt, TestPartner
 

@@ -9,15 +9,15 @@ from typing import Any
 import asyncssh
 import pytest
 
-from exports.contracts.connection_report import ConnectionReport, StepName
 from exports.delivery.evidence import ServerResponse
 from exports.delivery.proof_rules import Conclusion, Proof
+from exports.errors import PartnerUnavailableError
 from exports.states import HoldCause
 from exports.support.credentials import Secret
 from exports.transports.sftp import connections
 from exports.transports.sftp.client.keys import InvalidCredentialError, KeyType, generate_private_key, get_public_key
 from exports.transports.sftp.connection_test import run_connection_test
-from exports.transports.sftp.preflight import PartnerRefusedError
+from exports.transports.sftp.report import SftpReport, StepName
 from tests.support.dependencies import require_program
 from tests.support.sftp.flaky_server import Behaviour, FlakyFiles, run_flaky_server
 from tests.support.sftp.partner import DeliveryAttempt, TestPartner
@@ -26,8 +26,8 @@ from tests.support.sftp.servers import make_key, run_erlang, run_openssh
 HIDES_FILES = "ForceCommand internal-sftp -P stat,lstat,opendir"
 
 
-def run_test(partner: TestPartner) -> ConnectionReport:
-    return run_connection_test(partner.contract, partial(connections.connect, secret=partner.secret))
+def run_test(partner: TestPartner) -> SftpReport:
+    return run_connection_test(partner.terms, partial(connections.connect, secret=partner.secret))
 
 
 def read_folder(partner: TestPartner) -> dict[str, bytes]:
@@ -73,10 +73,10 @@ def test_delivery_is_verified_by_download_if_the_server_hides_files(tmp_path: Pa
 
 def test_file_is_not_sent_if_the_server_hides_files_and_the_contract_forbids_downloads(tmp_path: Path) -> None:
     with run_openssh(tmp_path, HIDES_FILES) as partner:
-        with pytest.raises(PartnerRefusedError, match="could not be proved"):
+        with pytest.raises(PartnerUnavailableError, match="could not be proved"):
             DeliveryAttempt(partner).deliver()
         assert read_folder(partner) == {}
-        assert run_test(partner).suggest_changes(partner.contract) == {
+        assert run_test(partner).suggest_changes(partner.terms) == {
             "existence_check": "not_allowed",
             "may_read": True,
         }
@@ -127,7 +127,7 @@ def test_connection_test_can_leave_the_delivery_folder_untouched(tmp_path: Path)
 
 
 def test_contract_accepts_ssh_keyscan_output_and_trailing_slashes(openssh: TestPartner) -> None:
-    command = [require_program("ssh-keyscan"), "-t", "ed25519", "-p", str(openssh.contract.port), "127.0.0.1"]
+    command = [require_program("ssh-keyscan"), "-t", "ed25519", "-p", str(openssh.terms.port), "127.0.0.1"]
     output = subprocess.check_output(command, stderr=subprocess.STDOUT, text=True, timeout=30)
     assert openssh.with_terms(host_keys=output.splitlines(), folder=f"{openssh.root}/").contract == openssh.contract
 

@@ -19,7 +19,7 @@ from tests.support.waiting import WAIT_TIMEOUT_SECONDS, wait_until
 
 
 def start_transport(partner: TestPartner) -> Transport:
-    connection = socket.create_connection(("127.0.0.1", partner.contract.port), WAIT_TIMEOUT_SECONDS)
+    connection = socket.create_connection(("127.0.0.1", partner.terms.port), WAIT_TIMEOUT_SECONDS)
     transport = Transport(connection, WAIT_TIMEOUT_SECONDS)
     transport.start_client(timeout=WAIT_TIMEOUT_SECONDS)
     return transport
@@ -47,7 +47,7 @@ def test_ssh_transport_handles_an_immediate_authentication_response(
 
         monkeypatch.setattr(transport, "_send_message", send_and_await_response)
 
-        assert transport.auth_publickey(openssh.contract.user, load_private_key(openssh.secret)) == []
+        assert transport.auth_publickey(openssh.terms.user, load_private_key(openssh.secret)) == []
 
 
 def test_client_connects_to_a_server_that_offers_only_curve25519_sha256(tmp_path: Path) -> None:

@@ -275,8 +275,8 @@ django.setup()
 from exports.files.builder import build
 from exports.support.stop_signal import StopSignal
 from exports.contracts.contract import Contract
-contract = Contract(
-    host="a.example", user="us", folder="/", columns=("email",), host_keys=("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5",)
+contract = Contract.from_flat(
+    dict(host="a.example", user="us", folder="/", columns=("email",), host_keys=("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5",))
 )
 build(*map(uuid.UUID, sys.argv[1:]), contract, StopSignal())
 """

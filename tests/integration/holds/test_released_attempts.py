@@ -148,7 +148,7 @@ def test_refused_connection_puts_the_destination_on_hold(
     local_worker: LocalWorker, recipient: Recipient, partner: PartnerAccount
 ) -> None:
     terms = recipient.contract.terms
-    terms["port"] = 9
+    terms["connection"]["port"] = 9
     recipient.contract.terms = terms
     recipient.contract.save()
     job = ExportFactory.create(destination=recipient.destination)

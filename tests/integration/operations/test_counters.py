@@ -2,6 +2,7 @@
 
 import pytest
 
+from exports.contracts.contract import Contract
 from exports.models import Destination, DestinationContract, ExportJob
 from exports.models.base import ClockTimestamp
 from exports.queue import dispatcher, sweeper
@@ -65,7 +66,7 @@ def test_rejected_exports_are_counted_by_reason(
 def test_connection_errors_are_counted_by_kind(
     recipient: Recipient, local_worker: LocalWorker, counters: CounterSnapshot
 ) -> None:
-    terms = recipient.contract.terms | {"port": 1}
+    terms = Contract.from_flat(recipient.contract.terms | {"port": 1}).model_dump(mode="json")
     DestinationContract.objects.filter(id=recipient.contract.id).update(terms=terms)
 
     local_worker.run(ExportFactory.create(destination=recipient.destination))

@@ -14,12 +14,13 @@ from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
-from exports.contracts.delivery import AcknowledgedBy, ControlFile, ExistenceCheck
+from exports.contracts.delivery import ControlFile
 from exports.delivery.evidence import Acknowledged, Binding, Reply
 from exports.models import Destination, ExportAttemptEvent, ExportJob, Hold
 from exports.queries.delivery_case import load_evidence
 from exports.states import EventKind, Status
 from exports.support import failpoints
+from exports.transports.sftp.terms import AcknowledgedBy, ExistenceCheck
 from reconciliation.polling import poll_destination
 from tests.support import decisions
 from tests.support.constants import ALIASES, CONTENT

@@ -13,18 +13,19 @@ from django.db import connections
 from django.db.models import F
 
 from config.dev.partner import PartnerAccount
-from exports.contracts.connection_report import ConnectionReport
-from exports.contracts.delivery import Publishing
 from exports.models import ConnectionTest, Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
 from exports.queue import holds
 from exports.queue.holds import hold_destination
 from exports.states import HoldCause, Status
+from exports.transports.sftp import terms as sftp_terms
+from exports.transports.sftp.report import SftpReport
 from exports.transports.sftp.temporary_files import make_temporary_name
+from exports.transports.sftp.terms import Publishing
 from reconciliation.connection_tests import end_interrupted_tests
 from reconciliation.polling import find_due_destinations, poll_destination
 from tests.support.constants import ALIASES
-from tests.support.contracts import approve, propose
+from tests.support.contracts import approve, change_terms, propose
 from tests.support.database.sessions import BackgroundCall
 from tests.support.factories import (
     ConnectionTestFactory,
@@ -275,7 +276,10 @@ def test_polling_checks_for_orphaned_files_again_after_a_day(
 
 def get_temporary_name(job: ExportJob, destination: Destination) -> str:
     return make_temporary_name(
-        get_terms(destination), get_terms(destination).final_name(job.delivery_key), get_attempt_id(job), 1
+        sftp_terms.get_terms(get_terms(destination)),
+        get_terms(destination).final_name(job.delivery_key),
+        get_attempt_id(job),
+        1,
     )
 
 
@@ -309,7 +313,7 @@ def request_test(destination: Destination, **contract: Any) -> ConnectionTest:
 
 def read_problem(test: ConnectionTest) -> str:
     test.refresh_from_db()
-    return ConnectionReport.model_validate(test.report).problem
+    return SftpReport.model_validate(test.report).problem
 
 
 def test_connection_can_be_tested_without_an_active_contract(reachable: Destination) -> None:
@@ -319,7 +323,7 @@ def test_connection_can_be_tested_without_an_active_contract(reachable: Destinat
 
     poll(reachable)
     test.refresh_from_db()
-    report = ConnectionReport.model_validate(test.report)
+    report = SftpReport.model_validate(test.report)
     assert test.finished_at is not None
     assert (report.problem, len(report.steps)) == ("", 7)
     assert find_due() == []
@@ -341,7 +345,7 @@ def test_credentials_are_not_tested_against_an_unapproved_server(reachable: Dest
 def test_connection_test_uses_the_stored_credential_once_the_host_is_approved(
     reachable: Destination,
 ) -> None:
-    moved = get_terms(reachable).model_copy(update={"host": "localhost"})
+    moved = change_terms(get_terms(reachable), host="localhost")
     approve(propose(reachable, contract=moved, is_tested=False))
 
     poll(reachable)

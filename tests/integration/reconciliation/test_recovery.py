@@ -16,13 +16,14 @@ from django.core.management import call_command
 from django.db import connections
 
 from config.dev.partner import PartnerAccount
-from exports.contracts.delivery import ExistenceCheck
 from exports.delivery.evidence import Found, LaterCheck, Reply, StatResult
 from exports.models import Destination, DestinationContract, ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import load_evidence
 from exports.states import Authorization, EventKind, Status
 from exports.support import failpoints
+from exports.transports.sftp import file_checks
 from exports.transports.sftp.connections import open_session
+from exports.transports.sftp.terms import ExistenceCheck
 from reconciliation import recovery, remote_file_checks
 from reconciliation.managers import OutcomeManager
 from tests.support.constants import ALIASES, CONTENT
@@ -254,7 +255,7 @@ def test_recovery_opens_one_connection_per_destination(
     reachable: Destination, partner: PartnerAccount, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     opened = Mock(side_effect=open_session)
-    monkeypatch.setattr(remote_file_checks, "open_session", opened)
+    monkeypatch.setattr(file_checks, "open_session", opened)
     jobs = [crash_before_publish(reachable) for _ in range(8)]
     for job in jobs:
         put_file(partner, job)

@@ -69,7 +69,7 @@ def full_disk(tmp_path: Path, partner: PartnerAccount) -> Iterator[FullDisk]:
         account = replace(partner, password=PASSWORD, directory=server.root)
         yield FullDisk(
             RecipientFactory.create(
-                account=account, terms={"port": server.contract.port, "host_keys": server.contract.host_keys}
+                account=account, terms={"port": server.terms.port, "host_keys": server.terms.host_keys}
             ),
             behaviour,
         )

@@ -25,6 +25,7 @@ from tests.support import contracts, decisions
 from tests.support.console.pages import fields_of, sign_in_as, signed_in, text_of
 from tests.support.constants import ALIASES, CONTACT_COUNT
 from tests.support.contacts import import_text
+from tests.support.contracts import change_terms
 from tests.support.factories import (
     ApiTestClientFactory,
     ContractFactory,
@@ -248,7 +249,7 @@ def test_scan_after_a_restore_ignores_old_unused_contracts(recipient: Recipient,
 def test_unapproved_server_is_not_scanned_after_a_database_rewind(
     recipient: Recipient,
 ) -> None:
-    moved = get_terms(recipient.destination).model_copy(update={"host": "localhost", "file_name": "moved-{n}.csv"})
+    moved = change_terms(get_terms(recipient.destination), host="localhost", file_name="moved-{n}.csv")
     version = contracts.propose(recipient.destination, contract=moved, is_tested=False)
     (recipient.inbox / "moved-1.csv").touch()
     rewind_and_scan()
@@ -391,7 +392,7 @@ def test_console_shows_possible_data_loss_after_a_restore(recipient: Recipient, 
 def test_worker_exports_the_correct_field_after_fields_are_recreated_in_another_order(
     recipient: Recipient, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
-    terms = {"columns": ["segment"], "credential_id": get_terms(recipient.destination).credential_id}
+    terms = {"columns": ["segment"], "credential_id": get_terms(recipient.destination).connection.credential}
     for content in ("id,segment,salary\n1,gold,secret\n", "id,salary,segment\n1,secret,gold\n"):
         ContactField.objects.filter(key__in=("segment", "salary")).delete()
         Contact.objects.all().delete()

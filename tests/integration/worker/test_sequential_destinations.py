@@ -18,6 +18,7 @@ from exports.queue.holds import run_once
 from exports.queue.replacements import SEQUENTIAL
 from exports.states import FeedKind, HoldCause, Status
 from exports.support import failpoints
+from exports.transports.sftp import file_checks
 from reconciliation import remote_file_checks
 from reconciliation.actions import DecisionResult
 from tests.support import decisions, transitions
@@ -195,7 +196,7 @@ def test_suspended_worker_would_deliver_out_of_order_without_fencing(
     A suspended worker resumes after a newer export has been delivered, and publishes its outdated file.
     The audit must report that the files were published out of order.
     """
-    monkeypatch.setattr("exports.worker.preparing.begin_fencing", lambda _: [])
+    monkeypatch.setattr("exports.transports.sftp.delivery.begin_fencing", lambda _: [])
     with series.freeze() as frozen:
         series.change_contract(file_name=next_name)
         series.path(later := series.deliver()).unlink()
@@ -249,7 +250,7 @@ def test_fenced_attempt_never_publishes_its_marker_file(series: ExportSeries, mo
     )
     series.poll()
     # A poll that read the evidence just before the fence was recorded must not publish either.
-    monkeypatch.setattr(remote_file_checks, "are_control_files_missing", lambda _: True)
+    monkeypatch.setattr(file_checks, "are_control_files_missing", lambda _: True)
     run_as("acknowledger", remote_file_checks.check_remote_files, [frozen], "test")
 
     assert sorted(file.name for file in series.recipient.inbox.glob("d_*")) == ["d_1.csv", "d_2.csv", "d_2.csv.ready"]

@@ -17,7 +17,7 @@ from pysequoia import Tsk
 from config.dev.partner import PartnerAccount
 from exports.conf import get_settings
 from exports.contracts.columns import derive_columns
-from exports.contracts.contract import Contract
+from exports.contracts.contract import Contract, flatten
 from exports.contracts.versions import find_contract
 from exports.files.baseline import apply_contract_change
 from exports.models import (
@@ -132,7 +132,7 @@ class ContractFactory(DjangoModelFactory[DestinationContract]):
             defaults["credential_id"] = uuid.uuid4()
         else:
             defaults["credential_id"] = DestinationSecretFactory.create(destination=destination, secret=secret).id
-        contract = Contract.model_validate(defaults | dict(values.pop("terms")))
+        contract = Contract.from_flat(defaults | flatten(values.pop("terms")))
         version = DestinationContract.objects.create(**derive_columns(contract), **values)
         if active:
             if destination.active_contract_id is not None:

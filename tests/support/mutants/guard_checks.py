@@ -16,6 +16,7 @@ from exports.files.names import reserve_name
 from exports.models import Destination, ExportJob, FileName, Hold
 from exports.states import Authorization, Claim, HoldCause
 from tests.support import transitions
+from tests.support.contracts import change_terms
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory
 from tests.support.mutants import outdated_files
 from tests.support.queries import get_attempt_id, get_terms
@@ -28,7 +29,7 @@ NUMBERED = "c_{n}.csv"
 
 
 def activate(destination: Destination, **changes: Any) -> Destination:
-    contract = get_terms(destination).model_copy(update=changes)
+    contract = change_terms(get_terms(destination), **changes)
     version = ContractFactory.create(destination=destination, version=2, terms=contract.model_dump(mode="json"))
     destination.active_contract = version
     destination.save()

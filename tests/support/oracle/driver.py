@@ -48,6 +48,7 @@ from exports.support import failpoints
 from exports.support.credentials import Secret
 from exports.support.stop_signal import StopSignal
 from exports.transports.sftp.delivery_connection import DeliveryAbortedError
+from exports.transports.sftp.terms import SftpTerms
 from reconciliation.actions import DecisionResult
 from reconciliation.polling import poll_destination
 from tests.support import contracts, decisions, privacy
@@ -352,17 +353,19 @@ class Driver:
         (self._get_inbox(index).parent / "notices").mkdir(exist_ok=True)
         account = self.servers.accounts[terms.account]
         secret = DestinationSecretFactory.create(destination=destination, secret=Secret(password=account.password))
-        contract = Contract(
-            host=account.host,
-            port=account.port,
-            user=account.username,
-            credential_id=secret.id,
-            host_keys=(account.host_key,),
-            folder=f"/{destination.id}/{terms.folder}",
-            notices_to=f"/{destination.id}/notices",
-            may_read=True,
-            keep_days=30,
-            **self._describe_file(terms),
+        contract = Contract.from_flat(
+            {
+                "host": account.host,
+                "port": account.port,
+                "user": account.username,
+                "credential_id": secret.id,
+                "host_keys": (account.host_key,),
+                "folder": f"/{destination.id}/{terms.folder}",
+                "notices_to": f"/{destination.id}/notices",
+                "may_read": True,
+                "keep_days": 30,
+                **self._describe_file(terms),
+            }
         )
         version = contracts.propose(destination, contract=contract)
         choices = list_choices(self.contracts.get(index), contract)
@@ -512,7 +515,7 @@ class Driver:
         return self.servers.accounts[terms.account].directory / str(self.destinations[index].id) / terms.folder
 
 
-SAME_TERMS = (Terms.__annotations__.keys() & Contract.model_fields.keys()) - {"folder", "filters"}
+SAME_TERMS = (Terms.__annotations__.keys() & {*Contract.model_fields, *SftpTerms.model_fields}) - {"folder", "filters"}
 
 
 def _describe_groups(groups: Iterable[Group]) -> list[dict[str, Any]]:

@@ -23,6 +23,7 @@ from exports.transports.sftp import connections
 from exports.transports.sftp.preflight import EarlierFile
 from exports.transports.sftp.publishing import PartnerDelivery
 from exports.transports.sftp.session import OpenFile, SftpSession
+from exports.transports.sftp.terms import SftpTerms, get_terms
 
 
 @dataclass(frozen=True)
@@ -36,14 +37,18 @@ class TestPartner:
     contract: Contract
     secret: Secret
 
+    @property
+    def terms(self) -> SftpTerms:
+        return get_terms(self.contract)
+
     def with_terms(self, **changes: Any) -> "TestPartner":
         """Return a copy of this test partner with the given contract terms changed."""
-        return replace(self, contract=Contract.model_validate(self.contract.model_dump() | changes))
+        return replace(self, contract=Contract.from_flat(self.contract.model_dump() | changes))
 
     @contextmanager
     def session(self) -> Iterator[SftpSession]:
         """Open an SFTP session for the duration of the block."""
-        session = connections.connect(self.contract, self.secret)
+        session = connections.connect(self.terms, self.secret)
         try:
             yield session
         finally:
@@ -81,7 +86,7 @@ class _WithSecret(connections.SessionPool):
     secret: Secret = field(default_factory=Secret)
 
     def open(self, stop: StopSignal | None = None) -> SftpSession:
-        return connections.connect(self.contract, self.secret, stop)
+        return connections.connect(self.terms, self.secret, stop)
 
     def release(self, session: SftpSession) -> None:
         session.close()
@@ -155,10 +160,10 @@ class DeliveryAttempt:
 
     def plan(self) -> PartnerDelivery:
         """Return a `PartnerDelivery` for this export's file, like the one that a worker creates after a build."""
-        contract = self.partner.contract
+        proof = self.partner.contract.proof
         case = Case(
-            contract=contract,
-            files=list_files(contract, self.file),
+            terms=proof,
+            files=list_files(proof, self.file),
             original=self.original.file if self.original else None,
             may_overwrite=self.may_overwrite,
         )
@@ -166,7 +171,7 @@ class DeliveryAttempt:
             case,
             self.attempt_id,
             lambda: BytesIO(self.content),
-            pool=_WithSecret(uuid.uuid4(), contract, secret=self.partner.secret),
+            pool=_WithSecret(uuid.uuid4(), self.partner.terms, secret=self.partner.secret),
             recorder=self.recorder,
             progress=lambda _: None,
         )

@@ -188,16 +188,8 @@ def run_rclone(directory: Path, *options: str) -> Iterator[TestPartner]:
 
 def make_contract(port: int, user: str, host_key: str, folder: Path) -> Contract:
     """Return a contract for a loopback server, with short timeouts."""
-    return Contract(
-        host="127.0.0.1",
-        port=port,
-        user=user,
-        columns=("email",),
-        host_keys=(host_key,),
-        folder=str(folder),
-        timeout_seconds=20,
-        deadline_seconds=60,
-    )
+    server = {"host": "127.0.0.1", "port": port, "user": user, "host_keys": (host_key,), "folder": str(folder)}
+    return Contract.from_flat(server | {"columns": ("email",), "timeout_seconds": 20, "deadline_seconds": 60})
 
 
 @contextmanager

@@ -9,8 +9,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 from pydantic import ValidationError
 
-from exports.contracts.contract import Contract, list_problems
-from exports.contracts.delivery import Publishing
+from exports.contracts.contract import Contract, list_groups, list_problems
+from exports.transports.sftp.terms import Publishing, get_terms
 
 HOST_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJDbUOXyb0lPTjZBnsfRXL9B6nFLKIbKUzLhUmRGQ1p2"
 MINIMAL: dict[str, Any] = {
@@ -20,27 +20,28 @@ MINIMAL: dict[str, Any] = {
     "folder": "/upload",
     "columns": ["email"],
 }
+TERMS = {name: info for group in list_groups("sftp") for name, info in group.list_terms().items()}
 
 
 def get_errors(**fields: object) -> dict[str, list[str]]:
     """Merge `fields` into the `MINIMAL` contract, and return the validation errors."""
     with pytest.raises(ValidationError) as caught:
-        Contract.model_validate(MINIMAL | fields)
+        Contract.from_flat(MINIMAL | fields)
     return list_problems(caught.value)
 
 
 def test_minimal_contract_has_safe_defaults() -> None:
-    contract = Contract.model_validate(MINIMAL)
+    contract = Contract.from_flat(MINIMAL)
 
-    assert contract.port == 22
-    assert contract.publishing is Publishing.RENAME
+    assert get_terms(contract).port == 22
+    assert get_terms(contract).publishing is Publishing.RENAME
     assert contract.final_name("0b5e") == "contacts-0b5e.csv"
-    assert not contract.accepted_is_delivered
-    assert not contract.size_identifies
+    assert not get_terms(contract).accepted_is_delivered
+    assert not get_terms(contract).size_identifies
 
 
 def test_every_contract_field_has_a_description() -> None:
-    assert all(info.description for info in Contract.model_fields.values())
+    assert all(info.description for info in TERMS.values())
 
 
 @pytest.mark.parametrize(
@@ -129,7 +130,7 @@ def test_malformed_host_key_is_rejected(key: str) -> None:
 
 
 def test_host_key_comment_is_removed() -> None:
-    assert Contract.model_validate(MINIMAL | {"host_keys": [f"{HOST_KEY} root@partner"]}).host_keys == (HOST_KEY,)
+    assert get_terms(Contract.from_flat(MINIMAL | {"host_keys": [f"{HOST_KEY} root@partner"]})).host_keys == (HOST_KEY,)
 
 
 def test_all_validation_errors_are_reported_together() -> None:
@@ -147,10 +148,10 @@ json_values = st.recursive(
 )
 
 
-@given(st.dictionaries(st.sampled_from([*Contract.model_fields, "format"]), json_values, max_size=3))
+@given(st.dictionaries(st.sampled_from([*TERMS, "format"]), json_values, max_size=3))
 def test_any_accepted_contract_survives_a_json_round_trip(raw: dict[str, Any]) -> None:
     try:
-        contract = Contract.model_validate(MINIMAL | raw)
+        contract = Contract.from_flat(MINIMAL | raw)
     except ValidationError as error:
         list_problems(error)
         return
@@ -160,11 +161,11 @@ def test_any_accepted_contract_survives_a_json_round_trip(raw: dict[str, Any]) -
 @given(st.text(max_size=40))
 def test_contract_never_accepts_a_folder_with_path_traversal(folder: str) -> None:
     try:
-        contract = Contract.model_validate(MINIMAL | {"folder": folder})
+        contract = Contract.from_flat(MINIMAL | {"folder": folder})
     except ValidationError:
         return
-    assert ".." not in contract.folder.split("/")
-    assert "\x00" not in contract.folder
+    assert ".." not in get_terms(contract).folder.split("/")
+    assert "\x00" not in get_terms(contract).folder
 
 
 def make_patterns(date_parts: tuple[str, ...]) -> st.SearchStrategy[str]:
@@ -187,7 +188,7 @@ EXPORTS = st.tuples(st.uuids().map(str), DAYS, st.integers(1, 2_000))
 def test_unique_placeholder_gives_each_export_a_distinct_file_name(
     pattern: str, one: tuple[str, datetime, int], other: tuple[str, datetime, int]
 ) -> None:
-    contract = Contract.model_validate(MINIMAL | {"file_name": pattern})
+    contract = Contract.from_flat(MINIMAL | {"file_name": pattern})
 
     name = contract.final_name(*one)
 

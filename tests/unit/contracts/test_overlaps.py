@@ -46,6 +46,6 @@ OVERWRITING = FIXED | {"if_name_taken": "overwrite", "overwrite_agreement": "tic
 def test_contracts_overlap_only_if_they_can_use_the_same_path(
     first: dict[str, Any], second: dict[str, Any], overlap: Overlap | None
 ) -> None:
-    one, other = (Contract.model_validate(BASE | terms) for terms in (first, second))
+    one, other = (Contract.from_flat(BASE | terms) for terms in (first, second))
 
     assert (compare_contracts(one, other), compare_contracts(other, one)) == (overlap, overlap)

@@ -40,7 +40,7 @@ DELTAS = {"only_changes": True, "key_column": "email"}
 )
 def test_contract_rejects_unsafe_combinations_of_terms(terms: dict[str, Any], field: str) -> None:
     with pytest.raises(ValidationError) as raised:
-        Contract.model_validate(BASE | terms)
+        Contract.from_flat(BASE | terms)
     assert list(list_problems(raised.value)) == [field]
 
 

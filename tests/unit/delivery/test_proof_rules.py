@@ -11,8 +11,8 @@ from uuid import UUID
 
 import pytest
 
+from exports.contracts.connection import ProofTerms
 from exports.contracts.contract import Contract
-from exports.contracts.delivery import IfNameTaken, Publishing
 from exports.delivery import proof_rules
 from exports.delivery.evidence import (
     AboutToPublish,
@@ -38,9 +38,12 @@ from exports.delivery.evidence import (
 )
 from exports.delivery.facts import After, Before, Case, ExpectedFile, Facts, Temporary, read_facts
 from exports.delivery.proof_rules import Conclusion, Evaluator, apply_rules, evaluate, find_obstacle
+from exports.transports.sftp.terms import IfNameTaken, Publishing
 
 HOST_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f"
-CONTRACT = Contract(host="partner.example", user="acme", columns=("email",), host_keys=(HOST_KEY,), folder="/in")
+CONTRACT = Contract.from_flat(
+    {"host": "partner.example", "user": "acme", "columns": ("email",), "host_keys": (HOST_KEY,), "folder": "/in"}
+)
 FILE = ExpectedFile("contacts-k1.csv", 10, "aa" * 32)
 MARKER = ExpectedFile("contacts-k1.csv.ready", 0, "bb" * 32)
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
@@ -109,9 +112,13 @@ def result(
     return Published(files=(file,), seconds=seconds)
 
 
+def make_terms(file_name: object = CONTRACT.file_name, **changes: object) -> ProofTerms:
+    return CONTRACT.connection.model_copy(update=changes).get_proof_terms(str(file_name))
+
+
 def conclude(*evidence: Evidence, evaluator: Evaluator = Evaluator.ATTEMPT, **changes: object) -> Conclusion:
-    contract = CONTRACT.model_copy(update=changes)
-    return evaluate(Case(contract, (FILE,), evidence), evaluator).conclusion
+    terms = make_terms(**changes)
+    return evaluate(Case(terms, (FILE,), evidence), evaluator).conclusion
 
 
 COMPLETED = Conclusion.COMPLETED
@@ -202,7 +209,7 @@ def test_delivery_outcome_is_unknown_until_the_marker_file_is_confirmed() -> Non
     data = PublishedFile(final=FILE.name, response=ServerResponse(reply=Reply.ACCEPTED), after=OURS)
     marker = PublishedFile(final=MARKER.name, response=ServerResponse(reply=Reply.NO_RESPONSE), after=NO_RESPONSE)
     evidence: list[Evidence] = [AboutToPublish(files=files), Published(files=(data, marker))]
-    case = Case(CONTRACT, (FILE, MARKER), evidence)
+    case = Case(CONTRACT.proof, (FILE, MARKER), evidence)
 
     assert evaluate(case, Evaluator.ATTEMPT).conclusion is UNKNOWN
     found = LaterCheck(files={MARKER.name: StatResult(found=Found.PRESENT, size=0)})
@@ -287,37 +294,37 @@ def test_delivery_verdict_depends_on_which_process_or_user_evaluates_the_evidenc
 def test_existing_remote_files_determine_whether_publishing_is_allowed(
     found: StatResult, changes: dict[str, object], reason: NotPublishedReason | None
 ) -> None:
-    case = replace(Case(CONTRACT, (FILE,)), **changes)  # type: ignore[arg-type]
+    case = replace(Case(CONTRACT.proof, (FILE,)), **changes)  # type: ignore[arg-type]
 
     assert find_obstacle(case, {FILE.name: found}) is reason
 
 
 def test_replacement_is_blocked_if_the_partner_acknowledges_the_original() -> None:
-    contract = CONTRACT.model_copy(update={"acknowledgment_name": "{name}.ok"})
-    case = Case(contract, (FILE,), [Acknowledged(binding=Binding.ORIGINAL)], original=FILE)
+    terms = make_terms(acknowledgment_name="{name}.ok")
+    case = Case(terms, (FILE,), [Acknowledged(binding=Binding.ORIGINAL)], original=FILE)
 
     assert find_obstacle(case, {FILE.name: ABSENT}) is NotPublishedReason.ORIGINAL_DELIVERED
     assert find_obstacle(replace(case, evidence=[]), {}) is None
 
 
 def test_ambiguous_confirmation_does_not_complete_a_replacement() -> None:
-    case = Case(CONTRACT, (FILE,), [*INCONCLUSIVE, RECEIVED])
+    case = Case(CONTRACT.proof, (FILE,), [*INCONCLUSIVE, RECEIVED])
 
     assert evaluate(replace(case, original=FILE), Evaluator.USER).conclusion is UNKNOWN
     assert evaluate(replace(case, original=replace(FILE, sha256="dd" * 32)), Evaluator.USER).conclusion is COMPLETED
 
 
 def test_verdict_has_a_generic_reason_if_the_evidence_has_no_details() -> None:
-    both = Case(CONTRACT, (FILE, MARKER), [plan()])
-    interrupted = Case(CONTRACT, (FILE,), [Interrupted(step="writing")])
+    both = Case(CONTRACT.proof, (FILE, MARKER), [plan()])
+    interrupted = Case(CONTRACT.proof, (FILE,), [Interrupted(step="writing")])
 
     assert evaluate(both, Evaluator.ATTEMPT).reason == proof_rules.UNPROVEN.reason
     assert evaluate(interrupted, Evaluator.ATTEMPT).reason == "The attempt ended before it published the file."
 
 
 def test_direct_upload_has_an_unknown_outcome_if_the_file_is_missing() -> None:
-    contract = CONTRACT.model_copy(update={"publishing": Publishing.DIRECT})
-    case = Case(contract, (FILE,), [plan(directly=True), result(Reply.ACCEPTED, ABSENT)])
+    terms = make_terms(publishing=Publishing.DIRECT)
+    case = Case(terms, (FILE,), [plan(directly=True), result(Reply.ACCEPTED, ABSENT)])
 
     assert read_facts(case, FILE).directly
     assert evaluate(case, Evaluator.ATTEMPT).conclusion is UNKNOWN
@@ -360,4 +367,4 @@ def test_finding_of_a_replacement_outweighs_only_earlier_denials() -> None:
 def test_finding_of_a_replacement_must_include_the_control_files(marker: StatResult, outcome: Conclusion) -> None:
     finding = FoundByReplacement(files={FILE.name: OURS_BY_CONTENT, MARKER.name: marker})
 
-    assert evaluate(Case(CONTRACT, (FILE, MARKER), [plan(), finding]), Evaluator.USER).conclusion is outcome
+    assert evaluate(Case(CONTRACT.proof, (FILE, MARKER), [plan(), finding]), Evaluator.USER).conclusion is outcome

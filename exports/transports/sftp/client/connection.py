@@ -11,7 +11,7 @@ import paramiko
 from paramiko.ssh_exception import IncompatiblePeer
 
 from exports.compat.ssh_transport import Transport
-from exports.errors import ExportError
+from exports.errors import PartnerUnavailableError
 from exports.support.credentials import Secret
 from exports.support.network import AddressError, Network, OutboundConnection, before_remote_wait, resolve
 from exports.support.printable import make_printable
@@ -43,7 +43,7 @@ class ConnectFailure(StrEnum):
     SFTP = "sftp"
 
 
-class ConnectError(ExportError):
+class ConnectError(PartnerUnavailableError):
     """An SFTP connection could not be opened. The message is shown to users.
 
     If the server presented a host key that is not approved, `offered_key` contains that host key in OpenSSH's
@@ -53,6 +53,7 @@ class ConnectError(ExportError):
     def __init__(self, kind: ConnectFailure, message: str, offered_key: str = "") -> None:
         self.kind: Final = kind
         self.offered_key: Final = offered_key
+        self.has_new_host_key = kind is ConnectFailure.HOST_KEY
         super().__init__(message)
 
 

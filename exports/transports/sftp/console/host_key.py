@@ -4,17 +4,19 @@ from functools import cached_property
 from typing import Any
 
 from django import forms
-from django.http import HttpResponse, HttpResponseRedirect
+from django.http import Http404, HttpResponse, HttpResponseRedirect
 
 from exports.access import actor_name
 from exports.actions.change_contract import propose_contract
-from exports.admin.contract_text import describe_host_key
 from exports.admin.partners.base import PartnerMixin, version_url
 from exports.admin.views import ConsoleFormView
 from exports.contracts.contract import Contract
 from exports.contracts.versions import find_contract
+from exports.states import TransportKind
 from exports.transports.sftp.client.connection import ConnectError
 from exports.transports.sftp.connections import fetch_host_key
+from exports.transports.sftp.host_keys import describe_host_key
+from exports.transports.sftp.terms import SftpTerms, get_terms
 
 
 class HostKeyForm(forms.Form):
@@ -36,7 +38,7 @@ class HostKeyView(PartnerMixin, ConsoleFormView):
     """
 
     permission_required = "exports.add_destinationcontract"
-    template_name = "admin/exports/partner/host_key.html"
+    template_name = "admin/exports/transports/sftp/host_key.html"
     form_class = HostKeyForm
     title = "Review new host key"
     submit_label = "Submit for approval"
@@ -45,7 +47,13 @@ class HostKeyView(PartnerMixin, ConsoleFormView):
     @cached_property
     def contract(self) -> Contract | None:
         """The partner's active contract, if any."""
+        if self.destination.kind != TransportKind.SFTP:
+            raise Http404
         return find_contract(self.destination.active_contract_id)
+
+    @property
+    def terms(self) -> SftpTerms | None:
+        return get_terms(self.contract) if self.contract else None
 
     @cached_property
     def server_key(self) -> str:
@@ -53,17 +61,16 @@ class HostKeyView(PartnerMixin, ConsoleFormView):
 
         If the key cannot be fetched, the value is empty and `connection_error` holds the reason.
         """
-        if self.contract is None:
+        if self.terms is None:
             self.connection_error = "The partner has no approved contract."
             return ""
         try:
-            return fetch_host_key(self.contract.host, self.contract.port)
+            return fetch_host_key(self.terms.host, self.terms.port)
         except ConnectError as error:
             self.connection_error = str(error)
             return ""
 
     def get_initial(self) -> dict[str, Any]:
-        """Return the server's current SSH host key as the form's initial value."""
         return {"host_key": self.server_key}
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
@@ -71,9 +78,9 @@ class HostKeyView(PartnerMixin, ConsoleFormView):
 
         Also add any connection error and any contract version that is awaiting approval.
         """
-        host_keys = self.contract.host_keys if self.contract else ()
+        host_keys = self.terms.host_keys if self.terms else ()
         return super().get_context_data(
-            contract=self.contract,
+            terms=self.terms,
             approved_keys=[describe_host_key(key) for key in host_keys],
             server_key=self.server_key and describe_host_key(self.server_key),
             is_approved=self.server_key in host_keys,
@@ -90,7 +97,7 @@ class HostKeyView(PartnerMixin, ConsoleFormView):
         if self.contract and form.cleaned_data["host_key"] == self.server_key and self.versions.proposed is None:
             version = propose_contract(
                 self.destination,
-                self.contract.model_copy(update={"host_keys": (self.server_key,)}),
+                Contract.from_flat(self.contract.flat_terms | {"host_keys": (self.server_key,)}),
                 expected_version=self.versions.latest_number,
                 reason=f"New host key. {form.cleaned_data['reason']}",
                 proposed_by=actor_name(self.request.user),

@@ -1,0 +1,124 @@
+"""The interface between a transport and the worker, the background jobs and the approval of contracts."""
+
+# ruff: noqa: ARG002 - the defaults ignore their arguments
+
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from importlib import import_module
+from typing import TYPE_CHECKING, ClassVar, Protocol
+from uuid import UUID
+
+from exports.contracts.connection_report import ConnectionReport
+from exports.contracts.contract import Contract
+from exports.errors import PartnerUnavailableError
+from exports.files.spool import ExportFile
+from exports.models import Destination, ExportJob, Hold
+from exports.states import TransportKind
+
+if TYPE_CHECKING:
+    from exports.worker.attempt import Attempt
+
+
+class Delivery(Protocol):
+    """The delivery of one built file. The worker calls `prepare()`, authorizes it, calls `run()`, and closes it."""
+
+    def prepare(self) -> bool:
+        """Get ready, without sending contact data. Return False after releasing or ending the attempt.
+
+        Raises:
+            PartnerUnavailableError: The worker holds the partner, and releases the attempt.
+            ExportBuildError: The export fails.
+            BuildStoppedError: The attempt's stop signal was set.
+        """
+
+    def run(self) -> None:
+        """Hand over the file and record the outcome. Nothing is published unless `record_publishing` has applied."""
+
+    def request_shutdown(self) -> None:
+        """Make `run()` end soon. This is called from another thread."""
+
+    def close(self) -> None:
+        """Release what the delivery holds, whether or not it has run."""
+
+
+@dataclass(frozen=True, slots=True)
+class OverlappingDestination:
+    """A destination whose contract overlaps another. It may belong to a tenant that the user must not see."""
+
+    destination: Destination
+    overlap: str
+    """The possible harm, and what to change."""
+
+    def describe(self, tenant_id: UUID) -> str:
+        """Explain the overlap to a user of the given tenant, revealing nothing else about other tenants."""
+        is_own = self.destination.tenant_id == tenant_id
+        other = f"The contract with {self.destination.name}" if is_own else "Another contract"
+        return f"{other} uses the same account and the same file names. {self.overlap}"
+
+
+class Transport(ABC):
+    """What a transport does under one contract version. The defaults suit a transport without a server.
+
+    A transport calls `network.before_remote_wait.get()()` before it blocks on a partner, so that a silent server
+    holds no database connection.
+    """
+
+    report_class: ClassVar[type[ConnectionReport]] = ConnectionReport
+
+    def __init__(self, contract: Contract) -> None:
+        self.contract = contract
+
+    def is_ready(self, attempt: "Attempt") -> bool:
+        """Return whether the file is worth building now. The result and the errors are as in `Delivery.prepare()`."""
+        return True
+
+    @abstractmethod
+    def start(self, attempt: "Attempt", file: ExportFile) -> Delivery:
+        """Plan the delivery of a file, without contacting the partner."""
+
+    def test_connection(self, save: Callable[[ConnectionReport], None]) -> ConnectionReport:
+        """Test the terms without sending contact data, passing the partial report to `save` after each step."""
+        return self.report_class()
+
+    def find_overlap(self, destination: Destination, *, has_access: bool) -> OverlappingDestination | None:
+        """Return another destination whose files could be mistaken for this contract's, or destroyed by them (I8).
+
+        `has_access` is whether the contract has signed in to its account.
+        """
+        return None
+
+    def poll(self, destination: Destination, outage: Hold | None, now: datetime) -> list[ExportJob]:
+        """Do the partner's periodic work, and end its `Unreachable` hold, `outage`, if its server works again.
+
+        Return the exports with an unknown outcome for which there may be new evidence.
+        """
+        return []
+
+    def check_files(self, jobs: Sequence[ExportJob], observed_by: str) -> None:  # noqa: B027 - optional
+        """Look for the files of exports that were authorized under this contract, and record what is found.
+
+        Raises:
+            PartnerUnavailableError: Some exports were not checked.
+        """
+
+    def scan(self, predicted: Sequence[str]) -> tuple[set[str], str]:
+        """Return the names of the data files that the partner shows any trace of, and why the list may be incomplete.
+
+        `predicted` has names to ask for in case the server hides the content of its folders.
+        """
+        return set(), ""
+
+    def put_notice(self, name: str, body: bytes) -> None:
+        """Publish a privacy notice in the folder that `notices_to` names, or raise PartnerUnavailableError."""
+        raise PartnerUnavailableError("The partner has no folder for notices. Contact the partner.")
+
+
+def get_transport_class(kind: str) -> type[Transport]:
+    transport: type[Transport] = import_module(f"exports.transports.{TransportKind(kind)}.transport").TRANSPORT
+    return transport
+
+
+def get_transport(contract: Contract) -> Transport:
+    return get_transport_class(contract.connection.kind)(contract)

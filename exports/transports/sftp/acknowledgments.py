@@ -1,0 +1,230 @@
+"""Reads partners' acknowledgment and rejection files, and saves them as delivery evidence (invariant I6).
+
+These files are called responses. A response counts as proof of a delivery only if all of the following are true:
+
+- The file refers unambiguously to the delivery.
+- The file is in the delivery's folder.
+- The file appeared after the delivery.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from typing import Final
+from uuid import UUID
+
+from django.db.models import Q, QuerySet
+
+from exports.delivery.evidence import (
+    AboutToPublish,
+    Acknowledged,
+    Binding,
+    Found,
+    Published,
+    Reply,
+    StatResult,
+    encode,
+)
+from exports.delivery.facts import Case
+from exports.models import ExportAttemptEvent, ExportJob
+from exports.queries.delivery_case import (
+    find_same_name_exports,
+    load_cases,
+    load_contracts,
+    read_expected_file,
+)
+from exports.queries.responses import COLLECTOR, find_awaiting_response, has_response
+from exports.states import Status
+from exports.support.failpoints import failpoint
+from exports.transports.sftp.responses import read_hashes
+from exports.transports.sftp.session import SftpSession
+from exports.transports.sftp.terms import (
+    ResponseFile,
+    SftpTerms,
+    get_terms,
+)
+
+MAX_EXPORTS_PER_POLL: Final = 500
+"""The maximum number of exports that one poll checks for acknowledgments.
+
+If more exports are waiting, the poll takes a random sample, so that every export is eventually checked.
+"""
+
+
+@dataclass(frozen=True, slots=True)
+class AwaitedResponse:
+    """A response file (acknowledgment or rejection) that a partner may send for a delivery."""
+
+    job: ExportJob
+    terms: SftpTerms
+    case: Case
+    file: ResponseFile
+
+
+def find_unacknowledged(destination_id: UUID, since: datetime) -> list[ExportJob]:
+    """Return a random sample of at most `MAX_EXPORTS_PER_POLL` of the exports that await a response."""
+    return list(find_awaiting_response(destination_id, since).order_by("?")[:MAX_EXPORTS_PER_POLL])
+
+
+def list_awaited_responses(jobs: list[ExportJob], now: datetime) -> dict[str, list[AwaitedResponse]]:
+    """Return the responses that are still expected from partners, grouped by SFTP account.
+
+    Args:
+        jobs: The exports to consider, as returned by `find_unacknowledged()`.
+        now: The current time on the database clock.
+    """
+    by_account: dict[str, list[AwaitedResponse]] = defaultdict(list)
+    cases = load_cases(jobs)
+    contracts = load_contracts(jobs)
+    for job in jobs:
+        if (case := cases[job.id]) and (contract := contracts[job.id]):
+            terms = get_terms(contract)
+            for file in _list_awaited(job, terms, case, now):
+                by_account[terms.account].append(AwaitedResponse(job, terms, case, file))
+    return by_account
+
+
+def collect_responses(session: SftpSession, responses: list[AwaitedResponse]) -> None:
+    """Look on the partner's server for files that acknowledge or reject a delivery.
+
+    Each acknowledgment or rejection is recorded as delivery evidence.
+    """
+    by_folder: dict[str, list[AwaitedResponse]] = defaultdict(list)
+    for response in responses:
+        by_folder[response.file.folder].append(response)
+    for folder, awaited in by_folder.items():
+        results = session.stat_many([each.file.name for each in awaited], folder)
+        for each in awaited:
+            result = results[each.file.name]
+            if result.is_file and result.found is (Found.ABSENT if each.file.disappears else Found.PRESENT):
+                _append(session, each, result)
+
+
+def _list_awaited(job: ExportJob, terms: SftpTerms, case: Case, now: datetime) -> Iterator[ResponseFile]:
+    """Yield the acknowledgments and rejections that are still expected from the partner for an export.
+
+    Some partners respond by removing the delivered file. A removal counts as a response only if the file
+    was published and the acknowledgment deadline has not passed. A later removal may be routine cleanup.
+    """
+    cutoff = now - timedelta(hours=terms.acknowledgment_hours)
+    is_in_time = job.delivery_authorized_at is not None and job.delivery_authorized_at > cutoff
+    recorded = {each.accepted for each in case.evidence if isinstance(each, Acknowledged)}
+    for file in terms.list_responses(case.files[0].name):
+        if file.accepted not in recorded and (not file.disappears or (is_in_time and _was_published(case, file.name))):
+            yield file
+
+
+def _was_published(case: Case, name: str) -> bool:
+    files = [file for each in case.evidence if isinstance(each, Published) for file in each.files if file.final == name]
+    return any(file.response.reply is Reply.ACCEPTED or file.after.found is Found.PRESENT for file in files)
+
+
+def _append(session: SftpSession, awaited: AwaitedResponse, stat: StatResult) -> None:
+    """Store a partner's acknowledgment or rejection as delivery evidence.
+
+    A stale response is ignored, unless it refers to the export that this one replaces. A response about an
+    unrelated delivery with the same file name is also ignored.
+    """
+    job = awaited.job
+    case = awaited.case
+    file = awaited.file
+    hashes = set() if file.disappears else read_hashes(session, file, stat, case.files[:1])
+    is_stale = _is_stale(session, awaited, hashes)
+    if session.is_broken:
+        return
+    binding = _find_binding(awaited, hashes)
+    if is_stale and binding is not Binding.ORIGINAL:
+        return
+    is_name_reused = case.terms.has_reusable_name and case.namesakes
+    if is_name_reused and binding is Binding.KEY and _is_for_other_export(awaited, hashes):
+        return
+    failpoint("acknowledgment.append.before")
+    if binding is Binding.ORIGINAL:
+        _append_to_failed_original(job, file)
+    ExportAttemptEvent.objects.append_evidence(
+        job_id=job.id,
+        attempt_id=job.get_attempt_id(),
+        observed_by=COLLECTOR,
+        detail=encode(Acknowledged(binding=binding, accepted=file.accepted, name=file.name)),
+    )
+    failpoint("acknowledgment.append.after")
+
+
+def _append_to_failed_original(replacement: ExportJob, file: ResponseFile) -> None:
+    """Store a response as the original's evidence too. Nothing else looks for responses to a failed export."""
+    if original := ExportJob.objects.filter(id=replacement.original_id, status=Status.FAILED).first():
+        ExportAttemptEvent.objects.append_evidence(
+            job_id=original.id,
+            attempt_id=original.get_attempt_id(),
+            observed_by=COLLECTOR,
+            detail=encode(Acknowledged(binding=Binding.ATTEMPT, accepted=file.accepted, name=file.name)),
+        )
+
+
+def _is_stale(session: SftpSession, awaited: AwaitedResponse, hashes: set[str]) -> bool:
+    """Return whether a response predates this delivery.
+
+    A response that existed before the export was published is stale, unless the response has changed and
+    now contains the hash of the delivered file.
+    """
+    case = awaited.case
+    file = awaited.file
+    announced = next((each for each in case.evidence if isinstance(each, AboutToPublish)), None)
+    before = announced.existing_responses.get(file.path) if announced else None
+    if before is None:
+        return False
+    if before.sha256 is None or hashes != {case.files[0].sha256}:
+        return True
+    return session.inspect(file.name, file.folder).sha256 in (None, before.sha256)
+
+
+def _is_for_other_export(awaited: AwaitedResponse, hashes: set[str]) -> bool:
+    """Return whether a partner's response is about a different delivery that had the same file name.
+
+    If the response contains SHA-256 hashes, they identify the delivery. Otherwise, it is assumed to be about the
+    most recent delivery.
+    """
+    if hashes:
+        return awaited.case.files[0].sha256 not in hashes
+    others = _find_other_candidates(awaited)
+    return others.filter(delivery_authorized_at__gt=awaited.job.delivery_authorized_at).exists()
+
+
+def _find_binding(awaited: AwaitedResponse, hashes: set[str]) -> Binding:
+    """Determine which delivery a partner's response refers to (invariant I8).
+
+    Returns:
+        - `Binding.ATTEMPT` if the response refers to the delivery of `awaited.job`.
+        - `Binding.ORIGINAL` if `awaited.job` is a replacement and the response refers to the original
+          export.
+        - `Binding.KEY` if the response could refer to more than one delivery, or is otherwise unclear.
+    """
+    case = awaited.case
+    others = {file.sha256 for other in _find_other_candidates(awaited) if (file := read_expected_file(other))}
+    own_hash = case.files[0].sha256
+    if (hashes == {own_hash} and own_hash not in others) or not (hashes or others):
+        return Binding.ATTEMPT
+    if case.original and hashes == {case.original.sha256} and case.original.sha256 != own_hash:
+        return Binding.ORIGINAL
+    return Binding.KEY
+
+
+def _find_other_candidates(awaited: AwaitedResponse) -> QuerySet[ExportJob]:
+    """Return the deliveries, other than `awaited.job`, that an acknowledgment or rejection could refer to.
+
+    If the contract does not reuse file names, these are the deliveries with the same delivery key.
+
+    Otherwise, they are the deliveries that have the same file name and have not failed. A delivery older
+    than `awaited.job` is excluded in either of these cases:
+
+    - It was already acknowledged or rejected.
+    - The partner acknowledges deliveries by removing a file.
+    """
+    job = awaited.job
+    if not awaited.case.terms.has_reusable_name:
+        return ExportJob.objects.authorized_for_key(job.original_id).exclude(id=job.id)
+    candidates = Q(delivery_authorized_at__gt=job.delivery_authorized_at)
+    if not awaited.file.disappears:
+        candidates |= ~Q(has_response(binding=Binding.ATTEMPT))
+    return find_same_name_exports(job, awaited.terms.location).exclude(status=Status.FAILED).filter(candidates)

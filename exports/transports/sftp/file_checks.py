@@ -1,0 +1,58 @@
+"""Looks for the files of interrupted attempts, after publishing any control files that the partner lacks."""
+
+from collections.abc import Sequence
+from contextlib import closing
+from functools import partial
+
+from exports.delivery.control_files import are_control_files_missing
+from exports.delivery.evidence import AboutToPublish, Evidence, Found, LaterCheck, Published, encode
+from exports.errors import PartnerUnavailableError
+from exports.models import ExportAttemptEvent, ExportJob
+from exports.queries.delivery_case import load_case
+from exports.states import Status
+from exports.support.failpoints import failpoint
+from exports.transports.sftp.connections import open_session
+from exports.transports.sftp.control_files import deliver_missing_files
+from exports.transports.sftp.terms import (
+    SftpTerms,
+)
+
+
+def check_files(terms: SftpTerms, jobs: Sequence[ExportJob], observed_by: str) -> None:
+    with closing(open_session(terms)) as session:
+        session.set_deadline(terms.deadline_seconds)  # Reading back a large file takes time.
+        for job in jobs:
+            case = load_case(job)
+            if case is None:
+                continue
+            needs_control_files = job.status == Status.OUTCOME_UNKNOWN and are_control_files_missing(case)
+            record_intent = partial(_record_intent, job, observed_by=observed_by)
+            if needs_control_files and (
+                published := tuple(deliver_missing_files(session, terms, case, job.get_attempt_id(), record_intent))
+            ):
+                _append(job, Published(files=published), observed_by)
+            failpoint("recover.stat.before")
+            files = {file.name: session.inspect(file.name) for file in case.files}
+            failpoint("recover.stat.after")
+            if failures := [stat.text for stat in files.values() if stat.found is Found.NO_RESPONSE]:
+                raise PartnerUnavailableError(failures[0])
+            _append(job, LaterCheck(files=files), observed_by)
+
+
+def _record_intent(job: ExportJob, record: AboutToPublish, observed_by: str) -> bool:
+    """Record the intent to publish a file, and return whether publishing is still allowed.
+
+    The record is saved first. The function then checks that no later export has fenced this attempt.
+    An export that starts fencing after this check will find the record and can remove the temporary file.
+    """
+    _append(job, record, observed_by)
+    case = load_case(job)
+    return case is not None and not case.is_fenced
+
+
+def _append(job: ExportJob, record: Evidence, observed_by: str) -> None:
+    failpoint("recover.evidence.before")
+    ExportAttemptEvent.objects.append_evidence(
+        job_id=job.id, attempt_id=job.get_attempt_id(), observed_by=observed_by, detail=encode(record)
+    )
+    failpoint("recover.evidence.after")

@@ -1,0 +1,46 @@
+"""Uploads privacy notices to a partner's server."""
+
+import io
+from typing import Final
+from uuid import uuid4
+
+from exports.delivery.evidence import Reply, ServerResponse
+from exports.errors import PartnerUnavailableError
+from exports.transports.sftp.connections import open_session
+from exports.transports.sftp.session import SftpSession
+from exports.transports.sftp.temporary_files import make_temporary_name
+from exports.transports.sftp.terms import (
+    Publishing,
+    SftpTerms,
+)
+
+DEADLINE_SECONDS: Final = 60.0
+
+
+def put_notice(terms: SftpTerms, folder: str, name: str, body: bytes) -> None:
+    """Publish a notice in the partner's folder for notices, by the same method as the contract's files."""
+    session = open_session(terms.model_copy(update={"folder": folder}))
+    try:
+        session.set_deadline(DEADLINE_SECONDS)
+        if terms.publishing is Publishing.DIRECT:
+            response = session.put(name, "", io.BytesIO(body), len(body), replace=True)
+        else:
+            response = _upload_and_rename(session, terms, name, body)
+        if response.reply is not Reply.ACCEPTED:
+            raise PartnerUnavailableError(f"The partner's server did not accept the file: {response.text}")
+    finally:
+        session.close()
+
+
+def _upload_and_rename(session: SftpSession, terms: SftpTerms, name: str, body: bytes) -> ServerResponse:
+    temporary = make_temporary_name(terms, name, uuid4(), 1)
+    response = session.put(temporary, terms.temporary_folder, io.BytesIO(body), len(body), replace=True)
+    if response.reply is Reply.ACCEPTED:
+        response = session.rename(temporary, name)
+    if response.reply is Reply.ACCEPTED:
+        return response
+    if terms.may_remove:
+        session.remove(temporary, terms.temporary_folder)
+    # An earlier try may have published the notice. Most servers refuse to rename over it.
+    found = session.stat_many([name])[name]
+    return ServerResponse(reply=Reply.ACCEPTED) if found.size == len(body) else response
