@@ -128,3 +128,12 @@ def paused_at(point: str) -> Iterator[Pause]:
     finally:
         pause.resume()
         failpoints.disarm(point)
+
+
+@contextmanager
+def armed(point: str, action: Callable[[], object]) -> Iterator[None]:
+    failpoints.arm(point, action)
+    try:
+        yield
+    finally:
+        failpoints.disarm(point)

@@ -1,8 +1,6 @@
 """Tests for changes and privacy requests that arrive while an export is under way, judged at the partner."""
 
 import csv
-from collections.abc import Iterator
-from contextlib import contextmanager
 from itertools import count
 from typing import Any
 
@@ -38,22 +36,13 @@ from tests.support.queries import reload
 from tests.support.recovery import recover
 from tests.support.roles import run_as
 from tests.support.transitions import expire_lease
-from tests.support.worker import LocalWorker, paused_at
+from tests.support.worker import LocalWorker, armed, paused_at
 
 pytestmark = pytest.mark.django_db(transaction=True, databases="__all__")
 
 ID = "000003"
 ADDRESS = "person3@example.org"
 TERMS: dict[str, Any] = {"columns": ["email"], "notices_to": "/privacy", "keep_days": 30}
-
-
-@contextmanager
-def armed(point: str, action: Any) -> Iterator[None]:
-    failpoints.arm(point, action)
-    try:
-        yield
-    finally:
-        failpoints.disarm(point)
 
 
 def run_until_ended(job: ExportJob, local_worker: LocalWorker) -> ExportJob:

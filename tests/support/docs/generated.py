@@ -11,6 +11,7 @@ from itertools import pairwise
 
 from prometheus_client.metrics import MetricWrapperBase
 
+from config.dev.processes import PROJECT
 from config.env import VARIABLES, Environment
 from config.processes import PROCESSES
 from exports import metrics
@@ -95,10 +96,22 @@ def render_metrics() -> str:
     return _format_table(("Metric", "Type", "Labels", "Description"), sorted(rows))
 
 
+def render_statements() -> str:
+    """Return the documentation table of the protocol's statements, from the `Transition` in each file's header."""
+    rows = []
+    for path in (*sorted(PROJECT.glob("exports/sql/*.sql")), *sorted(PROJECT.glob("reconciliation/sql/*.sql"))):
+        header = re.match(r"-- Transition: (.*?\.)\n", path.read_text(), re.DOTALL)
+        assert header, path
+        effect = " ".join(header[1].replace("--", "").split()).removeprefix("none; ")
+        rows.append((f"`{path.relative_to(PROJECT)}`", effect[0].upper() + effect[1:]))
+    return _format_table(("Statement", "Effect"), rows)
+
+
 TABLES: dict[str, Callable[[], str]] = {
     "metrics": render_metrics,
     "processes": render_processes,
     "settings": render_settings,
+    "statements": render_statements,
     "verdicts": render_verdicts,
     "transitions": render_transitions,
     "role defaults": render_role_defaults,

@@ -1,0 +1,36 @@
+"""A real partner for each transport, as the conformance suite needs it."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any
+
+import pytest
+
+from exports.models import Destination, ExportJob
+from exports.states import TransportKind
+from tests.support.factories import ExportFactory, RecipientFactory
+
+
+@dataclass(frozen=True)
+class Counterpart:
+    """A destination with an approved contract and some contacts, and the partner's view of it."""
+
+    destination: Destination
+    create_export: Callable[[], ExportJob]
+    receive: Callable[[], list[bytes]]
+    """Returns the content of every file, complete or not, that the partner can get."""
+
+
+def _make_sftp(request: pytest.FixtureRequest, terms: dict[str, Any]) -> Counterpart:
+    recipient = RecipientFactory.create(account=request.getfixturevalue("partner"), terms=terms)
+    return Counterpart(
+        recipient.destination,
+        create_export=lambda: ExportFactory.create(destination=recipient.destination),
+        receive=lambda: [path.read_bytes() for path in recipient.inbox.iterdir()],
+    )
+
+
+COUNTERPARTS: dict[TransportKind, Callable[[pytest.FixtureRequest, dict[str, Any]], Counterpart]] = {
+    TransportKind.SFTP: _make_sftp,
+}
+"""For each transport, the function that creates its counterpart with the given terms outside the connection."""
