@@ -42,6 +42,12 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms):
         """The validated values of all terms, in the shape that `from_flat()` takes."""
         return flatten(dict(self))
 
+    @property
+    def shown_terms(self) -> dict[str, Any]:
+        """Those of `flat_terms` that users edit and approve, in the editor's order."""
+        terms = self.flat_terms
+        return {name: terms[name] for group in list_groups(self.connection.kind) for name in group.list_terms()}
+
     def find_conflicts(self) -> Iterator[tuple[str, str]]:
         yield from super().find_conflicts()
         yield from self.connection.find_contract_conflicts(self)

@@ -203,7 +203,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
         fields = self.contact_fields
         before = find_contract(earlier.id) if earlier else None
         context["may_arrive_out_of_order"] = contract.is_sequential and not contract.proof.can_fence
-        context["changes"] = list_changes(before, contract.flat_terms, fields)
+        context["changes"] = list_changes(before, contract.shown_terms, fields)
         if self.is_proposed and not self.is_testing:
             context["has_overwrite_risk"] = has_overwrite_risk(version)
             is_unverified = self.report.refuses_taken_names is None and not contract.proof.overwrites

@@ -278,7 +278,7 @@ class ReviewStep(EditorMixin, ConsoleFormView):
         show_counts = self.may_count(contract)
         return context | {
             "effect": describe_effect(self.destination, active, contract, self.contact_fields, show_counts=show_counts),
-            "changes": list_changes(active, contract.flat_terms, self.contact_fields),
+            "changes": list_changes(active, contract.shown_terms, self.contact_fields),
             "earlier": self.versions.active,
             "redirects_credential": self.versions.redirects_credential(contract.model_dump(mode="json")),
             "public_key": find_public_key(contract.connection.credential),

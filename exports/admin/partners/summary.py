@@ -87,6 +87,6 @@ class Summary:
     @property
     def settings(self) -> Iterator[tuple[str, list[str]]]:
         """The label and lines of each term that the other properties do not cover."""
-        for name, value in self.contract:
+        for name, value in self.contract.shown_terms.items():
             if name not in _SUMMARIZED:
                 yield get_label(name), describe_term(name, value, self.fields)
