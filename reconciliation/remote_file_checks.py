@@ -61,7 +61,12 @@ def check_remote_files(jobs: list[ExportJob], observed_by: str) -> None:
             del _threads[destination_id]
         for destination_id, destination_jobs in by_destination.items():
             if destination_id not in _threads and len(_threads) < MAX_THREADS:
-                thread = threading.Thread(target=_check_destination, args=(destination_jobs, observed_by), daemon=True)
+                thread = threading.Thread(
+                    target=_check_destination,
+                    args=(destination_jobs, observed_by),
+                    name="remote-file-check",
+                    daemon=True,
+                )
                 thread.start()
                 _threads[destination_id] = thread
                 threads.append(thread)

@@ -5,14 +5,15 @@ from typing import Any
 
 import pytest
 from django.db import connections
-from django.test import TransactionTestCase
 from hypothesis import HealthCheck, settings
 
 from config import startup
 from tests.support.database.cleanup import empty_tables
 
 pytest_plugins = [
+    "tests.support.plugins.isolation",
     "tests.support.plugins.fixtures",
+    "tests.support.plugins.representatives",
     "tests.support.interleavings.fixtures",
     "tests.support.browser.live_server",
 ]
@@ -39,12 +40,3 @@ def shared_rows(django_db_setup: None, django_db_blocker: Any) -> Iterator[None]
         yield
         empty_tables("default")
         connections.close_all()
-
-
-def empty_tables_after(case: Any) -> None:
-    """Empty all tables in the test case's databases."""
-    for alias in case._databases_names(include_mirrors=False):
-        empty_tables(alias)
-
-
-TransactionTestCase._fixture_teardown = empty_tables_after  # type: ignore[attr-defined] # There is no public hook.

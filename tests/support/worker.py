@@ -78,10 +78,8 @@ class LocalWorker:
         return self._pool.submit(_call_and_disconnect, work, using)
 
     def end(self) -> None:
-        """Wait for all background threads, and close the worker's connections."""
+        """Wait for all background threads."""
         self._pool.shutdown(wait=True)
-        for using in self._workers:
-            connections[using].close()
 
 
 def _call_and_disconnect(work: Callable[[], Result], using: str) -> Result:

@@ -202,8 +202,6 @@ def test_recovery_uses_evidence_added_while_it_checks_the_server(reachable: Dest
 def silent() -> Iterator[SilentServer]:
     with SilentServer() as partner:
         yield partner
-    for thread in remote_file_checks._threads.values():
-        thread.join(10)  # The thread uses the database, which is emptied next.
 
 
 @pytest.fixture

@@ -11,7 +11,6 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
 import psycopg
-from celery import current_app
 from django.db import connections
 from pysequoia import Tsk
 
@@ -80,12 +79,6 @@ def wake(job_id: uuid.UUID, using: str, acknowledge: Callable[[], None] = lambda
 
 def _queued(recipient: Recipient) -> uuid.UUID:
     return ExportFactory.create(destination=recipient.destination).id
-
-
-def _queued_with_empty_broker(recipient: Recipient) -> uuid.UUID:
-    """Discard the wake-ups of earlier tests, because the dispatcher publishes nothing to a full queue."""
-    current_app.control.purge()
-    return _queued(recipient)
 
 
 def _create(job_id: uuid.UUID, using: str) -> None:
@@ -246,13 +239,7 @@ published.
 
 SCENARIOS = (
     Scenario("create", "api", lambda _recipient: uuid.uuid4(), _create, _before_and_after("create")),
-    Scenario(
-        "dispatch",
-        "dispatcher",
-        _queued_with_empty_broker,
-        _dispatch,
-        _before_and_after("dispatch.publish", "dispatch.commit"),
-    ),
+    Scenario("dispatch", "dispatcher", _queued, _dispatch, _before_and_after("dispatch.publish", "dispatch.commit")),
     Scenario(
         "deliver",
         "worker",

@@ -20,9 +20,9 @@ from exports.support import failpoints
 from tests.support.audit import find_violations
 from tests.support.factories import DestinationFactory, Recipient, RecipientFactory, TenantFactory
 from tests.support.faults.wire_proxy import WireProxy
+from tests.support.plugins.isolation import reset_session
 from tests.support.plugins.summary import SUMMARY_COUNTS
 from tests.support.roles import RoleClient
-from tests.support.waiting import other_sessions, wait_until
 from tests.support.worker import LocalWorker
 
 if TYPE_CHECKING:
@@ -63,26 +63,6 @@ def proxy(stack: Stack) -> Iterator[WireProxy]:
         yield relay
 
 
-@pytest.fixture(autouse=True)
-def _check_for_leaked_sessions(request: pytest.FixtureRequest) -> Iterator[None]:
-    """After a test that runs a worker, fail if any database session was left open."""
-    opens_sessions = {"local_worker", "proxied_worker", "empty_broker"}.intersection(request.fixturenames)
-    if not opens_sessions or request.node.get_closest_marker("django_db") is None:
-        yield
-        return
-    request.getfixturevalue("transactional_db")
-    earlier = _get_session_pids()
-    yield
-    for connection in connections.all(initialized_only=True):
-        if connection.alias != "default":
-            connection.close()
-    wait_until(lambda: not _get_session_pids() - earlier)
-
-
-def _get_session_pids() -> set[int]:
-    return {pid for pid, _, _ in other_sessions()}
-
-
 @pytest.fixture
 def proxied_worker(proxy: WireProxy, transactional_db: None) -> Iterator[str]:  # noqa: ARG001 - needs the database
     """Return the alias of a database connection that a test can interrupt.
@@ -111,7 +91,7 @@ def _route_through_proxy(proxy: WireProxy, alias: str) -> Iterator[str]:
 def check_invariants(transactional_db: None) -> Iterator[None]:  # noqa: ARG001 - must run before the tables are emptied
     """Check all invariants against the whole database after the test."""
     yield
-    connections["default"].close()
+    reset_session(connections["default"])
     assert find_violations("default") == []
 
 

@@ -1,0 +1,118 @@
+"""Gives each test that commits the same starting state, whatever ran before it in the process.
+
+Such a test starts with empty tables, an empty broker, no unfinished background work, and open sessions for the
+aliases in `REUSED_ALIASES`.
+"""
+
+import threading
+from collections.abc import Collection, Iterator
+from typing import Any
+
+import psycopg
+import pytest
+import redis
+from django.db import Error, connections
+from django.db.backends.base.base import BaseDatabaseWrapper
+from django.db.backends.signals import connection_created
+from django.test import TransactionTestCase
+from psycopg.pq import TransactionStatus
+
+from exports.compat.driver_connection import get_driver_connection, open_driver_connection
+from exports.queue.tenant_threads import TenantThreads
+from tests.support.database.cleanup import empty_tables
+from tests.support.waiting import WAIT_TIMEOUT_SECONDS, other_sessions, wait_until
+
+REUSED_ALIASES = ("default", "api", "worker")
+"""Their sessions are reset instead of closed. Filling a new session's catalog caches takes a third of a short test."""
+
+_LINGERING_THREADS = {"tenant", "remote-file-check"}
+"""The names of the application's threads that may outlive the call that started them."""
+_TENANT_THREADS = ("exports.notifications.sending._threads", "exports.privacy.processing._threads")
+
+# Like DISCARD ALL, which psycopg would count as a repeated query, and then keep using its prepared statements.
+_DISCARD = """
+    CLOSE ALL; RESET ROLE; RESET ALL; DEALLOCATE ALL; UNLISTEN *; SELECT pg_advisory_unlock_all();
+    DISCARD PLANS; DISCARD TEMP; DISCARD SEQUENCES"""
+
+_reusable: dict[str, psycopg.Connection[Any]] = {}
+
+
+def pytest_configure() -> None:
+    """Replace Django's clean-up, for which there is no public hook."""
+    TransactionTestCase._fixture_teardown = lambda _case: empty_tables("default")  # type: ignore[attr-defined]
+    TransactionTestCase._should_reload_connections = lambda _case: False  # type: ignore[attr-defined]
+
+
+@pytest.fixture(scope="session")
+def django_db_setup(django_db_setup: None) -> Iterator[None]:  # noqa: ARG001 - extends pytest-django's fixture
+    """Close the reused sessions before the test database is dropped."""
+    yield
+    connections.close_all()
+
+
+@pytest.fixture(autouse=True)
+def _isolate(request: pytest.FixtureRequest) -> Iterator[None]:
+    marker = request.node.get_closest_marker("django_db")
+    options = marker.kwargs if marker else {}
+    if not options.get("transaction") and not {"transactional_db", "live_server"} & set(request.fixturenames):
+        yield
+        return
+    request.getfixturevalue("transactional_db")
+    with redis.Redis.from_url(request.getfixturevalue("stack").broker.url()) as broker:
+        broker.flushdb()
+    _open_reused_sessions(options.get("databases", ["default"]))
+    runs_worker = {"local_worker", "proxied_worker", "empty_broker"} & set(request.fixturenames)
+    earlier = _get_foreign_pids() if runs_worker else None
+    with pytest.MonkeyPatch.context() as patch:
+        for name in _TENANT_THREADS:
+            patch.setattr(name, TenantThreads())
+        yield
+    _join_lingering_threads()
+    for connection in connections.all(initialized_only=True):
+        reset_session(connection)
+    if earlier is not None:
+        wait_until(lambda: _get_foreign_pids() <= earlier)  # Fails if the test has leaked a session.
+
+
+def _open_reused_sessions(databases: Collection[str]) -> None:
+    """Open the reused sessions that the `databases` option of the test's marker allows, and close all others."""
+    _reusable.clear()
+    for connection in connections.all():
+        if connection.alias in REUSED_ALIASES and (databases == "__all__" or connection.alias in databases):
+            connection.close_if_unusable_or_obsolete()
+            connection.close_if_health_check_failed()
+            _reusable[connection.alias] = open_driver_connection(connection)
+        else:
+            connection.close()
+
+
+def _get_foreign_pids() -> set[int]:
+    """Return the PIDs of the test database's sessions, except those that this thread keeps for the next test."""
+    kept = {session.info.backend_pid for session in _reusable.values() if not session.closed}
+    return {pid for pid, _, _ in other_sessions()} - kept
+
+
+def _join_lingering_threads() -> None:
+    for thread in threading.enumerate():
+        if thread.name in _LINGERING_THREADS:
+            thread.join(WAIT_TIMEOUT_SECONDS)
+            assert not thread.is_alive(), f"The test left the thread {thread.name} running."
+
+
+def reset_session(connection: BaseDatabaseWrapper) -> None:
+    """Discard a session's state, as a connection pooler does, or close the session.
+
+    A session that the test itself has opened is always closed, because it may have other connection settings.
+    """
+    connection.close_if_unusable_or_obsolete()
+    session = get_driver_connection(connection)
+    is_idle = session is not None and session.info.transaction_status == TransactionStatus.IDLE
+    if not is_idle or session is not _reusable.get(connection.alias):
+        connection.close()
+        return
+    try:
+        _reusable[connection.alias].execute(_DISCARD)
+        connection.init_connection_state()
+        connection_created.send(sender=type(connection), connection=connection)
+    except (Error, psycopg.Error):
+        connection.close()
