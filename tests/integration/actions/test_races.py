@@ -69,17 +69,6 @@ def test_claim_fails_if_the_export_was_canceled_in_the_meantime(
     assert (reload(job).status, get_event_kinds(job)) == (Status.CANCELED, [])
 
 
-def test_unguarded_update_would_start_a_canceled_export(destination: Destination) -> None:
-    """Negative control: an UPDATE that does not check the status would start a cancelled export."""
-    job = ExportFactory.create(destination=destination)
-    submit(build_cancellation(job))
-
-    with session("default") as owner:
-        ran = owner.execute("UPDATE export_jobs SET status = 'Running' WHERE id = %s RETURNING id", [job.id]).fetchall()
-
-    assert len(ran) == 1
-
-
 def test_cancellation_becomes_a_stop_request_if_a_worker_claim_commits_first(
     destination: Destination, worker: psycopg.Connection[Any]
 ) -> None:

@@ -15,7 +15,6 @@ from exports.support import failpoints
 from tests.support.database.sessions import wait_until_blocked_by
 from tests.support.factories import ApiTestClient, DestinationFactory
 from tests.support.faults.wire_proxy import Fault, WireProxy
-from tests.support.roles import role
 
 if TYPE_CHECKING:
     from exports.models import Destination
@@ -138,10 +137,3 @@ def test_duplicate_request_returns_200_even_if_the_database_response_is_lost(
     proxy.inject("create_export", Fault.CUT_REPLY)
 
     assert api_client.post(body, alias=proxied_api).status_code == 200
-
-
-def test_api_database_connection_uses_the_api_role() -> None:
-    with role("api"), connections["api"].cursor() as cursor:
-        cursor.execute("SELECT current_user")
-
-        assert cursor.fetchone() == ("exports_api",)

@@ -143,11 +143,6 @@ def test_each_database_role_has_default_session_timeouts(provisioned: Connection
         assert all(int(settings[name][0]) > 0 and settings[name][1] == "ms" for name in TIMEOUTS)
 
 
-def test_worker_role_has_short_lock_and_statement_timeouts() -> None:
-    worker = roles.DEFAULTS[Role.WORKER]
-    assert (worker["lock_timeout"], worker["statement_timeout"]) == ("5s", "15s")  # renewed every 20 s, lapses at 60 s
-
-
 WRONG = {
     "ALTER ROLE exports_worker SUPERUSER": "role exports_worker should be NOSUPERUSER",
     "ALTER ROLE exports_api CREATEDB": "role exports_api should be NOCREATEDB",

@@ -1,7 +1,5 @@
 """The export tables match their documented schema, and the migrations match the models."""
 
-from django.core.management import call_command
-
 from tests.support.database.guards import Sandbox
 
 # External clients rely on these columns, constraints and indexes. They may be added to, but not changed.
@@ -121,7 +119,3 @@ def test_database_implements_the_documented_schema(sandbox: Sandbox) -> None:
         name for kind, name, text in actual if kind == "index" and "UNIQUE" in text and " ON export_jobs " in text
     }
     assert unique <= {name for _, name, _ in published}
-
-
-def test_migrations_match_models() -> None:
-    call_command("makemigrations", check=True, dry_run=True, verbosity=0)

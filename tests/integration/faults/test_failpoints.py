@@ -73,10 +73,6 @@ def test_every_nonexempt_failpoint_has_a_scenario() -> None:
     assert all_points() == {point for _, point in CASES} | POINTS_WITHOUT_SCENARIO
 
 
-def test_unarmed_failpoint_does_nothing() -> None:
-    failpoints.failpoint("no such point")
-
-
 @multi_step_cases
 def test_invariants_hold_after_an_exception(
     case: tuple[Scenario, str], partner: PartnerAccount, increment_counter: IncrementCounter

@@ -158,14 +158,11 @@ def test_any_accepted_contract_survives_a_json_round_trip(raw: dict[str, Any]) -
     assert Contract.model_validate(contract.model_dump(mode="json")) == contract
 
 
-@given(st.text(max_size=40))
-def test_contract_never_accepts_a_folder_with_path_traversal(folder: str) -> None:
-    try:
-        contract = Contract.from_flat(MINIMAL | {"folder": folder})
-    except ValidationError:
-        return
-    assert ".." not in get_terms(contract).folder.split("/")
-    assert "\x00" not in get_terms(contract).folder
+@pytest.mark.parametrize(
+    "folder", ["..", "../", "/..", "../in", "/in/..", "/in/../", "in/../etc", "in\\..\\etc", "in\0"]
+)
+def test_contract_rejects_a_folder_with_path_traversal(folder: str) -> None:
+    assert get_errors(folder=folder).keys() == {"folder"}
 
 
 def make_patterns(date_parts: tuple[str, ...]) -> st.SearchStrategy[str]:

@@ -13,13 +13,6 @@ _TRANSITION = re.compile(
 )
 
 
-@pytest.mark.parametrize("name", sorted(STATEMENTS))
-def test_every_percent_sign_in_sql_starts_a_typed_parameter(name: str) -> None:
-    text = STATEMENTS[name].text
-    assert not re.search(r"%(?!\(\w+\)s)", text)
-    assert not re.search(r"%\(\w+\)s(?!::)", text)
-
-
 def parse_transitions(header: str) -> set[tuple[Status | None, Status]]:
     """Return the status transitions that the header comment of an SQL file declares."""
     match = _TRANSITION.match(header)

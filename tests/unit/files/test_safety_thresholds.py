@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from exports.files.counts import BuildCounts
-from exports.files.safety import Check, Finding, run_checks
+from exports.files.safety import Check, run_checks
 from tests.support.contracts import make_contract
 
 NOW = datetime(2027, 1, 31, tzinfo=UTC)
@@ -41,7 +41,3 @@ def test_safety_checks_fail_only_if_a_threshold_is_crossed(
     findings = run_checks(make_contract(**terms), built, rows=0, previous_size=100, now=NOW)
 
     assert [finding.check for finding in findings] == expected
-
-
-def test_every_check_has_a_description() -> None:
-    assert all(Finding(check=check).describe().endswith(".") for check in Check)

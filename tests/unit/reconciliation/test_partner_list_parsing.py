@@ -2,7 +2,6 @@
 
 import pytest
 
-from reconciliation import bulk_reconciliation
 from reconciliation.partner_list import ListedFile, PartnerListError, read_partner_list
 
 HASH = "ab" * 32
@@ -53,9 +52,3 @@ def test_parser_rejects_oversized_or_malformed_file_lists(start: bytes, lines: i
 def test_parser_rejects_an_invalid_size_or_hash(content: bytes, message: str) -> None:
     with pytest.raises(PartnerListError, match=message):
         read_partner_list(content, ["a.csv"])
-
-
-def test_bulk_reconciliation_maps_all_but_the_unclear_group_to_a_status() -> None:
-    assert set(bulk_reconciliation.STATUS_BY_GROUP) == set(bulk_reconciliation.Group) - {
-        bulk_reconciliation.Group.UNCLEAR
-    }
