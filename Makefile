@@ -1,12 +1,13 @@
 # Every target works in a fresh clone with Python 3.11 to 3.14 and access to a package index.
 # Recipes use `exec` so that Python receives signals directly.
 
-.PHONY: help install run demo test test-unit test-image coverage mutants soak bench docs pictures lint lock clean
+.PHONY: help install run demo test test-all test-unit test-image coverage mutants soak bench docs pictures lint lock clean
 .DEFAULT_GOAL := help
 
 PYTHON := .venv/bin/python
 # Each pytest process starts its own servers. Many tests wait for I/O, so four processes suit even two cores.
 PARALLEL := -n 4 --dist loadfile --no-loadscope-reorder
+ALL_TESTS := -m "not soak and not mutants and not image"
 export RUN_DIR ?= run-data
 export DEMO_DIR ?= demo-data
 # Without cached bytecode, every child process would compile its imports again.
@@ -15,10 +16,11 @@ unexport PYTHONDONTWRITEBYTECODE
 help:
 	@echo "make run           Run a persistent installation, with its data in run-data"
 	@echo "make demo          Run the demo with sample data (ONCE=1 exits after the sample exports)"
-	@echo "make test          Run the test suite against real servers (ARGS=... is passed to pytest)"
+	@echo "make test          Test every feature against real servers (ARGS=... is passed to pytest)"
+	@echo "make test-all      Also run the exhaustive tests: products of cases, drills and browser jobs"
 	@echo "make test-unit     Run the tests that need no servers"
 	@echo "make test-image    Build the image with Docker or Podman, and deliver one export with it"
-	@echo "make coverage      Run the test suite and report branch coverage"
+	@echo "make coverage      Run all tests and report branch coverage"
 	@echo "make mutants       Remove each safety guard in turn, and check that a test fails"
 	@echo "make soak          Run the long fault-injection tests and drills (several hours)"
 	@echo "make bench         Run the benchmarks (PART=... selects parts, ARGS=--help lists options)"
@@ -55,6 +57,9 @@ demo: .venv/.has-demo
 test: .venv/.has-test
 	@exec $(PYTHON) -m pytest $(or $(ARGS),$(PARALLEL))
 
+test-all: .venv/.has-test
+	@exec $(PYTHON) -m pytest $(ALL_TESTS) $(or $(ARGS),$(PARALLEL))
+
 test-unit: .venv/.has-test
 	@exec $(PYTHON) -m pytest tests/unit $(ARGS)
 
@@ -62,7 +67,7 @@ test-image: .venv/.has-test
 	@exec $(PYTHON) -m pytest -m image --timeout=3600 tests/e2e/test_image.py $(ARGS)
 
 coverage: .venv/.has-test
-	@exec $(PYTHON) -m pytest -p pytest_cov.plugin --cov --cov-report=term --cov-report=html $(or $(ARGS),$(PARALLEL))
+	@exec $(PYTHON) -m pytest $(ALL_TESTS) -p pytest_cov.plugin --cov --cov-report=term --cov-report=html $(or $(ARGS),$(PARALLEL))
 
 mutants: .venv/.has-test
 	@exec $(PYTHON) -m pytest -m mutants --timeout=1800 tests/integration/mutants tests/integration/oracle $(or $(ARGS),-n 2)

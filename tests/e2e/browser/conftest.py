@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 
 def _require_chromium() -> str:
-    return find_chromium() or skip_or_fail("no Chromium is installed here")
+    return find_chromium() or skip_or_fail("Chromium is not installed")
 
 
 @pytest.fixture(scope="module")

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import shutil
 import subprocess
 from typing import TYPE_CHECKING, Any
 
@@ -14,6 +13,7 @@ from exports.api.serializers import DESTINATION_ID, EXPORT_ID
 from exports.models import ClientScope, ExportJob
 from exports.states import Status
 from tests.support.browser.live_server import run_live_server
+from tests.support.dependencies import require_program
 from tests.support.docs.pages import find_code_blocks
 from tests.support.factories import ApiTestClient, ApiTestClientFactory, DestinationFactory, ExportFactory, UserFactory
 
@@ -96,8 +96,7 @@ def test_openapi_example_replaces_an_export(
 def test_documented_shell_example_creates_and_reads_an_export(
     api_client: ApiTestClient, destination: Destination, settings: Any
 ) -> None:
-    if shutil.which("curl") is None:
-        pytest.skip("no curl is installed here")
+    require_program("curl")
     settings.MIDDLEWARE = ["tests.support.browser.live_server.ApiRoleMiddleware", *settings.MIDDLEWARE]
     (lines,) = find_code_blocks(PROJECT / "docs/integrating.md", "sh")
     with run_live_server() as address:

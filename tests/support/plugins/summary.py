@@ -1,4 +1,4 @@
-"""Print counters, such as the number of interleavings and crashes tested, at the end of a run.
+"""Print counters, such as the number of interleavings tested, and a summary of the skipped tests after a run.
 
 Under pytest-xdist, each worker sends its counters to the controller, which adds them up.
 """
@@ -9,6 +9,8 @@ from collections import Counter
 from typing import Any
 
 import pytest
+
+from config.dev.processes import PROJECT
 
 SUMMARY_COUNTS = pytest.StashKey[list[dict[str, int]]]()
 """The pytest stash key for the counters that are printed after a test run.
@@ -33,7 +35,11 @@ def pytest_testnodedown(node: Any) -> None:
 
 
 def pytest_terminal_summary(terminalreporter: Any) -> None:
-    """Print one line per counter."""
+    _print_counters(terminalreporter)
+    _print_skips(terminalreporter)
+
+
+def _print_counters(terminalreporter: Any) -> None:
     totals: Counter[str] = sum(map(Counter, terminalreporter.config.stash.get(SUMMARY_COUNTS, [])), Counter())
     if not totals:
         return
@@ -41,3 +47,21 @@ def pytest_terminal_summary(terminalreporter: Any) -> None:
     width = max(map(len, totals))
     for label, count in sorted(totals.items()):
         terminalreporter.write_line(f"{label:<{width}} {count:>7,}")
+
+
+def _print_skips(terminalreporter: Any) -> None:
+    """Print one line for all missing programs, the command that installs them, and one line per other reason."""
+    skipped = terminalreporter.stats.get("skipped", [])
+    if not skipped:
+        return
+    terminalreporter.section("skipped tests")
+    reasons = Counter(report.longrepr[2].removeprefix("Skipped: ") for report in skipped)
+    lines = (PROJECT / "tests/optional-programs.txt").read_text(encoding="utf-8").splitlines()
+    packages = dict(line.split(": ") for line in lines if not line.startswith("#"))
+    missing = {name: count for name in packages if (count := reasons.pop(f"{name} is not installed", 0))}
+    if missing:
+        needed = sorted({package for name in missing for package in packages[name].split()})
+        terminalreporter.write_line(f"{sum(missing.values()):>4} not installed: {', '.join(missing)}. On Debian, run:")
+        terminalreporter.write_line(f"     sudo apt-get install --no-install-recommends {' '.join(needed)}")
+    for reason, count in reasons.most_common():
+        terminalreporter.write_line(f"{count:>4} {reason}")

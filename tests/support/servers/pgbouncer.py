@@ -24,7 +24,7 @@ def pgbouncer(directory: Path, port: int, role_urls: list[str], mode: str) -> It
     PgBouncer accepts the credentials in `role_urls`.
     """
     if PROGRAM is None:
-        skip_or_fail("PgBouncer is not installed here")
+        skip_or_fail("pgbouncer is not installed")
     account = get_server_account(directory / "none")  # PgBouncer refuses to run as root.
     listen_port = find_free_port()
     files = {"users": "".join(map(_user, role_urls)), "ini": _configuration(directory, port, listen_port, mode)}
