@@ -210,6 +210,7 @@ def test_pages_work_with_production_settings(installation: Installation) -> None
         assert installation.get(path, Host="exports.example.org").status == 200
 
 
+@pytest.mark.exhaustive
 def test_setup_is_idempotent(installation: Installation) -> None:
     output = manage(installation.environment, "setup", "--verbosity=2")
     assert output.startswith("Operations to perform"), "provisioning found no differences"

@@ -81,6 +81,7 @@ def hash_stored_file(record: ContactImport) -> str:
     return hashlib.sha256(open_upload(record.id, record.size or 0).read()).hexdigest()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("entrance", ["web_port", "caddy_port"])
 def test_unfinished_requests_delay_neither_cancellations_nor_uploads(
     request: pytest.FixtureRequest, entrance: str, tenant: Tenant
@@ -120,6 +121,7 @@ def test_unfinished_requests_delay_neither_cancellations_nor_uploads(
     assert list(map(hash_stored_file, ContactImport.objects.all())) == [hashlib.sha256(CONTACTS).hexdigest()] * 2
 
 
+@pytest.mark.exhaustive
 def test_uploads_of_a_crafted_workbook_do_not_delay_a_cancellation(web_port: int, tenant: Tenant) -> None:
     job = ExportFactory.create(destination__tenant=tenant)
     crm = ApiTestClientFactory.create(tenants=[tenant], scopes=["cancel"])

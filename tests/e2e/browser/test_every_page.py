@@ -21,7 +21,7 @@ from tests.support.console.pages import EXPORTS, run_bulk_actions, signed_in
 from tests.support.constants import ALIASES, SHA256
 from tests.support.factories import ExportFactory, UserFactory
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+pytestmark = [pytest.mark.exhaustive, pytest.mark.django_db(transaction=True, databases=ALIASES)]
 
 SCREENSHOTS = PROJECT / "test-artifacts" / "screens"
 WIDTHS = (1280, 320)

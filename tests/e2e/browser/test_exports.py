@@ -24,6 +24,7 @@ def get_url(job: ExportJob, action: str = "change") -> str:
     return f"{LIST}{job.id}/{action}/"
 
 
+@pytest.mark.exhaustive
 def test_cancellation_is_recorded_once_even_if_the_form_is_resubmitted(
     operator: BrowserTab, destination: Destination
 ) -> None:
@@ -69,6 +70,7 @@ def test_error_summary_receives_focus_if_the_form_is_invalid(operator: BrowserTa
     assert page.evaluate("document.activeElement.id") == "id_reason"
 
 
+@pytest.mark.exhaustive
 def test_live_update_preserves_text_selection(operator: BrowserTab, destination: Destination) -> None:
     export = ExportFactory.create(destination=destination, running=True)
     page = operator.open(get_url(export))
@@ -84,6 +86,7 @@ def test_live_update_preserves_text_selection(operator: BrowserTab, destination:
     assert page.evaluate("document.getSelection().toString()") == selected_text
 
 
+@pytest.mark.exhaustive
 def test_export_list_is_not_refreshed_while_rows_are_selected(operator: BrowserTab, destination: Destination) -> None:
     selected = ExportFactory.create(destination=destination)
     page = operator.open(f"{LIST}?status=Queued")
@@ -113,6 +116,7 @@ def test_list_shows_fourteen_exports_without_scrolling(operator: BrowserTab, des
     assert last_row.evaluate("row => row.getBoundingClientRect().bottom") <= 800
 
 
+@pytest.mark.exhaustive
 def test_export_list_shows_a_message_when_the_session_expires(operator: BrowserTab, destination: Destination) -> None:
     ExportFactory.create(destination=destination)
     page = operator.open(LIST)
@@ -144,6 +148,7 @@ def test_filtering_and_canceling_work_without_javascript(
     assert "Cancelled. It had not started; nothing was sent." in olga.text()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("has_scripts", [True, False])
 def test_user_can_start_an_export_and_run_it_again(
     open_tab: Callable[..., BrowserTab], tenant: Tenant, *, has_scripts: bool
@@ -177,6 +182,7 @@ def test_user_can_start_an_export_and_run_it_again(
     assert page.get_by_label("Value").input_value() == "Berlin"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("has_scripts", [True, False])
 def test_new_schedule_shows_next_runs(
     open_tab: Callable[..., BrowserTab], destination: Destination, tenant: Tenant, *, has_scripts: bool
@@ -205,6 +211,7 @@ def submit_cancellation(tab: BrowserTab, job: ExportJob) -> str:
     return tab.text()
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("point", "outcome", "end", "status"),
     [

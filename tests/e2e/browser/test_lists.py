@@ -24,7 +24,11 @@ from tests.support.contacts import run_imports
 from tests.support.factories import UserFactory
 from tests.support.roles import run_as
 
-pytestmark = [pytest.mark.django_db(transaction=True, databases=ALIASES), pytest.mark.usefixtures("spool")]
+pytestmark = [
+    pytest.mark.exhaustive,
+    pytest.mark.django_db(transaction=True, databases=ALIASES),
+    pytest.mark.usefixtures("spool"),
+]
 
 DONORS = {f"D{number:03}": f"+44 20 7946 {number * 37:04}" for number in range(200)}
 MEASURE_CUT_OFF = """

@@ -53,6 +53,7 @@ def enter_code(tab: BrowserTab, code: str, button: str = "Sign In") -> None:
     press(tab, button)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("rita")
 def test_user_can_sign_in_with_an_authenticator_app(anonymous: BrowserTab, open_tab: Callable[..., BrowserTab]) -> None:
     page = anonymous.page
@@ -115,6 +116,7 @@ def provider(settings: Any) -> Iterator[None]:
         yield
 
 
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("provider")
 def test_sso_matches_users_by_email(anonymous: BrowserTab, rita: User) -> None:
     AuthenticatorFactory.create(user=rita)
@@ -145,6 +147,7 @@ def fill_in(tab: BrowserTab, path: str, action: str) -> None:
 DECISIONS = {"reconcile": (Status.OUTCOME_UNKNOWN, "Reconcile"), "correct": (Status.COMPLETED, "Correct the record")}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("action", DECISIONS)
 def test_outcome_form_is_saved_after_the_user_reauthenticates(
     anonymous: BrowserTab, rita: User, destination: Destination, settings: Any, action: str
@@ -168,6 +171,7 @@ def test_outcome_form_is_saved_after_the_user_reauthenticates(
     assert reload(job).status == Status.FAILED
 
 
+@pytest.mark.exhaustive
 def test_user_can_sign_out_other_sessions(open_tab: Callable[..., BrowserTab], rita: User) -> None:
     AuthenticatorFactory.create(user=rita)
     windows = [open_tab(None), open_tab(None)]

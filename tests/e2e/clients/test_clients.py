@@ -35,6 +35,7 @@ from tests.support.roles import RoleClient
 from tests.support.waiting import wait_until
 
 pytestmark = [
+    pytest.mark.exhaustive,
     pytest.mark.processes,
     pytest.mark.usefixtures("empty_broker"),
     pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher", "auditor"]),

@@ -29,6 +29,7 @@ pytestmark = pytest.mark.processes
 CONTENT = b"a,b\n1,2\n"
 
 
+@pytest.mark.exhaustive
 def test_devstack_writes_usable_env_file_and_stops_on_sigint(directory: Path) -> None:
     run = RunningCommand("manage.py", "devstack", directory)
     run.read_until("ready")
@@ -42,6 +43,7 @@ def test_devstack_writes_usable_env_file_and_stops_on_sigint(directory: Path) ->
     assert find_processes(directory) == []
 
 
+@pytest.mark.exhaustive
 def test_management_commands_work_with_the_local_development_stack(directory: Path, tmp_path: Path) -> None:
     plan = {
         "contacts_per_tenant": 0,
@@ -70,6 +72,7 @@ def test_management_commands_work_with_the_local_development_stack(directory: Pa
             assert response.json()["results"] == []
 
 
+@pytest.mark.exhaustive
 def test_interrupting_a_devstack_migration_leaves_no_processes(directory: Path) -> None:
     run = RunningCommand("manage.py", "devstack", directory)
     run.read_until("creating roles and tables")

@@ -65,6 +65,7 @@ def run_example(program: str, environment: Mapping[str, str], directory: Path) -
     return result.stdout
 
 
+@pytest.mark.exhaustive
 def test_backup_of_a_busy_database_is_consistent(
     stack: Stack, spool: Path, recipient: Recipient, new_server: dict[str, str], tmp_path: Path
 ) -> None:

@@ -66,6 +66,7 @@ def test_example_policy_can_return_allow_hold_and_reject_decisions(
     )
 
 
+@pytest.mark.exhaustive
 @pytest.mark.processes
 def test_example_script_creates_a_partner_that_can_receive_exports(
     stack: Stack, spool: Path, recipient: Recipient, local_worker: LocalWorker, partner: PartnerAccount

@@ -21,6 +21,7 @@ from tests.support.plugins.fixtures import IncrementCounter
 from tests.support.waiting import wait_until
 
 pytestmark = [
+    pytest.mark.exhaustive,
     pytest.mark.processes,
     pytest.mark.usefixtures("empty_broker"),
     pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher", "auditor"]),

@@ -81,6 +81,7 @@ def test_email_addresses_and_usernames_are_unique_ignoring_case(administrator: U
     assert accept(invite(administrator, tenant).context["link"], "ADA").status_code == 400
 
 
+@pytest.mark.representative("expired", "revoked")
 @pytest.mark.parametrize("cause", ["expired", "revoked", "replaced", "deactivated", "demoted", "removed", "taken"])
 def test_invalidated_invitation_link_returns_404(administrator: User, tenant: Tenant, cause: str) -> None:
     page = invite(administrator, tenant)
@@ -189,6 +190,7 @@ def approve_as(username: str, version: Any) -> Any:
     )
 
 
+@pytest.mark.representative
 @pytest.mark.usefixtures("administrator")
 @pytest.mark.django_db(transaction=True, databases="__all__")
 @pytest.mark.parametrize(("author", "approver"), [("ada", "bea"), ("bea", "ada"), ("bea", "cleo"), ("ada", "dora")])

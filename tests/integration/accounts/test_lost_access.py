@@ -32,6 +32,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 deactivate = USER_CHANGES["active"]
 
 
+@pytest.mark.representative("active", "tenant")
 @pytest.mark.parametrize("change", USER_CHANGES)
 def test_console_request_is_refused_if_its_user_loses_access(change: str) -> None:
     assert console_refuses_cancellation(USER_CHANGES[change])

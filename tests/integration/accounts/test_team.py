@@ -102,6 +102,7 @@ def test_team_pages_hide_other_tenants(administrator: User, tenant: Tenant) -> N
         assert [web_client.get(path).status_code, web_client.post(path).status_code] == [404, 404]
 
 
+@pytest.mark.representative("Export administrators")
 @pytest.mark.parametrize("role", GROUPS)
 def test_team_pages_reject_unauthorized_roles(role: str, tenant: Tenant) -> None:
     web_client = sign_in_as(role, tenant)

@@ -152,6 +152,7 @@ def test_model_pages_enforce_role_and_tenant(group: str) -> None:
         assert len({response.content for response in responses}) == 1, name
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("group", list_roles(OPERATORS, ADMINISTRATORS))
 def test_export_actions_enforce_role_and_tenant(group: str) -> None:
     own = create_tenant_pages()

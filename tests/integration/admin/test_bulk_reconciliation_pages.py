@@ -146,6 +146,7 @@ def test_bulk_reconciliation_skips_an_export_that_changed_after_the_preview(
     assert reload(job).status == Status.OUTCOME_UNKNOWN
 
 
+@pytest.mark.representative("decision.after")
 @pytest.mark.parametrize("point", ["user_evidence.after", "decision.after", "bulk.item.after"])
 def test_bulk_reconciliation_resumes_after_worker_crash(
     staff: RoleClient, approved_destination: Destination, monkeypatch: pytest.MonkeyPatch, point: str
@@ -172,6 +173,7 @@ def test_bulk_reconciliation_resumes_after_worker_crash(
     assert sorted(events) == [EventKind.DELIVERY_EVIDENCE, EventKind.RECONCILED]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("count", [50, pytest.param(5_000, marks=pytest.mark.soak)])
 def test_bulk_reconciliation_accepts_the_longest_allowed_file_list(
     staff: RoleClient, approved_destination: Destination, count: int

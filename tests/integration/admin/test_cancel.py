@@ -98,6 +98,7 @@ CASES: dict[str, tuple[ExportBuilder, CancellationOutcome, str, str]] = {
 }
 
 
+@pytest.mark.representative("queued", "running", "delivering")
 @pytest.mark.parametrize("state", CASES)
 def test_cancel_page_shows_the_recorded_outcome(operator: RoleClient, destination: Destination, state: str) -> None:
     make, outcome, button, sentence = CASES[state]

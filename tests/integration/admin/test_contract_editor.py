@@ -246,6 +246,7 @@ def test_preview_shows_which_contacts_are_excluded_because_of_invalid_values(
     assert "misspelled" not in ann.get(url(destination, "selection")).content.decode()
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("encoding", "expected"), [("latin-1", ["euro", "turkish"]), ("windows-1252", ["turkish"]), ("utf-8", [])]
 )
@@ -372,6 +373,7 @@ def test_draft_needs_another_review_after_another_user_proposes_a_version(
     assert bob.post(version_url(version), {"do": "approve", "reason": "x"}).status_code == 409
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     "change", [{"host": "evil.example"}, {"port": "2222"}, {"user": "root"}, {"pasted_host_keys": OTHER_KEY}], ids=str
 )
@@ -475,6 +477,7 @@ def test_expired_pgp_key_is_rejected_with_the_reason(ann: RoleClient, destinatio
     assert "The PGP key has expired. Ask the partner for its current encryption key." in text_of(response)
 
 
+@pytest.mark.exhaustive
 def test_ssh_key_is_rejected_if_decryption_takes_too_long(ann: RoleClient, destination: Destination) -> None:
     encryption = serialization.BestAvailableEncryption(b"secret")
     key = (

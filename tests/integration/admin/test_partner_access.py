@@ -79,6 +79,7 @@ def test_every_partner_url_is_covered_by_an_access_test() -> None:
     assert covered == {(table, name) for table in tables for name in list_custom_urls(table)}
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("group", list_roles("Export operators", ADMINISTRATORS))
 def test_partner_and_client_pages_are_restricted_to_administrators(group: str) -> None:
     mine = TenantFactory.create()

@@ -190,6 +190,7 @@ def test_pages_show_the_old_and_new_status_of_a_corrected_export(
         assert "Delivered → Failed. ticket 9; the partner never had it" in text_of(owner.get(path)), path
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(("inviter", "invited"), [("rita", "rosa"), ("rosa", "rita")])
 def test_unconfirmed_account_and_its_inviter_cannot_correct_each_other(
     staff: RoleClient, approved_destination: Destination, inviter: str, invited: str
@@ -275,6 +276,7 @@ def test_unresolved_export_cannot_be_corrected(staff: RoleClient, approved_desti
         assert "Only the record of an export that was delivered or failed can be corrected." in shown
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("action", NOT_ARRIVED)
 @pytest.mark.parametrize("when", ["before the request", "while the request waits"])
 def test_new_evidence_must_be_reviewed_before_an_outcome_is_recorded(
@@ -393,6 +395,7 @@ print(" ".join(str(p.name) for g in admin.site.urls[0] for p in getattr(g, "url_
 """
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("has_role", [True, False])
 def test_reconciliation_urls_require_a_configured_reconciler_role(*, has_role: bool) -> None:
     environment = {**os.environ, "DJANGO_SETTINGS_MODULE": "config.settings.local", "EXPORT_ROLE": "api"}

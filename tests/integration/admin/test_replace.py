@@ -123,6 +123,7 @@ def test_no_deduplication_needs_a_justification_but_no_source(approver: RoleClie
     assert "deduplicates on the key: no\n" in str(replacements_of(doubtful)[-1].replacement_reason)
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("missing", REPLACEMENT_ANSWERS)
 def test_replacement_form_rejects_incomplete_answers(approver: RoleClient, doubtful: ExportJob, missing: str) -> None:
     response = submit_form(approver, get_url(doubtful), **{**REPLACEMENT_ANSWERS, missing: ""})
@@ -133,6 +134,7 @@ def test_replacement_form_rejects_incomplete_answers(approver: RoleClient, doubt
     assert f'id="{anchor}"' in response.content.decode()
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("question", "against"), [("may_still_upload", "yes"), ("was_tried", "no"), ("deduplicates", "no")]
 )

@@ -65,6 +65,7 @@ def test_overdue_run_is_kept_after_an_unrelated_edit(ann: RoleClient, destinatio
     assert "the schedule is disabled." in text_of(ann.get(get_url(schedule)))
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("filled", "sentence"),
     [

@@ -63,6 +63,7 @@ def test_sending_mail_over_tls_requires_a_trusted_certificate(tmp_path: Path, se
         assert len(server.mails) == 1
 
 
+@pytest.mark.exhaustive
 def test_command_help_works_without_a_configured_installation(tmp_path: Path) -> None:
     assert "--tenant" in manage({"RUN_DIR": str(tmp_path)}, "import_contacts", "--help")
 

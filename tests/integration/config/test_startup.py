@@ -38,6 +38,7 @@ def test_all_invalid_settings_are_reported_together() -> None:
     assert "MAIL_URL" in result.stderr
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     "command", [*(f"serve {name}" for name, process in PROCESSES.items() if process.roles), "audit_exports"]
 )
@@ -46,6 +47,7 @@ def test_process_refuses_to_run_as_the_table_owner(command: str) -> None:
     assert_refused(command, "not as exports_owner", **as_owner)
 
 
+@pytest.mark.exhaustive
 def test_celery_worker_refuses_to_run_under_the_owner_role() -> None:
     result = run_python(os.environ | PRODUCTION | {"EXPORT_ROLE": "owner"}, "-m", "celery", "-A", "config", "worker")
 
@@ -53,6 +55,7 @@ def test_celery_worker_refuses_to_run_under_the_owner_role() -> None:
     assert "Only migrations may log in as exports_owner" in result.stderr
 
 
+@pytest.mark.exhaustive
 @pytest.mark.django_db
 @pytest.mark.parametrize("command", ["-m celery -A config worker", "manage.py serve beat"])
 def test_password_is_not_sent_to_an_unverified_broker(stack: Stack, tmp_path: Path, command: str) -> None:
@@ -69,6 +72,7 @@ def test_command_refuses_to_run_as_the_database_superuser() -> None:
     assert_refused("sweep --once", "not as postgres", WORKER_DATABASE_URL=os.environ["ADMIN_DATABASE_URL"])
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("command", ["serve beat", "serve dispatcher worker"])
 def test_serve_command_exits_if_the_broker_url_is_not_set(command: str) -> None:
     assert_refused(command, "BROKER_URL is not set", BROKER_URL="")

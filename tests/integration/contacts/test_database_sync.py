@@ -68,6 +68,7 @@ def run_now(manager: RoleClient) -> ContactImport:
     return ContactImport.objects.latest("created_at")
 
 
+@pytest.mark.representative("mariadb")
 def test_scheduled_database_sync_reuses_the_saved_column_mapping(
     manager: RoleClient, tenant: Tenant, crm: CrmDatabase
 ) -> None:
@@ -118,6 +119,7 @@ def test_synced_values_do_not_depend_on_the_servers_settings(
         assert read_values(tenant, "sports", normalized=True)["1"] == "golf\nski, alpine"
 
 
+@pytest.mark.representative
 def test_failed_sync_gives_the_cause_and_a_remedy(manager: RoleClient, crm: CrmDatabase) -> None:
     expected = {"(SELECT id FROM people)": "add LIMIT 1"}
     if crm.engine == "postgresql":
@@ -135,6 +137,7 @@ def test_failed_sync_gives_the_cause_and_a_remedy(manager: RoleClient, crm: CrmD
     assert "usually because of a join" in ContactImport.objects.latest("created_at").detail
 
 
+@pytest.mark.representative
 def test_interrupted_database_sync_deletes_no_contacts(manager: RoleClient, crm: CrmDatabase) -> None:
     class CutNearTheEnd(TrafficHandler):
         """A proxy handler that drops the database connection shortly before the end of a query result.
@@ -162,6 +165,7 @@ def test_interrupted_database_sync_deletes_no_contacts(manager: RoleClient, crm:
         assert "Could not read" not in text_of(manager.get("/admin/attention/"))
 
 
+@pytest.mark.exhaustive
 def test_database_sync_rejects_huge_rows_instead_of_exhausting_memory(manager: RoleClient, crm: CrmDatabase) -> None:
     set_up(
         manager,
@@ -175,6 +179,7 @@ def test_database_sync_rejects_huge_rows_instead_of_exhausting_memory(manager: R
     assert "Could not read from 127.0.0.1" in record.detail
 
 
+@pytest.mark.representative
 def test_user_can_cancel_a_sync_if_the_crm_database_hangs(manager: RoleClient, crm: CrmDatabase) -> None:
     is_waiting = Event()
 
@@ -201,6 +206,7 @@ def test_user_can_cancel_a_sync_if_the_crm_database_hangs(manager: RoleClient, c
     assert ContactImport.objects.get().status == ImportStatus.CANCELED
 
 
+@pytest.mark.representative
 def test_database_sync_cannot_write_to_the_source_database(manager: RoleClient, crm: CrmDatabase) -> None:
     body = {
         "postgresql": "LANGUAGE sql AS 'DELETE FROM people; SELECT 1'",
@@ -215,6 +221,7 @@ def test_database_sync_cannot_write_to_the_source_database(manager: RoleClient, 
     assert Contact.objects.count() == 5
 
 
+@pytest.mark.representative
 def test_database_sync_errors_do_not_reveal_contact_data(manager: RoleClient, crm: CrmDatabase, settings: Any) -> None:
     def fail(**changes: str) -> str:
         set_up(manager, crm, **changes)
@@ -301,6 +308,7 @@ def test_reauthentication_keeps_the_crm_password_out_of_the_session(
     assert fields_of(resumed)["name"] == "Renamed"
 
 
+@pytest.mark.representative
 def test_scheduled_database_sync_does_not_apply_unconfirmed_changes(
     manager: RoleClient, tenant: Tenant, crm: CrmDatabase
 ) -> None:

@@ -43,6 +43,7 @@ def memory_below(limit: int) -> Iterator[None]:
     assert peak < limit
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("rows", "message"),
     [
@@ -61,6 +62,7 @@ def test_crafted_workbook_fails_in_a_child_of_the_worker(manager: RoleClient, ro
     assert message in text_of(manager.get(url))
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("content", [make_workbook(HEADER), gzip.compress(b"id\n1\n")], ids=["workbook", "archive"])
 def test_upload_request_does_not_open_a_workbook_or_an_archive(
     manager: RoleClient, content: bytes, monkeypatch: pytest.MonkeyPatch
@@ -88,6 +90,7 @@ def test_no_parser_subprocess_remains_while_a_workbook_waits_for_its_mapping(man
     assert not any("exports.support.isolation" in arguments for arguments in children)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "text", ["\u0301" * 250_000 + "\u0316" * 250_000, "a." * 500_000], ids=["marks", "punctuation"]
 )
@@ -104,6 +107,7 @@ def test_very_long_contact_value_is_processed_quickly(manager: RoleClient, tenan
     assert manager.post("/admin/contacts/", {"q": text}).status_code == 200
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("row", "count", "message"),
     [
@@ -123,6 +127,7 @@ def test_huge_csv_is_rejected_without_exhausting_memory(
     assert message in text_of(response)
 
 
+@pytest.mark.exhaustive
 def test_importing_json_lines_uses_bounded_memory(tenant: Tenant) -> None:
     api_client = ApiTestClientFactory.create(tenants=[tenant], scopes=[ClientScope.IMPORT])
     body = "".join(json.dumps({f"key_{number}": [[]] * 50_000}) + "\n" for number in range(30))

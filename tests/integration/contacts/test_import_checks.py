@@ -210,6 +210,7 @@ def test_reshuffled_ids_of_nameless_contacts_are_noticed(tenant: Tenant) -> None
     assert "“Email” would change for 10 of the 40 contacts" in import_waiting(tenant, reshuffled, "--full")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("size", "days", "is_full"),
     [

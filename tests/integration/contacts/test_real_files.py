@@ -120,6 +120,7 @@ def test_workbook_numbers_are_read_as_displayed(tenant: Tenant) -> None:
     assert read_values(tenant, "postal_code") == {str(n): shown for n, (_, _, shown) in enumerate(cases)}
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("text", "encoding"),
     [("Łódź", "windows-1250"), ("Москва", "windows-1251"), ("東京都", "cp932"), ("Köln São Tomé", "windows-1252")],
@@ -133,6 +134,7 @@ def test_guessed_encoding_is_shown(manager: RoleClient, tenant: Tenant, text: st
     assert f"The encoding was guessed: {encoding}" in text_of(manager.get(url))
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("names", "amount", "encoding"),
     [
@@ -255,6 +257,7 @@ def test_error_names_the_real_format(tenant: Tenant, message: str) -> None:
     assert not Contact.objects.exists()
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("marker", ["NULL", "\\N"])
 def test_null_marker_is_offered_as_empty_and_remembered(manager: RoleClient, tenant: Tenant, marker: str) -> None:
     content = f"id,last name,street\n1,Null,{marker}\n"

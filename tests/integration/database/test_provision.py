@@ -277,6 +277,7 @@ def test_provisioning_works_without_access_to_postgres_database(urls: Connection
         execute_as_admin(urls, "GRANT CONNECT ON DATABASE postgres TO PUBLIC")
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("attributes", ["CREATEROLE", "CREATEROLE CREATEDB"])
 @pytest.mark.parametrize(
     "schema",

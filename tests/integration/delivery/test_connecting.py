@@ -138,6 +138,7 @@ def send_endless_lines(sock: socket.socket) -> None:
         return
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     "serve", [lambda _: None, lambda sock: sock.sendall(b"SSH-2.0-Stopped\r\n"), send_endless_lines]
 )
@@ -201,6 +202,7 @@ def run_stuck_server(at: str) -> Iterator[dict[str, Any]]:
             transport.close()
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("at", ["authentication", "channel", "subsystem"])
 def test_opening_a_session_times_out_if_the_server_hangs(partner: TestPartner, at: str) -> None:
     with run_stuck_server(at) as server:

@@ -59,6 +59,7 @@ failure_rates = pytest.mark.parametrize(
 )
 
 
+@pytest.mark.representative
 @failure_rates
 def test_files_arrive_once_despite_dropped_connections(tmp_path: Path, count: int, chance: float) -> None:
     behaviour = Behaviour(chance=chance)
@@ -68,6 +69,7 @@ def test_files_arrive_once_despite_dropped_connections(tmp_path: Path, count: in
     assert_outcomes_match_server(outcomes, behaviour.published)
 
 
+@pytest.mark.exhaustive
 @failure_rates
 def test_dropped_connections_cause_no_duplicates_if_the_partner_collects_files_immediately(
     tmp_path: Path, count: int, chance: float

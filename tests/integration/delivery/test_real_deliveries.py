@@ -33,6 +33,7 @@ def test_control_files_are_delivered_with_the_data_file(partner: TestPartner) ->
     assert partner.read(export.file.name + ".ready") == b""
 
 
+@pytest.mark.representative("openssh", "rclone-cached")
 @pytest.mark.parametrize("may_read", [False, True])
 def test_existing_file_is_not_overwritten(partner: TestPartner, *, may_read: bool) -> None:
     export = DeliveryAttempt(partner.with_terms(may_read=may_read))

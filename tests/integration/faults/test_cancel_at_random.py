@@ -29,7 +29,7 @@ from tests.support.roles import run_as
 if TYPE_CHECKING:
     from config.dev.partner import PartnerAccount
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+pytestmark = [pytest.mark.exhaustive, pytest.mark.django_db(transaction=True, databases=ALIASES)]
 
 SLOTS = 4
 BEFORE = "before the worker starts"

@@ -73,6 +73,7 @@ def test_every_nonexempt_failpoint_has_a_scenario() -> None:
     assert all_points() == {point for _, point in CASES} | POINTS_WITHOUT_SCENARIO
 
 
+@pytest.mark.representative("deliver-authorize.after", "deliver-delivery.after_close")
 @multi_step_cases
 def test_invariants_hold_after_an_exception(
     case: tuple[Scenario, str], partner: PartnerAccount, increment_counter: IncrementCounter
@@ -83,6 +84,7 @@ def test_invariants_hold_after_an_exception(
     )
 
 
+@pytest.mark.representative("deliver-authorize.after", "deliver-delivery.after_close")
 @multi_step_cases
 def test_invariants_hold_after_a_lost_connection(
     case: tuple[Scenario, str], partner: PartnerAccount, increment_counter: IncrementCounter
@@ -93,6 +95,9 @@ def test_invariants_hold_after_a_lost_connection(
     )
 
 
+@pytest.mark.representative(
+    "create.after", "dispatch.publish.after", "deliver-claim.after", "deliver-authorize.", "deliver-delivery.after"
+)
 @all_cases
 def test_invariants_hold_after_sigkill(
     case: tuple[Scenario, str], partner: PartnerAccount, spool: Path, increment_counter: IncrementCounter

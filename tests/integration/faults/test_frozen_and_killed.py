@@ -43,6 +43,7 @@ MARKER_MISSING = PartnerStatement(
 )
 
 
+@pytest.mark.representative("authorize.before")
 @pytest.mark.parametrize("point", ["acknowledge.after", "build.after", "authorize.before"])
 def test_suspended_worker_cannot_authorize_delivery_of_a_requeued_export(
     point: str, spool: Path, recipient: Recipient
@@ -58,6 +59,7 @@ def test_suspended_worker_cannot_authorize_delivery_of_a_requeued_export(
     assert (get_evidence(job), recipient.list_files(), list(spool.iterdir())) == ([], [], [])
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("point", ["build.after", "delivery.after_close"])
 def test_worker_can_still_deliver_between_lease_expiry_and_takeover(point: str, recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -73,6 +75,7 @@ def test_worker_can_still_deliver_between_lease_expiry_and_takeover(point: str, 
     assert recipient.has_authorized_file(job)
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("point", ["authorize.after", "delivery.before_write", "delivery.after_close"])
 def test_suspended_worker_does_not_publish_a_failed_export(point: str, spool: Path, recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination)

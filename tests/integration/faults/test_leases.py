@@ -47,6 +47,7 @@ def paused(short_leases: None, settings: Any) -> None:  # noqa: ARG001 - overrid
     settings.EXPORTS = replace(settings.EXPORTS, lease_seconds=0.2, renew_seconds=60.0)
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("point", ["build.after", "delivery.after_close"])
 def test_long_attempt_renews_its_lease_and_delivers_once(
     point: str, proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
@@ -126,6 +127,7 @@ def test_superseded_attempt_does_not_affect_the_next_attempt(recipient: Recipien
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("fault", [Fault.CUT_REPLY, Fault.DROP_REQUEST])
 def test_build_continues_if_lease_renewal_raises_an_error(
     fault: Fault, proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker

@@ -57,6 +57,7 @@ def assert_nothing_happened(job: ExportJob) -> None:
     assert (reload(job).status, reload(job).cancellation_request_id) == (Status.QUEUED, None)
 
 
+@pytest.mark.representative("update-CUT_REPLY", "insert-DROP_REQUEST")
 @each_loss
 @pytest.mark.parametrize("step", STEPS)
 def test_cancellation_changes_nothing_if_it_is_interrupted_before_commit(

@@ -49,6 +49,7 @@ def test_worker_detects_a_successful_write_despite_a_lost_response(
     assert_applied_once(write, context)
 
 
+@pytest.mark.representative("authorize")
 @each_write
 def test_worker_writes_at_most_once_if_its_database_request_is_lost(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient
@@ -65,6 +66,7 @@ def test_worker_writes_at_most_once_if_its_database_request_is_lost(
         assert_untouched(write, context)
 
 
+@pytest.mark.representative("authorize")
 @each_write
 def test_write_result_is_unknown_if_the_database_stays_unreachable(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
@@ -80,6 +82,7 @@ def test_write_result_is_unknown_if_the_database_stays_unreachable(
     assert_applied_once(write, context)
 
 
+@pytest.mark.representative("finished")
 @pytest.mark.parametrize("write", RETRYING_WRITES, ids=[write.name for write in RETRYING_WRITES])
 def test_write_is_applied_once_despite_a_long_outage(
     write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
@@ -108,6 +111,7 @@ def end_outage(proxy: WireProxy, accepted_before: int, refused: threading.Event)
     proxy.set_accept_mode(AcceptMode.OPEN)
 
 
+@pytest.mark.representative("authorize")
 @each_write
 @pytest.mark.usefixtures("short_timeouts")
 def test_worker_detects_that_a_write_committed_despite_a_timeout(
@@ -126,6 +130,7 @@ def test_worker_detects_that_a_write_committed_despite_a_timeout(
     assert_applied_once(write, context)
 
 
+@pytest.mark.representative("authorize")
 @each_write
 def test_worker_handles_a_disconnection_during_a_blocked_write(
     write: AttemptWrite,

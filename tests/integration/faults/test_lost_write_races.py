@@ -108,6 +108,7 @@ CASES = (
 )
 
 
+@pytest.mark.representative("cancel export", "take over and authorize")
 @pytest.mark.parametrize("case", CASES, ids=str)
 def test_retried_write_detects_a_concurrent_change(
     case: Case, proxy: WireProxy, proxied_worker: str, recipient: Recipient

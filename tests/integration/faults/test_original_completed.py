@@ -48,6 +48,7 @@ def test_queued_replacement_export_fails_if_the_original_export_has_completed(
     assert_refused_with_nothing_sent(job, recipient, spool)
 
 
+@pytest.mark.representative("authorize.before")
 @pytest.mark.parametrize("point", ["build.before", "build.after", "connect.after", "authorize.before"])
 def test_replacement_is_not_sent_if_the_original_completes_first(
     point: str, recipient: Recipient, local_worker: LocalWorker, spool: Path

@@ -34,6 +34,7 @@ def characters_of(encoding: Encoding) -> st.SearchStrategy[str]:
     return st.text(st.sampled_from(",;\t|\"\r\n\\.'= ü") | any_character, max_size=12)
 
 
+@pytest.mark.exhaustive
 @given(
     data=st.data(), delimiter=st.sampled_from(Delimiter), encoding=st.sampled_from(Encoding), has_phone=st.booleans()
 )

@@ -13,6 +13,7 @@ from tests.support.interleavings.setups import SETUPS
 pytestmark = pytest.mark.django_db
 
 
+@pytest.mark.representative("asked to stop")
 @pytest.mark.parametrize("name", SETUPS)
 def test_in_memory_model_predicts_the_result_of_each_single_action(harness: Harness, name: str) -> None:
     setup = SETUPS[name]

@@ -170,6 +170,7 @@ def test_recipients_of_an_export_stay_listed_under_a_new_id(centre: CallCentre) 
     assert centre.receive_where(not_on("Called")) == ["bob"]
 
 
+@pytest.mark.exhaustive
 def test_empty_first_replacement_fills_a_list_only_if_it_is_confirmed(centre: CallCentre) -> None:
     path = centre.add_list("Register", "phone")
 

@@ -43,6 +43,7 @@ def test_each_row_records_a_request_once_and_partners_are_notified(centre: CallC
     assert centre.receive(centre.create()) == ["ann"]
 
 
+@pytest.mark.representative("Vorname", "phone,mobile")
 @pytest.mark.parametrize(
     "content",
     [
@@ -71,6 +72,7 @@ def test_shared_value_does_not_void_a_row_that_identifies_the_person(centre: Cal
     assert set(centre.receive(centre.create())) == {"ann", "bob", "cy", *staff} - {"p0"}
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("is_list", [False, True])
 def test_failed_addition_holds_exports_until_the_same_file_is_repeated(centre: CallCentre, *, is_list: bool) -> None:
     path = "objection-files/"

@@ -144,6 +144,7 @@ class EndlessHeaderHandler(RedirectHandler):
                 time.sleep(0.02)
 
 
+@pytest.mark.representative("redirect-False", "500-True")
 @pytest.mark.parametrize("is_secure", [False, True])
 @pytest.mark.parametrize(
     ("handler", "message"),

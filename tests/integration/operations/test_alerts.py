@@ -61,12 +61,14 @@ def test_alert_fires_if_prometheus_cannot_scrape_the_metrics(scrape: Scrape, tmp
     check_firing(tmp_path, [(down + scrape(), 10)], {"ExportsNotScraped"})
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("row", ALL_COMPONENTS)
 def test_alert_fires_if_a_heartbeat_is_stale(row: str, scrape: Scrape, tmp_path: Path) -> None:
     set_heartbeats(row, seconds_ago=100_000)
     check_firing(tmp_path, [(scrape(), 5)], {"ExportsComponentDown"})
 
 
+@pytest.mark.exhaustive
 def test_idle_worker_alert_is_suppressed_while_celery_beat_is_down(scrape: Scrape, tmp_path: Path) -> None:
     idle = "# TYPE exports_last_task_timestamp_seconds gauge\n"
     idle += 'exports_last_task_timestamp_seconds{queue="exports",instance="127.0.0.1:9101"} 0\n'
@@ -84,6 +86,7 @@ def test_alert_fires_if_a_partner_is_intermittently_unreachable(scrape: Scrape, 
     check_firing(tmp_path, [(held, 5), (without, 40)], set())
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("counter", "increase", "alerts"),
     [
@@ -142,6 +145,7 @@ def test_partner_error_gauge_includes_the_server_message(scrape: Scrape) -> None
     assert 'error="No space left on device"} 1' in scrape()
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("create_problem", "alert"),
     [

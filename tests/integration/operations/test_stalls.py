@@ -75,6 +75,7 @@ def read_tracebacks(caplog: pytest.LogCaptureFixture) -> str:
     return caplog.text
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("work", CREATE_WORK)
 def test_work_is_reported_after_two_minutes_and_only_to_its_tenant(
     work: str, approved_destination: Destination
@@ -89,6 +90,7 @@ def test_work_is_reported_after_two_minutes_and_only_to_its_tenant(
     assert is_all_clear(TenantFactory.create())
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("process", STOPPED_PROCESSES)
 def test_stopped_process_is_named_as_the_cause(process: str, approved_destination: Destination, tmp_path: Path) -> None:
     component, work, reason = STOPPED_PROCESSES[process]
@@ -185,6 +187,7 @@ def test_exception_of_a_notice_is_recorded_on_it_without_its_message(
     check_firing(tmp_path, [(scrape_metrics(), 1)], {"ExportsWorkDelayed"})
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("work", "role", "module", "function"),
     [

@@ -188,6 +188,7 @@ def test_import_skips_a_person_who_was_erased_after_the_crm_deleted_them(crm: Cr
     assert crm.send() == list_stored() == {"N"}
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("name", ["Person,{}", ","])
 def test_placeholder_address_links_and_names_no_one(crm: Crm, name: str) -> None:
     ids = {f"P{number}" for number in range(40)}

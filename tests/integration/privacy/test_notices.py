@@ -197,6 +197,7 @@ def test_privacy_notice_is_withheld_if_the_signing_key_is_missing(
     assert "PGP_SIGNING_KEY is not set" in request.notices.get().problem
 
 
+@pytest.mark.exhaustive
 @pytest.mark.processes
 @pytest.mark.usefixtures("empty_broker")
 def test_privacy_notices_are_signed_by_the_maintenance_process(
@@ -220,6 +221,7 @@ def test_privacy_notices_are_signed_by_the_maintenance_process(
     assert len(message.valid_sigs) == 1
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("is_dismissed", [False, True])
 def test_privacy_notice_is_sent_again_after_an_outcome_is_corrected(
     partner: PartnerAccount, local_worker: LocalWorker, *, is_dismissed: bool
@@ -241,6 +243,7 @@ def test_privacy_notice_is_sent_again_after_an_outcome_is_corrected(
     assert [each["identifiers"] for each in collect_notices(recipient)] == [[{"email": "new@example.org"}]]
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("cause", ["lifted", "address passed on"])
 def test_delta_export_resends_an_email_address_that_is_no_longer_suppressed(
     partner: PartnerAccount, local_worker: LocalWorker, cause: str

@@ -94,6 +94,7 @@ def test_busy_crm_delays_an_export_by_three_rebuilds(partner: PartnerAccount, lo
     assert {"external_id": ID, "notes": "edit 3"} in read_rows(recipient, job)
 
 
+@pytest.mark.representative("authorize.after-suppress", "after_close-erase")
 @pytest.mark.usefixtures("check_invariants")
 @pytest.mark.parametrize("record", [suppress, erase])
 @pytest.mark.parametrize("point", ["authorize.after", "delivery.after_close"])

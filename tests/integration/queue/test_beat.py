@@ -18,6 +18,7 @@ from tests.support.processes import running_beat, running_celery_worker, through
 from tests.support.waiting import blocked_by, lock_export_tables, wait_until
 
 
+@pytest.mark.exhaustive
 @pytest.mark.processes
 @pytest.mark.django_db(transaction=True)
 def test_celery_beat_resumes_after_broker_outage(stack: Stack, spool: Path, empty_broker: redis.Redis) -> None:

@@ -43,6 +43,7 @@ def wait_until_stopped(process: Process) -> None:
     wait_until(lambda: is_stopped(process.pid))
 
 
+@pytest.mark.exhaustive
 def test_message_stays_unacknowledged_until_the_export_is_claimed(
     stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
@@ -55,6 +56,7 @@ def test_message_stays_unacknowledged_until_the_export_is_claimed(
         assert [message.job_id for message in get_unacknowledged_messages(empty_broker)] == [job.id]
 
 
+@pytest.mark.exhaustive
 def test_message_is_acknowledged_before_the_build_finishes(
     stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
@@ -94,6 +96,7 @@ def test_message_is_redelivered_if_worker_dies_before_acknowledging(
     assert OutboxMessage.objects.filter(job_id=job.id).count() == 1
 
 
+@pytest.mark.exhaustive
 def test_message_is_not_redelivered_if_worker_dies_after_acknowledging(
     stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:
@@ -108,6 +111,7 @@ def test_message_is_not_redelivered_if_worker_dies_after_acknowledging(
     assert get_transitions(job) == ["Claimed"]  # Recovery needs only the row.
 
 
+@pytest.mark.exhaustive
 def test_message_is_requeued_during_database_outage(
     stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis, proxy: WireProxy
 ) -> None:
@@ -128,6 +132,7 @@ def test_message_is_requeued_during_database_outage(
     assert reload(job).attempt_count == 1
 
 
+@pytest.mark.exhaustive
 def test_worker_resumes_after_a_broker_outage(
     stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:

@@ -61,6 +61,7 @@ def test_dispatcher_resumes_after_broker_outage(
     assert job.id in {message.job_id for message in get_queued_messages(empty_broker)}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("accept_mode", [pytest.param(AcceptMode.CLOSED, marks=pytest.mark.soak), AcceptMode.RESET])
 def test_dispatcher_resumes_after_database_outage(
     accept_mode: AcceptMode, dispatcher: Process, proxy: WireProxy, recipient: Recipient, empty_broker: redis.Redis
@@ -78,6 +79,7 @@ def test_dispatcher_resumes_after_database_outage(
     assert job.id in {message.job_id for message in get_queued_messages(empty_broker)}
 
 
+@pytest.mark.exhaustive
 def test_dispatcher_exits_cleanly_after_repeated_sigterm(dispatcher: Process, recipient: Recipient) -> None:
     ExportFactory.create(destination=recipient.destination)
     wait_until(all_published)
@@ -87,6 +89,7 @@ def test_dispatcher_exits_cleanly_after_repeated_sigterm(dispatcher: Process, re
     assert dispatcher.wait() == 0
 
 
+@pytest.mark.exhaustive
 def test_dispatcher_publishes_a_message_again_after_a_crash(
     stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:

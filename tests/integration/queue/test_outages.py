@@ -17,6 +17,7 @@ from tests.support.roles import run_as
 from tests.support.waiting import lock_contacts
 
 pytestmark = [
+    pytest.mark.exhaustive,
     pytest.mark.processes,
     pytest.mark.usefixtures("empty_broker"),
     pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher"]),

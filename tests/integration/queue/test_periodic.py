@@ -11,6 +11,8 @@ from exports.files.spool import file_name
 from tests.support.processes import running_worker, worker_environment
 from tests.support.waiting import wait_until
 
+pytestmark = pytest.mark.exhaustive
+
 
 @pytest.mark.processes
 @pytest.mark.usefixtures("empty_broker")

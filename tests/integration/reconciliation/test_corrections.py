@@ -44,6 +44,7 @@ def replace(original: ExportJob, **changes: str) -> ExportJob:
     return created.job
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("point", ["build.before", "authorize.after"])
 def test_file_that_a_replacement_finds_proves_the_correction_of_the_original(series: ExportSeries, point: str) -> None:
     with series.freeze() as original:
@@ -106,6 +107,7 @@ def fail_and_replace(series: ExportSeries) -> tuple[ExportJob, ExportJob]:
     return reload(original), replace(original)
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(("point", "has_hash"), [("build.before", True), ("authorize.after", False)])
 def test_replacement_sends_nothing_if_the_collected_original_was_acknowledged(
     series: ExportSeries, point: str, *, has_hash: bool

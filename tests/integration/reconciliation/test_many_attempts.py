@@ -14,7 +14,7 @@ from tests.support.constants import ALIASES, CONTENT
 from tests.support.factories import BatchState, DestinationFactory, ExportBatchFactory
 from tests.support.recovery import recover
 
-pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+pytestmark = [pytest.mark.exhaustive, pytest.mark.django_db(transaction=True, databases=ALIASES)]
 
 
 @pytest.mark.parametrize("size", [200, pytest.param(5_000, marks=pytest.mark.soak)])

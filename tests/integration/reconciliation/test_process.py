@@ -45,6 +45,7 @@ def test_partner_worker_runs_connection_tests_without_celery_beat(
         worker.end()
 
 
+@pytest.mark.exhaustive
 def test_poll_partners_command_works_without_a_worker(environment: dict[str, str], reachable: Destination) -> None:
     ExportFactory.create(destination=reachable, completed=True)
     command = [sys.executable, "manage.py", "poll_partners", "--once"]

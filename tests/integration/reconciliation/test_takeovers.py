@@ -307,6 +307,7 @@ def test_releasing_a_lease_does_not_use_up_an_attempt(destination: Destination) 
     assert (reload(job).status, reload(job).attempt_count) == (Status.QUEUED, 7)
 
 
+@pytest.mark.exhaustive
 def test_export_fails_after_fifty_gracefully_interrupted_attempts(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     for _ in range(50):

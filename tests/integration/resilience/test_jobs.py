@@ -107,6 +107,7 @@ def test_exception_is_recorded_logged_and_retried(
     assert BackgroundJob.objects.get().problem == ""
 
 
+@pytest.mark.exhaustive
 @pytest.mark.processes
 def test_work_is_done_on_demand_without_beat_and_after_a_reconnection(
     recipient: Recipient, services: Services, superuser_connection: psycopg.Connection[Any]

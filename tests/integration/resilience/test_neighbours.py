@@ -27,6 +27,7 @@ from tests.support.worker import LocalWorker, Message
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.processes
 def test_silent_and_slow_partners_do_not_keep_other_exports_from_starting(
     recipient: Recipient, services: Services, tmp_path: Path, superuser_connection: psycopg.Connection[Any]
@@ -82,6 +83,7 @@ def test_silent_partners_stay_on_hold_and_have_one_poll_each(
         assert Hold.objects.filter(cause=HoldCause.UNREACHABLE).count() == neighbours.count_outages() == 8
 
 
+@pytest.mark.exhaustive
 @pytest.mark.processes
 def test_export_waits_for_at_most_20_of_another_tenants_backlog(
     recipient: Recipient, partner: PartnerAccount, services: Services

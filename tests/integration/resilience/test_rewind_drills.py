@@ -90,6 +90,7 @@ def count_completed() -> int:
     return ExportJob.objects.filter(status=Status.COMPLETED).count()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("back_up", "signals"),
     [

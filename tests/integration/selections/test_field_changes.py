@@ -43,6 +43,7 @@ def confirm_change(manager: RoleClient, preview_url: str) -> ContactImport:
     return ContactImport.objects.latest("created_at")
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("page", ["", "delete/"], ids=["conversion", "deletion"])
 def test_email_field_cannot_change_while_a_suppression_depends_on_it(
     german_partner: GermanPartner, manager: RoleClient, page: str

@@ -72,6 +72,7 @@ def stuck(
     return job, running
 
 
+@pytest.mark.representative
 def test_shutdown_releases_the_lease_even_if_the_sftp_server_hangs(
     stuck: tuple[ExportJob, Future[bool]], local_worker: LocalWorker
 ) -> None:
@@ -87,6 +88,7 @@ def test_shutdown_releases_the_lease_even_if_the_sftp_server_hangs(
     assert ExportAttemptEvent.objects.get(job_id=job.id, kind="RequeuedByRecovery").detail == "returned"
 
 
+@pytest.mark.representative
 def test_cancellation_stops_an_export_even_if_the_sftp_server_hangs(stuck: tuple[ExportJob, Future[bool]]) -> None:
     job, running = stuck
     transitions.cancel(job)
