@@ -194,7 +194,7 @@ def list_items(request: HttpRequest, max_exports: int) -> list[AttentionItem]:
         badge = row.state.badge
         page = export_url(row.job.id)
         action, url = row.action or ("Open", page)
-        subject = row.job.destination.name
+        subject = f"{row.name} · {row.job.destination.name}" if row.name else row.job.destination.name
         summary = row.state.summary
         exports.append(AttentionItem(badge.tone, badge.label, subject, summary, row.history.since, action, url, page))
     others = _run_providers(request)

@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import assert_never
 
-from django.template.defaultfilters import filesizeformat
+from exports.support.printable import make_printable
 from django.utils import timezone
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
@@ -25,7 +25,7 @@ from exports.models import (
 from exports.queries.evidence_text import (
     describe_contradiction,
     describe_proof,
-    explain_outcome,
+    format_size,
     failure_detail,
     format_actor,
     summarize_failure,
@@ -36,6 +36,7 @@ from exports.states import CancellationOutcome, EventKind, HoldCause, Status
 
 MAX_COUNTDOWN_SECONDS = 300
 """The longest wait that is shown as a countdown. For a longer wait, the start time is shown."""
+MAX_DECISION_LENGTH = 2_500
 
 
 @dataclass(frozen=True, slots=True)
@@ -178,7 +179,7 @@ def _describe_running(history: History) -> StatusText:
 def _describe_progress(progress: AttemptProgress | None) -> str:
     if progress is not None and progress.bytes_total:
         share = (progress.bytes_done or 0) / progress.bytes_total
-        return f"{share:.0%} of {filesizeformat(progress.bytes_total)}"
+        return f"{share:.0%} of {format_size(progress.bytes_total)}"
     return f"{progress.rows_done:,} rows so far" if progress and progress.rows_done else ""
 
 
@@ -240,19 +241,19 @@ def _describe_hold_end(held: ActiveHold) -> str:
 
 CANCEL_PROMPTS: Mapping[CancellationOutcome, tuple[str, str]] = {
     CancellationOutcome.CANCELED_WHILE_QUEUED: (
-        "It is waiting. If you cancel it now, nothing is sent.",
+        "If you cancel it now, it is never sent.",
         "Cancel this export",
     ),
     CancellationOutcome.STOP_REQUESTED: (
-        "The file is being prepared. If your request is recorded before the file is ready, nothing is sent.",
+        "If your request is recorded before the file is ready, it is never sent.",
         "Stop this export",
     ),
     CancellationOutcome.STOP_ALREADY_REQUESTED: (
-        "It is already stopping. Only your request is recorded.",
+        "Only your request is recorded.",
         "Record my request",
     ),
     CancellationOutcome.ALREADY_CANCELED: (
-        "It has already been cancelled. Only your request is recorded.",
+        "Only your request is recorded.",
         "Record my request",
     ),
     CancellationOutcome.ALREADY_ENDED: (
@@ -268,13 +269,13 @@ CANCEL_PROMPTS: Mapping[CancellationOutcome, tuple[str, str]] = {
 
 OUTCOMES: Mapping[str, str] = {
     CancellationOutcome.CANCELED_WHILE_QUEUED: "Cancelled while waiting",
-    CancellationOutcome.STOP_REQUESTED: "Stop requested in time; nothing is sent",
+    CancellationOutcome.STOP_REQUESTED: "Stop requested in time",
     CancellationOutcome.STOP_ALREADY_REQUESTED: "Was already stopping",
     CancellationOutcome.ALREADY_CANCELED: "Had already been cancelled",
     CancellationOutcome.ALREADY_ENDED: "Had already ended",
-    CancellationOutcome.TOO_LATE: "Too late to stop; it had been released for sending",
+    CancellationOutcome.TOO_LATE: "Too late to stop",
 }
-"""Short descriptions of recorded outcomes, for timelines and lists."""
+"""Short descriptions of recorded outcomes, for lists."""
 
 BUSY = "The export is busy and nothing was changed. Try again."
 BUSY_UNKNOWN = "The database did not respond. Try again: your request counts once, and you will see what was recorded."
@@ -289,9 +290,9 @@ def describe_cancellation(request: CancellationRequest, history: History) -> Not
         case CancellationOutcome.CANCELED_WHILE_QUEUED | CancellationOutcome.STOP_REQUESTED if warning:
             return Notice("amber", "Your request was recorded. The export will not be sent now.", (warning,))
         case CancellationOutcome.CANCELED_WHILE_QUEUED if history.events:
-            return Notice("green", "Cancelled. Nothing was sent.")
+            return Notice("green", "Cancelled while waiting. Nothing was sent.")
         case CancellationOutcome.CANCELED_WHILE_QUEUED:
-            return Notice("green", "Cancelled. It had not started; nothing was sent.")
+            return Notice("green", "Cancelled before it started. Nothing was sent.")
         case CancellationOutcome.STOP_REQUESTED:
             return Notice("green", "Stop requested in time. Nothing will be sent.")
         case CancellationOutcome.STOP_ALREADY_REQUESTED:
@@ -357,21 +358,19 @@ def format_hold_target(hold: Hold) -> str:
         case Scope.DESTINATION:
             return str(hold.destination)
         case Scope.TENANT:
-            return f"Tenant {hold.tenant}"
+            return f"All partners of {hold.tenant}"
         case Scope.EVERYTHING:
             return "All exports"
 
 
-def label_outcome(event: ExportAttemptEvent) -> str:
-    """Describe an event's outcome for display in the console.
-
-    The description uses the console's status labels, such as "Delivered" for `Completed`. If the event has
-    no outcome, return its `detail`.
-    """
-    if event.outcome is None:
-        return event.detail or ""
-    label = BADGES[event.outcome].label
-    if event.kind == EventKind.CORRECTED:
-        previous = Status.FAILED if event.outcome == Status.COMPLETED else Status.COMPLETED
-        label = f"{BADGES[previous].label} → {label}"
-    return f"{label}. {explain_outcome(event)}"
+def describe_decision(event: ExportAttemptEvent, by: str = "") -> str:
+    """Describe a reconciliation or correction in one sentence. `by` follows the verb, as in " by rosa"."""
+    verb = "Corrected to" if event.kind == EventKind.CORRECTED else "Marked as"
+    reason = f": “{event.explanation.rstrip('.')}”" if event.explanation else ""
+    remarks = [f"reference: {event.evidence_ref}"] if event.evidence_ref else []
+    if event.is_self_approved:
+        remarks.append("self-approved")
+    elif event.justification:  # It is required only where the evidence does not prove the decision.
+        remarks.append("not proven by the records")
+    text = f"{verb} {BADGES[str(event.outcome)].label.lower()}{by}{reason}"
+    return make_printable(f"{text} ({', '.join(remarks)})" if remarks else text, MAX_DECISION_LENGTH)

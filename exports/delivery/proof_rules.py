@@ -165,7 +165,7 @@ RULES: Final = (
     _completed(
         "same size",
         Proof.SIZE,
-        "The file is in the partner's folder with the right size, and the name was free before.",
+        "The file is in the partner's folder with the right size.",
         lambda facts: facts.after is After.OURS_BY_SIZE and facts.before is Before.FREE and not _is_refused(facts),
     ),
     _completed(

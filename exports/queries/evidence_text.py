@@ -3,6 +3,7 @@
 They are shown in the console, in API responses and in notifications.
 """
 
+from collections.abc import Mapping
 from enum import StrEnum
 from typing import assert_never
 
@@ -32,11 +33,17 @@ def format_actor(actor: str | None) -> str:
             return make_printable(actor or "")
 
 
+def format_size(size: int | None) -> str:
+    """Format a number of bytes, such as "513 KB" or "8.4 MB"."""
+    return filesizeformat(size or 0).replace(".0", "")
+
+
 def describe_evidence(record: evidence.Evidence) -> str:  # noqa: C901, PLR0912 - one branch per kind of evidence
     """Return a short description of a delivery evidence record."""
     match record:
-        case evidence.AboutToPublish(files=files):
-            return "The upload is complete. Publishing {}.".format(", ".join(file.final for file in files))
+        case evidence.AboutToPublish(files=files, directly=directly):
+            names = ", ".join(file.final for file in files)
+            return f"Started writing {names}." if directly else f"Uploaded {names} under a temporary name."
         case evidence.Published(files=files):
             return " ".join(map(_describe_published, files))
         case evidence.NotPublished(text=text):
@@ -48,25 +55,21 @@ def describe_evidence(record: evidence.Evidence) -> str:  # noqa: C901, PLR0912 
         case evidence.Interrupted(text=text):
             return f"The delivery was interrupted and tried again{_quote(text)}."
         case evidence.LaterCheck(files=stats):
-            found = ", ".join(f"{name}: {_describe_stat(stat)}" for name, stat in stats.items())
-            return f"Checked the server. {found}."
+            return f"Checked the server: {_describe_check(stats)}."
         case evidence.FoundByReplacement():
             return "A replacement found that this file had arrived, and sent nothing."
         case evidence.Fenced():
             return "A later export started. It prevents this attempt from publishing out of order."
         case evidence.Acknowledged(accepted=accepted, text=text):
-            response = "The partner acknowledged the file{}." if accepted else "The partner rejected the file{}."
-            return response.format(_quote(text))
+            return f"The partner {'acknowledged' if accepted else 'rejected'} the file{_quote(text)}."
         case evidence.PartnerStatement(lacks_control_files=True, reference=reference):
             return f"The partner said that only the control file is missing ({reference})."
         case evidence.PartnerStatement(received=received, reference=reference):
-            there = "The partner said that the file is there ({})."
-            missing = "The partner said that the file is not there ({})."
-            return (there if received else missing).format(reference)
+            return f"The partner said that the file is {'there' if received else 'not there'} ({reference})."
         case evidence.AccessRevoked(reference=reference):
             return f"This attempt can no longer write to the partner ({reference})."
         case evidence.Document(reference=reference, note=note):
-            return "Noted: {}.".format(f"{reference}{_quote(note)}")
+            return f"Noted {reference}{_quote(note)}."
         case evidence.Unreadable(text=text):
             return "This record is unreadable." if text else "Deleted after the retention period."
         case _:
@@ -75,26 +78,34 @@ def describe_evidence(record: evidence.Evidence) -> str:  # noqa: C901, PLR0912 
 
 def _describe_published(file: evidence.PublishedFile) -> str:
     replies = {
-        evidence.Reply.ACCEPTED: "the partner's server accepted it",
-        evidence.Reply.REFUSED: "the partner's server refused it",
-        evidence.Reply.NO_RESPONSE: "the partner's server did not respond",
-        evidence.Reply.NOT_SENT: "it was not sent",
+        evidence.Reply.ACCEPTED: f"The server accepted {file.final}",
+        evidence.Reply.REFUSED: f"The server refused {file.final}",
+        evidence.Reply.NO_RESPONSE: f"The server did not confirm {file.final}",
+        evidence.Reply.NOT_SENT: f"{file.final} was not sent",
     }
-    response = f"{replies[file.response.reply]}{_quote(file.response.text)}"
-    return f"Publishing {file.final}: {response}. Found afterwards: {_describe_stat(file.after)}."
+    response = f"{replies[file.response.reply]}{_quote(file.response.text)}."
+    return response if file.after.found is evidence.Found.NO_RESPONSE else f"{response} It {_describe_stat(file.after)}."
+
+
+def _describe_check(stats: Mapping[str, evidence.StatResult]) -> str:
+    if len(stats) > 1 and all(stat.found is evidence.Found.ABSENT for stat in stats.values()):
+        return "none of its files is there"
+    return ", ".join(f"{name} {_describe_stat(stat)}" for name, stat in stats.items())
 
 
 def _describe_stat(stat: evidence.StatResult) -> str:
+    """Return the predicate of a sentence about a remote file."""
     match stat.found:
         case evidence.Found.ABSENT:
-            return "no file"
+            return "is not there"
+        case evidence.Found.PRESENT if not stat.is_file:
+            return "exists, but is not a file"
         case evidence.Found.PRESENT:
-            entry = "a file" if stat.is_file else "something that is not a file"
-            return entry if stat.size is None else f"{entry}, {filesizeformat(stat.size)}"
+            return "is there" if stat.size is None else f"is there ({format_size(stat.size)})"
         case evidence.Found.HIDDEN:
-            return "the server does not allow the check"
+            return "cannot be seen with this account"
         case evidence.Found.NO_RESPONSE:
-            return "no response"
+            return "could not be checked"
 
 
 def _quote(text: str) -> str:
@@ -111,7 +122,7 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
     history = history or load_history(job)
     cause = _find_cause(history)
     if job.status == Status.OUTCOME_UNKNOWN:
-        return f"{cause} " + f"Ask the partner whether {history.name_at_partner} arrived."
+        return f"{cause} Ask the partner whether {history.name_at_partner} arrived."
     transition = history.last_transition
     if transition is not None and is_user_decision(transition):
         actor = format_actor(transition.observed_by)
@@ -123,11 +134,11 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
                 if transition is not None and transition.kind == EventKind.FAILED
                 else ""
             )
-            return "The file could not be built{}. Nothing was sent.".format(_quote(cause_text.rstrip(".")))
+            return f"The file could not be built{_quote(cause_text)}. Nothing was sent."
         case FailureReason.ATTEMPTS_EXHAUSTED:
             return _describe_exhaustion(job, history)
         case FailureReason.NOT_DELIVERED:
-            return f"{cause} " + "The partner did not get the file."
+            return f"{cause} The partner did not get the file."
         case FailureReason.FINAL_NAME_OCCUPIED:
             return "The partner already has another file of this name. Nothing was sent. Ask whose file it is."
         case FailureReason.ORIGINAL_DELIVERED:
@@ -221,41 +232,23 @@ def get_decision_reference(event: ExportAttemptEvent) -> str:
     return make_printable(event.evidence_ref or "")
 
 
-def explain_outcome(event: ExportAttemptEvent) -> str:
-    """Return the explanation of an event's outcome.
-
-    If a user reconciled or corrected the export, the text can also include:
-
-    - A reference cited by the user, such as a ticket number.
-    - Either a "self-approved" label or a summary of what the evidence proved.
-    """
-    reference = "" if event.evidence_ref is None else f"{event.evidence_ref}; "
-    return f"{reference}{event.explanation}{_format_remark(event)}"
-
-
 def format_detail(event: ExportAttemptEvent) -> str:
-    """Return an event's `detail` as text for display, followed by any remark from `_format_remark()`."""
-    return f"{event.detail or ''}{_format_remark(event)}"
+    """Return an event's stored `detail`, followed by what qualifies a user's decision."""
+    detail = event.detail or ""
+    remarks = " ".join(filter(None, (_describe_basis(event), event.justification)))
+    return f"{detail} ({remarks})" if remarks else detail
 
 
-def _format_remark(event: ExportAttemptEvent) -> str:
-    """Return a bracketed remark to append to an event's description, or an empty string.
-
-    If a user corrected an outcome that they had reconciled, the remark marks the correction as self-approved.
-    Otherwise, it describes what the delivery evidence proved, with any justification from the user.
-    """
+def _describe_basis(event: ExportAttemptEvent) -> str:
     if event.is_self_approved:
-        return " [self-approved by the person who reconciled it]"
+        return "Self-approved by the person who reconciled it."
     match event.evidence_conclusion:
-        case None if event.justification is None:
-            return ""
         case None:
-            proved = "The evidence cannot be evaluated."
+            return "The evidence cannot be evaluated." if event.justification else ""
         case Conclusion.OUTCOME_UNKNOWN:
-            proved = "The evidence proves neither outcome."
+            return "The evidence proves neither outcome."
         case conclusion:
-            proved = f"The evidence proves {conclusion}."
-    return f" [{proved} {event.justification}]" if event.justification else f" [{proved}]"
+            return f"The evidence proves {conclusion}."
 
 
 class EvidenceSide(StrEnum):

@@ -12,8 +12,8 @@ from django.template.loader import render_to_string
 from exports.admin.access import TENANT_FIELD, selected_tenant
 from exports.admin.formats import clock_tag, counted, moment_tag, render_component, time_tag
 from exports.admin.forms import DEFAULT_REQUIRED_MESSAGE
-from exports.admin.status_text import BADGES, OUTCOMES, Badge, label_outcome
-from exports.queries.evidence_text import format_actor
+from exports.admin.status_text import BADGES, OUTCOMES, Badge, describe_decision
+from exports.queries.evidence_text import format_actor, format_size
 from exports.queries.keyset import Page
 from exports.support.dates import format_day, format_utc, format_zoned
 
@@ -23,7 +23,8 @@ register.filter("clock", clock_tag)
 register.filter("counted", counted)
 register.filter("day", format_day, expects_localtime=True)
 register.filter("zoned", format_zoned, expects_localtime=True)
-register.filter("outcome", label_outcome)
+register.filter("decision", describe_decision)
+register.filter("size", format_size)
 
 NO_VALUE = "\N{EN DASH}"
 

@@ -18,10 +18,10 @@ from django.utils.safestring import SafeString
 from exports.admin.exports.action_page import export_url, render_export_page
 from exports.admin.formats import time_tag
 from exports.admin.forms import INCOMPLETE_FORM, ActionForm, hidden_uuid
-from exports.admin.status_text import label_outcome
+from exports.admin.status_text import describe_decision
 from exports.delivery.evidence import PartnerStatement, decode
 from exports.delivery.facts import Case
-from exports.delivery.proof_rules import Conclusion, Evaluator, Verdict, evaluate
+from exports.delivery.proof_rules import UNPROVEN, Conclusion, Evaluator, Verdict, evaluate
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries import delivery_case
 from exports.queries.delivery_case import read_expected_file
@@ -75,7 +75,8 @@ class AttemptCase:
             Status.FAILED: "The records prove that it did not arrive.",
             None: "The records prove neither outcome.",
         }
-        return f"{texts[self.proven_status]} {self.verdict.reason}"
+        conclusion = texts[self.proven_status]
+        return conclusion if self.verdict.reason == UNPROVEN.reason else f"{conclusion} {self.verdict.reason}"
 
     @property
     def missing_proof(self) -> str:
@@ -126,10 +127,9 @@ def _read_evidence(job: ExportJob) -> tuple[tuple[EvidenceSide, str, datetime], 
     )
 
 
-def describe_decision(event: ExportAttemptEvent) -> SafeString:
-    """Describe an earlier reconciliation or correction."""
-    detail = label_outcome(event)
-    return format_html("{} {}: {}", format_actor(event.observed_by), time_tag(event.recorded_at), detail)
+def describe_earlier_decision(event: ExportAttemptEvent) -> SafeString:
+    by = f" by {format_actor(event.observed_by)}"
+    return format_html("{}, {}.", describe_decision(event, by), time_tag(event.recorded_at))
 
 
 def describe_consequences(
@@ -224,4 +224,4 @@ def render_case(
     template = "admin/reconciliation/case.html"
     status = 400 if form.errors else 200
     shown = {"form": form, "case": form.case, "choices": choices, "button": title}
-    return render_export_page(request, job, template, title, status=status, **shown)
+    return render_export_page(request, job, template, title, status=status, explains_status=True, **shown)

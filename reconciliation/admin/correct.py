@@ -26,7 +26,7 @@ from reconciliation.admin.case import (
     AttemptCase,
     CaseForm,
     describe_consequences,
-    describe_decision,
+    describe_earlier_decision,
     load_attempt_case,
     render_case,
 )
@@ -127,7 +127,7 @@ def _find_obstacle(request: HttpRequest, case: AttemptCase) -> Notice | None:
     """
     job = case.job
     if case.corrected is not None:
-        notes = (describe_decision(case.corrected), "A record can be corrected only once.")
+        notes = (describe_earlier_decision(case.corrected), "A record can be corrected only once.")
         return Notice("grey", "This record has already been corrected.", notes)
     if Status(job.status) not in OPPOSITE:
         return Notice("grey", "Only the record of an export that was delivered or failed can be corrected.")

@@ -17,7 +17,7 @@ from reconciliation.admin.case import (
     AttemptCase,
     CaseForm,
     describe_consequences,
-    describe_decision,
+    describe_earlier_decision,
     load_attempt_case,
     render_case,
 )
@@ -102,7 +102,7 @@ def _reconcile(request: HttpRequest, job: ExportJob, form: ReconcileForm) -> Htt
 def _find_obstacle(case: AttemptCase) -> Notice | None:
     if case.job.status == Status.OUTCOME_UNKNOWN:
         return None
-    before = (describe_decision(case.reconciled),) if case.reconciled else ()
+    before = (describe_earlier_decision(case.reconciled),) if case.reconciled else ()
     return Notice("grey", "Only an unknown outcome can be reconciled.", before)
 
 

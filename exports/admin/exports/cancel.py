@@ -40,7 +40,7 @@ from exports.admin.status_text import (
 from exports.admin.views import Notice
 from exports.models import CancellationRequest, ExportJob
 from exports.queries.history import load_history
-from exports.states import Status
+from exports.states import CancellationOutcome, Status
 
 TITLE = "Cancel this export"
 
@@ -113,6 +113,7 @@ def outcome_view(request: HttpRequest, job: ExportJob, request_id: UUID) -> Temp
         history=history,
         notice=describe_cancellation(recorded, history),
         cancellation=recorded,
+        explains_status=recorded.outcome not in {CancellationOutcome.TOO_LATE, CancellationOutcome.ALREADY_ENDED},
     )
 
 

@@ -1,5 +1,6 @@
 """The read-only pages of one export: its detail page, its receipt and its contacts."""
 
+from exports.admin.exports.remedies import find_blocked_by_contract, link_to_contract_editor
 import json
 from collections.abc import Iterator, Sequence
 from typing import Any
@@ -27,7 +28,7 @@ from exports.admin.exports.action_page import (
 from exports.admin.exports.timeline import build_stages, build_timeline
 from exports.admin.lists import CURSOR_VAR, PAGE_SIZE
 from exports.admin.selections import describe_selection
-from exports.admin.status_text import DISPUTED, StatusText, describe_next, describe_page_status, label_outcome
+from exports.admin.status_text import DISPUTED, StatusText, describe_decision, describe_next, describe_page_status
 from exports.admin.system.holds import end_links
 from exports.admin.views import Notice, render_page
 from exports.contacts.fields import get_fields, get_summary_fields
@@ -39,11 +40,13 @@ from exports.queries.history import MAX_HISTORY_ROWS, History, load_history
 from exports.queries.holds import ActiveHold, find_hold
 from exports.queries.keyset import Page
 from exports.queries.receipts import NO_RECEIPT, build_receipt
-from exports.states import TERMINAL, FieldRole, FieldType, HoldCause, Status
+from exports.states import TERMINAL, FailureReason, FieldRole, FieldType, HoldCause, Status
 
 MAX_DUMP_LENGTH = 65_536
 """The maximum number of JSON characters shown per database table in the "Technical details" section."""
 MAX_CURSOR_DIGITS = 14
+MAX_BUTTONS = 3
+"""Any further actions are shown as links."""
 
 
 @require_safe
@@ -53,17 +56,26 @@ def export_view(request: HttpRequest, job_id: str) -> TemplateResponse:
     history = load_history(job)
     held, rejections = find_hold(job)
     state = describe_page_status(history, held)
+    is_delayed = held is not None and held.cause == HoldCause.DELAYED
+    may_send_now = is_delayed and request.user.has_perm("exports.add_exportjob")
+    is_blocked = bool(find_blocked_by_contract([job]))
+    offers = list(_list_offers(request, history, state, held, is_blocked=is_blocked))
+    room = MAX_BUTTONS - may_send_now
     context: dict[str, Any] = {
         "job": job,
         "history": history,
         "state": state,
         "next": describe_next(job, held, rejections),
         "is_live": job.status not in TERMINAL,
-        "buttons": list(_list_buttons(request, history, state, held))[::-1],
-        "is_delayed": held is not None and held.cause == HoldCause.DELAYED,
+        "buttons": offers[:room][::-1],
+        "more_links": offers[room:],
+        "is_delayed": is_delayed,
+        "may_send_now": may_send_now,
+        "is_blocked": is_blocked,
         "size_change": _compare_with_previous(history),
         "stages": build_stages(history, state),
         "timeline": build_timeline(history),
+        "schedule_label": f"schedule {history.name}" if history.name else "a schedule",
         "event_limit": MAX_HISTORY_ROWS if len(history.events) == MAX_HISTORY_ROWS else None,
         "records": list(_dump_records(history)),
         **_describe_content(history),
@@ -75,25 +87,46 @@ def export_view(request: HttpRequest, job_id: str) -> TemplateResponse:
     )
 
 
-def _list_buttons(
-    request: HttpRequest, history: History, state: StatusText, held: ActiveHold | None
+def _list_offers(
+    request: HttpRequest, history: History, state: StatusText, held: ActiveHold | None, *, is_blocked: bool
 ) -> Iterator[tuple[str, str, str]]:
-    """Yield the label, URL and CSS class of each button, the most important first."""
+    """Yield the label, URL and CSS class of each action, the most important first."""
     job = history.job
-    if held is not None and held.id is not None:
-        holds = Hold.objects.select_related("destination").filter(id=held.id)
-        yield from ((label, url, "primary") for label, url in end_links(request, holds))
+    yield from ((label, url, "primary") for label, url in _list_remedies(request, history, held, is_blocked=is_blocked))
     actions = find_actions(request, job)
-    if "replace" in actions and (history.replacement is not None or find_refusal(job)):
-        actions.pop("replace", None)
-    if job.status == Status.COMPLETED and state.badge is not DISPUTED:
+    if is_blocked:
+        actions.pop("again", None)
+    if "replace" in actions and (is_blocked or history.replacement is not None or find_refusal(job)):
+        del actions["replace"]
+    receipt = [("Receipt", export_url(job.id, "receipt"), "")] if job.delivery_authorized_at else []
+    is_settled = job.status == Status.COMPLETED and state.badge is not DISPUTED
+    if is_settled:
         actions.pop("dismiss", None)
+        yield from receipt
     next_steps = ("correct",) if state.badge is DISPUTED else ("reconcile", "replace")
     primary = next((name for name in next_steps if name in actions), None)
     for name, action in sorted(actions.items(), key=lambda item: item[0] != primary):
         label = "Undo dismissal" if name == "dismiss" and history.dismissal else action.label
         style = "dangerous" if action.is_dangerous else ""
         yield label, export_url(job.id, name), "primary" if name == primary else style
+    if not is_settled:
+        yield from receipt
+
+
+def _list_remedies(
+    request: HttpRequest, history: History, held: ActiveHold | None, *, is_blocked: bool
+) -> Iterator[tuple[str, str]]:
+    """Yield the label and URL of what must be done to a hold, a contract or another export first."""
+    job = history.job
+    if held is not None and held.id is not None:
+        yield from end_links(request, Hold.objects.select_related("destination").filter(id=held.id))
+    if is_blocked and (link := link_to_contract_editor(request, job)):
+        yield link
+    if job.failure_reason == FailureReason.ORIGINAL_DELIVERED:
+        for original in history.related:
+            if original.id == job.replaces_job_id and original.status != Status.COMPLETED:
+                for name, action in find_actions(request, original, ("reconcile", "correct")).items():
+                    yield f"{action.label} the original", export_url(original.id, name)
 
 
 def _describe_content(history: History) -> dict[str, Any]:
@@ -171,7 +204,7 @@ def receipt_view(request: HttpRequest, job_id: str) -> HttpResponse:
     title = "Delivery receipt"
     history = load_history(job)
     as_json = request.GET.get("format") == "json"
-    receipt = build_receipt(history) if as_json else build_receipt(history, label_outcome)
+    receipt = build_receipt(history) if as_json else build_receipt(history, describe_decision)
     if receipt is None:
         return render_export_notice(request, job, title, Notice("grey", NO_RECEIPT), status=409)
     if as_json:

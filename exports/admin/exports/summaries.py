@@ -1,6 +1,7 @@
 """One-line summaries of exports, for the export list and for "Needs attention"."""
 
 from collections.abc import Sequence
+from exports.admin.exports.remedies import find_blocked_by_contract, link_to_contract_editor
 from dataclasses import dataclass
 
 from django.http import HttpRequest
@@ -38,6 +39,7 @@ def build_rows(request: HttpRequest, jobs: Sequence[ExportJob]) -> list[ExportRo
     failures = find_open_failures(tenant_scope(request)).filter(id__in=[job.id for job in jobs])
     undecided = set(failures.values_list("id", flat=True))
     names = dict(CreationRequest.objects.filter(job_id__in=list(histories)).values_list("job_id", "name"))
+    blocked = find_blocked_by_contract(job for job in jobs if job.id in undecided)
     rows = []
     for job in jobs:
         held = holds.get(job.id)
@@ -47,11 +49,11 @@ def build_rows(request: HttpRequest, jobs: Sequence[ExportJob]) -> list[ExportRo
             candidates.append("correct")
         elif job.id in undecided:
             candidates.append("replace")
-        rows.append(
-            ExportRow(
-                job, names.get(job.id, ""), histories[job.id], state, _choose_action(request, job, held, candidates)
-            )
-        )
+        if job.id in blocked:
+            action = link_to_contract_editor(request, job)
+        else:
+            action = _choose_action(request, job, held, candidates)
+        rows.append(ExportRow(job, names.get(job.id, ""), histories[job.id], state, action))
     return rows
 
 

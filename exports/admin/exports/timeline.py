@@ -3,94 +3,168 @@
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime
+from uuid import UUID
+
+from django.utils import timezone
 
 from exports.admin.formats import clock_tag, format_duration
-from exports.admin.status_text import OUTCOMES, StatusText, label_hold, label_outcome
-from exports.models import ExportAttemptEvent
-from exports.queries.evidence_text import describe_evidence, format_actor
+from exports.admin.status_text import StatusText, describe_decision, label_hold
+from exports.delivery import evidence
+from exports.models import CancellationRequest, ExportAttemptEvent, Hold, Schedule
+from exports.queries.evidence_text import describe_evidence, format_actor, format_size
 from exports.queries.history import History
-from exports.states import RETURNED, TERMINAL, EventKind, Status
-from exports.support.printable import make_printable
+from exports.states import RETURNED, TERMINAL, CancellationOutcome, EventKind, HoldCause, Status
+from exports.support.dates import format_time
 
 
 @dataclass(frozen=True, slots=True)
 class Entry:
-    """One entry in an export's timeline."""
+    """One fact in an export's timeline. `note` is the reason that was given for it."""
 
     at: datetime
     title: str
-    actor: str = ""
-    note: str = ""
-
-    @property
-    def by(self) -> str:
-        """The name of the user, API client or schedule that caused this entry.
-
-        Empty if the entry was caused by a background process.
-        """
-        return format_actor(self.actor) if self.actor.startswith(("user:", "client:", "schedule:")) else ""
+    note: str | None = ""
+    badge: str = ""
+    schedule_id: UUID | None = None
+    """The schedule that the title ends with."""
 
 
 TITLES: Mapping[EventKind, str] = {
     EventKind.DELIVERY_AUTHORIZED: "Delivery authorized",
-    EventKind.STOPPED: "Stopped before delivery",
+    EventKind.STOPPED: "Stopped as requested",
     EventKind.FAILED: "Failed before delivery",
-    EventKind.FINISHED: "Delivery ended",
-    EventKind.REQUEUED_BY_RECOVERY: "Our worker was lost; queued again",
+    EventKind.REQUEUED_BY_RECOVERY: "Queued again after our worker was lost",
     EventKind.STOPPED_BY_RECOVERY: "Stopped as requested",
     EventKind.ATTEMPTS_EXHAUSTED: "No attempts left",
-    EventKind.RESOLVED_BY_RECOVERY: "Our worker was lost; outcome determined from the evidence",
-    EventKind.RECONCILED: "Reconciled",
-    EventKind.CORRECTED: "Record corrected",
+}
+ENDINGS: Mapping[str | None, str] = {
+    Status.FAILED: "Ended without delivering the file",
+    Status.OUTCOME_UNKNOWN: "Ended without proof that the file arrived",
+}
+INEFFECTIVE_CANCELLATIONS: Mapping[str, str] = {
+    CancellationOutcome.STOP_ALREADY_REQUESTED: "Already stopping",
+    CancellationOutcome.ALREADY_CANCELED: "Already cancelled",
+    CancellationOutcome.ALREADY_ENDED: "Already ended",
+    CancellationOutcome.TOO_LATE: "Too late",
 }
 
 
 def build_timeline(history: History) -> list[Entry]:
     """Return everything that happened to an export, newest first."""
-    entries = [*_list_decisions(history), *_list_holds(history), *(_describe(each, history) for each in history.events)]
+    entries = [*_list_decisions(history), *_list_holds(history), *_list_events(history)]
     # The sort is stable, so entries with the same time keep their causal order.
     return sorted(entries, key=lambda entry: entry.at)[::-1]
 
 
+def _by(actor: str | None) -> str:
+    """Return " by <name>" for a user or an API client, and nothing for a background process."""
+    return f" by {format_actor(actor)}" if actor and actor.startswith(("user:", "client:")) else ""
+
+
 def _list_decisions(history: History) -> Iterator[Entry]:
     job = history.job
-    title = "Created" if job.replaces_job_id is None else "Created as a replacement"
-    yield Entry(job.created_at, title, job.created_by, job.replacement_reason or "")
+    if schedule_id := Schedule.parse_actor(job.created_by):
+        yield Entry(job.created_at, "Created by", schedule_id=schedule_id)
+    else:
+        title = "Created" if job.replaces_job_id is None else "Created as a replacement"
+        yield Entry(job.created_at, title + _by(job.created_by), job.replacement_reason)
     for change in history.terms:
         title = f"Partner changed from {change.from_destination.name} to {change.to_destination.name}"
-        yield Entry(change.recorded_at, title, change.changed_by, change.reason or "")
-    for request in history.cancellations:
-        title = f"Cancellation request: {OUTCOMES[request.outcome]}"
-        yield Entry(request.recorded_at, title, request.requested_by, request.reason or "")
+        yield Entry(change.recorded_at, title + _by(change.changed_by), change.reason)
+    yield from map(_describe_cancellation, history.cancellations)
     for rejection in history.rejections:
-        yield Entry(rejection.recorded_at, "Not allowed", note=" ".join(map(str, rejection.reasons)))
+        yield Entry(rejection.recorded_at, "Not allowed to start")
     for dismissal in history.dismissals:
         title = "Dismissal undone" if dismissal.is_undone else "Dismissed"
-        yield Entry(dismissal.recorded_at, title, dismissal.recorded_by, dismissal.reason)
+        yield Entry(dismissal.recorded_at, title + _by(dismissal.recorded_by), dismissal.reason)
+
+
+def _describe_cancellation(request: CancellationRequest) -> Entry:
+    actor = format_actor(request.requested_by)
+    if badge := INEFFECTIVE_CANCELLATIONS.get(request.outcome):
+        return Entry(request.recorded_at, f"{actor} tried to cancel", request.reason, badge)
+    verb = "Stop requested" if request.outcome == CancellationOutcome.STOP_REQUESTED else "Cancelled"
+    return Entry(request.recorded_at, f"{verb} by {actor}", request.reason)
 
 
 def _list_holds(history: History) -> Iterator[Entry]:
     for hold in history.holds:
+        if hold.cause == HoldCause.DELAYED:
+            yield from _describe_delay(hold, history)
+            continue
         began = max(hold.created_at, history.job.created_at)
-        yield Entry(began, f"On hold: {label_hold(hold)}", hold.created_by, hold.reason)
+        yield Entry(began, f"On hold: {label_hold(hold)}{_by(hold.created_by)}", hold.reason)
         if hold.ended_at is not None and (history.waited_until is None or hold.ended_at <= history.waited_until):
-            yield Entry(hold.ended_at, "Hold ended", hold.ended_by or "", hold.ended_reason or "")
+            yield Entry(hold.ended_at, f"Hold ended{_by(hold.ended_by)}", hold.ended_reason)
 
 
-def _describe(event: ExportAttemptEvent, history: History) -> Entry:
+def _describe_delay(hold: Hold, history: History) -> Iterator[Entry]:
+    """Yield one entry for a cancellation window or start time, once the export has waited for it or skipped it."""
+    if hold.ended_at and (by := _by(hold.ended_by)):
+        yield Entry(hold.ended_at, f"Started early{by}")
+    elif hold.until and hold.until <= (history.waited_until or timezone.now()):
+        if history.request and history.request.not_before == hold.until:
+            yield Entry(hold.until, f"Waited for its start time, {format_time(timezone.localtime(hold.until))}")
+        else:
+            seconds = round((hold.until - hold.created_at).total_seconds())
+            yield Entry(hold.until, f"Waited {seconds:,} s for a cancellation")
+
+
+def _list_events(history: History) -> Iterator[Entry]:
+    is_delivered = any(each.kind == EventKind.FINISHED and each.outcome == Status.COMPLETED for each in history.events)
+    for event in history.events:
+        record = history.evidence.get(event.id)
+        if is_delivered and isinstance(record, evidence.Published) and _was_accepted(record):
+            continue  # The entry for the delivery says it.
+        if isinstance(record, evidence.AboutToPublish) and not record.directly:
+            yield Entry(event.recorded_at, f"Uploaded {format_size(history.job.expected_file_bytes)}")
+        elif record is not None:
+            yield Entry(event.recorded_at, describe_evidence(record).removesuffix(".") + _added_by(event))
+        else:
+            yield _describe_transition(event, history)
+
+
+def _was_accepted(record: evidence.Published) -> bool:
+    return all(file.response.reply is evidence.Reply.ACCEPTED for file in record.files)
+
+
+def _added_by(event: ExportAttemptEvent) -> str:
+    by = _by(event.observed_by)
+    return by and f", recorded{by}"
+
+
+def _describe_transition(event: ExportAttemptEvent, history: History) -> Entry:
     at = event.recorded_at
-    actor = event.observed_by or ""
     match kind := EventKind(event.kind):
-        case EventKind.DELIVERY_EVIDENCE:
-            return Entry(at, describe_evidence(history.evidence[event.id]), actor)
         case EventKind.CLAIMED:
             number = sum(each.kind == kind and each.id <= event.id for each in history.events)
             return Entry(at, f"Attempt {number} started")
         case EventKind.REQUEUED_BY_RECOVERY if event.detail == RETURNED:
-            return Entry(at, "Queued again; the attempt does not count")
-        case EventKind.DELIVERY_AUTHORIZED | EventKind.STOPPED:
+            return Entry(at, "Queued again without counting the attempt")
+        case EventKind.FINISHED | EventKind.RESOLVED_BY_RECOVERY:
+            title = ENDINGS.get(event.outcome) or _describe_delivery(history)
+            return Entry(at, title, badge="" if kind is EventKind.FINISHED else "Worker lost")
+        case EventKind.RECONCILED | EventKind.CORRECTED:
+            return Entry(at, describe_decision(event, _by(event.observed_by)))
+        case _:
             return Entry(at, TITLES[kind])
-    return Entry(at, TITLES[kind], actor, make_printable(label_outcome(event)))
+
+
+def _describe_delivery(history: History) -> str:
+    job = history.job
+    delivered = f"Delivered {job.expected_file_name} ({format_size(job.expected_file_bytes)})"
+    found = [
+        file.after
+        for record in history.evidence.values()
+        if isinstance(record, evidence.Published)
+        for file in record.files
+        if file.final == job.expected_file_name
+    ]
+    if any(each.sha256 == bytes(job.expected_file_sha256 or b"").hex() for each in found):
+        return f"{delivered} and verified its content"
+    if any(each.size == job.expected_file_bytes for each in found):
+        return f"{delivered} and verified its size"
+    return delivered
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,5 +1,7 @@
 """Debugging pages that list attempt events, outbox messages, cancellation requests and delivery keys."""
 
+from exports.admin.status_text import describe_decision
+from exports.states import EventKind
 from typing import Any
 
 from django.contrib import admin
@@ -68,8 +70,8 @@ class ExportAttemptEventAdmin(ConsoleAdmin):
 
     @admin.display(description="detail")
     def summary(self, event: ExportAttemptEvent) -> str:
-        """Show the beginning of the event's `detail` text."""
-        return make_printable(format_detail(event), MAX_SUMMARY_LENGTH)
+        is_decision = event.kind in {EventKind.RECONCILED, EventKind.CORRECTED}
+        return make_printable(describe_decision(event) if is_decision else event.detail or "", MAX_SUMMARY_LENGTH)
 
     @admin.display(description="detail")
     def full_detail(self, event: ExportAttemptEvent) -> SafeString:

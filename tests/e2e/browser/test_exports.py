@@ -33,7 +33,7 @@ def test_cancellation_is_recorded_once_even_if_the_form_is_resubmitted(
     page.get_by_role("button", name="Cancel this export").dblclick()
     page.wait_for_url("**/cancel/*-*/")
     outcome_url = page.url
-    assert "Cancelled. It had not started; nothing was sent." in operator.text()
+    assert "Cancelled before it started. Nothing was sent." in operator.text()
 
     page.go_back()
     page.locator("#action-form button[type=submit]").click()
@@ -55,7 +55,7 @@ def test_export_can_be_canceled_with_keyboard_only(operator: BrowserTab, destina
         page.keyboard.press("Enter")
         page.wait_for_url("**/cancel/**")
 
-    page.get_by_text("Cancelled. It had not started; nothing was sent.").wait_for()
+    page.get_by_text("Cancelled before it started. Nothing was sent.").wait_for()
 
 
 def test_error_summary_receives_focus_if_the_form_is_invalid(operator: BrowserTab, destination: Destination) -> None:
@@ -82,7 +82,7 @@ def test_live_update_preserves_text_selection(operator: BrowserTab, destination:
     transitions.cancel(export)
 
     page.locator("#state", has_text="Stopping, requested by ann").wait_for()
-    page.get_by_text("Cancellation request: Stop requested").wait_for()
+    page.get_by_text("Stop requested by").wait_for()
     assert page.evaluate("document.getSelection().toString()") == selected_text
 
 
@@ -145,7 +145,7 @@ def test_filtering_and_canceling_work_without_javascript(
     page = olga.open(get_url(job, "cancel"))
     page.get_by_role("button", name="Cancel this export").click()
 
-    assert "Cancelled. It had not started; nothing was sent." in olga.text()
+    assert "Cancelled before it started. Nothing was sent." in olga.text()
 
 
 @pytest.mark.exhaustive

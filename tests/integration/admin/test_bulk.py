@@ -92,7 +92,7 @@ def test_bulk_cancellation_saves_an_outcome_for_each_export(
 
     planned = text_of(operator.get(path))
     assert f"6 exports Partner {destination.name}" in planned
-    assert "1 Stop requested in time; nothing is sent" in planned
+    assert "1 Stop requested in time" in planned
     run_bulk_actions()
     assert outcomes() == Counter()
     assert operator.post(path).status_code == 400
@@ -108,7 +108,7 @@ def test_bulk_cancellation_saves_an_outcome_for_each_export(
     assert ExportJob.objects.get(id=other.id).status == Status.QUEUED
     text = text_of(operator.get(path))
     assert "Done: all 6 exports." in text
-    assert "1 Too late to stop; it had been released for sending" in text
+    assert "1 Too late to stop" in text
     rows = download_results(operator, path)
     assert [row["outcome"] for row in rows][-1] == "Cancelled while waiting"
     assert {row["reason"] for row in rows} == {"the wrong list"}

@@ -43,7 +43,7 @@ CASES: dict[str, tuple[ExportBuilder, CancellationOutcome, str, str]] = {
         lambda destination: ExportFactory.create(destination=destination),
         CancellationOutcome.CANCELED_WHILE_QUEUED,
         "Cancel this export",
-        "Cancelled. It had not started; nothing was sent.",
+        "Cancelled before it started. Nothing was sent.",
     ),
     "running": (
         lambda destination: ExportFactory.create(destination=destination, running=True),
@@ -156,7 +156,7 @@ def test_cancellation_can_be_retried_if_the_export_is_locked(operator: RoleClien
     assert "The export is busy and nothing was changed. Try again." in text_of(busy)
     assert CancellationRequest.objects.count() == 0
     assert fields_of(busy) == form
-    assert "Cancelled. It had not started" in text_of(operator.post(get_url(job), fields_of(busy), follow=True))
+    assert "Cancelled before it started" in text_of(operator.post(get_url(job), fields_of(busy), follow=True))
 
 
 def test_user_can_retry_a_cancellation_after_a_database_outage(
@@ -182,7 +182,7 @@ def test_user_can_retry_a_cancellation_after_a_database_outage(
     assert lost.status_code == 503
     assert "The database did not respond. Try again: your request counts once" in text_of(lost)
     assert fields_of(lost) == form
-    assert "Cancelled. It had not started" in text_of(operator.post(get_url(job), fields_of(lost), follow=True))
+    assert "Cancelled before it started" in text_of(operator.post(get_url(job), fields_of(lost), follow=True))
 
 
 def test_cancellation_rejects_reused_request_id(operator: RoleClient, destination: Destination) -> None:

@@ -138,7 +138,7 @@ def test_timeline_shows_the_release_of_a_safety_hold(operator: RoleClient, tenan
     assert Hold.objects.get(job_id=job.id).ended_at is not None
     text = text_of(operator.get(get_url(job)))
     assert "On hold: Safety check No contacts are selected." in text
-    assert "Hold ended · olga There are none this week." in text
+    assert "Hold ended by olga There are none this week." in text
 
 
 def test_administrator_cannot_end_a_concurrency_hold(administrator: RoleClient, destination: Destination) -> None:

@@ -80,8 +80,8 @@ def test_reconciliation_page_shows_and_explains_the_evidence(
     sides = shown.partition("For delivery ")[2].partition("What happens next")[0]
     arrived, _, rest = sides.partition(" Against delivery ")
     missing, _, neither = rest.partition(" Inconclusive ")
-    assert "the partner's server did not respond. Found afterwards: a file" in arrived
-    assert f"Checked the server. {job.expected_file_name}: no file." in missing
+    assert f"The server did not confirm {job.expected_file_name}. It is there" in arrived
+    assert f"Checked the server: {job.expected_file_name} is not there." in missing
     assert "The upload is complete." in neither
     assert "The records prove that it arrived." in shown
     assert f'<a href="{get_url(waiting, "change")}">replacement</a> is waiting.' in page.content.decode()

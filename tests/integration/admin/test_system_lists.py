@@ -47,7 +47,7 @@ def test_cancellation_list_shows_outcome_user_and_reason(viewer: RoleClient, des
 
     assert list_export_ids(viewer, REQUESTS) == [str(second.id), str(first.id)]
     text = text_of(viewer.get(REQUESTS))
-    assert "Stop requested in time; nothing is sent bob —" in text
+    assert "Stop requested in time bob —" in text
     assert "Cancelled while waiting ann wrong list" in text
 
 

@@ -103,7 +103,7 @@ def test_unproven_outcome_requires_a_justification() -> None:
     assert decisions.reconcile(job, justification="I saw the file myself") is DecisionResult.RECORDED
     event = get_event(job, EventKind.RECONCILED)
     assert (event.evidence_conclusion, event.justification) == ("OutcomeUnknown", "I saw the file myself")
-    assert "[The evidence proves neither outcome. I saw the file myself]" in format_detail(event)
+    assert "(The evidence proves neither outcome. I saw the file myself)" in format_detail(event)
 
 
 def test_proven_outcome_requires_no_justification() -> None:
@@ -192,7 +192,7 @@ def test_correcting_your_own_reconciliation_requires_the_self_approval_setting()
     job.tenant.save()
     assert decisions.correct(completed, decided_by=decisions.RECONCILER) is DecisionResult.RECORDED
     detail = format_detail(get_event(job, EventKind.CORRECTED))
-    assert detail.endswith("[self-approved by the person who reconciled it]")
+    assert detail.endswith("(Self-approved by the person who reconciled it.)")
 
 
 def test_correcting_a_failed_export_requires_proof_of_delivery() -> None:

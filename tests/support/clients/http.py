@@ -138,8 +138,8 @@ def call_api(endpoint: Endpoint, operation: Operation) -> ParsedResponse:
 
 PAGES = "/admin/exports/exportjob/"
 OUTCOMES = {
-    "Cancelled. It had not started": CancellationOutcome.CANCELED_WHILE_QUEUED,
-    "Cancelled. Nothing was sent": CancellationOutcome.CANCELED_WHILE_QUEUED,
+    "Cancelled before it started": CancellationOutcome.CANCELED_WHILE_QUEUED,
+    "Cancelled while waiting": CancellationOutcome.CANCELED_WHILE_QUEUED,
     "Stop requested in time.": CancellationOutcome.STOP_REQUESTED,
     "already asked it to stop": CancellationOutcome.STOP_ALREADY_REQUESTED,
     "already cancelled it": CancellationOutcome.ALREADY_CANCELED,
