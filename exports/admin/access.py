@@ -74,6 +74,11 @@ def available_tenants(request: HttpRequest) -> list[Tenant]:
     return list(tenant_scope(request).narrow(Tenant.objects.order_by("name"), "id"))
 
 
+def has_many_tenants(request: HttpRequest) -> bool:
+    """Return whether the user works with several tenants. If not, the console does not mention tenants."""
+    return len(available_tenants(request)) > 1
+
+
 def selected_tenant(request: HttpRequest) -> Tenant | None:
     """Return the selected tenant, or None if all tenants are selected.
 

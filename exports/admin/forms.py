@@ -84,6 +84,14 @@ class DestinationField(forms.ModelChoiceField):  # type: ignore[type-arg] # gene
         self.error_messages["invalid_choice"] = "This partner is no longer enabled. Choose another one."
 
 
+def hide_only_tenant(field: Any) -> None:
+    """Choose the tenant and hide a model choice field, if it offers only one."""
+    if len(tenants := list(field.queryset)) == 1:
+        is_multiple = isinstance(field, forms.ModelMultipleChoiceField)
+        field.widget = forms.MultipleHiddenInput() if is_multiple else forms.HiddenInput()
+        field.initial = tenants if is_multiple else tenants[0]
+
+
 def posted_data(request: HttpRequest) -> QueryDict | None:
     """Return `request.POST` for a POST request, or None otherwise, for use as a form's `data` argument."""
     return request.POST if request.method == "POST" else None

@@ -1,5 +1,6 @@
 """The console's ModelAdmin base class, and helpers for keyset pagination."""
 
+from collections.abc import Iterable
 from typing import Any, ClassVar
 
 from django.contrib import admin
@@ -12,7 +13,7 @@ from django.template.loader import render_to_string
 from django.utils.safestring import SafeString
 
 from exports.access import TenantScope
-from exports.admin.access import selected_scope, selected_tenant, tenant_scope
+from exports.admin.access import has_many_tenants, selected_scope, selected_tenant, tenant_scope
 from exports.compat.changelist import CursorChangeList, IncorrectLookupParameters
 from exports.compat.model_admin import RecordAdmin
 from exports.models import AuditEntry
@@ -34,6 +35,11 @@ def paginate(request: HttpRequest, rows: QuerySet[ModelT], keyset: Keyset, size:
         return keyset.page(rows, size, request.GET.get(CURSOR_VAR))
     except InvalidCursorError as error:
         raise BadRequest(str(error)) from error
+
+
+def _omit_only_tenant(request: HttpRequest, columns: Iterable[Any]) -> list[Any]:
+    omitted = () if has_many_tenants(request) else ("tenant", "tenant_name")
+    return [column for column in columns if column not in omitted]
 
 
 class KeysetChangeList(CursorChangeList):
@@ -88,6 +94,12 @@ class ConsoleAdmin(RecordAdmin):
     def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
         """Return the records of the user's tenants."""
         return self.narrow(super().get_queryset(request), tenant_scope(request))
+
+    def get_list_display(self, request: HttpRequest) -> list[Any]:
+        return _omit_only_tenant(request, self.list_display)
+
+    def get_fields(self, request: HttpRequest, obj: Model | None = None) -> list[Any]:
+        return _omit_only_tenant(request, super().get_fields(request, obj))
 
     def narrow(self, rows: QuerySet[Any], scope: TenantScope) -> QuerySet[Any]:
         """Restrict rows to the tenants in `scope`."""

@@ -8,7 +8,7 @@ from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.urls import reverse
 from django.views.decorators.http import require_POST
 
-from exports.admin.access import TENANT_FIELD, available_tenants, selected_tenant
+from exports.admin.access import TENANT_FIELD, available_tenants, has_many_tenants, selected_tenant
 from exports.compat.redirects import is_local_url
 
 
@@ -19,6 +19,7 @@ class Entry:
     label: str
     url_name: str
     permission: str
+    single_tenant_label: str = ""
 
     @cached_property
     def url(self) -> str:
@@ -45,7 +46,7 @@ SECTIONS: Final[dict[str, list[Entry]]] = {
         Entry("Notifications", "exports_subscription_changelist", "exports.view_exportjob"),
         Entry("Team", "team", "exports.view_membership"),
         Entry("API clients", "exports_client_changelist", "exports.view_client"),
-        Entry("Tenants", "exports_tenant_changelist", "exports.view_tenant"),
+        Entry("Tenants", "exports_tenant_changelist", "exports.view_tenant", "Organization"),
     ],
     "System": [
         Entry("Health", "health", "exports.view_exportjob"),
@@ -76,7 +77,8 @@ def build_sidebar(request: HttpRequest) -> dict[str, Any]:
         "section_url": current.url if current else reverse("admin:index"),
         "tenants": available_tenants(request),
         "tenant": selected_tenant(request),
-        "shows_many_tenants": selected_tenant(request) is None and len(available_tenants(request)) > 1,
+        "has_many_tenants": has_many_tenants(request),
+        "shows_many_tenants": selected_tenant(request) is None and has_many_tenants(request),
     }
 
 

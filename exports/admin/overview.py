@@ -5,9 +5,7 @@ It shows a setup checklist, items that need attention, statistics, and each part
 
 from dataclasses import dataclass
 from datetime import timedelta
-from functools import lru_cache
 from typing import Any, Final
-from uuid import UUID
 
 from django.contrib.postgres.expressions import ArraySubquery
 from django.db.models import OuterRef, Subquery
@@ -19,7 +17,8 @@ from exports.access import TenantScope
 from exports.admin.access import selected_scope
 from exports.admin.attention import count_items, list_items, refresh_item_count
 from exports.admin.exports.filter_form import IN_PROGRESS
-from exports.models import AuthorizedFile, Contact, ContactStore, Destination, ExportJob, Schedule
+from exports.contacts.search import count_contacts
+from exports.models import AuthorizedFile, ContactStore, Destination, ExportJob, Schedule
 from exports.states import Status
 
 MAX_ITEMS: Final = 6
@@ -48,7 +47,7 @@ def overview_context(request: HttpRequest) -> dict[str, Any]:
     exports = scope.narrow(ExportJob.objects.all())
     delivered = exports.filter(status=Status.COMPLETED)
     stores = list(scope.narrow(ContactStore.objects.only("revision", "imported_at")))
-    contacts = sum(_count_contacts(store.tenant_id, store.revision) for store in stores)
+    contacts = sum(count_contacts(store) for store in stores)
     partners = _load_partners(scope)
     is_set_up = any(partner.last_delivered_at for partner in partners) or delivered.exists()
     return {
@@ -63,16 +62,6 @@ def overview_context(request: HttpRequest) -> dict[str, Any]:
         "partners": partners[:MAX_PARTNERS],
         "has_more_partners": len(partners) > MAX_PARTNERS,
     }
-
-
-@lru_cache(maxsize=1_024)
-def _count_contacts(tenant_id: UUID, _revision: int) -> int:
-    """Return the number of contacts in a tenant.
-
-    The count is cached, because the overview page refreshes every few seconds. `_revision` changes
-    whenever the tenant's contacts change, and serves only as part of the cache key.
-    """
-    return Contact.objects.filter(tenant_id=tenant_id).count()
 
 
 def _load_partners(scope: TenantScope) -> list[Any]:

@@ -5,7 +5,6 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import assert_never
 
-from exports.support.printable import make_printable
 from django.utils import timezone
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
@@ -25,14 +24,15 @@ from exports.models import (
 from exports.queries.evidence_text import (
     describe_contradiction,
     describe_proof,
-    format_size,
     failure_detail,
     format_actor,
+    format_size,
     summarize_failure,
 )
 from exports.queries.history import History
 from exports.queries.holds import ActiveHold, Scope, scope_of
 from exports.states import CancellationOutcome, EventKind, HoldCause, Status
+from exports.support.printable import make_printable
 
 MAX_COUNTDOWN_SECONDS = 300
 """The longest wait that is shown as a countdown. For a longer wait, the start time is shown."""
@@ -351,14 +351,13 @@ def label_hold(hold: Hold | ActiveHold) -> str:
 
 
 def format_hold_target(hold: Hold) -> str:
-    """Return the name of the export, partner or tenant that a hold applies to."""
     match scope_of(hold):
         case Scope.EXPORT:
             return f"Export {hold.job_id}"
         case Scope.DESTINATION:
             return str(hold.destination)
         case Scope.TENANT:
-            return f"All partners of {hold.tenant}"
+            return "All partners"
         case Scope.EVERYTHING:
             return "All exports"
 

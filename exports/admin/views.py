@@ -20,7 +20,7 @@ from django.utils.safestring import SafeString
 from django.views.generic import FormView, TemplateView
 from django.views.generic.base import ContextMixin
 
-from exports.admin.access import current_tenant
+from exports.admin.access import current_tenant, has_many_tenants
 from exports.models import Tenant
 
 REFRESH_HEADER = "X-Refresh"
@@ -101,6 +101,11 @@ class ConsoleMixin(PermissionRequiredMixin, ContextMixin):
     def tenant(self) -> Tenant:
         """The current tenant, for pages that require a single tenant; see `current_tenant()`."""
         return current_tenant(self.request)
+
+    def name_tenant(self, title: str, preposition: str) -> str:
+        """Return a title such as "New list in Nordwind", or only `title` if the user has one tenant."""
+        tenant = self.tenant
+        return f"{title} {preposition} {tenant}" if has_many_tenants(self.request) else title
 
     def get_title(self) -> str:
         """Return the page heading."""

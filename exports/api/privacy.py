@@ -29,6 +29,7 @@ from exports.api.privacy_serializers import (
 )
 from exports.api.strict import PageQuery, TenantQuery
 from exports.models import AuditEntry, ClientScope, PrivacyRequest
+from exports.models.audit import format_contact_numbers
 from exports.privacy.disclosures import find_confirmed_disclosures, find_disclosures
 from exports.privacy.erasure import find_pending_removals
 from exports.privacy.requests import (
@@ -108,7 +109,7 @@ class PrivacyRequestViewSet(ClientViewSet):
         tenant = self.tenant
         matches, _ = search_person(tenant.id, Subject(**self.read_body(SubjectBody)))
         numbers = [each.contact.id for each in matches]
-        detail = f"Contact numbers: {numbers}"
+        detail = format_contact_numbers(numbers)
         AuditEntry.objects.record(self.actor, "Viewed disclosure records", tenant, detail=detail, tenant_id=tenant.id)
         person = {
             "matches": matches,

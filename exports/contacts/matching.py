@@ -54,6 +54,14 @@ class Link(NamedTuple):
     rejected_name: int | None = None
 
 
+class Comparison(NamedTuple):
+    """How a contact's identifiers relate to a person's. A kind that either side lacks is in neither part."""
+
+    same: dict[IdentifierKind, int]
+    """The source of each kind of identifier that they have in common."""
+    different: list[IdentifierKind]
+
+
 @dataclass
 class Directory:
     """The part of a tenant's contacts that has been looked up so far, at one revision."""
@@ -195,11 +203,23 @@ class Person:
             }
         self.sources = {source: self.sources[source] for source in kept}
 
-    def compare(self, record: Record, directory: Directory) -> list[IdentifierKind]:
-        """Return the kinds of identifier that a contact has in common with what is known from other sources."""
-        known = self.get_known(directory.shared, self.sources.keys() - {record.id_hash})
-        common = get_kinds(known & record.identifiers)
-        return [kind for kind in IdentifierKind if kind in common]
+    def compare(self, record: Record, directory: Directory) -> Comparison:
+        """Compare a contact with what is known about the person from other sources.
+
+        A common value is credited to its most reliable source: what was entered, then a confirmed link.
+        """
+        confirmed = {directory.records[number].id_hash for number, link in self.links.items() if link.was_confirmed}
+        others = self.sources.keys() - {record.id_hash}
+        common = self.get_known(directory.shared, others) & record.identifiers
+        same: dict[IdentifierKind, int] = {}
+        for source in sorted(others, key=lambda each: (each != ENTERED, each not in confirmed, each)):
+            same = dict.fromkeys(get_kinds(common & self.sources[source]), source) | same
+        known = self.get_known(frozenset(), others)
+        different = (get_kinds(known) & get_kinds(record.identifiers)) - get_kinds(known & record.identifiers)
+        return Comparison(
+            {kind: same[kind] for kind in IdentifierKind if kind in same},
+            [kind for kind in IdentifierKind if kind in different and kind is not IdentifierKind.ID],
+        )
 
     def _reopen_rejections(self, directory: Directory, known: AbstractSet[Identifier]) -> None:
         """Judge a rejected contact again once it takes the person's name, as after a merge or a corrected import."""

@@ -1,6 +1,7 @@
-"""Contact search by ID, email address, phone number, name or company."""
+"""Contact counts, and search by ID, email address, phone number, name or company."""
 
 import re
+from functools import lru_cache
 from typing import Final
 from uuid import UUID
 
@@ -10,7 +11,7 @@ from psycopg import sql
 from exports.contacts.fields import get_fields, get_roles, original_sql
 from exports.contacts.identifiers import get_hasher, squeeze
 from exports.contacts.normalization import fold
-from exports.models import Contact, ContactField
+from exports.models import Contact, ContactField, ContactStore
 from exports.models.contacts import LookupHashes
 from exports.sql import execute
 from exports.states import FieldRole, FieldType
@@ -32,6 +33,16 @@ _SEARCH: Final = sql.SQL("""
 WITH matching AS MATERIALIZED (SELECT id FROM contacts contact WHERE tenant_id = {} AND {})
 SELECT id FROM matching LIMIT {}
 """)
+
+
+def count_contacts(store: ContactStore) -> int:
+    """Return the number of a tenant's contacts. It is cached until they change, because counting reads them all."""
+    return _count_contacts(store.tenant_id, store.revision)
+
+
+@lru_cache(maxsize=1_024)
+def _count_contacts(tenant_id: UUID, _revision: int) -> int:
+    return Contact.objects.filter(tenant_id=tenant_id).count()
 
 
 def is_searchable(field: ContactField) -> bool:

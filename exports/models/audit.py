@@ -1,5 +1,6 @@
 """The audit log model, for actions that have no history table of their own."""
 
+from collections.abc import Iterable
 from uuid import UUID
 
 from django.db import models
@@ -56,6 +57,11 @@ class AuditEntryManager(models.Manager["AuditEntry"]):
     def about(self, target: models.Model) -> models.QuerySet["AuditEntry"]:
         """Return the audit log entries about one object, newest first."""
         return self.filter(target_key=_get_key(target)).order_by("-id")
+
+
+def format_contact_numbers(numbers: Iterable[int]) -> str:
+    """Return the `detail` of an entry about contacts that someone saw."""
+    return f"Contact numbers: {', '.join(map(str, numbers)) or 'none'}"
 
 
 def _get_key(target: models.Model) -> str:

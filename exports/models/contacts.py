@@ -59,6 +59,9 @@ class ContactStore(models.Model):
         return f"Contacts of {self.tenant_id}"
 
 
+MAX_TITLE_LENGTH = 100
+
+
 class ContactField(models.Model):
     """A typed attribute of a tenant's contacts."""
 
@@ -199,6 +202,10 @@ class Contact(models.Model):
         """Return the given and family name, or an empty string. `fields` are the tenant's fields."""
         parts = {field.role: self.get_original(field) for field in fields}
         return " ".join(filter(None, (parts.get(FieldRole.GIVEN_NAME), parts.get(FieldRole.FAMILY_NAME))))
+
+    def get_title(self, fields: Iterable[ContactField]) -> str:
+        """Return what to call the contact on a page: its name, or else its ID. Never store or log it."""
+        return self.get_name(fields)[:MAX_TITLE_LENGTH] or str(self)
 
     def get_original(self, field: ContactField) -> str | None:
         """Return a field's value as it was imported, or None if it is empty."""

@@ -14,7 +14,16 @@ from django.db.models.functions import Coalesce
 
 from exports.contacts.identifiers import Hasher, get_hasher, remove_invisible
 from exports.contacts.links import StoredDirectory, load_people
-from exports.contacts.matching import ENTERED, MIN_SHARING_NAMES, SHAREABLE, Identifier, Lookup, Person, get_kinds
+from exports.contacts.matching import (
+    ENTERED,
+    MIN_SHARING_NAMES,
+    SHAREABLE,
+    Comparison,
+    Identifier,
+    Lookup,
+    Person,
+    get_kinds,
+)
 from exports.contacts.normalization import normalize_id
 from exports.contacts.phones import normalize_phone
 from exports.errors import ExportError
@@ -109,10 +118,16 @@ class Match:
 
     contact: Contact
     state: LinkState
-    matched_by: list[IdentifierKind]
-    """The kinds of identifier that the contact has in common with what is otherwise known about the person."""
+    comparison: Comparison
+    """How the contact compares with what is otherwise known about the person."""
+    has_known_id: bool
+    """Whether the contact's ID is, or once was, the person's."""
     has_address: bool
     """Whether the contact is live and has an entered email address."""
+
+    @property
+    def matched_by(self) -> list[IdentifierKind]:
+        return list(self.comparison.same)
 
 
 def search_person(tenant_id: UUID, subject: Subject) -> tuple[list[Match], QuerySet[PrivacyRequest]]:
@@ -148,6 +163,7 @@ def list_matches(person: Person, directory: StoredDirectory) -> list[Match]:
             contact,
             person.links[contact.id].state,
             person.compare(directory.records[contact.id], directory),
+            has_known_id=contact.id_hash in person.get_hashes(IdentifierKind.ID),
             has_address=not (contact.deleted_at or emails.isdisjoint(contact.email_hashes)),
         )
         for contact in Contact.all_objects.filter(id__in=person.links).order_by("id")

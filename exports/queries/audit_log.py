@@ -221,7 +221,7 @@ def _list_contract_sources() -> Iterator[QuerySet[Any]]:
 def _list_hold_sources() -> Iterator[QuerySet[Any]]:
     partner_of_export = models.ExportJob.objects.filter(id=OuterRef("job_id")).values("destination__name")
     common = {
-        "subject": Coalesce("destination__name", Subquery(partner_of_export), "tenant__name", Value("All tenants")),
+        "subject": Coalesce("destination__name", Subquery(partner_of_export), "tenant__name", Value("All exports")),
         "export_id": "job_id",
         "owner": Coalesce("tenant_id", "destination__tenant_id", output_field=UUIDField()),
     }

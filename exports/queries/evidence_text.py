@@ -84,7 +84,9 @@ def _describe_published(file: evidence.PublishedFile) -> str:
         evidence.Reply.NOT_SENT: f"{file.final} was not sent",
     }
     response = f"{replies[file.response.reply]}{_quote(file.response.text)}."
-    return response if file.after.found is evidence.Found.NO_RESPONSE else f"{response} It {_describe_stat(file.after)}."
+    return (
+        response if file.after.found is evidence.Found.NO_RESPONSE else f"{response} It {_describe_stat(file.after)}."
+    )
 
 
 def _describe_check(stats: Mapping[str, evidence.StatResult]) -> str:

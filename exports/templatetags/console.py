@@ -8,8 +8,9 @@ from typing import Any
 from django import forms, template
 from django.forms.formsets import BaseFormSet
 from django.template.loader import render_to_string
+from django.utils.html import format_html
 
-from exports.admin.access import TENANT_FIELD, selected_tenant
+from exports.admin.access import TENANT_FIELD, has_many_tenants, selected_tenant
 from exports.admin.formats import clock_tag, counted, moment_tag, render_component, time_tag
 from exports.admin.forms import DEFAULT_REQUIRED_MESSAGE
 from exports.admin.status_text import BADGES, OUTCOMES, Badge, describe_decision
@@ -154,6 +155,12 @@ def _collect_errors(source: object) -> Iterator[tuple[str, object]]:
 def pagination(context: template.RequestContext, page: Page[Any]) -> dict[str, Any]:
     """Render links to the neighbouring pages, keeping the current filters."""
     return {"page": page, "query": context.request.GET, "path": context.request.path}
+
+
+@register.simple_tag(takes_context=True)
+def tenant_name(context: template.RequestContext, tenant: object) -> str:
+    """Render a tenant's name beside one of its records, unless the user has only one tenant."""
+    return format_html('<span class="tenant">{}</span>', tenant) if has_many_tenants(context.request) else ""
 
 
 @register.inclusion_tag("components/tenant_input.html", takes_context=True)

@@ -138,7 +138,7 @@ def _find_obstacle(request: HttpRequest, case: AttemptCase) -> Notice | None:
     if reconciled_by in find_possible_aliases(actor) and not job.tenant.allows_self_approval:
         if reconciled_by != actor:
             return Notice("amber", "Another person has to correct this export.", (UNCONFIRMED_ALIAS,))
-        advice = "For a one-person team, an owner can allow self-approval under Tenants."
+        advice = "For a one-person team, an owner can allow self-approval in the organization's settings."
         return Notice("amber", "You reconciled this export, so another user has to correct it.", (advice,))
     if job.status == Status.COMPLETED:
         return None

@@ -17,21 +17,16 @@ from exports.admin.lists import PAGE_SIZE, paginate
 from exports.admin.privacy.disclosures import get_disclosure_context
 from exports.admin.views import Breadcrumbs, ConsoleView, reject_null_characters
 from exports.contacts.fields import get_fields, get_summary_fields
-from exports.contacts.search import search_contacts
-from exports.models import AuditEntry, Contact
+from exports.contacts.search import count_contacts, search_contacts
+from exports.models import AuditEntry, Contact, ContactField, ContactStore
+from exports.models.audit import format_contact_numbers
 from exports.privacy.disclosures import find_disclosures
 from exports.privacy.subjects import find_suppressing_requests
 from exports.queries.explanations import explain_for_partners
 from exports.queries.keyset import Keyset
 from exports.states import FieldRole, FieldType
 
-LISTED_FIELDS: Final = (
-    FieldRole.GIVEN_NAME,
-    FieldRole.FAMILY_NAME,
-    FieldType.EMAIL,
-    FieldRole.COMPANY,
-    FieldType.COUNTRY,
-)
+LISTED_FIELDS: Final = (FieldType.EMAIL, FieldRole.COMPANY, FieldRole.CITY, FieldType.COUNTRY)
 
 
 class ContactListView(ConsoleView):
@@ -47,7 +42,6 @@ class ContactListView(ConsoleView):
         return self.get(request)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the contacts and their values for `LISTED_FIELDS` to the context."""
         if search := self.request.POST.get("q", "").strip():
             page = None
             contacts = search_contacts(self.tenant.id, search, PAGE_SIZE + 1)
@@ -55,15 +49,25 @@ class ContactListView(ConsoleView):
             order = Keyset(("external_id",), descending=False)
             page = paginate(self.request, Contact.objects.filter(tenant=self.tenant), order)
             contacts = page.rows
-        columns = get_summary_fields(get_fields(self.tenant.id), *LISTED_FIELDS)
-        rows = [(contact, [contact.get_original(field) for field in columns]) for contact in contacts[:PAGE_SIZE]]
-        numbers = [contact.id for contact, _values in rows]
+        fields = get_fields(self.tenant.id)
+        columns = get_summary_fields(fields, *LISTED_FIELDS)
+        rows = [
+            (contact, contact.get_title(fields.values()), [contact.get_original(field) for field in columns])
+            for contact in contacts[:PAGE_SIZE]
+        ]
+        numbers = [contact.id for contact in contacts[:PAGE_SIZE]]
         action = "Searched contacts" if search else "Listed contacts"
         AuditEntry.objects.record_contact_access(
-            actor_name(self.request.user), action, self.tenant.id, f"Contact numbers: {numbers}"
+            actor_name(self.request.user), action, self.tenant.id, format_contact_numbers(numbers)
         )
         return super().get_context_data(
-            search=search, columns=columns, rows=rows, page=page, has_more=len(contacts) > PAGE_SIZE, **kwargs
+            total=sum(map(count_contacts, ContactStore.objects.filter(tenant=self.tenant).only("revision"))),
+            search=search,
+            columns=columns,
+            rows=rows,
+            page=page,
+            has_more=len(contacts) > PAGE_SIZE,
+            **kwargs,
         )
 
 
@@ -77,19 +81,19 @@ class ContactView(ConsoleView):
     def contact(self) -> Contact:
         return get_object_or_404(tenant_scope(self.request).narrow(Contact.all_objects.all()), id=self.kwargs["pk"])
 
+    @cached_property
+    def contact_fields(self) -> list[ContactField]:
+        return list(get_fields(self.contact.tenant_id).values())
+
     def get_title(self) -> str:
-        return str(self.contact)
+        return self.contact.get_title(self.contact_fields)
 
     def get_breadcrumbs(self) -> Breadcrumbs:
         return [("Contacts", reverse("admin:exports_contact_changelist"))]
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the contact's values and disclosure records to the context.
-
-        Also add any privacy requests that exclude the contact from exports.
-        """
         contact = self.contact
-        fields = get_fields(contact.tenant_id).values()
+        fields = self.contact_fields
         values = [(field, contact.get_original(field), contact.get_normalized(field)) for field in fields]
         AuditEntry.objects.record_contact_access(
             actor_name(self.request.user), "Viewed contact", contact.tenant_id, f"Contact number: {contact.id}"

@@ -91,7 +91,7 @@ class FieldFormView(ConsoleFormView):
         return get_object_or_404(fields, id=self.kwargs["pk"]) if self.kwargs else None
 
     def get_title(self) -> str:
-        return self.field.label if self.field else f"Add a field to {self.tenant}"
+        return self.field.label if self.field else self.name_tenant("Add a field", "to")
 
     def get_breadcrumbs(self) -> Breadcrumbs:
         return [("Fields", reverse("admin:fields"))]

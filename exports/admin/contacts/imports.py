@@ -12,7 +12,7 @@ from django.shortcuts import get_object_or_404, redirect
 from django.urls import reverse
 
 from exports.access import TenantScope, actor_name
-from exports.admin.access import authorize_preview, available_tenants, require_permission, selected_scope, tenant_scope
+from exports.admin.access import authorize_preview, require_permission, selected_scope, tenant_scope
 from exports.admin.contacts.forms import IdentifierFileForm, MappingForm, UploadForm
 from exports.admin.contacts.preview import Preview
 from exports.admin.lists import paginate
@@ -115,7 +115,6 @@ class ImportListView(ConsoleView):
             page=page,
             items=[ImportSummary(record) for record in page.rows],
             syncs=scope.narrow(DatabaseSync.objects.select_related("tenant").order_by("name")),
-            shows_tenant=len(available_tenants(self.request)) > 1,
             **kwargs,
         )
 
@@ -128,7 +127,7 @@ class UploadView(ImportsMixin, ConsoleFormView):
     form_class = UploadForm
 
     def get_title(self) -> str:
-        return f"Import contacts into {self.tenant}"
+        return self.name_tenant("Import contacts", "into")
 
     def form_valid(self, form: UploadForm) -> HttpResponse:
         """Store the uploaded file and redirect to its mapping, or to its progress if a worker must read it first."""
@@ -171,7 +170,7 @@ class UploadObjectionsView(ConsoleFormView):
     submit_label = "Preview"
 
     def get_title(self) -> str:
-        return f"Import objections into {self.tenant}"
+        return self.name_tenant("Import objections", "into")
 
     def get_breadcrumbs(self) -> Breadcrumbs:
         return [("Privacy requests", reverse("admin:privacy_requests"))]

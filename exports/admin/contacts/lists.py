@@ -136,7 +136,7 @@ class NewListView(ConsoleFormView):
         return [("Lists", reverse("admin:lists"))]
 
     def get_title(self) -> str:
-        return f"New list in {self.tenant}"
+        return self.name_tenant("New list", "in")
 
     def form_valid(self, form: NewListForm) -> HttpResponse:
         data = form.cleaned_data

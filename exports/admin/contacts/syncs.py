@@ -162,7 +162,7 @@ class SyncFormView(SyncMixin, ConsoleFormView):
         return response
 
     def get_title(self) -> str:
-        return self.sync.name if self.kwargs else f"Connect a database to {self.tenant}"
+        return self.sync.name if self.kwargs else self.name_tenant("Connect a database", "to")
 
     def get_form_kwargs(self) -> dict[str, Any]:
         """Set the form's `instance` to the database sync being edited, or to None for a new sync."""

@@ -115,7 +115,7 @@ def _find_obstacle(job: ExportJob, *, has_choice: bool) -> str:
         return "This export has values for its partner's columns. Cancel it, and start a new export."
     if job.status != Status.QUEUED:
         return "The partner can be changed only while the export is waiting."
-    return "" if has_choice else "This tenant has no other enabled partner."
+    return "" if has_choice else "There is no other enabled partner."
 
 
 def _change(request: HttpRequest, job: ExportJob, form: TermsForm) -> HttpResponseBase:

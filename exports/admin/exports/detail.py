@@ -1,6 +1,5 @@
 """The read-only pages of one export: its detail page, its receipt and its contacts."""
 
-from exports.admin.exports.remedies import find_blocked_by_contract, link_to_contract_editor
 import json
 from collections.abc import Iterator, Sequence
 from typing import Any
@@ -25,6 +24,7 @@ from exports.admin.exports.action_page import (
     render_export_notice,
     render_export_page,
 )
+from exports.admin.exports.remedies import find_blocked_by_contract, link_to_contract_editor
 from exports.admin.exports.timeline import build_stages, build_timeline
 from exports.admin.lists import CURSOR_VAR, PAGE_SIZE
 from exports.admin.selections import describe_selection

@@ -1,7 +1,6 @@
 """One-line summaries of exports, for the export list and for "Needs attention"."""
 
 from collections.abc import Sequence
-from exports.admin.exports.remedies import find_blocked_by_contract, link_to_contract_editor
 from dataclasses import dataclass
 
 from django.http import HttpRequest
@@ -9,6 +8,7 @@ from django.urls import reverse
 
 from exports.admin.access import tenant_scope
 from exports.admin.exports.action_page import export_url, find_actions
+from exports.admin.exports.remedies import find_blocked_by_contract, link_to_contract_editor
 from exports.admin.status_text import DISPUTED, StatusText, describe_status
 from exports.models import CreationRequest, ExportJob
 from exports.queries.attention import find_open_failures

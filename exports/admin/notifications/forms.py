@@ -6,7 +6,7 @@ from django import forms
 from django.http import HttpRequest
 
 from exports.admin.access import current_user, tenant_scope
-from exports.admin.forms import conditional
+from exports.admin.forms import conditional, hide_only_tenant
 from exports.admin.selections import PartnerField
 from exports.models import Channel, Destination, Interval, Subscription, Tenant
 from exports.notifications.connections import NotificationError, find_addresses
@@ -59,6 +59,7 @@ class SubscriptionForm(forms.ModelForm):  # type: ignore[type-arg] # generic to 
         self.fields["tenant"] = forms.ModelChoiceField(
             scope.narrow(Tenant.objects.all(), "id"), label="Tenant", empty_label=None, disabled=exists
         )
+        hide_only_tenant(self.fields["tenant"])
         self.fields["destination"] = PartnerField(
             queryset=scope.narrow(Destination.objects.select_related("tenant")),
             label="Partner",

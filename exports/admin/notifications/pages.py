@@ -190,7 +190,7 @@ class SubscriptionAdmin(ConsoleAdmin):
     """Lists the notification subscriptions that the user may edit."""
 
     keyset = Keyset(("id",))
-    fields = list_display = ("receiver", "about", "state")
+    fields = list_display = ("receiver", "tenant", "about", "state")
     list_select_related = ("tenant", "destination")
     empty_text = "No notifications yet. Add one to learn about problems without opening the console."
 
@@ -224,9 +224,9 @@ class SubscriptionAdmin(ConsoleAdmin):
 
     @admin.display(description="events")
     def about(self, subscription: Subscription) -> str:
-        """Show the subscription's partner or tenant, followed by a truncated list of its event types."""
+        """Show the subscription's partner, followed by a truncated list of its event types."""
         events = truncatechars(", ".join(map(_get_title, subscription.kinds)), 80)
-        return f"{subscription.destination or subscription.tenant}: {events}"
+        return f"{subscription.destination or 'All partners'}: {events}"
 
     @admin.display(description="status")
     def state(self, subscription: Subscription) -> str:

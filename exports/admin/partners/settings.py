@@ -69,7 +69,7 @@ class AddPartnerView(ConsoleFormView):
     submit_label = "Continue"
 
     def get_title(self) -> str:
-        return f"Add a partner of {self.tenant.name}"
+        return self.name_tenant("Add a partner", "of")
 
     def get_breadcrumbs(self) -> Breadcrumbs:
         return get_breadcrumbs()

@@ -1,6 +1,6 @@
 """Shows contacts with enough detail to tell namesakes apart."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Final
 from uuid import UUID
@@ -9,6 +9,7 @@ from django import forms
 from django.utils.text import get_text_list
 
 from exports.contacts.fields import get_fields, get_summary_fields
+from exports.contacts.matching import ENTERED
 from exports.models import Contact, ContactField
 from exports.privacy.subjects import Match
 from exports.states import FieldRole, FieldType, IdentifierKind, LinkState
@@ -30,7 +31,7 @@ class ContactRow:
     name: str
     details: list[str]
     state: LinkState | None = None
-    reason: str = ""
+    reasons: Sequence[str] = ()
 
 
 class ContactNumbersField(forms.TypedMultipleChoiceField):
@@ -53,7 +54,11 @@ def describe_contacts(tenant_id: UUID, contacts: Iterable[Contact]) -> list[Cont
 
 def describe_matches(tenant_id: UUID, matches: list[Match]) -> list[ContactRow]:
     rows = describe_contacts(tenant_id, (each.contact for each in matches))
-    return [replace(row, state=match.state, reason=_explain(match)) for row, match in zip(rows, matches, strict=True)]
+    sources = {ENTERED: "entered"} | {row.contact.id_hash: _name_source(row) for row in rows}
+    return [
+        replace(row, state=match.state, reasons=list(_explain(match, sources)))
+        for row, match in zip(rows, matches, strict=True)
+    ]
 
 
 def preselect(matches: list[Match]) -> list[int]:
@@ -70,8 +75,29 @@ def _list_details(contact: Contact, fields: dict[str, ContactField]) -> list[str
     return [text for line in lines if (text := ", ".join(filter(None, map(contact.get_original, line))))]
 
 
-def _explain(match: Match) -> str:
+def _explain(match: Match, sources: Mapping[int, str]) -> Iterator[str]:
+    """Yield what a contact shares with the person, how that is known, and what differs.
+
+    Only hashes are compared, so this also works for a contact whose values a merge or an erasure has deleted.
+    """
     if match.state is LinkState.FORMER:
-        return "Same ID, but another name" if IdentifierKind.ID in match.matched_by else "Once had the email address"
-    kinds: list[Any] = [KIND_LABELS[kind] for kind in match.matched_by]
-    return f"Same {get_text_list(kinds, 'and')}" if kinds else ""
+        yield "Has the person's ID" if match.has_known_id else "Once had the email address that was entered"
+    same, different = match.comparison
+    for source in dict.fromkeys(same.values()):
+        kinds = [kind for kind, each in same.items() if each == source]
+        yield f"Same {_list_kinds(kinds)} as {sources.get(source, 'an earlier record of the person')}"
+    if different:
+        yield f"Different {_list_kinds(different)}"
+    if match.state.is_undecided and IdentifierKind.NAME not in {*same, *different}:
+        yield "No name to compare"
+
+
+def _list_kinds(kinds: Iterable[IdentifierKind]) -> str:
+    labels: list[Any] = [KIND_LABELS[kind] for kind in kinds]
+    return str(get_text_list(labels, "and"))
+
+
+def _name_source(row: ContactRow) -> str:
+    if row.contact.deleted_at:
+        return f"deleted contact {row.contact.id}"
+    return f"{row.name} (ID {row.contact})" if row.name else f"contact {row.contact}"

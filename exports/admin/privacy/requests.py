@@ -29,6 +29,7 @@ from exports.models import (
     PrivacyRequest,
     RequestKind,
 )
+from exports.models.audit import format_contact_numbers
 from exports.models.base import ClockTimestamp
 from exports.privacy import requests
 from exports.privacy.disclosures import find_confirmed_disclosures
@@ -90,7 +91,7 @@ class RequestMixin(ConsoleMixin):
         matches = find_matches(self.privacy_request)
         numbers = [each.contact.id for each in matches if not each.contact.deleted_at]
         if numbers and REFRESH_HEADER not in self.request.headers:
-            audit(self.request, "Viewed matches", self.privacy_request, f"Contact numbers: {numbers}")
+            audit(self.request, "Viewed matches", self.privacy_request, format_contact_numbers(numbers))
         return matches
 
     def get_breadcrumbs(self) -> Breadcrumbs:

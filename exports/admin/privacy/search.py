@@ -20,6 +20,7 @@ from exports.admin.privacy.matches import ContactNumbersField, describe_contacts
 from exports.admin.views import Breadcrumbs, ConsoleFormView
 from exports.contacts.search import find_by_name, split_terms
 from exports.models import PrivacyRequest, RequestKind
+from exports.models.audit import format_contact_numbers
 from exports.privacy.disclosures import find_disclosures
 from exports.privacy.requests import Decisions, RequestIdReusedError, record_request
 from exports.privacy.subjects import SharedValueError, Subject, SubjectError, search_person
@@ -163,4 +164,4 @@ class SearchView(ConsoleFormView):
         return redirect("admin:privacy_request", request.id)
 
     def _audit(self, action: str, contact_ids: list[int]) -> None:
-        audit(self.request, action, self.tenant, detail=f"Contact numbers: {contact_ids}", tenant_id=self.tenant.id)
+        audit(self.request, action, self.tenant, detail=format_contact_numbers(contact_ids), tenant_id=self.tenant.id)

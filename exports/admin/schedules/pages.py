@@ -126,7 +126,7 @@ class ScheduleAdmin(ConsoleAdmin):
 
     keyset = Keyset(("id",))
     tenant_path = "destination__tenant_id"
-    fields = list_display = ("times", "partner", "contacts", "next_run", "last_run")
+    fields = list_display = ("times", "partner", "tenant_name", "contacts", "next_run", "last_run")
     search_fields = ("name", "destination__name")
     list_select_related = ("destination__tenant",)
     empty_text = "No schedules yet. Add one to export to a partner automatically."
@@ -161,8 +161,11 @@ class ScheduleAdmin(ConsoleAdmin):
 
     @admin.display(description="partner")
     def partner(self, schedule: Schedule) -> str:
-        """Return the partner's name, followed by the tenant's name in parentheses."""
-        return f"{schedule.destination.name} ({schedule.destination.tenant.name})"
+        return schedule.destination.name
+
+    @admin.display(description="tenant")
+    def tenant_name(self, schedule: Schedule) -> str:
+        return schedule.destination.tenant.name
 
     @admin.display(description="contacts")
     def contacts(self, schedule: Schedule) -> str:

@@ -29,7 +29,7 @@ from exports.actions.holds import (
     end_hold,
     open_hold,
 )
-from exports.admin.access import covers_all_tenants, require_permission, tenant_scope
+from exports.admin.access import covers_all_tenants, has_many_tenants, require_permission, tenant_scope
 from exports.admin.filters import OpenHoldFilter
 from exports.admin.formats import format_row_count, moment_tag, render_component, time_tag
 from exports.admin.forms import ActionForm, hidden_uuid, long_text, posted_data
@@ -55,11 +55,11 @@ class HoldAdmin(ConsoleAdmin):
     """Lists holds, newest first."""
 
     keyset = Keyset(("created_at", "id"))
-    list_display = ("applies_to", "cause_text", "reason", "opened", "status")
+    list_display = ("applies_to", "tenant_name", "cause_text", "reason", "opened", "status")
     empty_text = "No holds yet. Pauses, connection failures and safety checks appear here."
     list_filter = (OpenHoldFilter,)
-    list_select_related = ("tenant", "destination")
-    fields = ("applies_to", "cause_text", "reason", "opened", "until", "status", "end_reason")
+    list_select_related = ("tenant", "destination__tenant")
+    fields = ("applies_to", "tenant_name", "cause_text", "reason", "opened", "until", "status", "end_reason")
 
     def get_urls(self) -> list[URLPattern]:
         """Add the URLs for pausing exports, freezing all exports and ending a hold."""
@@ -90,12 +90,14 @@ class HoldAdmin(ConsoleAdmin):
 
     @admin.display(description="applies to")
     def applies_to(self, hold: Hold) -> str:
-        """Return the hold's scope."""
         return format_hold_target(hold)
+
+    @admin.display(description="tenant")
+    def tenant_name(self, hold: Hold) -> str:
+        return str(hold.tenant or (hold.destination.tenant if hold.destination else "All"))
 
     @admin.display(description="cause")
     def cause_text(self, hold: Hold) -> str:
-        """Return the hold's cause."""
         return label_hold(hold)
 
     @admin.display(description="since")
@@ -199,7 +201,7 @@ def pause_view(request: HttpRequest) -> HttpResponseBase:
             request, _HoldTarget(title, url, {"tenant_id": partner.tenant_id, "destination_id": partner.id})
         )
     tenant = get_object_or_404(scope.narrow(Tenant.objects.all(), "id"), id=as_uuid(request.GET.get("tenant", "")))
-    title = f"Pause all exports of {tenant.name}"
+    title = f"Pause all exports of {tenant.name}" if has_many_tenants(request) else "Pause all exports"
     url = reverse("admin:exports_tenant_change", args=[tenant.id])
     return _open_hold_view(request, _HoldTarget(title, url, {"tenant_id": tenant.id, "destination_id": None}))
 
@@ -264,7 +266,7 @@ def _describe_effects(request: HttpRequest, target: _HoldTarget) -> list[str]:
     running, queued = (_count_exports(request, target, status) for status in (Status.RUNNING, Status.QUEUED))
     if target.scope["tenant_id"] is None:
         return [
-            f"No export starts in any tenant. Waiting now: {queued}.",
+            f"No export starts at all. Waiting now: {queued}.",
             f"Being prepared now: {running}. They return to the queue without being sent.",
             "Uploads in progress continue. They can no longer be stopped.",
         ]
@@ -294,6 +296,8 @@ def end_view(request: HttpRequest, hold_id: UUID) -> HttpResponseBase:
     if hold is None or not _may_view(request, hold):
         raise Http404
     title = f"{END_HOLD.get(HoldCause(hold.cause), 'End the hold')}: {format_hold_target(hold)}"
+    if scope_of(hold) is Scope.TENANT and has_many_tenants(request):
+        title += f" of {hold.tenant}"
     if hold.ended_at is not None:
         status = 409 if request.method == "POST" else 200
         return render_notice(request, title, _breadcrumbs(), _describe_ended(hold), status=status)

@@ -1,7 +1,5 @@
 """Debugging pages that list attempt events, outbox messages, cancellation requests and delivery keys."""
 
-from exports.admin.status_text import describe_decision
-from exports.states import EventKind
 from typing import Any
 
 from django.contrib import admin
@@ -13,11 +11,14 @@ from exports.admin.access import selected_scope, tenant_scope
 from exports.admin.filters import KindFilter
 from exports.admin.formats import render_component, time_tag
 from exports.admin.lists import ConsoleAdmin, paginate
+from exports.admin.status_text import describe_decision
 from exports.admin.views import ConsoleView
+from exports.delivery.evidence import decode
 from exports.models import CancellationRequest, Delivery, ExportAttemptEvent, OutboxMessage
-from exports.queries.evidence_text import format_detail
+from exports.queries.evidence_text import describe_evidence, format_detail
 from exports.queries.exports import as_uuid
 from exports.queries.keyset import Keyset
+from exports.states import EventKind
 from exports.support.printable import make_printable
 
 MAX_SCANNED_EVENTS = 20_000
@@ -70,8 +71,12 @@ class ExportAttemptEventAdmin(ConsoleAdmin):
 
     @admin.display(description="detail")
     def summary(self, event: ExportAttemptEvent) -> str:
-        is_decision = event.kind in {EventKind.RECONCILED, EventKind.CORRECTED}
-        return make_printable(describe_decision(event) if is_decision else event.detail or "", MAX_SUMMARY_LENGTH)
+        text = event.detail or ""
+        if event.kind == EventKind.DELIVERY_EVIDENCE:
+            text = describe_evidence(decode(text))
+        elif event.kind in {EventKind.RECONCILED, EventKind.CORRECTED}:
+            text = describe_decision(event)
+        return make_printable(text, MAX_SUMMARY_LENGTH)
 
     @admin.display(description="detail")
     def full_detail(self, event: ExportAttemptEvent) -> SafeString:

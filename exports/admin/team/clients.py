@@ -18,9 +18,9 @@ from django.utils.decorators import method_decorator
 from django.utils.safestring import SafeString
 
 from exports.access import can_approve, get_grantable_scopes
-from exports.admin.access import audit, current_user, tenant_scope
+from exports.admin.access import audit, current_user, has_many_tenants, tenant_scope
 from exports.admin.formats import render_active_badge, time_tag
-from exports.admin.forms import ActionForm, hidden_uuid
+from exports.admin.forms import ActionForm, hidden_uuid, hide_only_tenant
 from exports.admin.lists import ConsoleAdmin
 from exports.admin.views import Breadcrumbs, ConsoleFormView, Notice, render_notice, render_page
 from exports.models import AuditEntry, Client, ClientScope, ClientToken, Tenant
@@ -57,11 +57,9 @@ class ClientForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the ty
         tenants = tenant_scope(request).narrow(Tenant.objects.all(), "id")
         self.fields["name"].disabled = self.instance.pk is not None
         self.fields["tenants"] = forms.ModelMultipleChoiceField(
-            tenants,
-            label="Tenants",
-            widget=forms.CheckboxSelectMultiple,
-            initial=tenants if len(tenants) == 1 else None,
+            tenants, label="Tenants", widget=forms.CheckboxSelectMultiple
         )
+        hide_only_tenant(self.fields["tenants"])
         self.fields["scopes"] = forms.MultipleChoiceField(
             label="Scopes",
             choices=[(scope.value, scope.label) for scope in get_grantable_scopes(current_user(request))],
@@ -141,7 +139,8 @@ class ClientView(BaseClientView):
         The form warns that adding a scope or a tenant revokes the client's existing tokens.
         """
         form: forms.BaseForm = super().get_form(form_class)
-        form.fields["scopes"].help_text = "Adding a scope or a tenant revokes the client's existing tokens."
+        added = "a scope or a tenant" if has_many_tenants(self.request) else "a scope"
+        form.fields["scopes"].help_text = f"Adding {added} revokes the client's existing tokens."
         return form
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
@@ -163,7 +162,7 @@ class ClientView(BaseClientView):
             if self._gains_access(form) and self.client.tokens.exists():
                 # The issuer of an existing token may not be entitled to the additional access.
                 self.client.tokens.all().delete()
-                audit_client(self.request, "Revoked all tokens", self.client, "The client gained a tenant or scope.")
+                audit_client(self.request, "Revoked all tokens", self.client, "The client gained access.")
                 messages.warning(self.request, "The client's tokens were revoked. Issue a new token.")
             self.client.save(update_fields=["scopes", "is_active"])
             self.client.tenants.set(tenants)

@@ -9,6 +9,7 @@ from django.core.exceptions import ValidationError
 
 from exports.access import ROLE_SUMMARIES, find_tenant_scope
 from exports.actions.team import Access, get_grantable_roles
+from exports.admin.forms import hide_only_tenant
 from exports.models import Tenant
 
 
@@ -34,16 +35,14 @@ class AccessForm(forms.Form):
             help_text="" if user.is_superuser else "You can grant only the roles that you have yourself.",
         )
         self.fields["tenants"] = forms.ModelMultipleChoiceField(
-            tenants,
-            label="Tenants",
-            widget=forms.CheckboxSelectMultiple,
-            initial=tenants if len(tenants) == 1 else None,
+            tenants, label="Tenants", widget=forms.CheckboxSelectMultiple
         )
+        hide_only_tenant(self.fields["tenants"])
         if user.is_superuser:
             self.fields["is_owner"] = forms.BooleanField(
                 label="Owner",
                 required=False,
-                help_text="Owners have every permission in every tenant, add tenants, and recover accounts.",
+                help_text="Owners have every permission everywhere, and recover accounts.",
             )
 
     @property
@@ -62,6 +61,10 @@ class MemberForm(AccessForm):
         self.initial = {"roles": access.roles, "tenants": access.tenants, "is_owner": access.is_owner}
         # A user who has lost every role or tenant must still be editable, at least to be deactivated.
         self.fields["roles"].required = self.fields["tenants"].required = False
+        if self.fields["tenants"].widget.is_hidden:
+            tenant = self.fields["tenants"].initial[0]
+            self.fields["tenants"].label = "Membership"
+            self.fields["tenants"].widget = forms.CheckboxSelectMultiple(choices=[(tenant.pk, "Member of the team")])
         self.fields["is_active"] = forms.BooleanField(
             label="Active",
             required=False,

@@ -17,7 +17,7 @@ from django.utils.decorators import method_decorator
 
 from exports.access import TenantScope
 from exports.actions import team
-from exports.admin.access import current_user, selected_scope, tenant_scope
+from exports.admin.access import current_user, has_many_tenants, selected_scope, tenant_scope
 from exports.admin.lists import paginate
 from exports.admin.team.forms import EmailForm, MemberForm
 from exports.admin.team.invitations import find_invitations
@@ -118,14 +118,15 @@ class RemoveMemberView(BaseMemberView):
     """
 
     permission_required = "exports.delete_membership"
-    title = "Remove from your tenants"
+    title = "Remove from the team"
     submit_label = "Remove user"
     is_dangerous = True
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Extend the template context with a message that describes the effect of removing the member."""
         names = ", ".join(membership.tenant.name for membership in self.member.memberships.all())
-        effect = f"{self.member} is removed from {names}. An owner can undo this."
+        team_name = names if has_many_tenants(self.request) else "the team"
+        effect = f"{self.member} is removed from {team_name}. An owner can undo this."
         return super().get_context_data(effects=[effect], **kwargs)
 
     def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature

@@ -13,7 +13,7 @@ from django.utils.decorators import method_decorator
 from django.utils.safestring import SafeString
 
 from exports.actions import team
-from exports.admin.access import current_user, tenant_scope
+from exports.admin.access import current_user, has_many_tenants, tenant_scope
 from exports.admin.filters import export_list_links
 from exports.admin.formats import render_active_badge
 from exports.admin.lists import ConsoleAdmin
@@ -21,6 +21,10 @@ from exports.admin.system.holds import hold_links
 from exports.admin.views import Breadcrumbs, ConsoleFormView
 from exports.models import Membership, Tenant
 from exports.queries.keyset import Keyset
+
+
+def _get_section_title(request: HttpRequest) -> str:
+    return "Tenants" if has_many_tenants(request) else "Organization"
 
 
 def make_self_approval_field() -> forms.BooleanField:
@@ -50,8 +54,8 @@ class TenantForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the ty
         fields = ("name", "slug", "allows_self_approval", "is_active")
         labels = {"is_active": "Active"}
         help_texts = {
-            "slug": "Identifies the tenant in commands and in the API. It cannot be changed.",
-            "is_active": "Exports of an inactive tenant are rejected. To delay them, pause it instead.",
+            "slug": "Used in commands and in the API. It cannot be changed.",
+            "is_active": "While this is off, its exports are rejected. To delay them, pause it instead.",
         }
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -72,10 +76,10 @@ class TenantFormView(ConsoleFormView):
         return get_object_or_404(tenants, id=self.kwargs["tenant_id"]) if self.kwargs else None
 
     def get_title(self) -> str:
-        return "Edit tenant" if self.instance else "Add a tenant"
+        return f"Edit {self.instance}" if self.instance else "Add a tenant"
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        return [("Tenants", reverse("admin:exports_tenant_changelist"))]
+        return [(_get_section_title(self.request), reverse("admin:exports_tenant_changelist"))]
 
     def get_form_kwargs(self) -> dict[str, Any]:
         """Pass the tenant that is being edited, if any, to the form as `instance`."""
@@ -101,8 +105,11 @@ class TenantAdmin(ConsoleAdmin):
     fields = (*list_display, "history")
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
-        """Return the "Add a tenant" link, if the current user may add tenants."""
-        return [("Add a tenant", reverse("admin:tenant_new"))] if request.user.has_perm("exports.add_tenant") else []
+        label = "Add a tenant" if has_many_tenants(request) else "Add another organization"
+        return [(label, reverse("admin:tenant_new"))] if request.user.has_perm("exports.add_tenant") else []
+
+    def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
+        return super().changelist_view(request, {**(extra_context or {}), "title": _get_section_title(request)})
 
     def links(self, request: HttpRequest, obj: Tenant) -> list[tuple[str, str]]:
         """Return the links for listing a tenant's exports, pausing or resuming the tenant, and editing it."""

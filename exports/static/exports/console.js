@@ -43,6 +43,19 @@
         return document.querySelector("[data-announce]")?.dataset.announce ?? "";
     }
 
+    /* On a narrow screen, the style sheet shows each row as a card, in which a cell needs its column's heading. */
+    function labelCells() {
+        for (const table of document.querySelectorAll("main table:not(.stacked, .waterfall, .cards)")) {
+            const headings = [...table.tHead?.rows[0].cells ?? []].map((cell) => cell.querySelector(".visually-hidden") ? "" : cell.textContent.trim());
+            table.classList.add("cards");
+            for (const cell of table.querySelectorAll("tbody tr > *")) {
+                const isTitle = cell.cellIndex === 0 && cell.matches("th, :has(a, strong)");
+                if (!isTitle && headings[cell.cellIndex]) cell.dataset.label = headings[cell.cellIndex];
+                cell.toggleAttribute("data-empty", !cell.textContent.trim() && !cell.querySelector("input, select, span"));
+            }
+        }
+    }
+
     function isInUse(region) {
         const selection = getSelection();
         return region.matches(":hover, :focus-within")
@@ -101,6 +114,7 @@
                 const fresh = page.getElementById(region.id);
                 if (fresh && (region.dataset.live === "always" || !isInUse(region))) region.replaceWith(fresh);
             }
+            labelCells();
             this.indicate("Live", "green");
             if (getStatus() !== previousStatus) announce(getStatus());
             if (!document.querySelector("[data-live]")) {
@@ -126,6 +140,7 @@
                     if (fresh) region?.replaceWith(fresh);
                     else region?.replaceChildren("The preview could not be updated.");
                 }
+                labelCells();
             }, PREVIEW_DELAY_MS);
         });
     }
@@ -162,6 +177,7 @@
     // A page restored from the back/forward cache may be submitted again.
     window.addEventListener("pageshow", () => document.querySelectorAll("[data-sent]").forEach((each) => delete each.dataset.sent));
 
+    labelCells();
     document.querySelector(".error-summary")?.focus();
     document.querySelectorAll("form[data-preview]").forEach(enablePreview);
     document.querySelectorAll("[data-load]").forEach(loadText);

@@ -24,8 +24,15 @@ from tests.support.factories import ExportFactory, UserFactory
 pytestmark = [pytest.mark.exhaustive, pytest.mark.django_db(transaction=True, databases=ALIASES)]
 
 SCREENSHOTS = PROJECT / "test-artifacts" / "screens"
-WIDTHS = (1280, 320)
+WIDTHS = (1280, 390, 320)
 A4_CONTENT_WIDTH = 680
+FIND_SCROLLING_LISTS = """
+[...document.querySelectorAll("main table:not(.waterfall)")]
+    .filter((table) => table.querySelector("tbody tr"))
+    .filter((table) => getComputedStyle(table.querySelector("tbody tr")).display === "table-row"
+        || table.scrollWidth > table.parentElement.clientWidth)
+    .map((table) => table.rows[0].innerText)
+"""
 SHARDS = 6
 MAIN_PAGES = (
     "index",
@@ -36,6 +43,7 @@ MAIN_PAGES = (
     "receipt: Completed",
     "destination change",
     "audit_log",
+    "all of hold",
 )
 
 
@@ -63,6 +71,11 @@ def get_overflow(tab: BrowserTab) -> int:
     return int(tab.page.evaluate("document.documentElement.scrollWidth - document.documentElement.clientWidth"))
 
 
+def find_scrolling_lists(tab: BrowserTab) -> list[str]:
+    """Return the headings of the tables that are not shown as cards, or are wider than their card."""
+    return list(tab.page.evaluate(FIND_SCROLLING_LISTS))
+
+
 def test_main_pages_pass_accessibility_checks_on_a_phone(
     open_tab: Callable[..., BrowserTab], owner: User, urls: dict[str, str]
 ) -> None:
@@ -72,7 +85,21 @@ def test_main_pages_pass_accessibility_checks_on_a_phone(
         tab.open(urls[name])
         for scheme in SCHEMES:
             tab.check_accessibility(name, scheme)
-        assert get_overflow(tab) == 0, name
+        assert (get_overflow(tab), find_scrolling_lists(tab)) == (0, []), name
+
+
+@pytest.mark.exhaustive
+def test_every_list_becomes_cards_on_a_phone(
+    open_tab: Callable[..., BrowserTab], owner: User, urls: dict[str, str]
+) -> None:
+    tab = open_tab(owner, viewport={"width": 390, "height": 800})
+    tab.open(reverse("admin:fields")).locator("main").get_by_role("button", name=PageData.TENANT_NAME).click()
+    with_tables = {name: url for name, url in urls.items() if "<table" in tab.context.request.get(url).text()}
+    del with_tables["API docs"]  # reference tables, with their own layout
+
+    for name, url in with_tables.items():
+        tab.open(url)
+        assert (get_overflow(tab), find_scrolling_lists(tab)) == (0, []), name
 
 
 @pytest.mark.soak

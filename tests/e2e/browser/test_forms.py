@@ -28,7 +28,6 @@ def test_user_can_subscribe_to_notifications_and_unsubscribe(
     )
     page = vera.open("/admin/exports/subscription/")
     page.get_by_role("link", name="Add a notification").click()
-    page.get_by_label("Tenant").select_option(str(tenant.id))
     page.get_by_role("combobox", name="Partner").select_option(str(destination.id))
     page.get_by_label("Delivered", exact=True).check()
     vera.check_accessibility("subscribe")

@@ -3,27 +3,33 @@
 import re
 from collections.abc import Callable, Mapping
 from dataclasses import replace
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from html import unescape
 from typing import Any
 
 import pytest
 from django.db import connections
+from django.db.models import F
 from django.test.utils import CaptureQueriesContext
+from django.utils import timezone
 from django.utils.html import strip_tags
 
+from exports.actions import run_schedules
 from exports.delivery import evidence as seen
-from exports.models import Destination, ExportJob
+from exports.models import ContactField, Destination, ExportJob, Hold
 from exports.queries.evidence_text import failure_detail
 from exports.queries.history import load_histories
-from exports.queue import policy
+from exports.queue import holds, policy
 from exports.states import FailureReason, HoldCause, Status
 from tests.support import transitions
+from tests.support.console.pages import sign_in_as, sign_in_with_all_roles
 from tests.support.constants import ALIASES, SHA256
-from tests.support.factories import DestinationFactory, ExportFactory, HoldFactory
+from tests.support.factories import DestinationFactory, ExportFactory, HoldFactory, Recipient, ScheduleFactory
+from tests.support.privacy import deliver
 from tests.support.queries import reload
 from tests.support.recovery import recover
-from tests.support.roles import RoleClient
+from tests.support.roles import RoleClient, run_as
+from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -46,7 +52,9 @@ def state(web_client: RoleClient, job: ExportJob) -> str:
 def titles(web_client: RoleClient, job: ExportJob) -> list[str]:
     """Return the titles of the entries in an export's timeline, oldest first."""
     timeline = page(web_client, job).split('id="timeline"')[1]
-    return [unescape(each) for each in re.findall(r"<div><p>(.*?)(?: <span.*?)?</p>", timeline)][::-1]
+    return [" ".join(unescape(strip_tags(each)).split()) for each in re.findall(r"(?s)<div><p>(.*?)</p>", timeline)][
+        ::-1
+    ]
 
 
 def _held(destination: Destination) -> ExportJob:
@@ -194,13 +202,75 @@ def test_timeline_lists_events_in_order(viewer: RoleClient, approved_destination
     transitions.cancel(export)
 
     assert titles(viewer, export) == [
-        "Created",
-        f"Partner changed from the old one to {other_destination.name}",
+        "Created by crm (API client)",
+        f"Partner changed from the old one to {other_destination.name} by ann",
         "Attempt 1 started",
         "Delivery authorized",
-        f"The upload is complete. Publishing {export.expected_file_name!s}.",
-        "Cancellation request: Too late to stop; it had been released for sending",
+        f"Uploaded {export.expected_file_bytes} bytes",
+        "ann tried to cancel Too late",
     ]
+
+
+def test_timeline_of_a_delivery_has_one_line_per_fact(recipient: Recipient, local_worker: LocalWorker) -> None:
+    job = deliver(recipient, local_worker)
+    size = (recipient.inbox / str(job.expected_file_name)).stat().st_size
+    shown = f"{size / 1024:.1f}".removesuffix(".0") + " KB" if size >= 1024 else f"{size} bytes"
+
+    assert titles(sign_in_as("Export viewers", job.tenant), job) == [
+        "Created by crm (API client)",
+        "Attempt 1 started",
+        "Delivery authorized",
+        f"Uploaded {shown}",
+        f"Delivered {job.expected_file_name} ({shown}) and verified its size",
+    ]
+
+
+def test_timeline_shows_the_cancellation_window_as_one_wait(
+    viewer: RoleClient, approved_destination: Destination
+) -> None:
+    job = ExportFactory.create(destination=approved_destination)
+    hold = HoldFactory.create(tenant=job.tenant, job_id=job.id, cause=HoldCause.DELAYED, until=timezone.now())
+    Hold.objects.filter(id=hold.id).update(created_at=F("until") - timedelta(seconds=60))
+    run_as("worker", holds.run_once)
+
+    assert titles(viewer, job) == ["Created by crm (API client)", "Waited 60 s for a cancellation"]
+
+
+def test_timeline_links_to_the_schedule_by_name(viewer: RoleClient, approved_destination: Destination) -> None:
+    schedule = ScheduleFactory.create(destination=approved_destination, name="Weekly mailing")
+    run_as("api", run_schedules.run)
+    job = ExportJob.objects.get()
+
+    assert titles(viewer, job) == ["Created by schedule Weekly mailing"]
+    assert f"/admin/exports/schedule/{schedule.id}/change/" in page(viewer, job)
+
+
+def test_missing_field_offers_to_edit_the_contract_until_it_exists(
+    recipient: Recipient, local_worker: LocalWorker
+) -> None:
+    fields = ContactField.objects.filter(tenant=recipient.tenant)
+    fields.filter(key="email").update(key="mail")
+    job = ExportFactory.create(destination=recipient.destination)
+    local_worker.run(job)
+    user = sign_in_with_all_roles(recipient.tenant)
+
+    def list_offers() -> list[set[str]]:
+        pages = (user.get(path).content.decode() for path in (f"{LIST}{job.id}/change/", LIST, "/admin/attention/"))
+        return [set(re.findall(r">\s*(Edit contract|Replace|Run again)\s*</a>", each)) for each in pages]
+
+    assert "Contacts have no field email" in state(user, job)
+    assert list_offers() == [{"Edit contract"}] * 3
+    fields.filter(key="mail").update(key="email")
+    assert list_offers() == [{"Replace"}] * 3
+
+
+def test_replacement_that_found_the_file_offers_to_reconcile_the_original(approved_destination: Destination) -> None:
+    original = ExportFactory.create(destination=approved_destination, unknown=True)
+    job = ExportFactory.create(original=original, failed=True, failure_reason=FailureReason.ORIGINAL_DELIVERED)
+
+    shown = page(sign_in_as("Reconciliation staff", job.tenant), job)
+
+    assert f'href="{LIST}{original.id}/reconcile/">Reconcile the original</a>' in shown
 
 
 def test_export_page_keeps_technical_details_in_a_separate_section(

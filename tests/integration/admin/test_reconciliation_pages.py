@@ -101,9 +101,8 @@ def test_reconciliation_is_recorded_once_with_user_and_reason(
     assert event.observed_by == "user:rita"
     assert event.detail == "Completed: ticket 7; the partner found the file"
     assert (event.outcome, event.evidence_conclusion, event.justification) == ("Completed", "Completed", None)
-    assert "the partner found the file [The evidence proves Completed.]" in text_of(second)
     assert "Only an unknown outcome can be reconciled." in text_of(second)
-    assert "rita now: Delivered. ticket 7" in text_of(second)
+    assert "Marked as delivered by rita: “the partner found the file” (reference: ticket 7), now." in text_of(second)
     assert "Delivered. rita confirmed it: ticket 7." in text_of(staff.get(get_url(job, "change")))
 
 
@@ -112,8 +111,6 @@ def test_evidence_references_are_not_truncated_at_semicolons(
 ) -> None:
     job = create_proven_export(approved_destination)
     reference = "ticket 7; mail: Ann to Bob"
-    reconciled = f"{reference}; the partner found the file [The evidence proves Completed.]"
-    corrected = "ticket 9; ticket 10; the partner never had it"
 
     submit_form(staff, get_url(job), **ARRIVED | {"evidence_ref": reference})
     assert f"rita confirmed it: {reference}." in text_of(staff.get(get_url(job, "change")))
@@ -123,9 +120,12 @@ def test_evidence_references_are_not_truncated_at_semicolons(
     administrator = signed_in(UserFactory.create(tenants=[job.tenant], role="Export administrators"))
     for url in (get_url(job, "change"), get_url(job, "receipt"), "/admin/audit-log/"):
         shown = text_of(administrator.get(url))
-        assert f"Delivered. {reconciled}" in shown, url
-        assert f"Delivered → Failed. {corrected}" in shown, url
-    details = [f"Completed: {reconciled}", f"Completed to Failed: {corrected}"]
+        assert f": “the partner found the file” (reference: {reference})" in shown, url
+        assert ": “the partner never had it” (reference: ticket 9; ticket 10)" in shown, url
+    details = [
+        f"Completed: {reference}; the partner found the file (The evidence proves Completed.)",
+        "Completed to Failed: ticket 9; ticket 10; the partner never had it",
+    ]
     receipt = staff.get(get_url(job, "receipt"), {"format": "json"}).json()
     assert [each["description"] for each in receipt["decisions"]] == details
     api_client = ApiTestClientFactory.create(tenants=[job.tenant], scopes=["view"])
@@ -187,7 +187,9 @@ def test_pages_show_the_old_and_new_status_of_a_corrected_export(
     owner = signed_in(UserFactory.create(is_superuser=True))
 
     for path in (get_url(job, "change"), get_url(job, "receipt"), "/admin/audit-log/"):
-        assert "Delivered → Failed. ticket 9; the partner never had it" in text_of(owner.get(path)), path
+        assert re.search(
+            r"Corrected to failed.*: “the partner never had it” \(reference: ticket 9", text_of(owner.get(path))
+        ), path
 
 
 @pytest.mark.representative

@@ -261,11 +261,24 @@ def test_viewing_contacts_is_audited_without_their_values(
     assert "Germany → DE" in page
     assert "soon Invalid" in page
     assert list(AuditEntry.objects.filter(tenant=tenant).order_by("id").values_list("actor", "action", "detail")) == [
-        ("user:ann", "Listed contacts", f"Contact numbers: [{contact.id}]"),
-        ("user:ann", "Searched contacts", f"Contact numbers: [{contact.id}]"),
+        ("user:ann", "Listed contacts", f"Contact numbers: {contact.id}"),
+        ("user:ann", "Searched contacts", f"Contact numbers: {contact.id}"),
         ("user:ann", "Viewed contact", f"Contact number: {contact.id}"),
         (f"client:{crm.name}", "Viewed contact", f"Contact number: {contact.id}"),
     ]
+
+
+def test_contacts_are_titled_by_name_and_counted(manager: RoleClient, tenant: Tenant) -> None:
+    named = ContactFactory.create(tenant=tenant, external_id="C-1", given_name="Ada", family_name="Marsh")
+    assert "Contacts 1 in total" in text_of(manager.get("/admin/contacts/"))
+    nameless = ContactFactory.create(tenant=tenant, external_id="C-2")
+
+    listed = manager.get("/admin/contacts/")
+
+    assert "Contacts 2 in total" in text_of(listed)
+    for contact, title in ((named, "Ada Marsh"), (nameless, "C-2")):
+        assert f'/{contact.id}/">{title}</a>' in listed.content.decode()
+        assert f"<h1>{title}</h1>" in manager.get(f"/admin/contacts/{contact.id}/").content.decode()
     assert "zoe" not in str(list(AuditEntry.objects.values()))
     assert "zoe" not in str([vars(each) for each in caplog.records])
 

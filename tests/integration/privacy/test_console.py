@@ -9,6 +9,7 @@ from django.contrib.auth.models import Permission
 from config.dev.partner import PartnerAccount
 from exports.models import AuditEntry, Contact
 from tests.support.console.pages import signed_in, text_of
+from tests.support.contacts import delete
 from tests.support.factories import (
     ContactFactory,
     ContractFactory,
@@ -52,7 +53,7 @@ def test_privacy_search_page_shows_disclosures_and_offers_a_download(
     assert (line["Recipient"], line["Delivery"]) == (recipient.destination.name, "Delivered")
     assert line["Data"].startswith("external_id, email")
     assert [each.detail for each in AuditEntry.objects.filter(action__contains="disclosure")] == [
-        f"Contact numbers: [{number}]"
+        f"Contact numbers: {number}"
     ] * 2
     assert "No contact matches" in text_of(officer.post(SEARCH, {"email": "nobody@example.org"}))
     assert "Enter a valid email address" in text_of(officer.post(SEARCH, {"email": "n/a"}))
@@ -71,6 +72,24 @@ def test_name_with_a_title_or_an_initial_finds_the_person(recipient: Recipient, 
     assert "Peter" not in page
     exact = text_of(officer.post(SEARCH, {"name": "Margaret Thornton"}))
     assert not any(text in exact for text in ("Peter", "whole name"))
+
+
+def test_match_is_compared_with_a_contact_that_a_merge_deleted(recipient: Recipient, officer: RoleClient) -> None:
+    tenant = recipient.tenant
+    ada = {"given_name": "Ada", "family_name": "Marsh", "email": "ada@example.org", "phone": "+44 20 7946 0958"}
+    merged = ContactFactory.create(tenant=tenant, external_id="old", **ada)
+    objection = suppress(tenant, email=ada["email"])
+    ContactFactory.create(tenant=tenant, external_id="new", **ada | {"family_name": "Okafor"})
+    delete(tenant, "old")
+    process_requests()
+
+    page = text_of(officer.get(f"{LIST}{objection.id}/"))
+
+    assert (
+        f"Same email address as entered Same phone number as deleted contact {merged.id} Different name"
+        in page.partition("Ada Okafor")[2]
+    )
+    assert "Marsh" not in page
 
 
 def test_errors_are_shown_once(recipient: Recipient, officer: RoleClient) -> None:

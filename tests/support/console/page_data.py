@@ -43,13 +43,15 @@ class PageData:
         self.destination = DestinationFactory.create(tenant=self.tenant, name="a partner")
         self.api_client = ApiTestClientFactory.create(tenants=[self.tenant])
 
-    def grow(self, count: int) -> None:
+    def grow(self, count: int, *, adds_tenants: bool = True) -> None:
         """Add test data so that the console's pages have more rows to show.
 
         Add `count` partners and `count` batches of exports in various statuses. Then add history events to the
         newest `Completed`, `Failed` and `OutcomeUnknown` exports.
         """
         for number in range(count):
+            if adds_tenants:
+                TenantFactory.create()
             self._add_partner()
             self._add_exports(number)
         newest = [ExportJob.objects.filter(status=status).order_by("-created_at").first() for status in Status]
@@ -69,7 +71,6 @@ class PageData:
         ApiTestClientFactory.create(tenants=[self.tenant])
         issue_token(self.api_client.client)
         UserFactory.create(tenants=[self.tenant])
-        TenantFactory.create()
         ScheduleFactory.create(destination=self.destination)
         run_as("api", run_schedules.run)
         ContactFactory.create(tenant=self.tenant, external_id=uuid.uuid4().hex)
