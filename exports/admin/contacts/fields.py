@@ -108,7 +108,7 @@ class FieldFormView(ConsoleFormView):
             form = ExistingFieldForm(**self.get_form_kwargs())
             for name in ("key", "type"):
                 form.fields[name].disabled = True
-                form.fields[name].help_text = "Fixed, because a contract uses this field."
+            form.fields["type"].help_text = "The key and type are fixed, because a contract uses this field."
             return form
         form = ConvertibleFieldForm(**self.get_form_kwargs())
         form.fields["type"].help_text = "A new type parses all values again with the formats below, after a preview."

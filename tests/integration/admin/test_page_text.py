@@ -16,10 +16,13 @@ from tests.support.factories import UserFactory
 MAX_BUTTONS = 3
 MIN_SENTENCE_WORDS = 3
 EXEMPT = {
-    "tenant": {"tenant add", "tenant_new"},
+    "tenant": {"tenant_new"},
+    # The organization's own pages, and the receipt, which outsiders read.
     "tenant's name": {"all of tenant", "tenant change", "tenant edit", "receipt: Completed"},
+    # These offer the formats and markers of files.
+    "date format": {"destination contract_selection", "import_mapping"},
+    "brackets": {"import_mapping"},
 }
-"""Only the organization's own pages, and the receipt for outsiders, name the only tenant."""
 
 
 def remove(html: str, *tags: str) -> str:
@@ -44,10 +47,13 @@ def find_repeated_sentences(html: str) -> list[str]:
 
 
 def find_excess_buttons(html: str) -> list[str]:
-    """The buttons of a table's rows and of the bar that a selection opens belong to those rows."""
+    """Count the visible buttons, except for tabs, filters and those that act on the rows of a table."""
     main = remove(html.partition("<main")[2].partition('class="card bulk-actions"')[0], "table", "noscript")
+    main = re.sub(r"</summary>.*?</details>", "", main, flags=re.DOTALL)
     main = re.sub(r'<(nav class="tabs"|form [^>]*role="search").*?</(nav|form)>', "", main, flags=re.DOTALL)
-    buttons = re.findall(r'<(?:button(?![^>]*class="link)|(?:a|summary) [^>]*class="button)[^>]*>([^<]*)', main)
+    buttons = re.findall(
+        r'<(?:button(?![^>]*(?:class="link| hidden))|(?:a|summary) [^>]*class="button)[^>]*>([^<]*)', main
+    )
     return buttons if len(buttons) > MAX_BUTTONS else []
 
 

@@ -82,7 +82,7 @@ def test_reconciliation_page_shows_and_explains_the_evidence(
     missing, _, neither = rest.partition(" Inconclusive ")
     assert f"The server did not confirm {job.expected_file_name}. It is there" in arrived
     assert f"Checked the server: {job.expected_file_name} is not there." in missing
-    assert "The upload is complete." in neither
+    assert "under a temporary name." in neither
     assert "The records prove that it arrived." in shown
     assert f'<a href="{get_url(waiting, "change")}">replacement</a> is waiting.' in page.content.decode()
     assert "Nothing is resent automatically." in shown

@@ -266,6 +266,8 @@ def test_viewing_contacts_is_audited_without_their_values(
         ("user:ann", "Viewed contact", f"Contact number: {contact.id}"),
         (f"client:{crm.name}", "Viewed contact", f"Contact number: {contact.id}"),
     ]
+    assert "zoe" not in str(list(AuditEntry.objects.values()))
+    assert "zoe" not in str([vars(each) for each in caplog.records])
 
 
 def test_contacts_are_titled_by_name_and_counted(manager: RoleClient, tenant: Tenant) -> None:
@@ -279,8 +281,6 @@ def test_contacts_are_titled_by_name_and_counted(manager: RoleClient, tenant: Te
     for contact, title in ((named, "Ada Marsh"), (nameless, "C-2")):
         assert f'/{contact.id}/">{title}</a>' in listed.content.decode()
         assert f"<h1>{title}</h1>" in manager.get(f"/admin/contacts/{contact.id}/").content.decode()
-    assert "zoe" not in str(list(AuditEntry.objects.values()))
-    assert "zoe" not in str([vars(each) for each in caplog.records])
 
 
 def test_contact_pages_reject_unauthorized_users(manager: RoleClient) -> None:
