@@ -54,11 +54,9 @@ def describe_contacts(tenant_id: UUID, contacts: Iterable[Contact]) -> list[Cont
 
 def describe_matches(tenant_id: UUID, matches: list[Match]) -> list[ContactRow]:
     rows = describe_contacts(tenant_id, (each.contact for each in matches))
+    rows = [replace(row, state=match.state) for row, match in zip(rows, matches, strict=True)]
     sources = {ENTERED: "entered"} | {row.contact.id_hash: _name_source(row) for row in rows}
-    return [
-        replace(row, state=match.state, reasons=list(_explain(match, sources)))
-        for row, match in zip(rows, matches, strict=True)
-    ]
+    return [replace(row, reasons=list(_explain(match, sources))) for row, match in zip(rows, matches, strict=True)]
 
 
 def preselect(matches: list[Match]) -> list[int]:
@@ -98,6 +96,5 @@ def _list_kinds(kinds: Iterable[IdentifierKind]) -> str:
 
 
 def _name_source(row: ContactRow) -> str:
-    if row.contact.deleted_at:
-        return f"deleted contact {row.contact.id}"
-    return f"{row.name} (ID {row.contact})" if row.name else f"contact {row.contact}"
+    contact = f"deleted contact {row.contact.id}" if row.contact.deleted_at else f"contact {row.contact}"
+    return f"{contact} (confirmed)" if row.state is LinkState.CONFIRMED else contact

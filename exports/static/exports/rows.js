@@ -29,8 +29,9 @@
         if (text !== control) text.value = "";
         const select = Object.assign(document.createElement("select"), { id: text.id, name: text.name, textInput: text });
         select.offered = String(choices);
-        const others = choices.filter((choice) => choice.toLowerCase() !== text.value.toLowerCase());
-        select.append(...[text.value, ...others].filter(Boolean).map((choice) => new Option(choice)));
+        const chosen = choices.find((choice) => choice.toLowerCase() === text.value.toLowerCase()) ?? text.value;
+        const offered = [...new Set([...choices, chosen])].filter(Boolean);
+        select.append(...offered.map((choice) => new Option(choice, choice, false, choice === chosen)));
         control.replaceWith(select);
         return select;
     }

@@ -162,7 +162,8 @@ def test_evidence_of_a_normal_delivery_is_classified_as_routine() -> None:
 
 def test_attention_list_uses_constant_number_of_queries(staff: RoleClient, approved_destination: Destination) -> None:
     counts = []
-    staff.get(ATTENTION)
+    ExportFactory.create(destination=approved_destination, failed=True)
+    staff.get(ATTENTION)  # fills the cache of contracts
     for more in (1, 4):
         for _ in range(more):
             ExportFactory.create(destination=approved_destination, publish_timed_out=True)

@@ -193,7 +193,8 @@ def test_overview_explains_that_the_user_has_no_role(destination: Destination) -
 
 def test_overview_uses_constant_number_of_queries(viewer: RoleClient, approved_destination: Destination) -> None:
     counts = []
-    viewer.get("/admin/")
+    ExportFactory.create(destination=approved_destination, failed=True)
+    viewer.get("/admin/")  # fills the cache of contracts
     for more in (1, 4):
         for _ in range(more):
             other_destination = DestinationFactory.create(tenant=approved_destination.tenant)

@@ -97,7 +97,7 @@ def test_scheduled_runs_are_listed_with_their_exports(operator: RoleClient, dest
     assert f"{last:%-d %b %Y} 00:00 UTC Missed: not started within the maximum delay" in text_of(page)
     assert f"/admin/exports/exportjob/{job.id}/change/" in page.content.decode()
     assert str(job.id) in operator.get(f"/admin/exports/exportjob/?created_by={schedule.actor}").content.decode()
-    assert "· a schedule" in text_of(operator.get(f"/admin/exports/exportjob/{job.id}/change/"))
+    assert "Created by a schedule" in text_of(operator.get(f"/admin/exports/exportjob/{job.id}/change/"))
 
 
 def test_editing_a_schedule_requires_a_tenant_administrator(

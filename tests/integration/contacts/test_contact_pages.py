@@ -222,7 +222,7 @@ def test_upload_is_rejected_if_the_file_has_no_header_row(manager: RoleClient) -
 
 def test_contact_search_finds_matches_only_within_the_tenant(manager: RoleClient, tenant: Tenant) -> None:
     def search(text: str) -> list[int]:
-        return [contact.id for contact, _ in manager.post("/admin/contacts/", {"q": text}).context["rows"]]
+        return [contact.id for contact, *_ in manager.post("/admin/contacts/", {"q": text}).context["rows"]]
 
     values = {"given_name": "Zoë", "family_name": "Müller-Weiß", "phone": "+49301234567", "email": "o'b@müller.de"}
     ContactFactory.create(external_id="C-1", **values)

@@ -86,7 +86,7 @@ def test_match_is_compared_with_a_contact_that_a_merge_deleted(recipient: Recipi
     page = text_of(officer.get(f"{LIST}{objection.id}/"))
 
     assert (
-        f"Same email address as entered Same phone number as deleted contact {merged.id} Different name"
+        f"Same email address as entered Same phone number as deleted contact {merged.id} (confirmed) Different name"
         in page.partition("Ada Okafor")[2]
     )
     assert "Marsh" not in page
