@@ -9,12 +9,12 @@ from typing import Final
 
 from django.http import HttpRequest
 
-from exports.contracts.contract import Contract
+from exports.contracts.selection import SelectionTerms
 
 WITHHELD: Final = "Counting needs the permission to view contacts"
 
 
-def may_count(request: HttpRequest, contract: Contract, approved: Contract | None) -> bool:
+def may_count(request: HttpRequest, contract: SelectionTerms, approved: SelectionTerms | None) -> bool:
     """Return whether the user may view contacts, or the contract has the same conditions as the approved one."""
     return request.user.has_perm("exports.view_contact") or (
         approved is not None and contract.filters == approved.filters

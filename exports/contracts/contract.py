@@ -20,8 +20,31 @@ from exports.contracts.selection import SelectionTerms
 from exports.states import TransportKind
 
 
-class Contract(DeliveryTerms, FileTerms, SelectionTerms):
-    """A partner's complete contract. This model adds the validation rules that involve more than one group of terms."""
+class ContentTerms(FileTerms, SelectionTerms):
+    """The part of a contract that decides a file's name and bytes. Building or previewing a file needs no more."""
+
+    def find_conflicts(self) -> Iterator[tuple[str, str]]:
+        yield from super().find_conflicts()
+        written = "".join(
+            column.value + column.separator + (column.title if self.header else "") for column in self.columns
+        )
+        if missing := checks.find_missing_character(written, self.encoding):
+            yield "columns", f"{self.encoding} has no {missing}. Choose another encoding or header."
+        titles = "".join(column.title for column in self.columns)
+        if self.unquoted_header and {self.delimiter.value, '"'} & set(titles):
+            yield "unquoted_header", "A header that contains the delimiter or a quotation mark must be quoted."
+
+    def final_name(self, delivery_key: str, file_time: datetime | None = None, number: int = 1) -> str:
+        """Return the file name generated from the contract's pattern.
+
+        Omit `file_time` and `number` to get an example name for the current time.
+        """
+        local_time = (file_time or datetime.now(UTC)).astimezone(ZoneInfo(self.time_zone))
+        return name_patterns.format_name(self.file_name, delivery_key, local_time, number)
+
+
+class Contract(DeliveryTerms, ContentTerms):
+    """A partner's complete contract."""
 
     connection: Annotated[SerializeAsAny[ConnectionTerms], BeforeValidator(parse_connection)]
     """How files reach the partner: the terms of the transport that `connection.kind` names."""
@@ -51,14 +74,6 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms):
     def find_conflicts(self) -> Iterator[tuple[str, str]]:
         yield from super().find_conflicts()
         yield from self.connection.find_contract_conflicts(self)
-        written = "".join(
-            column.value + column.separator + (column.title if self.header else "") for column in self.columns
-        )
-        if missing := checks.find_missing_character(written, self.encoding):
-            yield "columns", f"{self.encoding} has no {missing}. Choose another encoding or header."
-        titles = "".join(column.title for column in self.columns)
-        if self.unquoted_header and {self.delimiter.value, '"'} & set(titles):
-            yield "unquoted_header", "A header that contains the delimiter or a quotation mark must be quoted."
 
     @property
     def proof(self) -> ProofTerms:
@@ -74,14 +89,6 @@ class Contract(DeliveryTerms, FileTerms, SelectionTerms):
     def concurrency_limit(self) -> int:
         """How many exports may be Running or Delivering at once."""
         return 1 if self.is_sequential else self.max_running
-
-    def final_name(self, delivery_key: str, file_time: datetime | None = None, number: int = 1) -> str:
-        """Return the file name generated from the contract's pattern.
-
-        Omit `file_time` and `number` to get an example name for the current time.
-        """
-        local_time = (file_time or datetime.now(UTC)).astimezone(ZoneInfo(self.time_zone))
-        return name_patterns.format_name(self.file_name, delivery_key, local_time, number)
 
 
 def flatten(terms: Mapping[str, Any]) -> dict[str, Any]:

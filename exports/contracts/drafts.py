@@ -16,7 +16,7 @@ from pydantic_core import to_jsonable_python
 
 from exports.contracts.base import Terms
 from exports.contracts.connection import get_terms_class
-from exports.contracts.contract import Contract, flatten, get_term, list_groups, list_problems
+from exports.contracts.contract import ContentTerms, Contract, flatten, get_term, list_groups, list_problems
 from exports.contracts.file_format import FileTerms
 from exports.contracts.selection import SelectionTerms
 from exports.contracts.versions import Versions
@@ -102,13 +102,9 @@ def find_problems(terms: Mapping[str, Any]) -> list[tuple[str, str]]:
     return _validate([partial(_parse, group) for group in groups], terms) or _validate([Contract.from_flat], terms)
 
 
-def make_preview_contract(terms: Mapping[str, Any]) -> Contract:
-    """Build a partial contract for previewing an export file.
-
-    Use only the `SelectionTerms` and `FileTerms` values in `terms`. Raise ValidationError if any of these
-    values is invalid.
-    """
-    return Contract.model_construct(**dict(_parse(SelectionTerms, terms)), **dict(_parse(FileTerms, terms)))
+def make_preview_contract(terms: Mapping[str, Any]) -> ContentTerms:
+    """Return the terms for previewing a draft's file, even if they conflict. Raise ValidationError for a bad value."""
+    return ContentTerms.model_construct(**dict(_parse(SelectionTerms, terms)), **dict(_parse(FileTerms, terms)))
 
 
 def _parse(group: type[Terms], terms: Mapping[str, Any]) -> Terms:

@@ -28,7 +28,7 @@ from exports.compat.driver_connection import open_driver_connection
 from exports.conf import get_settings
 from exports.contacts.conditions import Entry, OneRowPer, find_list_conditions
 from exports.contracts.checks import describe_character
-from exports.contracts.contract import Contract
+from exports.contracts.contract import ContentTerms
 from exports.contracts.file_format import LineEnd
 from exports.errors import BuildInterruptedError, BuildStoppedError, ExportBuildError, ExportError
 from exports.files import deltas
@@ -102,7 +102,7 @@ def build(
     job_id: UUID,
     attempt_id: UUID,
     tenant_id: UUID,
-    contract: Contract,
+    contract: ContentTerms,
     stop: StopSignal,
     *,
     contract_id: UUID | None = None,
@@ -193,7 +193,7 @@ class _HashedFile:
 
 @lru_cache(maxsize=1_024)
 def _get_cached_queries(
-    tenant_id: UUID, contract: Contract, _contract_id: UUID, _today: date, _labels: Hashable
+    tenant_id: UUID, contract: ContentTerms, _contract_id: UUID, _today: date, _labels: Hashable
 ) -> sql.SQL:
     """Return the cached result of `_compose_full_queries()` for a contract version.
 
@@ -267,7 +267,7 @@ class _CopyReader:
         statistics: The JSON objects from all result columns named `statistics`, merged into one dictionary.
     """
 
-    def __init__(self, contract: Contract, name: str, day: date, stop: StopSignal) -> None:
+    def __init__(self, contract: ContentTerms, name: str, day: date, stop: StopSignal) -> None:
         self.rows = 0
         self.contacts = ContactSet()
         self.statistics: dict[str, Any] = {}
@@ -374,7 +374,7 @@ class _QueryError(Exception):
         super().__init__(self.sqlstate)
 
 
-def _translate_error(error: Exception, contract: Contract, row: int) -> ExportError:
+def _translate_error(error: Exception, contract: ContentTerms, row: int) -> ExportError:
     """Convert an exception to a build error. The original message is dropped, because it may contain contact data."""
     if isinstance(error, _QueryError) and error.sqlstate == _UNTRANSLATABLE_CHARACTER:
         character = _find_character(error.message)

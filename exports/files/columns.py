@@ -10,7 +10,7 @@ from psycopg import sql
 
 from exports.contacts.field_types import TYPES
 from exports.contacts.fields import EXTERNAL_ID, normalized_sql, original_sql
-from exports.contracts.contract import Contract
+from exports.contracts.contract import ContentTerms
 from exports.contracts.file_format import LineBreaks
 from exports.contracts.selection import Column
 from exports.errors import SelectionError
@@ -70,7 +70,7 @@ def get_column_fields(column: Column, fields: Fields) -> list[ContactField]:
     return found
 
 
-def compose_cell(column: Column, fields: Fields, contract: Contract) -> sql.Composed:
+def compose_cell(column: Column, fields: Fields, contract: ContentTerms) -> sql.Composed:
     """Return the SQL expression that produces the text of one cell in the export file, before CSV quoting.
 
     The expression reads `external_id`, `originals` and `normalized` from the table alias `contact`.
@@ -92,7 +92,7 @@ def compose_cell(column: Column, fields: Fields, contract: Contract) -> sql.Comp
     return _finish_cell(value, contract)
 
 
-def count_cut_cells(fields: Fields, contract: Contract) -> sql.Composed | None:
+def count_cut_cells(fields: Fields, contract: ContentTerms) -> sql.Composed | None:
     """Return an aggregate over `contact` that counts the cut values as a JSON object by header.
 
     Return None if no column has a maximum length.
@@ -117,7 +117,7 @@ def compose_counts(counts: Mapping[str, sql.Composable]) -> sql.Composed:
     return sql.SQL("jsonb_strip_nulls(jsonb_build_object(){})").format(sql.Composed(pairs))
 
 
-def _compose_text(column: Column, fields: Fields, contract: Contract) -> sql.Composable:
+def _compose_text(column: Column, fields: Fields, contract: ContentTerms) -> sql.Composable:
     """Return a cell's full text, which is NULL or empty if there is no value."""
     field, *joined = get_column_fields(column, fields)
     value: sql.Composable
@@ -142,19 +142,19 @@ def _compose_trimmed(field: ContactField) -> sql.Composed:
     return sql.SQL("btrim({}, {})").format(original_sql(field), _BREAKS + _SPACES)
 
 
-def compose_constant(text: str, contract: Contract) -> sql.Composed:
+def compose_constant(text: str, contract: ContentTerms) -> sql.Composed:
     """Return the SQL for a cell that contains fixed text, which may be empty."""
     return _finish_cell(_escape_formula(sql.Literal(text), contract), contract)
 
 
-def _escape_formula(value: sql.Composable, contract: Contract) -> sql.Composable:
+def _escape_formula(value: sql.Composable, contract: ContentTerms) -> sql.Composable:
     if not contract.spreadsheet_safe:
         return value
     escaped = sql.SQL("CASE WHEN left({value}, 1) = ANY ({starts}) THEN '''' || {value} ELSE {value} END")
     return escaped.format(value=value, starts=list(FORMULA_STARTS))
 
 
-def _finish_cell(value: sql.Composable, contract: Contract) -> sql.Composed:
+def _finish_cell(value: sql.Composable, contract: ContentTerms) -> sql.Composed:
     # COPY writes NULL as nothing and '' as "". A single column needs the quotes, because readers skip empty lines.
     quotes_empty = contract.quotes_all or len(contract.columns) == 1
     return sql.SQL("coalesce({}, '')" if quotes_empty else "nullif({}, '')").format(value)

@@ -15,7 +15,7 @@ from subprocess import DEVNULL, PIPE, Popen
 from typing import IO, Final, cast
 
 from exports.conf import get_settings
-from exports.contracts.contract import Contract
+from exports.contracts.file_format import FileTerms
 from exports.contracts.pgp import RecipientKey, find_usable_keys
 from exports.errors import BuildInterruptedError, ExportBuildError
 
@@ -31,7 +31,7 @@ encrypt_file("/dev/stdin", "/dev/stdout", recipients=keys, signer=signer, armor=
 
 
 @contextmanager
-def encrypt(target: IO[bytes], contract: Contract) -> Iterator[IO[bytes]]:
+def encrypt(target: IO[bytes], contract: FileTerms) -> Iterator[IO[bytes]]:
     """Yield a writable stream that encrypts data with PGP and writes the result to `target`.
 
     The data is encrypted for each of the contract's PGP keys that has not expired.

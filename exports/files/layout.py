@@ -8,7 +8,7 @@ from typing import Final
 
 from psycopg import sql
 
-from exports.contracts.contract import Contract
+from exports.contracts.contract import ContentTerms
 from exports.contracts.file_format import Encoding, LineEnd
 from exports.contracts.records import render_record
 
@@ -20,7 +20,7 @@ _POSTGRES_ENCODINGS: Final = {
 }
 
 
-def compose_copy(select: sql.Composable, contract: Contract) -> sql.Composed:
+def compose_copy(select: sql.Composable, contract: ContentTerms) -> sql.Composed:
     """Return the COPY statement that streams a query's rows as CSV, with LF line endings.
 
     The contract determines the delimiter, encoding and quoting.
@@ -33,7 +33,7 @@ def compose_copy(select: sql.Composable, contract: Contract) -> sql.Composed:
     )
 
 
-def begin_file(contract: Contract, name: str, day: date, rows: int) -> bytes:
+def begin_file(contract: ContentTerms, name: str, day: date, rows: int) -> bytes:
     """Return the bytes that precede the data rows of a file.
 
     These are the byte order mark, the header record (an extra first line) and the row of column names. Each
@@ -47,14 +47,14 @@ def begin_file(contract: Contract, name: str, day: date, rows: int) -> bytes:
     return start
 
 
-def end_file(contract: Contract, name: str, day: date, rows: int) -> bytes:
+def end_file(contract: ContentTerms, name: str, day: date, rows: int) -> bytes:
     """Return the trailer record, if the contract has one."""
     if not contract.trailer_record:
         return b""
     return _encode_line(render_record(contract.trailer_record, name, day, rows), contract)
 
 
-def _render_header_row(contract: Contract) -> str:
+def _render_header_row(contract: ContentTerms) -> str:
     quoting: Final = csv.QUOTE_ALL if contract.quotes_all and not contract.unquoted_header else csv.QUOTE_MINIMAL
     line = io.StringIO()
     writer = csv.writer(line, delimiter=contract.delimiter, quoting=quoting, lineterminator="\n")
@@ -62,6 +62,6 @@ def _render_header_row(contract: Contract) -> str:
     return line.getvalue().removesuffix("\n")
 
 
-def _encode_line(text: str, contract: Contract) -> bytes:
+def _encode_line(text: str, contract: ContentTerms) -> bytes:
     end = "\r\n" if contract.line_end is LineEnd.CRLF else "\n"
     return (text + end).encode("utf-8" if contract.encoding is Encoding.UTF_8_SIG else contract.encoding)

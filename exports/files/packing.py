@@ -7,8 +7,7 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from typing import IO, Final
 
-from exports.contracts.contract import Contract
-from exports.contracts.file_format import Compression
+from exports.contracts.file_format import Compression, FileTerms
 from exports.errors import ExportBuildError
 from exports.files.encryption import encrypt
 
@@ -27,7 +26,7 @@ _PACKAGING_SUFFIXES: Final = (".pgp", ".gpg", ".asc", ".zip")
 
 
 @contextmanager
-def pack(target: IO[bytes], contract: Contract, name: str) -> Iterator[IO[bytes]]:
+def pack(target: IO[bytes], contract: FileTerms, name: str) -> Iterator[IO[bytes]]:
     """Yield a writable stream that compresses and encrypts data as the contract specifies.
 
     Args:

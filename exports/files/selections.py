@@ -15,7 +15,7 @@ from exports.contacts.conditions import Conditions, Entry, OneRowPer
 from exports.contacts.fields import get_fields
 from exports.contacts.identifiers import get_hasher
 from exports.contacts.normalization import normalize_id
-from exports.contracts.contract import Contract
+from exports.contracts.contract import ContentTerms, Contract
 from exports.errors import SelectionError
 from exports.files.conditions import compose_entry, compose_merge_key, compose_preference
 from exports.files.source import ContactQuery
@@ -99,7 +99,7 @@ def get_rule(selection: Selection) -> OneRowPer | None:
     return OneRowPer.model_validate(selection.one_row_per) if selection.one_row_per else None
 
 
-def load_query(tenant_id: UUID, contract: Contract, selection: Selection | None) -> ContactQuery:
+def load_query(tenant_id: UUID, contract: ContentTerms, selection: Selection | None) -> ContactQuery:
     """Return the query for the contacts that a contract and an optional one-off selection select."""
     if selection is None:
         return ContactQuery.load(tenant_id, contract)

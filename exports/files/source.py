@@ -15,7 +15,7 @@ from psycopg import sql
 
 from exports.contacts.conditions import POSTAL_ADDRESS, Condition, Entry, OneRowPer, find_list_conditions
 from exports.contacts.fields import get_fields, is_invalid_sql
-from exports.contracts.contract import Contract
+from exports.contracts.contract import ContentTerms
 from exports.contracts.file_format import Encoding
 from exports.files.columns import compose_cell, compose_counts, count_cut_cells
 from exports.files.conditions import (
@@ -105,7 +105,7 @@ class ContactQuery:
     """
 
     tenant_id: UUID
-    contract: Contract
+    contract: ContentTerms
     fields: Fields
     conditions: Sequence[Entry] = ()
     numbers: Sequence[int] | None = None
@@ -115,7 +115,7 @@ class ContactQuery:
     def load(
         cls,
         tenant_id: UUID,
-        contract: Contract,
+        contract: ContentTerms,
         conditions: Sequence[Entry] = (),
         numbers: Sequence[int] | None = None,
         one_row_per: OneRowPer | None = None,

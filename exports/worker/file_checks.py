@@ -3,7 +3,7 @@
 from django.db.models import Exists, OuterRef, QuerySet
 from django.utils import timezone
 
-from exports.contracts.contract import Contract
+from exports.contracts.contract import ContentTerms
 from exports.files.counts import BuildCounts
 from exports.files.safety import Check, Finding, run_checks
 from exports.files.spool import ExportFile
@@ -29,7 +29,7 @@ SELECT ({PREVIOUS_COUNTS}),
 """
 
 
-def find_unaccepted_findings(job: ExportJob, contract: Contract, file: ExportFile) -> list[Finding]:
+def find_unaccepted_findings(job: ExportJob, contract: ContentTerms, file: ExportFile) -> list[Finding]:
     """Run the safety checks on an export's file, and return the problems that no user has accepted yet.
 
     If any problems are returned, the caller must put the export on hold.

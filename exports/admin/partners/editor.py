@@ -27,7 +27,7 @@ from exports.admin.partners.forms import ConnectionForm, FileForm, SelectionStep
 from exports.admin.partners.formsets import parse_header_row
 from exports.admin.views import ConsoleFormView, ConsoleView, reject_null_characters
 from exports.contacts.fields import EXTERNAL_ID
-from exports.contracts.contract import Contract, list_problems
+from exports.contracts.contract import ContentTerms, Contract, list_problems
 from exports.contracts.drafts import Draft, find_problems, make_preview_contract
 from exports.contracts.presets import load_presets
 from exports.contracts.versions import find_contract
@@ -78,11 +78,11 @@ class EditorMixin(PartnerMixin):
             problems.append((steps["credential_id"], "Enter a password or a private key."))
         return problems
 
-    def get_query(self, contract: Contract) -> ContactQuery:
+    def get_query(self, contract: ContentTerms) -> ContactQuery:
         """Return the query for the contacts that the contract selects."""
         return ContactQuery(self.destination.tenant_id, contract, self.contact_fields)
 
-    def may_count(self, contract: Contract) -> bool:
+    def may_count(self, contract: ContentTerms) -> bool:
         return may_count(self.request, contract, find_contract(self.destination.active_contract_id))
 
     def get_title(self) -> str:

@@ -31,7 +31,7 @@ def test_every_type_stores_its_example_and_runs_its_comparisons(tenant: Tenant, 
     definition = TYPES[field_type]
     ContactFieldFactory.create(tenant=tenant, key="sample", type=field_type)
     save_contacts(tenant.id, {"1": {"sample": definition.example}})
-    value = definition.example.partition(",")[0]
+    value = normalize(field_type, definition.example.partition(",")[0])
 
     def count(operator: Operator) -> int | None:
         values = [] if operator in WITHOUT_VALUE else ["30" if operator in WITH_DAYS else value]
@@ -40,7 +40,7 @@ def test_every_type_stores_its_example_and_runs_its_comparisons(tenant: Tenant, 
 
     counts = {operator: count(operator) for operator in definition.operators}
 
-    assert normalize(field_type, definition.example)
+    assert value
     assert FORMAT_LABELS.keys() >= set(definition.formats)
     # What a number of days matches depends on today's date.
     assert {operator for operator, found in counts.items() if found} - set(WITH_DAYS) == MATCH_THEMSELVES & set(counts)
