@@ -120,8 +120,6 @@ class _Takeover(TypedDict):
 
 
 class _Run:
-    """The state of one recovery run."""
-
     def __init__(self) -> None:
         self.results: Counter[Result] = Counter()
         self._has_checked_servers = False

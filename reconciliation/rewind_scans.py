@@ -55,7 +55,6 @@ def find_due_scans() -> QuerySet[RewindScan]:
 
 
 def run_scans(destination_id: UUID) -> None:
-    """Run a destination's pending scans, and save the results."""
     due = find_due_scans().filter(destination_id=destination_id)
     while scan := claim_next(due.select_related("destination", "rewind"), started_at=ClockTimestamp()):
         names, error = _search(scan)

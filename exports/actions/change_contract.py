@@ -222,7 +222,6 @@ def _load_change(versions: Versions) -> tuple[Contract | None, Contract | None]:
 
 
 def is_tested(version: DestinationContract) -> bool:
-    """Return whether a contract version has passed a connection test."""
     tests = ConnectionTest.objects.filter(contract=version, finished_at__isnull=False)
     return tests.filter(report__problem="").exists()
 

@@ -102,7 +102,6 @@ def list_time_zones() -> frozenset[str]:
 
 
 def check_time_zone(value: str) -> str:
-    """Validate that `value` is the name of a time zone."""
     if value != "UTC" and value not in list_time_zones():
         raise ValueError("Enter a time zone such as Europe/Berlin.")
     return value

@@ -44,8 +44,6 @@ class ContentTerms(FileTerms, SelectionTerms):
 
 
 class Contract(DeliveryTerms, ContentTerms):
-    """A partner's complete contract."""
-
     connection: Annotated[SerializeAsAny[ConnectionTerms], BeforeValidator(parse_connection)]
     """How files reach the partner: the terms of the transport that `connection.kind` names."""
 

@@ -13,7 +13,6 @@ from exports.delivery.facts import Case, ExpectedFile
 
 
 def render_control_file(content: ControlContent, data: ExpectedFile) -> bytes:
-    """Return the content of a control file that accompanies the data file `data`."""
     match content:
         case ControlContent.EMPTY:
             return b""

@@ -89,7 +89,6 @@ class Case:
         return any(isinstance(record, Unreadable) for record in self.evidence)
 
     def with_evidence(self, record: Evidence) -> Self:
-        """Return a copy of this `Case` with one more delivery evidence record."""
         return replace(self, evidence=(*self.evidence, record))
 
 

@@ -90,7 +90,6 @@ class _TestRun:
         self._written: list[tuple[str, str]] = []
 
     def add_step(self, name: StepName, text: str, *, passed: bool = True) -> None:
-        """Add a step's result and duration to the report."""
         now = time.monotonic()
         step = Step(name=name, passed=passed, text=text, seconds=round(now - self._step_started_at, 3))
         self._step_started_at = now
@@ -249,7 +248,6 @@ class _TestRun:
         self.add_step(StepName.REPLACE, f"{operation} {effect}.", passed=not overwrites)
 
     def _remove(self, session: SftpSession) -> None:
-        """Remove the files that the connection test created on the partner's server."""
         if session.is_broken or not self._written:
             return
         responses = [session.remove(name, folder) for name, folder in self._written]

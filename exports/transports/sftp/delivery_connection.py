@@ -52,8 +52,6 @@ class RetryableError(Exception):
 
 
 class DeliveryAbortedError(Exception):
-    """Raised when a delivery to a partner cannot continue."""
-
     def __init__(self, reason: NotPublishedReason, text: str = "") -> None:
         self.reason: Final = reason
         self.text: Final = text

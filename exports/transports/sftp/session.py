@@ -36,8 +36,6 @@ _ACCEPTED: Final = ServerResponse(reply=Reply.ACCEPTED)
 
 @dataclass(frozen=True)
 class OpenFile:
-    """A remote file that is open for writing."""
-
     name: str
     handle: bytes
 

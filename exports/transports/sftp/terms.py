@@ -58,8 +58,6 @@ class Publishing(StrEnum):
 
 
 class ExistenceCheck(StrEnum):
-    """The method used to check whether a file exists on the partner's server."""
-
     STAT = "stat"
     LIST = "list"
     NOT_ALLOWED = "not_allowed"
@@ -97,7 +95,6 @@ class ResponseFile:
 
     @property
     def path(self) -> str:
-        """The file's remote path, consisting of its folder and name."""
         return posixpath.join(self.folder, self.name)
 
 
@@ -329,7 +326,6 @@ TERMS: Final = SftpTerms
 
 
 def get_terms(contract: Contract) -> SftpTerms:
-    """Return the connection terms of an SFTP partner's contract."""
     assert isinstance(contract.connection, SftpTerms), "a partner's kind never changes"  # noqa: S101
     return contract.connection
 

@@ -220,7 +220,6 @@ class SftpChannel:
 
 
 def raise_for_status(reader: PacketReader) -> None:
-    """Parse a status response, and raise StatusError unless the status is OK."""
     code = reader.uint32()
     if code != OK:
         raise StatusError(code, b"" if reader.is_at_end else reader.string())

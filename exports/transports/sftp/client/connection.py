@@ -32,8 +32,6 @@ _KEEPALIVE_SECONDS: Final = 20  # Keeps NAT mappings open. It does not detect a 
 
 
 class ConnectFailure(StrEnum):
-    """The cause of a failure to connect."""
-
     ADDRESS = "address"
     NO_RESPONSE = "no_response"
     ALGORITHMS = "algorithms"

@@ -79,12 +79,10 @@ def string(value: str | bytes) -> bytes:
 
 
 def uint32(value: int) -> bytes:
-    """Encode an unsigned 32-bit field."""
     return struct.pack(">I", value)
 
 
 def uint64(value: int) -> bytes:
-    """Encode an unsigned 64-bit field."""
     return struct.pack(">Q", value)
 
 
@@ -109,11 +107,9 @@ class PacketReader:
         return data
 
     def uint32(self) -> int:
-        """Read an unsigned 32-bit field."""
         return int.from_bytes(self.raw(4), "big")
 
     def uint64(self) -> int:
-        """Read an unsigned 64-bit field."""
         return int.from_bytes(self.raw(8), "big")
 
     def string(self) -> bytes:
@@ -121,12 +117,10 @@ class PacketReader:
         return self.raw(self.uint32())
 
     def rest(self) -> bytes:
-        """Read the remainder of the packet."""
         return self.raw(len(self._data) - self._offset)
 
     @property
     def is_at_end(self) -> bool:
-        """Whether the whole packet has been read."""
         return self._offset >= len(self._data)
 
     def attributes(self) -> Attributes:

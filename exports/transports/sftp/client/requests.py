@@ -120,7 +120,6 @@ class Requests:
         return self._begin_ordered(PacketType.EXTENDED, string(POSIX_RENAME), string(old), string(new))
 
     def remove(self, path: str) -> None:
-        """Remove a file."""
         self._begin_ordered(PacketType.REMOVE, string(path))()
 
     def sha256(self, path: str) -> str | None:
