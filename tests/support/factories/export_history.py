@@ -38,7 +38,7 @@ def fill_jobs(owner: psycopg.Connection, *, finished: int, stale: int, expired: 
     """
     owner.execute("INSERT INTO tenants (id, slug, name, is_active) VALUES (%s, 'history', 'History', true)", [TENANT])
     owner.execute(
-        "INSERT INTO destinations (id, tenant_id, name, is_enabled) VALUES (%s, %s, 'partner', true)",
+        "INSERT INTO destinations (id, tenant_id, name, kind, is_enabled) VALUES (%s, %s, 'partner', 'sftp', true)",
         [DESTINATION, TENANT],
     )
     for status, count, age in (

@@ -36,9 +36,10 @@ SCHEMA = f"""
 CREATE SCHEMA interleavings;
 INSERT INTO tenants (id, slug, name, is_active)
 VALUES ('{uid(OURS)}', 'interleavings-ours', 'Ours', true), ('{uid(THEIRS)}', 'interleavings-theirs', 'Theirs', true);
-INSERT INTO destinations (id, tenant_id, name, is_enabled) VALUES {
+INSERT INTO destinations (id, tenant_id, name, kind, is_enabled) VALUES {
     ", ".join(
-        f"('{uid(name)}', '{uid(tenant)}', '{name}', {name != 'disabled'})" for name, tenant in DESTINATIONS.items()
+        f"('{uid(name)}', '{uid(tenant)}', '{name}', 'sftp', {name != 'disabled'})"
+        for name, tenant in DESTINATIONS.items()
     )
 };
 """
