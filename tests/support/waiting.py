@@ -16,15 +16,18 @@ if TYPE_CHECKING:
 
 WAIT_TIMEOUT_SECONDS = 20.0
 """The default time to wait for a condition. On an idle machine, most waits take only milliseconds."""
-_POLL_SECONDS = 0.005
+_MIN_POLL_SECONDS = 0.005
+_MAX_POLL_SECONDS = 0.05
 
 
 def wait_until(condition: Callable[[], bool], seconds: float = WAIT_TIMEOUT_SECONDS) -> None:
     """Poll until `condition` returns True. Fail the test if this takes longer than `seconds`."""
-    deadline = time.monotonic() + seconds
+    started_at = time.monotonic()
     while not condition():
-        assert time.monotonic() < deadline, f"Timed out after {seconds} s waiting for {condition}"
-        time.sleep(_POLL_SECONDS)
+        waited = time.monotonic() - started_at
+        assert waited < seconds, f"Timed out after {seconds} s waiting for {condition}"
+        # Most conditions are queries, which would take the processor from the work that is awaited.
+        time.sleep(min(max(waited / 10, _MIN_POLL_SECONDS), _MAX_POLL_SECONDS))
 
 
 @contextmanager

@@ -1,7 +1,7 @@
 """Gives each test that commits the same starting state, whatever ran before it in the process.
 
-Such a test starts with empty tables, an empty broker, no unfinished background work, and open sessions for the
-aliases in `REUSED_ALIASES`.
+Such a test starts with empty tables, an empty broker, no sign of a database rewind, no unfinished background work,
+and open sessions for the aliases in `REUSED_ALIASES`.
 """
 
 import threading
@@ -18,7 +18,9 @@ from django.test import TransactionTestCase
 from psycopg.pq import TransactionStatus
 
 from exports.compat.driver_connection import get_driver_connection, open_driver_connection
+from exports.models import DatabaseIdentity
 from exports.queue.tenant_threads import TenantThreads
+from exports.worker import stop_watcher
 from tests.support.database.cleanup import empty_tables
 from tests.support.waiting import WAIT_TIMEOUT_SECONDS, other_sessions, wait_until
 
@@ -63,15 +65,18 @@ def _isolate(request: pytest.FixtureRequest) -> Iterator[None]:
     _open_reused_sessions(options.get("databases", ["default"]))
     runs_worker = {"local_worker", "proxied_worker", "empty_broker"} & set(request.fixturenames)
     earlier = _get_foreign_pids() if runs_worker else None
+    identity = DatabaseIdentity.objects.values().get()
     with pytest.MonkeyPatch.context() as patch:
         for name in _TENANT_THREADS:
             patch.setattr(name, TenantThreads())
+        patch.setattr(stop_watcher, "MAX_IDLE_SECONDS", 0.05)  # Shortens the wait for its session to end.
         yield
-    _join_lingering_threads()
-    for connection in connections.all(initialized_only=True):
-        reset_session(connection)
-    if earlier is not None:
-        wait_until(lambda: _get_foreign_pids() <= earlier)  # Fails if the test has leaked a session.
+        _join_lingering_threads()
+        for connection in connections.all(initialized_only=True):
+            reset_session(connection)
+        DatabaseIdentity.objects.update(**identity)
+        if earlier is not None:
+            wait_until(lambda: _get_foreign_pids() <= earlier)  # Fails if the test has leaked a session.
 
 
 def _open_reused_sessions(databases: Collection[str]) -> None:
