@@ -4,8 +4,8 @@
 INSERT INTO tenants (id, slug, name, is_active)
 SELECT md5('tenant ' || t)::uuid, 'tenant-' || t, 'Tenant ' || t, true FROM generate_series(1, %(tenants)s) AS t;
 
-INSERT INTO destinations (id, tenant_id, name, is_enabled)
-SELECT md5('destination ' || t || ' ' || d)::uuid, md5('tenant ' || t)::uuid, 'partner-' || t || '-' || d, true
+INSERT INTO destinations (id, tenant_id, name, kind, is_enabled)
+SELECT md5('destination ' || t || ' ' || d)::uuid, md5('tenant ' || t)::uuid, 'partner-' || t || '-' || d, 'sftp', true
 FROM generate_series(1, %(tenants)s) AS t, generate_series(1, 5) AS d;
 
 -- All destinations but one have an active contract.
