@@ -217,6 +217,7 @@ def test_setup_is_idempotent(installation: Installation) -> None:
     assert "No migrations to apply" in output
 
 
+@pytest.mark.exhaustive
 def test_only_the_crashed_process_is_restarted(installation: Installation) -> None:
     before = installation.find_children()
 

@@ -139,6 +139,7 @@ def test_invitation_is_kept_when_the_invitee_joins_another_tenant(
     assert "This address now has an account" in text_of(page.client.get(page.wsgi_request.path))
 
 
+@pytest.mark.exhaustive
 def test_unconfirmed_user_cannot_have_more_access_than_the_inviter(
     owner: User, administrator: User, tenant: Tenant
 ) -> None:

@@ -132,6 +132,7 @@ def test_all_export_and_hold_urls_have_an_access_test() -> None:
     assert list_custom_urls("hold") == HOLD_PAGES
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("group", list_roles(OPERATORS))
 def test_model_pages_enforce_role_and_tenant(group: str) -> None:
     mine = create_tenant_pages()
@@ -199,6 +200,7 @@ def test_bulk_action_is_accessible_only_to_its_creator(group: str) -> None:
     assert count_rows() == before
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("group", list_roles(OPERATORS, ADMINISTRATORS))
 def test_hold_actions_enforce_role_and_tenant(group: str) -> None:
     own = create_tenant_pages()

@@ -46,6 +46,7 @@ def get_url(job: ExportJob) -> str:
     return f"/admin/exports/exportjob/{job.id}/change/"
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("kind", ["destination", "tenant"])
 def test_paused_exports_wait_until_they_are_resumed(
     administrator: RoleClient, destination: Destination, tenant: Tenant, kind: str

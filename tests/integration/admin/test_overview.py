@@ -54,6 +54,7 @@ def test_overview_reports_failed_exports_but_not_healthy_ones(
     assert f"Failed {approved_destination.name} The file could not be built." in overview(viewer)
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("held", "message"),
     [
@@ -90,6 +91,7 @@ def test_overview_warns_about_exports_that_have_no_approved_contract(
     assert f'href="/admin/exports/destination/{without.id}/change/"' in page.content.decode()
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("missing", "message"),
     [

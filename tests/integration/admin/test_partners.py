@@ -175,6 +175,7 @@ def test_partner_pages_say_who_gets_what_and_when(tenant: Tenant) -> None:
 # Permissions
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("group", ["Export viewers", "Export operators", "Reconciliation staff"])
 def test_contracts_are_read_only_for_non_administrators(tenant: Tenant, destination: Destination, group: str) -> None:
     version = propose(destination)

@@ -157,6 +157,7 @@ def test_reconciliation_requires_an_evidence_reference_if_the_outcome_is_unprove
     assert status_of(job) == Status.COMPLETED
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("size_identifies", [True, False])
 def test_form_explains_which_evidence_a_correction_requires(
     staff: RoleClient, tenant: Tenant, *, size_identifies: bool

@@ -199,6 +199,7 @@ def test_replacement_cannot_refer_to_an_unknown_overwrite_agreement(
     assert created["overwrite_agreement_ref"] == "letter 12"
 
 
+@pytest.mark.representative("changes0", "changes3")
 @pytest.mark.parametrize(
     ("changes", "field"),
     [

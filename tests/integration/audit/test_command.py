@@ -77,6 +77,7 @@ def test_audit_command_can_print_rules_and_findings_as_json() -> None:
     assert {rule["rule"] for rule in report["rules"]} == {rule.name for rule in RULES}
 
 
+@pytest.mark.exhaustive
 def test_audit_rules_do_not_time_out_on_large_tables(monkeypatch: pytest.MonkeyPatch) -> None:
     """Auditing 5,000 exports exposes rules that take quadratic time."""
     destination = DestinationFactory.create(approved=True)

@@ -68,6 +68,7 @@ def test_password_is_not_sent_to_an_unverified_broker(stack: Stack, tmp_path: Pa
     assert "hunter2" not in process.read_output()
 
 
+@pytest.mark.exhaustive
 def test_command_refuses_to_run_as_the_database_superuser() -> None:
     assert_refused("sweep --once", "not as postgres", WORKER_DATABASE_URL=os.environ["ADMIN_DATABASE_URL"])
 
@@ -85,6 +86,7 @@ def admin(admin_url: str) -> Iterator[psycopg.Connection[Any]]:
         connection.execute("ALTER ROLE exports_dispatcher LOGIN NOSUPERUSER")
 
 
+@pytest.mark.exhaustive
 def test_startup_checks_are_deferred_until_the_database_is_reachable(
     admin: psycopg.Connection[Any], tmp_path: Path
 ) -> None:

@@ -89,6 +89,7 @@ def test_scheduled_database_sync_reuses_the_saved_column_mapping(
     assert "are missing: consent" in run_now(manager).detail
 
 
+@pytest.mark.representative
 def test_synced_values_do_not_depend_on_the_servers_settings(
     manager: RoleClient, tenant: Tenant, crm: CrmDatabase
 ) -> None:
@@ -239,6 +240,7 @@ def test_database_sync_errors_do_not_reveal_contact_data(manager: RoleClient, cr
     assert "EXPORT_SYNC_ALLOWED_NETWORKS" in fail()
 
 
+@pytest.mark.representative
 def test_contact_sync_fails_if_tls_is_stripped_from_the_connection(manager: RoleClient, crm: CrmDatabase) -> None:
     class StripTls(TrafficHandler):
         def from_server(self, data: bytes) -> None:
@@ -278,6 +280,7 @@ def test_malicious_mysql_server_cannot_read_local_files(manager: RoleClient, crm
     assert ContactImport.objects.get().status == "Failed"
 
 
+@pytest.mark.representative
 def test_password_is_required_to_change_sync_connection_settings(manager: RoleClient, tenant: Tenant) -> None:
     url = f"/admin/imports/syncs/{SyncFactory.create(tenant=tenant).id}/"
 

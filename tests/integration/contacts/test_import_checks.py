@@ -243,6 +243,7 @@ def test_preferred_address_does_not_depend_on_the_order_of_columns(tenant: Tenan
     assert read_values(tenant, "email") == {"1": "work@example.org", "2": "work2@example.org"}
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("content", "reason"),
     [
@@ -324,6 +325,7 @@ def test_failed_import_holds_only_its_tenants_exports_until_it_is_made_up_for(
     assert export(recipient, local_worker)[1] == []
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("is_command", [False, True])
 def test_failed_merge_holds_exports_until_the_same_one_is_repeated(
     recipient: Recipient, local_worker: LocalWorker, *, is_command: bool

@@ -62,6 +62,7 @@ def test_import_does_not_mistake_a_sparse_last_row_for_a_footer(tenant: Tenant, 
     assert Contact.objects.get().external_id == "C 1"
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("delimiter", [",", ";", "\t", "|"])
 def test_special_characters_are_stored_verbatim(tenant: Tenant, delimiter: str) -> None:
     rows = [*samples.edge_case_rows(200), ("long", *[""] * 6, "x" * 200_000)]

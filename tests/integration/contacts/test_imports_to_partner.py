@@ -156,6 +156,7 @@ def test_export_never_contains_a_partially_applied_import(partner: PartnerAccoun
     assert export(recipient, local_worker) == ["1,Ulm", "2,Bonn", "4,Ulm"]
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("action", ["object", "erase", "opt_out", "delete"])
 def test_contact_id_is_case_insensitive_if_it_is_an_email_address(
     partner: PartnerAccount, local_worker: LocalWorker, action: str

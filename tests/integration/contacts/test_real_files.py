@@ -71,6 +71,7 @@ def test_hidden_sheets_and_rows_are_not_imported_but_reported(tenant: Tenant) ->
         import_text(tenant, save(workbook), "--sheet=New")
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("cell", "properties"),
     [

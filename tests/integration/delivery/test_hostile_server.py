@@ -37,6 +37,7 @@ def test_content_arrives_intact_despite_server_quirks(make_partner: MakePartner,
     assert (export.partner.root / export.file.name).read_bytes() == export.content
 
 
+@pytest.mark.representative("none", "low_write")
 @pytest.mark.parametrize(
     ("quirk", "max_bytes"),
     [
@@ -119,6 +120,7 @@ def test_session_stops_waiting_for_a_slow_server_at_the_deadline(make_partner: M
     assert (result.found, result.text) == (Found.NO_RESPONSE, "the deadline passed")
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("quirk", "kind"), [(Quirk.NO_VERSION, ConnectFailure.NO_RESPONSE), (Quirk.OLD_VERSION, ConnectFailure.SFTP)]
 )

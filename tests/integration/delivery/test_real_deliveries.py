@@ -25,6 +25,7 @@ def test_delivery_leaves_no_temporary_files(partner: TestPartner) -> None:
     assert not [name for name in partner.names() if name.endswith(".part")]
 
 
+@pytest.mark.representative
 def test_control_files_are_delivered_with_the_data_file(partner: TestPartner) -> None:
     controls = [{"suffix": ".sha256", "content": ControlContent.CHECKSUM}, {"suffix": ".ready"}]
     export = DeliveryAttempt(partner.with_terms(control_files=controls))
@@ -51,6 +52,7 @@ def test_replacement_detects_that_the_original_was_delivered(partner: TestPartne
     assert original.delivered == original.content
 
 
+@pytest.mark.representative
 def test_replacement_overwrites_the_existing_file_if_the_partner_has_agreed(partner: TestPartner) -> None:
     original = DeliveryAttempt(partner.with_terms(may_read=True))
     partner.put(original.file.name, b"damaged")
@@ -90,6 +92,7 @@ def test_failed_upload_closes_all_handles(shared_directory: Path) -> None:
     assert handles.count("open") == handles.count("close") >= len(["to write", "to read"])
 
 
+@pytest.mark.exhaustive
 def test_file_is_not_delivered_if_it_exceeds_the_proftpd_quota(
     shared_directory: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

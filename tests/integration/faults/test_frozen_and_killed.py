@@ -143,6 +143,7 @@ def test_resumed_worker_does_not_publish_a_replaced_export(recipient: Recipient,
     assert reload(original).status == Status.OUTCOME_UNKNOWN
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(("publishing", "content"), [("rename", "checksum"), ("direct", "empty")])
 def test_polling_uploads_a_missing_marker_file_exactly_once(
     partner: PartnerAccount, publishing: str, content: str

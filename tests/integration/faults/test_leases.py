@@ -201,6 +201,7 @@ def test_lease_is_not_logged_as_lost_after_the_attempt_finishes(
     assert "lease_lost" not in caplog.text
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("end", ["finished", "stopped"])
 def test_worker_renews_its_lease_until_the_outcome_is_recorded(
     end: str, recipient: Recipient, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch

@@ -81,6 +81,7 @@ def test_sha1_pgp_key_works_for_signing_and_encryption(gnupg: GnuPG, settings: A
     assert b"GOODSIG" in gnupg.run("--status-fd", "1", "--decrypt", stdin=encrypted)
 
 
+@pytest.mark.exhaustive
 def test_can_encrypt_to_a_pgp_key_without_usage_flags(gnupg: GnuPG) -> None:
     if not all(path.exists() for path in BOUNCY_CASTLE):
         skip_or_fail("BouncyCastle is not installed")

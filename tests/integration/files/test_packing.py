@@ -110,6 +110,7 @@ def test_new_pgp_key_decrypts_files_during_key_rotation(tenant: Tenant, key: str
         assert colleague.decrypt(read(file)).startswith(b"external_id")
 
 
+@pytest.mark.exhaustive
 def test_encrypted_build_uses_constant_memory(tenant: Tenant, key: str) -> None:
     load_large_contacts(tenant, 1_300)
     before = psutil.Process().memory_info().rss

@@ -302,6 +302,7 @@ def build_in_subprocess(job: ExportJob, spool: Path) -> Iterator[subprocess.Pope
         process.wait(20)
 
 
+@pytest.mark.exhaustive
 @in_database
 def test_abandoned_file_is_removed_once_its_export_is_requeued(spool: Path, admin_url: str) -> None:
     job = ExportFactory.create(running=True)

@@ -115,6 +115,7 @@ class RejectingHandler(socketserver.StreamRequestHandler):
         self.wfile.write(b"554 no service\r\n")
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("handler", [EndlessGreetingHandler, RejectingHandler, None])
 def test_email_is_retried_after_server_failure(
     handler: Any,

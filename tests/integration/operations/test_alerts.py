@@ -77,6 +77,7 @@ def test_idle_worker_alert_is_suppressed_while_celery_beat_is_down(scrape: Scrap
     check_firing(tmp_path, [(idle + scrape(), 70)], {"ExportsComponentDown"})
 
 
+@pytest.mark.exhaustive
 def test_alert_fires_if_a_partner_is_intermittently_unreachable(scrape: Scrape, tmp_path: Path) -> None:
     without = scrape()
     held = scrape() + '# TYPE exports_holds gauge\nexports_holds{cause="Unreachable"} 1\n'

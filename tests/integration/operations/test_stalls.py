@@ -123,6 +123,7 @@ def test_export_whose_start_time_has_passed_is_reported_though_its_hold_is_open(
     assert read_stalls() == {("maintenance", "exports")}
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("hold", "cause", "alerts"),
     [

@@ -39,6 +39,7 @@ def get(api_client: ApiTestClient, path: str = "") -> Any:
     return RoleClient().get(URL + path, headers=api_client.headers)
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("kind", ["Objection", "Erasure"])
 def test_privacy_request_suppresses_the_contact_and_lists_past_disclosures(
     recipient: Recipient, local_worker: LocalWorker, crm: ApiTestClient, kind: str

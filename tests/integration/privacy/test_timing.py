@@ -114,6 +114,7 @@ def test_privacy_request_after_authorization_stops_the_publication(
     assert collect_notices(recipient) == []
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(("point", "arrives"), [("delivery.before_write", False), ("delivery.before_publish", True)])
 def test_notice_waits_for_the_delivery_under_way(
     partner: PartnerAccount, local_worker: LocalWorker, point: str, *, arrives: bool
@@ -157,6 +158,7 @@ def test_temporary_file_that_stays_counts_as_received(
     assert [each["identifiers"] for each in collect_notices(recipient)] == [[{"email": ADDRESS}]] * is_received
 
 
+@pytest.mark.exhaustive
 def test_upload_of_a_lost_worker_counts_as_received_until_it_is_removed(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
@@ -225,6 +227,7 @@ def test_notice_is_complete_when_it_appears_and_can_be_repeated(
     assert seen_while_writing == []
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("change", ["deleted", "new address", "never delivered"])
 def test_removed_address_is_forgotten_after_the_retention_period(
     partner: PartnerAccount, local_worker: LocalWorker, change: str

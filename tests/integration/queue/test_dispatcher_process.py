@@ -43,6 +43,7 @@ def all_published() -> bool:
     return not OutboxMessage.objects.filter(published_at=None).exists()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("accept_mode", [pytest.param(AcceptMode.CLOSED, marks=pytest.mark.soak), AcceptMode.RESET])
 def test_dispatcher_resumes_after_broker_outage(
     accept_mode: AcceptMode, dispatcher: Process, relay: Relay, recipient: Recipient, empty_broker: redis.Redis

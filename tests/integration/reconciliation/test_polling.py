@@ -69,6 +69,7 @@ def pass_time(*destinations: Destination, **passed: float) -> None:
 ACKNOWLEDGES = {"acknowledgment_name": "{name}.ack"}
 
 
+@pytest.mark.representative("terms0", "terms3")
 @pytest.mark.parametrize(
     ("terms", "state", "minutes"),
     [

@@ -27,6 +27,7 @@ def environment(stack: Stack, tmp_path: Path) -> dict[str, str]:
     return worker_environment(stack.broker.url(), tmp_path / "none", "acknowledger", **extra)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("empty_broker")
 def test_partner_worker_runs_connection_tests_without_celery_beat(
     environment: dict[str, str], reachable: Destination, tmp_path: Path

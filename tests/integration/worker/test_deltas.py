@@ -305,6 +305,7 @@ def test_erasure_can_skip_waiting_for_a_delta_acknowledgment(
     assert [row.key for row in DeltaRow.objects.all()] == [ZERO]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("steps", [15, pytest.param(40, marks=pytest.mark.soak)])
 def test_deltas_keep_the_partner_in_sync_despite_random_failures(series: ExportSeries, steps: int) -> None:
     """The partner's contact list must stay correct even if some delta files do not arrive.

@@ -202,6 +202,7 @@ def test_replacement_keeps_the_file_name_even_if_the_sftp_account_changes(
     assert find_violations() == []
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("change", "reason"),
     [

@@ -73,6 +73,7 @@ def wait_for_renewals(job: ExportJob, count: int) -> None:
         wait_until(lambda: get_lease_expiry(job) > expires)  # noqa: B023 - called within this iteration
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("status", [Status.RUNNING, Status.DELIVERING])
 def test_lease_is_renewed_while_the_attempt_is_active(
     status: Status, recipient: Recipient, holder: LeaseHolder

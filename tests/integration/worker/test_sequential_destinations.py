@@ -144,6 +144,7 @@ def test_sequence_numbers_follow_delivery_order_without_gaps(series: ExportSerie
     assert names == [f"d_{number}.csv" for number in range(1, 9)]
 
 
+@pytest.mark.exhaustive
 def test_concurrent_deltas_are_published_in_numerical_order(series: ExportSeries) -> None:
     series.change_contract(**DELTAS)
     jobs = [ExportFactory.create(destination=series.recipient.destination) for _ in range(8)]

@@ -58,6 +58,7 @@ def to_workbook(rows: list[list[str]]) -> bytes:
     return make_workbook("".join(text_row(*map(encode, cells)) for cells in rows))
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("depth", DEPTHS)
 def test_any_bytes_give_a_table_or_a_clear_error(depth: int) -> None:
     @settings(max_examples=400 * depth, deadline=None)
