@@ -1,7 +1,7 @@
 # Every target works in a fresh clone with Python 3.11 to 3.14 and access to a package index.
 # Recipes use `exec` so that Python receives signals directly.
 
-.PHONY: help install run demo test test-all test-unit test-image coverage mutants soak bench docs pictures lint lock clean
+.PHONY: help install run backup restore demo test test-all test-unit test-image coverage mutants soak bench docs pictures lint lock clean
 .DEFAULT_GOAL := help
 
 PYTHON := .venv/bin/python
@@ -15,6 +15,8 @@ unexport PYTHONDONTWRITEBYTECODE
 
 help:
 	@echo "make run           Run a persistent installation, with its data in run-data"
+	@echo "make backup        Write the database and the secrets to an archive in backups (or TO=...)"
+	@echo "make restore       Restore the archive FROM=... into an empty RUN_DIR, frozen for review"
 	@echo "make demo          Run the demo with sample data (ONCE=1 exits after the sample exports)"
 	@echo "make test          Test every feature against real servers (ARGS=... is passed to pytest)"
 	@echo "make test-all      Also run the exhaustive tests: products of cases, drills and browser jobs"
@@ -50,6 +52,12 @@ install: .venv/.has-test
 
 run: .venv/.has-demo
 	@exec $(PYTHON) manage.py run "$$RUN_DIR"
+
+backup: .venv/.has-demo
+	@exec $(PYTHON) manage.py backup $(if $(TO),"$$TO")
+
+restore: .venv/.has-demo
+	@exec $(PYTHON) manage.py restore "$${FROM:?name the archive, as in: make restore FROM=backups/NAME.zip}"
 
 demo: .venv/.has-demo
 	@exec $(PYTHON) manage.py demo "$$DEMO_DIR" $(if $(filter-out 0,$(ONCE)),--once)

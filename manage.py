@@ -34,7 +34,7 @@ ROLE_OF_COMMAND = {
 }
 """Maps each management command to the database role that it uses. The default role is `api`."""
 
-LAUNCHERS = {"devstack", "demo", "run", "serve"}
+LAUNCHERS = {"devstack", "demo", "run", "serve", "backup", "restore"}
 """Commands that only start other processes, and therefore do not load the application."""
 
 CHECKED_COMMANDS = {

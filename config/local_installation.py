@@ -18,13 +18,23 @@ DIRECTORIES = {"RUN_DIR": "run-data", "DEMO_DIR": "demo-data"}
 
 `RUN_DIR` takes precedence over `DEMO_DIR` if both are set.
 """
+SETTINGS_FILE = "settings.env"
+"""The name of the file in which `make run` stores its settings.
+
+A directory that contains this file holds real data. That data must never be deleted or mixed with
+sample data.
+"""
+
+
+def parse_env_file(text: str) -> dict[str, str]:
+    """Parse `NAME=value` lines with shell quoting, or raise ValueError. Lines that start with `#` are comments."""
+    lines = [line for line in text.splitlines() if not line.lstrip().startswith("#")]
+    return dict(word.split("=", 1) for word in shlex.split("\n".join(lines)))
 
 
 def read_env_file(path: Path) -> dict[str, str]:
-    """Parse `NAME=value` lines with shell quoting. Lines that start with `#` are comments."""
-    lines = [line for line in path.read_text(encoding="utf-8").splitlines() if not line.lstrip().startswith("#")]
     try:
-        return dict(word.split("=", 1) for word in shlex.split("\n".join(lines)))
+        return parse_env_file(path.read_text(encoding="utf-8"))
     except ValueError:
         raise ImproperlyConfigured(f"{path} must contain NAME=value lines. Quote values that contain spaces.") from None
 
@@ -45,6 +55,25 @@ def load_defaults(variables: Mapping[str, str]) -> None:
             os.environ[name] = value
 
 
+def _names_database(variables: Mapping[str, str]) -> bool:
+    return any(value and name.removesuffix("_FILE").endswith("DATABASE_URL") for name, value in variables.items())
+
+
+def find_embedded_installation() -> Path | None:
+    """Return the directory of `make run`, which need not exist, or None if the database is external.
+
+    If the directory's own settings name the external database, they are loaded.
+    """
+    if _names_database(os.environ):
+        return None
+    directory = Path(os.environ.get("RUN_DIR") or BASE_DIR / DIRECTORIES["RUN_DIR"])
+    file = directory / SETTINGS_FILE
+    if file.exists() and _names_database(settings := read_env_file(file)):
+        load_defaults(settings)
+        return None
+    return directory
+
+
 def use_local_installation() -> None:
     """Load the settings of a local installation, unless the environment already configures a database.
 
@@ -52,7 +81,7 @@ def use_local_installation() -> None:
     the main one is used, even when it is not running. This way, a user does not accidentally import real
     data into the demo.
     """
-    if any(value and name.removesuffix("_FILE").endswith("DATABASE_URL") for name, value in os.environ.items()):
+    if _names_database(os.environ):
         return
     chosen = [Path(os.environ[name]) for name in DIRECTORIES if os.environ.get(name)]
     for directory in chosen or [BASE_DIR / name for name in DIRECTORIES.values()]:

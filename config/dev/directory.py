@@ -9,23 +9,21 @@ import socket
 import sys
 import time
 from collections.abc import Callable, Iterable, Sequence
+from functools import partial
 from http.client import HTTPConnection
 from pathlib import Path
 from typing import Any
 
-from config.dev.processes import DevstackError, Processes, wait_until, write_private
+from config.dev.processes import DevstackError, Process, Processes, sleep_or_stop, wait_until, write_private
+from config.local_installation import SETTINGS_FILE
 
 LOOPBACK = "127.0.0.1"
 STANDARD_PORTS = frozenset({22, 2022, 2222, 5432, 5433, 5671, 5672, 6379, 6380, 8000, 8080, 8443})
 """Well-known ports, which are left free for other servers."""
 
 CONSOLE_PORTS = range(8000, 8100)
-SETTINGS_FILE = "settings.env"
-"""The name of the file in which `make run` stores its settings.
-
-A directory that contains this file holds real data. That data must never be deleted or mixed with
-sample data.
-"""
+RESTORING_FILE = "restoring"
+"""The name of a file that exists until `make restore` has finished in the directory."""
 
 _STATE_FILE = "passwords-and-ports.json"
 _START_TIMEOUT_SECONDS = 120  # PostgreSQL may have to replay its WAL after a crash.
@@ -103,6 +101,7 @@ class StackDirectory:
         self.processes.stop_all()
         self._state_file = self.path / _STATE_FILE
         self._state: dict[str, Any] = json.loads(self._state_file.read_text()) if self._state_file.exists() else {}
+        self._servers: dict[str, Callable[[], Process]] = {}
 
     @property
     def env_file(self) -> Path:
@@ -140,14 +139,40 @@ class StackDirectory:
             if port is None or is_listening(port):
                 port = find_free_port()
                 self._save(f"{name} port", port)
-            process = self.processes.start(name, command(port), **options)
-            wait_until(lambda: ready in process.read_output() or not process.is_running(), _START_TIMEOUT_SECONDS)  # noqa: B023 - called at once
-            if process.is_running() and ready in process.read_output():
+            self._servers[name] = partial(self._try_server, name, command(port), ready, options)
+            process = self._servers[name]()
+            if process.is_running():
                 return port
-            self.processes.stop([name])
             port = None
             time.sleep(1)
         raise DevstackError(f"{name} did not start: {process.read_last_lines()}")
+
+    def restart_exited_servers(self, report: Callable[[str], None]) -> None:
+        """Restart each server that has exited, on the same port, because the running processes know only that one.
+
+        Raises:
+            DevstackError: A server could not be started for two minutes.
+        """
+        for name, start in self._servers.items():
+            if (process := self.processes.find_exited(name)) is None:
+                continue
+            report(f"{name} exited unexpectedly, and is being restarted: {process.read_last_lines()}")
+            deadline = time.monotonic() + _START_TIMEOUT_SECONDS
+            # PostgreSQL refuses to start until the sessions of the dead server have exited.
+            while not process.is_running():
+                if time.monotonic() > deadline:
+                    raise DevstackError(f"{name} did not start again: {process.read_last_lines()}")
+                sleep_or_stop(1)
+                process = start()
+            report(f"Restarted {name}")
+
+    def _try_server(self, name: str, command: Sequence[str | Path], ready: str, options: dict[str, Any]) -> Process:
+        """Start a server, and return its process, which is either ready or has exited."""
+        process = self.processes.start(name, command, **options)
+        wait_until(lambda: ready in process.read_output() or not process.is_running(), _START_TIMEOUT_SECONDS)
+        if not process.is_running() or ready not in process.read_output():
+            self.processes.stop([name])
+        return process
 
     def close(self) -> None:
         """Stop every process and unlock the directory."""

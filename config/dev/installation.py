@@ -9,16 +9,17 @@ import socket
 import sys
 import time
 from collections.abc import Callable
-from contextlib import closing
+from contextlib import ExitStack, closing
 from pathlib import Path
 from typing import NoReturn
 
 from config.dev.broker import Broker
-from config.dev.directory import CONSOLE_PORTS, SETTINGS_FILE, StackDirectory, is_ready, listen_on_free_port
+from config.dev.directory import CONSOLE_PORTS, RESTORING_FILE, StackDirectory, is_ready, listen_on_free_port
+from config.dev.high_water_mark import keep_high_water_mark
 from config.dev.postgres import DATABASE, Postgres
 from config.dev.processes import DevstackError, Process, sleep_or_stop, wait_until, write_private
 from config.env import URL_VARIABLE, VARIABLES, Environment, read_environment, read_variable
-from config.local_installation import format_env_file, load_defaults, read_env_file
+from config.local_installation import SETTINGS_FILE, format_env_file, load_defaults, read_env_file
 from config.process_group import EXIT_TIMEOUT_SECONDS
 from config.processes import STARTUP_ERROR_PREFIX
 
@@ -30,7 +31,7 @@ READY_TIMEOUT_SECONDS = 180
 SETTINGS_TEMPLATE = """\
 # The settings of this installation; see docs/settings.md. Restart `make run` after a change.
 
-# Keep a copy of this secret. Stored credentials cannot be decrypted without it.
+# Stored credentials cannot be decrypted without this secret. `make backup` includes it.
 MASTER_SECRET={secret}
 
 # PUBLIC_URL=https://exports.example.org
@@ -45,15 +46,17 @@ def run_installation(path: Path, report: Report) -> NoReturn:
     This function never returns. It raises ShutdownRequestedError when the process receives a shutdown
     signal.
     """
+    if (path / RESTORING_FILE).exists():
+        raise DevstackError(f"The restore into {path} did not finish. Run `make restore` again.")
     is_new = not (path / SETTINGS_FILE).exists()
     if is_new and (path / "postgres").exists():
         raise DevstackError(f"{path} has a database but no {SETTINGS_FILE}. Restore it, or choose another RUN_DIR.")
-    with closing(StackDirectory(path)) as directory:
+    with closing(StackDirectory(path)) as directory, ExitStack() as cleanup:
         _load_settings(directory)
         _, export_settings = read_environment()
         host, port = _choose_address()
         load_defaults({"WEB_BIND": f"{host}:{port}", "PUBLIC_URL": f"http://localhost:{port}"})
-        _start_servers(directory, report)
+        _start_servers(directory, cleanup, report)
         if is_new:
             os.sync()  # The secrets and the new cluster must survive a power failure.
         settings = {name: value for name in VARIABLES if (value := read_variable(name))}
@@ -72,7 +75,10 @@ def run_installation(path: Path, report: Report) -> NoReturn:
             report(f"\n{setup_output}Serving until Ctrl-C.")
             while True:
                 sleep_or_stop(POLL_SECONDS)
-                processes.raise_if_exited()
+                directory.restart_exited_servers(report)
+                if not service.is_running():
+                    raise DevstackError(f"serve exited unexpectedly: {service.read_last_lines()}")
+                processes.rotate_logs()
         finally:
             processes.stop(["serve"], export_settings.drain_seconds + EXIT_TIMEOUT_SECONDS)
 
@@ -102,7 +108,7 @@ def _choose_address() -> tuple[str, int]:
         return host, listener.getsockname()[1]
 
 
-def _start_servers(directory: StackDirectory, report: Report) -> None:
+def _start_servers(directory: StackDirectory, cleanup: ExitStack, report: Report) -> None:
     if read_variable("DATABASE_URL"):
         report("Using the PostgreSQL server in DATABASE_URL")
     else:
@@ -110,6 +116,7 @@ def _start_servers(directory: StackDirectory, report: Report) -> None:
         postgres.start()
         os.environ["DATABASE_URL"] = postgres.url(database=DATABASE)
         report(f"Started PostgreSQL in {(directory.path / 'postgres').resolve()}")
+        cleanup.enter_context(keep_high_water_mark(postgres.url(database=DATABASE), directory.path, report))
     if read_variable("BROKER_URL"):
         report("Using the Redis server in BROKER_URL")
     else:

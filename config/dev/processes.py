@@ -7,6 +7,7 @@ stopped at the next startup.
 import contextlib
 import json
 import os
+import shutil
 import signal
 import subprocess
 import threading
@@ -18,9 +19,13 @@ from typing import IO, Any, cast
 
 import psutil
 
+from exports.errors import ExportError
+
 PROJECT = Path(__file__).resolve().parents[2]
 SERVERS = frozenset({"postgres", "broker", "partner"})
 """The processes that are stopped last, because all others depend on them."""
+MAX_LOG_BYTES = 10 * 2**20
+MAX_OLD_LOGS = 5
 
 _POLL_SECONDS = 0.02
 _GRACE_SECONDS = 20  # Allows a worker to drain and PostgreSQL to checkpoint.
@@ -33,7 +38,7 @@ _MAX_SHOWN_LINES = 8
 _GATE = ("/bin/sh", "-c", 'read -r line && exec "$@" </dev/null', "sh")
 
 
-class DevstackError(Exception):
+class DevstackError(ExportError):
     """The embedded servers cannot run. The message gives the reason and the remedy."""
 
 
@@ -91,11 +96,9 @@ class Process:
     log: Path
 
     def is_running(self) -> bool:
-        """Return whether the process is still running."""
         return self.popen.poll() is None
 
     def read_output(self) -> str:
-        """Return the process's output so far."""
         return self.log.read_text(errors="replace")
 
     def read_last_lines(self) -> str:
@@ -125,8 +128,8 @@ class Processes:
         log = self.directory / "logs" / f"{name}.log"
         log.parent.mkdir(mode=0o700, exist_ok=True)
         if log.exists():
-            log.replace(log.with_suffix(".previous"))
-        with log.open("wb") as output:
+            _keep_old_log(log, log)
+        with log.open("ab") as output:  # Appending lets `rotate_logs()` empty the file under the process.
             popen = subprocess.Popen(
                 [*_GATE, *map(str, command)],
                 stdin=subprocess.PIPE,
@@ -138,7 +141,8 @@ class Processes:
             )
         self._started[name] = Process(popen, log)
         with cast("IO[bytes]", popen.stdin) as gate:
-            record = {"pid": popen.pid, "started": _get_start_time(psutil.Process(popen.pid)), "signal": stop_signal}
+            started = _get_start_time(psutil.Process(popen.pid))
+            record = {"pid": popen.pid, "started": started, "signal": stop_signal, "inode": self._get_inode()}
             self._get_record(name).parent.mkdir(mode=0o700, exist_ok=True)
             write_private(self._get_record(name), json.dumps(record))
             gate.write(b"go\n")
@@ -184,15 +188,36 @@ class Processes:
             if not process.is_running():
                 raise DevstackError(f"{name} exited unexpectedly: {process.read_last_lines()}")
 
+    def find_exited(self, name: str) -> Process | None:
+        """Return the process called `name` if it has exited without being stopped."""
+        process = self._started.get(name)
+        return process if process and not process.is_running() else None
+
+    def rotate_logs(self) -> None:
+        """Move the content of each log that exceeds `MAX_LOG_BYTES` to an old log.
+
+        The processes keep their logs open, so a log is copied and emptied, as by logrotate's `copytruncate`.
+        """
+        for process in self._started.values():
+            with contextlib.suppress(OSError):  # A full disk or a deleted log must not stop the installation.
+                if process.log.stat().st_size > MAX_LOG_BYTES:
+                    copy = process.log.with_suffix(".copy")
+                    with process.log.open("r+b") as source, copy.open("wb") as target:
+                        shutil.copyfileobj(source, target)
+                        source.truncate(0)
+                    _keep_old_log(copy, process.log)
+
     def _find(self, name: str) -> tuple[int, signal.Signals] | None:
         """Return the PID and stop signal of the process that was started as `name`, or None if it has exited.
 
-        The process's start time is checked too, because its PID may since have been reused.
+        The process's start time is checked too, because its PID may since have been reused. So is the
+        directory's inode, because a copy of the directory has the records of the original's processes.
         """
         with contextlib.suppress(FileNotFoundError, psutil.NoSuchProcess):
             record = json.loads(self._get_record(name).read_text())
             process = psutil.Process(record["pid"])
-            if process.status() != psutil.STATUS_ZOMBIE and _get_start_time(process) == record["started"]:
+            is_ours = (_get_start_time(process), self._get_inode()) == (record["started"], record.get("inode"))
+            if is_ours and process.status() != psutil.STATUS_ZOMBIE:
                 return record["pid"], signal.Signals(record["signal"])
         return None
 
@@ -208,6 +233,17 @@ class Processes:
 
     def _get_record(self, name: str) -> Path:
         return self.directory / "processes" / f"{name}.json"
+
+    def _get_inode(self) -> int:
+        return self.directory.stat().st_ino
+
+
+def _keep_old_log(file: Path, log: Path) -> None:
+    """Rename `file` to `<log>.1`, after renumbering the older logs. The oldest one is dropped."""
+    for number in range(MAX_OLD_LOGS - 1, 0, -1):
+        with contextlib.suppress(FileNotFoundError):
+            Path(f"{log}.{number}").replace(f"{log}.{number + 1}")
+    file.replace(f"{log}.1")
 
 
 def _get_start_time(process: psutil.Process) -> float:

@@ -11,12 +11,12 @@ from types import TracebackType
 from typing import NoReturn, Self
 
 from config.dev.broker import Broker
-from config.dev.directory import SETTINGS_FILE, StackDirectory
+from config.dev.directory import StackDirectory
 from config.dev.partner import PartnerServer
 from config.dev.postgres import ADMIN, DATABASE, Postgres
 from config.dev.processes import DevstackError, sleep_or_stop, write_private
 from config.env import URL_VARIABLE
-from config.local_installation import format_env_file
+from config.local_installation import SETTINGS_FILE, format_env_file
 from exports.support.credentials import new_key
 
 _DRAIN_SECONDS = "10"  # Sample exports take only a second or two.

@@ -10,7 +10,8 @@ The rewind check looks for four signs:
 * The WAL timeline changes after a replica is promoted, and after a point-in-time recovery.
 * The OID of `export_jobs` changes when a dump is restored.
 * The time of the last check is stored in both the database and Redis. After a disk snapshot is
-  restored, the time in the database is earlier than the time in Redis (the high-water mark).
+  restored, the time in the database is earlier than the time in Redis (the high-water mark). `make run`
+  keeps a second mark in a file.
 
 For the roles in `CHECKED_ROLES`, the check runs on each new connection before that connection is used.
 Export workers repeat the check every second to keep the high-water mark current.

@@ -15,7 +15,7 @@ Migration = tuple[str, str]
 def find_mismatch(connection: Connection) -> str:
     """Return why a process cannot use the database, and what to do, or "" if the schema is this release's."""
     applied = _list_applied(connection)
-    known = {each for app in apps.get_app_configs() for each in _list_known(app.label, app.name)}
+    known = {each for app in apps.get_app_configs() for each in list_known(app.label, app.name)}
     if problem := _describe_unknown(applied):
         return problem
     if missing := known - applied:
@@ -33,7 +33,7 @@ def find_unknown(connection: Connection) -> str:
 
 def _describe_unknown(applied: set[Migration]) -> str:
     # Other apps are not compared, because a library may delete migrations after it has squashed them.
-    known = _list_known("exports", "exports")
+    known = list_known("exports", "exports")
     unknown = {each for each in applied if each[0] == "exports"} - known
     if not unknown:
         return ""
@@ -51,7 +51,7 @@ def _list_applied(connection: Connection) -> set[Migration]:
         return set()
 
 
-def _list_known(label: str, package: str) -> set[Migration]:
+def list_known(label: str, package: str) -> set[Migration]:
     # Django's MigrationLoader would import every migration into every process.
     spec = find_spec(f"{package}.migrations")
     paths = spec.submodule_search_locations if spec else None

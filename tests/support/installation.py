@@ -6,7 +6,7 @@ import signal
 import subprocess
 import sys
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
@@ -61,14 +61,16 @@ def wait_for(service: Process, condition: Callable[[], object]) -> None:
         time.sleep(0.5)
 
 
-def seed_partner(environment: Mapping[str, str], partner: PartnerAccount, directory: Path) -> dict[str, Any]:
+def seed_partner(
+    environment: Mapping[str, str], partner: PartnerAccount, directory: Path, people: Sequence[Mapping[str, Any]] = ()
+) -> dict[str, Any]:
     """Create a tenant with contacts, an approved partner and an API client. Return the output of `seed_demo`."""
     destination = {name: getattr(partner, name) for name in ("host", "port", "host_key", "password", "private_key")}
     destination |= {"tenant": "acme", "name": "partner", "user": partner.username, "method": "password"}
     plan = {
         "contacts_per_tenant": CONTACT_COUNT,
         "tenants": {"acme": "Acme"},
-        "people": [],
+        "people": people,
         "clients": [{"name": "crm", "tenant": "acme"}],
         "destinations": [destination | {"is_enabled": True, "is_agreed": True, "columns": ["external_id"]}],
     }

@@ -4,6 +4,7 @@ from argparse import ArgumentParser
 from pathlib import Path
 from typing import Any
 
+import psycopg
 from django.core.management.base import CommandError
 
 from config.dev.installation import run_installation
@@ -20,15 +21,13 @@ class Command(DevCommand):
     help = __doc__ or ""
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Add a command-line argument for the data directory."""
         parser.add_argument("directory", type=Path, metavar="DIR", help="the data directory; created if missing")
 
     def handle(self, *_: Any, directory: Path, **__: Any) -> None:
-        """Run the application and its embedded servers until this process receives a stop signal."""
         handle_stop_signals()
         try:
             run_installation(directory, self.report)
         except ShutdownRequestedError:
             return
-        except (DevstackError, OSError) as error:
+        except (DevstackError, OSError, psycopg.Error) as error:
             raise CommandError(str(error)) from error

@@ -22,7 +22,7 @@ class Command(BaseCommand):
         parser.add_argument("--check", action="store_true", help="only report differences; exit 1 if there are any")
         parser.add_argument("--reset-passwords", action="store_true", help="replace an installation's passwords")
         parser.add_argument(
-            "--print-owner", action="store_true", help="only print the table owner's connection string, for pg_dump"
+            "--print-owner", action="store_true", help="only print the table owner's connection string, for psql"
         )
 
     def handle(self, *_: Any, check: bool, reset_passwords: bool, print_owner: bool, verbosity: int, **__: Any) -> None:

@@ -4,6 +4,8 @@ A process runs only after its PID has been saved. The stack never stops a proces
 """
 
 import json
+import os
+import shutil
 import signal
 import subprocess
 import sys
@@ -29,13 +31,37 @@ def sleeper() -> Iterator[subprocess.Popen[bytes]]:
 def test_unrelated_process_with_a_reused_pid_keeps_running(
     tmp_path: Path, sleeper: subprocess.Popen[bytes], seconds_later: int, *, stopped: bool
 ) -> None:
-    started = processes._get_start_time(psutil.Process(sleeper.pid))
-    record = {"pid": sleeper.pid, "started": started - seconds_later, "signal": signal.SIGTERM}
+    started = processes._get_start_time(psutil.Process(sleeper.pid)) - seconds_later
+    record = {"pid": sleeper.pid, "started": started, "signal": signal.SIGTERM, "inode": tmp_path.stat().st_ino}
     (tmp_path / "processes").mkdir()
     (tmp_path / "processes/broker.json").write_text(json.dumps(record))
     Processes(tmp_path).stop_all()
     assert (sleeper.poll() is not None) is stopped
     assert list((tmp_path / "processes").iterdir()) == []
+
+
+def test_copy_of_a_directory_does_not_stop_the_processes_of_the_original(tmp_path: Path) -> None:
+    (tmp_path / "original").mkdir()
+    process = Processes(tmp_path / "original").start("worker", ["/bin/sleep", "600"])
+    Processes(shutil.copytree(tmp_path / "original", tmp_path / "copy")).stop_all()
+    assert process.is_running()
+    Processes((tmp_path / "original").rename(tmp_path / "moved")).stop_all()
+    assert not process.is_running()
+
+
+def test_large_log_is_rotated_while_its_process_keeps_writing(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(processes, "MAX_LOG_BYTES", 10)
+    os.mkfifo(tmp_path / "lines")
+    running = Processes(tmp_path)
+    process = running.start("serve", ["/bin/cat", tmp_path / "lines"])
+    with (tmp_path / "lines").open("w", buffering=1) as lines:
+        for line in [*(f"long line {number}\n" for number in range(1, 8)), "short\n"]:
+            lines.write(line)
+            assert wait_until(lambda: process.log.stat().st_size > 0, seconds=60)
+            running.rotate_logs()
+    running.stop_all()
+    old_logs = {f"serve.log.{age}": f"long line {8 - age}\n" for age in range(1, 6)}
+    assert {log.name: log.read_text() for log in process.log.parent.iterdir()} == {"serve.log": "short\n", **old_logs}
 
 
 def test_process_does_not_run_if_its_pid_cannot_be_saved(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -17,6 +17,7 @@ from exports import metrics
 from exports.conf import ExportSettings
 from exports.operations.prometheus import GAUGES
 from tests.support.dependencies import require_program
+from tests.support.docs.pages import get_example
 
 DEPLOY = PROJECT / "deploy"
 COMPOSE = yaml.safe_load((DEPLOY / "compose.yml").read_text())
@@ -62,8 +63,25 @@ def test_systemd_unit_file_is_valid(tmp_path: Path) -> None:
     assert UNIT.name not in result.stderr
 
 
+def test_documented_commands_install_a_valid_unit_for_make_run(tmp_path: Path) -> None:
+    analyze = require_program("systemd-analyze")
+    for name in ("loginctl", "systemctl"):
+        (tmp_path / name).symlink_to(require_program("true"))
+    environment = {"PATH": f"{tmp_path}:{os.defpath}", "HOME": str(tmp_path), "XDG_RUNTIME_DIR": str(tmp_path)}
+    script = get_example("running.md", "enable-linger", "sh")
+    subprocess.run(["/bin/sh", "-ec", script], cwd=PROJECT, env=environment, check=True, timeout=60)
+
+    (unit,) = tmp_path.glob(".config/systemd/user/*.service")
+    assert f"WorkingDirectory={PROJECT}\nExecStart=make run\n" in unit.read_text()
+    command = [analyze, "--user", "verify", str(unit)]
+    result = subprocess.run(command, env=environment, capture_output=True, text=True, check=False, timeout=60)
+    assert result.returncode == 0, result.stderr
+    assert unit.name not in result.stderr
+
+
 def test_deployment_gives_workers_enough_time_to_drain() -> None:
-    timeouts = [APP["stop_grace_period"].removesuffix("s"), re.findall(r"TimeoutStopSec=(\d+)", UNIT.read_text())[0]]
+    timeouts = [re.findall(r"TimeoutStopSec=(\d+)", unit.read_text())[0] for unit in DEPLOY.glob("*.service")]
+    timeouts.append(APP["stop_grace_period"].removesuffix("s"))
     assert min(map(int, timeouts)) > ExportSettings().drain_seconds + EXIT_TIMEOUT_SECONDS
 
 

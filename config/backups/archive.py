@@ -1,0 +1,114 @@
+"""The backup archive: a ZIP file with a manifest, the installation's settings and a `pg_dump` in custom format."""
+
+import errno
+import os
+import tempfile
+import zipfile
+import zlib
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+from typing import IO
+
+from pydantic import AwareDatetime, BaseModel
+
+from config.local_installation import format_env_file, parse_env_file
+from exports.database import schema
+from exports.errors import ExportError
+
+MANIFEST = "manifest.json"
+SETTINGS = "settings.env"
+DUMP = "database.dump"
+
+# A damaged header can also claim encryption, another compression method or an impossible offset.
+_DAMAGE_ERRORS = (zipfile.BadZipFile, KeyError, ValueError, EOFError, RuntimeError, OSError, zlib.error)
+
+
+class BackupError(ExportError):
+    """A backup or restore cannot proceed. The message gives the reason and the remedy."""
+
+
+class Manifest(BaseModel):
+    """What a restore must know before it touches anything. Later releases may add fields."""
+
+    release: str
+    """The version of the application that wrote the archive."""
+    created_at: AwareDatetime
+    """The database's time just before the dump began."""
+    postgres_version: int
+    """The major version of the server and of `pg_dump`."""
+    migrations: list[str]
+    """The applied migrations of the `exports` app."""
+
+
+@dataclass(frozen=True)
+class Archive:
+    """An archive whose checksums have been verified."""
+
+    file: zipfile.ZipFile
+    manifest: Manifest
+    settings: dict[str, str]
+
+
+def write_archive(
+    path: Path, manifest: Manifest, settings: Mapping[str, str], write_dump: Callable[[IO[bytes]], None]
+) -> None:
+    """Write an archive that only the current user can read. It appears at `path` once it is complete and on disk.
+
+    Raises:
+        FileExistsError: `path` exists. It is never replaced.
+    """
+    descriptor, temporary = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.", suffix=".partial")
+    try:
+        with os.fdopen(descriptor, "wb") as stream:
+            with zipfile.ZipFile(stream, "w") as archive:  # pg_dump has already compressed the data.
+                archive.writestr(MANIFEST, manifest.model_dump_json(indent=1))
+                archive.writestr(SETTINGS, format_env_file(settings))
+                with archive.open(DUMP, "w", force_zip64=True) as dump:
+                    write_dump(dump)
+            stream.flush()
+            os.fsync(descriptor)
+        _publish(Path(temporary), path)
+    finally:
+        Path(temporary).unlink(missing_ok=True)
+
+
+def _publish(temporary: Path, path: Path) -> None:
+    try:
+        os.link(temporary, path)  # Unlike a rename, this fails if the name is taken.
+    except OSError as error:
+        if error.errno not in {errno.EPERM, errno.ENOTSUP} or path.exists():
+            raise
+        temporary.rename(path)  # The file system has no hard links.
+    directory = os.open(path.parent, os.O_RDONLY)
+    try:
+        os.fsync(directory)
+    finally:
+        os.close(directory)
+
+
+@contextmanager
+def open_archive(path: Path) -> Iterator[Archive]:
+    """Read the whole archive to verify it, and keep it open.
+
+    Raises:
+        BackupError: The archive is damaged, or a newer release wrote it.
+    """
+    with path.open("rb") as stream:
+        try:
+            file = zipfile.ZipFile(stream)
+            file.getinfo(DUMP)
+            if damaged := file.testzip():
+                raise zipfile.BadZipFile(f"{damaged} has a wrong checksum")
+            manifest = Manifest.model_validate_json(file.read(MANIFEST))
+            settings = parse_env_file(file.read(SETTINGS).decode())
+        except _DAMAGE_ERRORS as error:
+            raise BackupError(f"{path} is damaged or is not a backup ({error}). Use another backup.") from error
+        known = {name for _, name in schema.list_known("exports", "exports")}
+        if unknown := sorted(set(manifest.migrations) - known):
+            raise BackupError(
+                f"{path} comes from a newer release, with the unknown migration {unknown[0]}. "
+                f"Install version {manifest.release} or later, and restore again."
+            )
+        yield Archive(file, manifest, settings)

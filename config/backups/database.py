@@ -1,0 +1,188 @@
+"""Backs up and restores the database of an installation whose settings are in the environment."""
+
+import os
+import shutil
+import subprocess
+import sys
+from contextlib import suppress
+from functools import partial
+from pathlib import Path
+from typing import IO, Any, cast
+
+import psycopg
+from psycopg import sql
+from psycopg.conninfo import make_conninfo
+
+from config.backups.archive import DUMP, Archive, BackupError, Manifest, write_archive
+from config.env import BASE_DIR, URL_VARIABLE, VARIABLES, read_environment, read_variable
+from config.postgres_programs import find_programs
+from config.service_urls import parse_database_url
+from exports import __version__
+from exports.database import provisioning
+from exports.states import Role
+from exports.support.credentials import SecretError, rotate
+
+_LOCATIONS = frozenset(
+    {"DATABASE_URL", "ADMIN_DATABASE_URL", *URL_VARIABLE.values(), "BROKER_URL", "BROKER_MASTER", "EXPORT_SPOOL_DIR"}
+)
+"""The settings that are left out of an archive, so that a restored installation shares nothing with the original."""
+
+# A dump or restore takes as long as the data requires, so these limit only the wait for a server that is gone.
+_TIMEOUTS = {"connect_timeout": 10, "keepalives_idle": 30, "keepalives_interval": 10, "keepalives_count": 6}
+_LOCK_TIMEOUT = "60s"
+_MIGRATE_TIMEOUT_SECONDS = 6 * 3600
+
+_MIGRATIONS = "SELECT name FROM django_migrations WHERE app = 'exports' ORDER BY id"
+_CREDENTIAL_TABLES = """
+SELECT table_name::text FROM information_schema.columns WHERE table_schema = 'public' AND column_name = 'ciphertext'
+"""
+_ANY_TABLE = "SELECT FROM pg_tables WHERE schemaname = 'public' AND tableowner = 'exports_owner' LIMIT 1"
+
+# No table has the OID 0, so exports_frozen() is true from this commit on, and the first process to connect opens the
+# review. The restored checked_at is where the lost period begins.
+_FREEZE_AND_COMMIT = b"""
+UPDATE public.database_identity SET table_oid = 0;
+SET client_min_messages = error;
+ANALYZE;
+COMMIT;
+"""
+
+
+def back_up(url: str, path: Path) -> int:
+    """Write an archive of the database at `url`, and return the number of credentials that its keys cannot decrypt."""
+    keys = read_environment()[1].credential_keys
+    settings = {name: value for name in VARIABLES.keys() - _LOCATIONS if (value := read_variable(name))}
+    settings["CREDENTIAL_KEYS"] = ",".join(keys)  # Even if derived, so that they can join another master secret.
+    with _connect(url) as connection:
+        if not _has_tables(connection):
+            raise BackupError(f"The database {connection.info.dbname} has no installation to back up.")
+        ((now,),) = connection.execute("SELECT clock_timestamp()").fetchall()
+        migrations = [name for (name,) in connection.execute(_MIGRATIONS)]
+        manifest = Manifest(
+            release=__version__, created_at=now, postgres_version=_get_version(connection), migrations=migrations
+        )
+        unreadable = _count_unreadable_credentials(connection, keys)
+    programs = _require_programs("pg_dump", manifest.postgres_version)
+    write_archive(path, manifest, settings, partial(_dump, programs, url))
+    return unreadable
+
+
+def restore(archive: Archive) -> None:
+    """Load an archive into the empty database that the settings name, freeze all exports, and apply newer migrations.
+
+    The data and the freeze are one transaction. An interrupted restore leaves the database either empty or frozen.
+    """
+    environment, export_settings = read_environment()
+    if not set(filter(None, archive.settings["CREDENTIAL_KEYS"].split(","))) <= set(export_settings.credential_keys):
+        raise BackupError(
+            "The backup's credentials are encrypted with other keys. Set MASTER_SECRET and CREDENTIAL_KEYS as in the "
+            f"backup, or add its CREDENTIAL_KEYS to yours. To see them: unzip -p {archive.file.filename} settings.env"
+        )
+    role_urls = {Role(f"exports_{role}"): url for role in URL_VARIABLE if (url := environment.get_role_url(role))}
+    urls = provisioning.ConnectionUrls(environment.admin_database_url or environment.database_url, role_urls)
+    owner_url = role_urls[Role.OWNER]
+    with suppress(psycopg.OperationalError):  # Provisioning has yet to create the role or the database.
+        _check_target(owner_url, archive.manifest)
+    provisioning.provision(urls)
+    version = _check_target(owner_url, archive.manifest)
+    with archive.file.open(DUMP) as dump:
+        _load(_require_programs("pg_restore", version), owner_url, dump)
+    _migrate()
+
+
+def _connect(url: str) -> psycopg.Connection:
+    connection = psycopg.connect(make_conninfo(**_TIMEOUTS | parse_database_url(url)), autocommit=True)
+    connection.execute(f"SET lock_timeout = '{_LOCK_TIMEOUT}'")
+    return connection
+
+
+def _get_version(connection: psycopg.Connection) -> int:
+    return connection.info.server_version // 10_000
+
+
+def _has_tables(connection: psycopg.Connection) -> bool:
+    return bool(connection.execute(_ANY_TABLE).fetchall())
+
+
+def _count_unreadable_credentials(connection: psycopg.Connection, keys: tuple[str, ...]) -> int:
+    count = 0
+    for (table,) in connection.execute(_CREDENTIAL_TABLES).fetchall():
+        for (ciphertext,) in connection.execute(sql.SQL("SELECT ciphertext FROM {}").format(sql.Identifier(table))):
+            try:
+                rotate(ciphertext, keys)
+            except SecretError:
+                count += 1
+    return count
+
+
+def _check_target(url: str, manifest: Manifest) -> int:
+    """Return the server's major version, if the database at `url` can receive the backup."""
+    with _connect(url) as connection:
+        if _has_tables(connection):
+            raise BackupError(
+                f"The database {connection.info.dbname} already has an installation, and a restore never replaces "
+                "data. Name a new or empty database in DATABASE_URL."
+            )
+        version = _get_version(connection)
+    if version < manifest.postgres_version:
+        raise BackupError(f"The backup needs PostgreSQL {manifest.postgres_version} or later, not {version}.")
+    return version
+
+
+def _require_programs(name: str, version: int) -> Path:
+    # A newer pg_dump could read the server too, but the server could not load what it writes.
+    if (programs := find_programs(name, version)) is None:
+        raise BackupError(
+            f"The server runs PostgreSQL {version}, and {name} of that version was not found. "
+            f"Install it (the Debian package is postgresql-client-{version}), or add its directory to PATH."
+        )
+    return programs
+
+
+def _start_client(command: list[str], url: str, **options: Any) -> subprocess.Popen[bytes]:
+    """Start a PostgreSQL client. The password goes into its environment, since any user can read a command line."""
+    parameters = _TIMEOUTS | parse_database_url(url)
+    password = {"PGPASSWORD": str(parameters.pop("password"))} if "password" in parameters else {}
+    arguments = [*command, "--no-password", f"--dbname={make_conninfo(**parameters)}"]
+    return subprocess.Popen(arguments, env=os.environ | password, **options)
+
+
+def _dump(programs: Path, url: str, output: IO[bytes]) -> None:
+    # Other schemas and extensions belong to the hosting provider.
+    options = ["--format=custom", "--schema=public", f"--lock-wait-timeout={_LOCK_TIMEOUT}"]
+    with _start_client([f"{programs}/pg_dump", *options], url, stdout=subprocess.PIPE) as pg_dump:
+        shutil.copyfileobj(cast("IO[bytes]", pg_dump.stdout), output)
+    if pg_dump.returncode != 0:
+        raise BackupError("pg_dump failed with the error above. No backup was written.")
+
+
+def _load(programs: Path, url: str, dump: IO[bytes]) -> None:
+    """Run the dump's SQL in psql, and send COMMIT only after all of it.
+
+    `pg_restore --single-transaction` cannot add the freeze to its transaction, and `psql --single-transaction` would
+    commit a script that was cut short.
+    """
+    run = [f"{programs}/psql", "--no-psqlrc", "--quiet", "--set=ON_ERROR_STOP=1"]
+    convert = [f"{programs}/pg_restore", "--schema=public", "--no-owner", "--no-privileges", "--file=-"]
+    is_converted = False
+    with (
+        suppress(BrokenPipeError),  # The program that exited has printed the reason.
+        _start_client(run, url, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL) as psql,
+    ):
+        script = cast("IO[bytes]", psql.stdin)
+        script.write(b"BEGIN;\n")
+        script.flush()
+        with subprocess.Popen(convert, stdin=subprocess.PIPE, stdout=script) as pg_restore:
+            shutil.copyfileobj(dump, cast("IO[bytes]", pg_restore.stdin))
+        if is_converted := pg_restore.returncode == 0:
+            script.write(_FREEZE_AND_COMMIT)
+    if not is_converted or psql.returncode != 0:
+        raise BackupError("The restore failed with the error above. Remove its cause, and restore again.")
+
+
+def _migrate() -> None:
+    """Upgrade the data of an older release. Every migration run also grants the roles their privileges."""
+    command = [sys.executable, "manage.py", "migrate", "--no-input", "--skip-checks", "--verbosity=0"]
+    environment = os.environ | {"EXPORT_ROLE": "owner"}
+    if subprocess.call(command, cwd=BASE_DIR, env=environment, timeout=_MIGRATE_TIMEOUT_SECONDS) != 0:
+        raise BackupError("The data was restored and is frozen, but `manage.py migrate` failed with the error above.")

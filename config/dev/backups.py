@@ -1,0 +1,84 @@
+"""Gives `make backup` and `make restore` access to the embedded PostgreSQL server of `make run`."""
+
+import os
+import secrets
+import shutil
+from collections.abc import Iterator
+from contextlib import closing, contextmanager, suppress
+from pathlib import Path
+
+import psycopg
+
+from config.backups import database
+from config.backups.archive import Archive, BackupError
+from config.dev.directory import RESTORING_FILE, StackDirectory
+from config.dev.postgres import DATABASE, Postgres, find_postgres_programs, read_data_version
+from config.dev.processes import write_private
+from config.local_installation import SETTINGS_FILE, format_env_file, load_defaults, read_env_file
+from config.postgres_programs import find_programs, read_major_version
+
+_CONNECT_TIMEOUT_SECONDS = 10
+_SETTINGS_HEADER = "# The settings of this installation; see docs/settings.md. Restart `make run` after a change.\n"
+
+
+@contextmanager
+def open_database(path: Path) -> Iterator[str]:
+    """Yield the superuser's URL of an installation's database. If its server is stopped, run it for the block."""
+    data = path / "postgres/data"
+    version = read_data_version(data)
+    if version is None or (path / RESTORING_FILE).exists():
+        raise BackupError(f"{path} has no database to back up. For an external database, set DATABASE_URL.")
+    if url := _find_running_server(path):
+        yield url
+        return
+    with closing(StackDirectory(path)) as directory:
+        postgres = Postgres(directory, _find_older_programs(version))
+        postgres.start()
+        yield postgres.url(database=DATABASE)
+
+
+def _find_running_server(path: Path) -> str | None:
+    with suppress(FileNotFoundError, KeyError, psycopg.OperationalError):
+        url = read_env_file(path / "env")["DATABASE_URL"]
+        with psycopg.connect(url, connect_timeout=_CONNECT_TIMEOUT_SECONDS) as connection:
+            ((data,),) = connection.execute("SHOW data_directory").fetchall()
+        # A copy of the directory has the address and the password of the original's server.
+        if Path(data) == (path / "postgres/data").resolve():
+            return url
+    return None
+
+
+def _find_older_programs(version: int) -> Path | None:
+    """Return the programs for a data directory, or None if the embedded ones can read it."""
+    if version == read_major_version(find_postgres_programs() / "postgres"):
+        return None
+    if (programs := find_programs("postgres", version)) is None:
+        raise BackupError(
+            f"Only a PostgreSQL {version} server can read this database, and none was found. Install it (the Debian "
+            f"package is postgresql-{version}), add its directory to PATH, or run `make backup` in the release that "
+            "last ran this installation."
+        )
+    return programs
+
+
+def restore_directory(path: Path, archive: Archive) -> None:
+    """Create an installation from an archive, in a directory that is new, empty or left by an unfinished restore."""
+    marker = path / RESTORING_FILE
+    if path.exists() and not marker.exists() and any(entry.name != "lost+found" for entry in path.iterdir()):
+        raise BackupError(
+            f"{path} is not empty, and a restore never replaces data. Stop `make run` and move the directory away, "
+            "or choose another one with RUN_DIR."
+        )
+    path.mkdir(mode=0o711, parents=True, exist_ok=True)
+    marker.touch()
+    with closing(StackDirectory(path)) as directory:
+        shutil.rmtree(path / "postgres/data", ignore_errors=True)  # Only an unfinished restore can have left it.
+        settings = {"MASTER_SECRET": secrets.token_hex(32)} | archive.settings
+        write_private(path / SETTINGS_FILE, _SETTINGS_HEADER + format_env_file(settings))
+        load_defaults(settings)
+        postgres = Postgres(directory)
+        postgres.start()
+        os.environ["DATABASE_URL"] = postgres.url(database=DATABASE)
+        database.restore(archive)
+        os.sync()  # The settings and the new cluster must be on disk before the marker is gone.
+        marker.unlink()

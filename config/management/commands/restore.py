@@ -1,0 +1,40 @@
+"""The command behind `make restore`."""
+
+import shlex
+from argparse import ArgumentParser
+from datetime import UTC
+from pathlib import Path
+from typing import Any
+
+from config.backups import database
+from config.backups.archive import open_archive
+from config.local_installation import find_embedded_installation
+from config.management.base import ArchiveCommand
+
+NEXT_STEPS = """\
+Restored the backup of {time:%Y-%m-%d %H:%M:%S} UTC. All exports are frozen until an administrator has reviewed it.
+
+Later changes are missing: exports that were sent or cancelled since are unfinished again, people who were erased since
+are back, and newer objections are unknown. See docs/backups.md.
+
+Make sure that the old installation is stopped. Then start this one with `{start}`, and follow the console's banner."""
+
+
+class Command(ArchiveCommand):
+    """Restore a backup into an empty directory or database, and freeze all exports for review."""
+
+    help = __doc__ or ""
+
+    def add_arguments(self, parser: ArgumentParser) -> None:
+        parser.add_argument("path", type=Path, metavar="FROM", help="an archive that the backup command wrote")
+
+    def handle(self, *_: Any, path: Path, **__: Any) -> None:
+        with open_archive(path.expanduser()) as archive:
+            if directory := find_embedded_installation():
+                from config.dev.backups import restore_directory  # noqa: PLC0415 - only `make run` has these servers
+
+                restore_directory(directory, archive)
+            else:
+                database.restore(archive)
+        start = f"make run RUN_DIR={shlex.quote(str(directory))}" if directory else "manage.py serve"
+        self.report(NEXT_STEPS.format(time=archive.manifest.created_at.astimezone(UTC), start=start))

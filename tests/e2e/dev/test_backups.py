@@ -1,0 +1,258 @@
+"""Drills with `make run`, `make backup` and `make restore`, judged by the files that the partner receives."""
+
+import json
+import os
+import re
+import shutil
+import subprocess
+import tempfile
+import uuid
+from collections import Counter
+from collections.abc import Iterator
+from contextlib import ExitStack, closing, contextmanager, suppress
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+from typing import Any, cast
+
+import psutil
+import psycopg
+import pytest
+import requests
+from celery import Celery
+from kombu import Connection
+
+from config.dev.directory import StackDirectory, find_free_port
+from config.dev.high_water_mark import keep_high_water_mark
+from config.dev.partner import PartnerAccount
+from config.dev.postgres import DATABASE, NON_DURABLE_OPTIONS, Postgres
+from config.dev.processes import PROJECT
+from config.dev.stack import Stack
+from config.local_installation import read_env_file
+from exports.queue import broker
+from tests.support.browser.installation import make_run
+from tests.support.console.pages import text_of
+from tests.support.constants import PASSWORD
+from tests.support.dependencies import skip_or_fail
+from tests.support.installation import TIMEOUT_SECONDS, manage, run_python, seed_partner, wait_for
+from tests.support.processes import Process
+from tests.support.rewinds import REVIEW_URL, finish_review, submit_decisions
+from tests.support.roles import RoleClient
+from tests.support.servers.stack_process import find_processes
+
+pytestmark = pytest.mark.processes
+
+SETTINGS = f"MASTER_SECRET={'m' * 32}\nEXPORT_SECOND_FACTOR=false\nEXPORT_HEARTBEAT_SECONDS=0.5\n"
+OLD_PROGRAMS = Path("/usr/lib/postgresql/15/bin")
+
+
+class Client:
+    """An API client and a console user, who keep their address and credentials across restores."""
+
+    def __init__(self, port: int, seeded: dict[str, Any]) -> None:
+        self._address = f"http://localhost:{port}"
+        self._seeded = seeded
+        self._session = requests.Session()
+        self._session.headers["Connection"] = "close"
+
+    def get(self, path: str) -> requests.Response:
+        return self._session.get(self._address + path, timeout=TIMEOUT_SECONDS)
+
+    def post(self, path: str, form: dict[str, str]) -> requests.Response:
+        headers = {"X-CSRFToken": str(self._session.cookies["csrftoken"])}
+        url = self._address + path
+        return self._session.post(url, form, headers=headers, allow_redirects=False, timeout=TIMEOUT_SECONDS)
+
+    def sign_in(self) -> None:
+        self.get("/admin/account/login/")
+        assert self.post("/admin/account/login/", {"login": "ann", "password": PASSWORD}).status_code == 302
+
+    def call(self, path: str, body: dict[str, str] | None = None) -> Any:
+        headers = {"Authorization": f"Token {self._seeded['tokens']['crm']}"}
+        method, url = "GET" if body is None else "POST", f"{self._address}/api/v1/exports/{path}"
+        response = requests.request(method, url, json=body, headers=headers, timeout=TIMEOUT_SECONDS)
+        assert response.ok, response.text
+        return response.json()
+
+    def create(self, **fields: str) -> str:
+        return str(self.call("", {"destination_id": self._seeded["destinations"]["partner"], **fields})["id"])
+
+    def wait_for_file(self, service: Process, export: str) -> str:
+        wait_for(service, lambda: self.call(f"{export}/")["status"] == "Completed")
+        return str(self.call(f"{export}/")["expected_file_name"])
+
+
+@pytest.fixture
+def root() -> Iterator[Path]:
+    """Return a parent for data directories. PostgreSQL's account can reach it, so they contain their databases."""
+    path = Path(tempfile.mkdtemp(prefix="backup drill "))
+    path.chmod(0o711)
+    yield path
+    for lock in path.glob("*/lock"):
+        StackDirectory(lock.parent).remove()
+    shutil.rmtree(path)
+
+
+def run_shell(script: str, root: Path) -> subprocess.CompletedProcess[str]:
+    # --old-file keeps make from reinstalling packages while other tests use them.
+    script = f'make() {{ command make --old-file=.venv/.has-demo "$@"; }}\n{script}'
+    environment = {"PATH": os.environ["PATH"], "ROOT": str(root), "XDG_STATE_HOME": str(root / "state")}
+    command = ["/bin/sh", "-ec", script]
+    return subprocess.run(
+        command, cwd=PROJECT, env=environment, capture_output=True, text=True, check=False, timeout=TIMEOUT_SECONDS
+    )
+
+
+def succeed(script: str, root: Path) -> str:
+    result = run_shell(script, root)
+    assert result.returncode == 0, result.stdout + result.stderr
+    return result.stdout
+
+
+def query(directory: Path, statement: str) -> Any:
+    with psycopg.connect(read_env_file(directory / "env")["DATABASE_URL"]) as database:
+        ((value,),) = database.execute(statement)
+    return value
+
+
+def count_publications(stack: Stack, partner: PartnerAccount) -> Counter[str]:
+    events = [json.loads(line) for line in stack.partner.journal.read_text().splitlines()]
+    paths = [Path(event["path"]) for event in events if event["operation"] in ("renamed", "replaced")]
+    return Counter(path.name for path in paths if path.parent == partner.directory and path.suffix == ".csv")
+
+
+@contextmanager
+def suspend_servers(directory: Path) -> Iterator[None]:
+    """Suspend PostgreSQL and Redis, so that a copy of their directory is like a disk snapshot."""
+    with ExitStack() as resume:
+        for name in ("postgres", "broker"):
+            server = find_server(directory, name)
+            server.suspend()
+            resume.callback(server.resume)
+            for child in server.children():
+                with suppress(psutil.NoSuchProcess):
+                    child.suspend()
+                    resume.callback(child.resume)
+        yield
+
+
+def find_server(directory: Path, name: str) -> psutil.Process:
+    return psutil.Process(json.loads((directory / f"processes/{name}.json").read_text())["pid"])
+
+
+def try_to_send(client: Client, service: Process, directory: Path, exports: list[str]) -> None:
+    """End the exports' wait, replay their old messages, and return once a worker has refused or claimed each."""
+    with Celery(set_as_current=False) as app, Connection(read_env_file(directory / "env")["BROKER_URL"]) as connection:
+        for export in exports:
+            client.call(f"{export}/send-now/", {})
+            app.send_task(broker.RUN_EXPORT, [export], queue=broker.EXPORTS_QUEUE, connection=connection)
+    log = directory / "logs/serve.log"
+
+    def is_refused(export: str) -> bool:
+        lines = [line for line in log.read_text().splitlines() if "export_held" in line and "restored" in line]
+        return any(export in line for line in lines)
+
+    wait_for(service, lambda: all(is_refused(each) or client.call(f"{each}/")["attempt_count"] for each in exports))
+
+
+@pytest.mark.exhaustive
+def test_neither_a_restore_nor_a_copied_directory_sends_anything_twice(
+    stack: Stack, partner: PartnerAccount, root: Path
+) -> None:
+    directory, port = root / "run data", find_free_port()
+    directory.mkdir()
+    (directory / "settings.env").write_text(SETTINGS)
+    located = {"RUN_DIR": str(directory)}
+
+    with make_run(directory, port, root / "original.log") as service:
+        people = [{"username": "ann", "password": PASSWORD, "group": None}]
+        client = Client(port, seed_partner(located, partner, root, people))
+        first = client.wait_for_file(service, client.create())
+        tomorrow = (datetime.now(UTC) + timedelta(days=1)).isoformat()
+        cancelled, delivered = client.create(not_before=tomorrow), client.create(not_before=tomorrow)
+
+        before_backup = query(directory, "SELECT checked_at FROM database_identity")
+        assert "secrets" in succeed('make backup RUN_DIR="$ROOT/run data" TO="$ROOT/backup.zip"', root)
+        after_backup = query(directory, "SELECT clock_timestamp()")
+        with suspend_servers(directory):
+            succeed('cp -a "$ROOT/run data" "$ROOT/copy"', root)
+
+        os.truncate(directory / "logs/broker.log", 11 * 2**20)
+        wait_for(service, (directory / "logs/broker.log.1").exists)
+        find_server(directory, "postgres").kill()
+        service.wait_for("Restarted postgres", TIMEOUT_SECONDS)
+        wait_for(service, lambda: client.get("/healthz/ready").ok)
+        client.call(f"{cancelled}/cancellation-requests/", {"request_id": str(uuid.uuid4())})
+        client.call(f"{delivered}/send-now/", {})
+        second = client.wait_for_file(service, delivered)
+    for file in partner.directory.iterdir():
+        file.unlink()  # The partner collects its files, so their names no longer prevent a second delivery.
+
+    succeed('mv "$ROOT/run data" "$ROOT/original"; mv "$ROOT/copy" "$ROOT/run data"', root)
+    with make_run(directory, port, root / "copy.log") as service:
+        try_to_send(client, service, directory, [cancelled, delivered])
+        assert count_publications(stack, partner) == {first: 1, second: 1}
+
+    restore = 'make restore RUN_DIR="$ROOT/run data" FROM="$ROOT/backup.zip"'
+    assert "never replaces data" in run_shell(restore, root).stderr
+    succeed(f'mv "$ROOT/run data" "$ROOT/copy"; {restore}', root)
+    with make_run(directory, port, root / "restored.log") as service:
+        new = client.create()
+        try_to_send(client, service, directory, [cancelled, delivered])
+        assert count_publications(stack, partner) == {first: 1, second: 1}
+
+        client.sign_in()
+        wait_for(service, lambda: "Checking" not in text_of(client.get(REVIEW_URL)))
+        assert before_backup <= query(directory, "SELECT lost_from FROM database_rewinds") < after_backup
+        submit_decisions(cast("RoleClient", client), {cancelled: "drop", delivered: "drop"})
+        assert finish_review(cast("RoleClient", client)).status_code == 302
+
+        third = client.wait_for_file(service, new)
+        assert [client.call(f"{each}/")["status"] for each in (cancelled, delivered)] == ["Canceled", "Canceled"]
+        assert "violations: 0" in manage(located, "audit_exports")
+    assert count_publications(stack, partner) == {first: 1, second: 1, third: 1}
+
+
+@pytest.mark.exhaustive
+def test_printed_commands_move_an_installation_from_an_older_postgres(partner: PartnerAccount, root: Path) -> None:
+    if not (OLD_PROGRAMS / "postgres").exists():
+        skip_or_fail("PostgreSQL 15 is not installed")
+    directory = root / "run data"
+    settings = {"MASTER_SECRET": "m" * 32, "BROKER_URL": "redis://127.0.0.1:1", "PUBLIC_URL": "http://localhost"}
+    with closing(StackDirectory(directory)) as old:
+        (directory / "settings.env").write_text(SETTINGS)
+        postgres = Postgres(old, OLD_PROGRAMS, NON_DURABLE_OPTIONS)
+        postgres.start()
+        settings["DATABASE_URL"] = postgres.url(database=DATABASE)
+        manage(settings, "setup")
+        seed_partner(settings, partner, root)
+
+    refusal = run_shell('make run RUN_DIR="$ROOT/run data"', root).stderr
+    assert "has a PostgreSQL 15 database" in refusal
+    succeed("\n".join(re.findall(r"^    (.+)$", refusal, re.MULTILINE)), root)
+
+    assert (root / "run data-15/postgres/data/PG_VERSION").read_text() == "15\n"
+    assert find_processes(root) == []
+    with closing(StackDirectory(directory)) as new:
+        postgres = Postgres(new)
+        postgres.start()
+        with psycopg.connect(postgres.url(database=DATABASE)) as database:
+            assert database.execute("SELECT count(*), exports_frozen() FROM contacts").fetchall() == [(25, True)]
+        settings = read_env_file(directory / "settings.env") | {"DATABASE_URL": postgres.url(database=DATABASE)}
+        assert manage(settings, "provision_roles", "--check") == ""
+        assert re.match(r"[1-9]\d* credentials are encrypted", manage(settings, "reencrypt_credentials"))
+
+
+def test_make_run_refuses_an_unfinished_restore(tmp_path: Path) -> None:
+    (tmp_path / "restoring").touch()
+    assert "Run `make restore` again" in run_python({}, "manage.py", "run", tmp_path).stderr
+
+
+@pytest.mark.parametrize("state", ["file/state", "run-data/state"])
+def test_unusable_state_directory_only_causes_a_warning(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, state: str
+) -> None:
+    (tmp_path / "file").touch()
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / state))
+    lines: list[str] = []
+    with keep_high_water_mark("postgresql://127.0.0.1:1/exports", tmp_path / "run-data", lines.append):
+        assert "would not be detected" in lines[0]

@@ -1,0 +1,87 @@
+"""An archive is complete and private or does not exist, and a damaged one is never opened."""
+
+import errno
+import os
+from contextlib import suppress
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import IO
+
+import pytest
+
+from config.backups.archive import DUMP, BackupError, Manifest, open_archive, write_archive
+
+MANIFEST = Manifest(
+    release="1.0.0", created_at=datetime(2030, 1, 1, tzinfo=UTC), postgres_version=18, migrations=["0001_tables"]
+)
+SETTINGS = {"MASTER_SECRET": "it's $ecret", "PGP_SIGNING_KEY": "-----BEGIN\n\nabc=\n-----END"}
+
+
+def write_rows(stream: IO[bytes]) -> None:
+    stream.write(b"the rows")
+
+
+@pytest.fixture(params=["hard links", "no hard links"])
+def path(request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    def refuse(*_: object) -> None:
+        raise OSError(errno.EPERM, "Operation not permitted")
+
+    if request.param == "no hard links":
+        monkeypatch.setattr(os, "link", refuse)
+    return tmp_path / "backup.zip"
+
+
+def test_archive_is_private_and_appears_only_when_complete(path: Path) -> None:
+    def write_dump(stream: IO[bytes]) -> None:
+        (partial,) = path.parent.iterdir()
+        assert (partial.suffix, partial.stat().st_mode & 0o777) == (".partial", 0o600)
+        write_rows(stream)
+
+    write_archive(path, MANIFEST, SETTINGS, write_dump)
+
+    assert list(path.parent.iterdir()) == [path]
+    assert path.stat().st_mode & 0o777 == 0o600
+    with open_archive(path) as archive:
+        assert (archive.manifest, archive.settings, archive.file.read(DUMP)) == (MANIFEST, SETTINGS, b"the rows")
+
+
+def test_archive_does_not_replace_a_file_that_appears_meanwhile(path: Path) -> None:
+    def write_dump(_: IO[bytes]) -> None:
+        path.write_text("another backup")
+
+    with pytest.raises(OSError):  # noqa: PT011 - the error depends on the file system
+        write_archive(path, MANIFEST, SETTINGS, write_dump)
+
+    assert [file.read_text() for file in path.parent.iterdir()] == ["another backup"]
+
+
+def test_failed_dump_leaves_no_file(tmp_path: Path) -> None:
+    def write_dump(stream: IO[bytes]) -> None:
+        write_rows(stream)
+        raise KeyboardInterrupt
+
+    with pytest.raises(KeyboardInterrupt):
+        write_archive(tmp_path / "backup.zip", MANIFEST, SETTINGS, write_dump)
+
+    assert list(tmp_path.iterdir()) == []
+
+
+def test_damaged_archive_is_refused_unless_its_content_is_intact(tmp_path: Path) -> None:
+    path = tmp_path / "backup.zip"
+    write_archive(path, MANIFEST, SETTINGS, write_rows)
+    content = path.read_bytes()
+
+    for position, byte in enumerate(content):
+        for damaged in (content[:position], content[:position] + bytes([byte ^ 1]) + content[position + 1 :]):
+            path.write_bytes(damaged)
+            with suppress(BackupError), open_archive(path) as archive:
+                assert (archive.manifest, archive.settings) == (MANIFEST, SETTINGS)
+                assert archive.file.read(DUMP) == b"the rows"
+
+
+def test_archive_from_a_newer_release_is_refused(tmp_path: Path) -> None:
+    manifest = MANIFEST.model_copy(update={"migrations": ["0001_tables", "9999_future"]})
+    write_archive(tmp_path / "backup.zip", manifest, SETTINGS, write_rows)
+
+    with pytest.raises(BackupError, match=r"newer release.*9999_future"), open_archive(tmp_path / "backup.zip"):
+        pass
