@@ -2,11 +2,12 @@
 
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
+from itertools import repeat
 from operator import itemgetter
 from typing import Final, Protocol
 
 from exports.contacts.aliases import PERSONAL_HEADERS, simplify
-from exports.contacts.readers import Batch, Reader, WorkbookReader
+from exports.contacts.readers import SEPARATOR, Batch, Reader, WorkbookReader
 from exports.contacts.values import MAX_LINE_LENGTH
 
 _SHORT: Final = "Rows with fewer cells than the header, whose missing cells were read as empty"
@@ -62,18 +63,18 @@ class RowRepair:
 
     def apply(self, batches: Iterable[Batch]) -> Iterator[Batch]:
         """Yield the usable rows. A batch can be empty."""
-        get_key = itemgetter(self._id_index or 0)
         result = Batch([], [])
         last_line, last_widths = 0, [self._width]
         for batch in filter(itemgetter(0), batches):
-            if set(map(len, batch.rows)) == {self._width} and all(map(str.strip, map(get_key, batch.rows))):
+            if self._are_regular(batch.records):
                 result.extend(batch)
                 self._previous_width = self._width
             else:
-                for line, cells in zip(*batch, strict=True):
+                for line, cells in zip(batch.lines, batch.list_rows(), strict=True):
                     self._add(result, line, cells)
                     self._previous_width = len(cells)
-            last_line, last_widths = batch.lines[-1], [last_widths[-1], *map(len, batch.rows[-2:])][-2:]
+            widths = [record.count(SEPARATOR) + 1 for record in batch.records[-2:]]
+            last_line, last_widths = batch.lines[-1], [last_widths[-1], *widths][-2:]
             ready, result = result.split(-1)  # the next row can still change the last one
             yield ready
         is_cut_off = self._reader.ends_mid_line and last_widths[0] != last_widths[-1] < self._width
@@ -89,13 +90,19 @@ class RowRepair:
             if count
         ]
 
+    def _are_regular(self, records: Sequence[str]) -> bool:
+        if set(map(str.count, records, repeat(SEPARATOR))) != {self._width - 1}:
+            return False
+        index = self._id_index or 0
+        return all([record.split(SEPARATOR, index + 1)[index].strip() for record in records])  # noqa: C419 - faster
+
     def _add(self, result: Batch, line: int, cells: list[str]) -> None:
         fitted = (cells + [""] * (self._width - len(cells)))[: self._width]
         has_surplus = any(map(str.strip, cells[self._width :]))
         if not any(map(str.strip, cells)):
             self._log.skip(line, "the row is empty")
-        elif result.rows and not has_surplus and self._is_continuation(fitted, result.rows[-1]):
-            self._continue(result.rows[-1], line, fitted)
+        elif result.records and not has_surplus and self._is_continuation(fitted, result.records[-1]):
+            self._continue(result, line, fitted)
         elif len(cells) == self._width or isinstance(self._reader, WorkbookReader):  # a workbook's cells cannot shift
             result.append(line, fitted)
             if has_surplus:
@@ -113,23 +120,26 @@ class RowRepair:
                 self._withdraw(result, self._previous_width)
             self._reject(line, len(cells))
 
-    def _is_continuation(self, cells: list[str], above: list[str]) -> bool:
+    def _is_continuation(self, cells: list[str], record_above: str) -> bool:
         """Return whether a row only lists more values for the row above, as Odoo and Shopify write them."""
         if self._id_index is None or cells[self._id_index].strip() or cells[0].strip():
             return False
+        above = record_above.split(SEPARATOR)
         filled = {index for index, cell in enumerate(cells) if cell.strip()}
         is_sparse = 2 * len(filled) < self._width and filled.isdisjoint(self._personal_indexes)
         return filled <= self._tag_indexes or (
             is_sparse and all(above[index] and "@" not in cells[index] for index in filled)
         )
 
-    def _continue(self, above: list[str], line: int, cells: list[str]) -> None:
+    def _continue(self, result: Batch, line: int, cells: list[str]) -> None:
+        above = result.records[-1].split(SEPARATOR)
         indexes = [index for index in self._tag_indexes if cells[index].strip()]
         if any(len(above[index]) > MAX_LINE_LENGTH for index in indexes):
             self._log.reject(line, "the row above has too many tags")
             return
         for index in indexes:
             above[index] = self._tag_separator.join(filter(None, (above[index], cells[index])))
+        result.records[-1] = SEPARATOR.join(above)
         effect = "only its tags were added to that row" if indexes else "its values were not imported"
         self._log.skip(line, f"the row continues the one above, and {effect}")
 
@@ -146,7 +156,7 @@ class RowRepair:
 
     def _withdraw(self, result: Batch, width: int) -> None:
         """Reject the last row of `result`, which was accepted as a short row."""
-        result.rows.pop()
+        result.records.pop()
         self._counts[_SHORT] -= 1
         self._reject(result.lines.pop(), width)
 

@@ -18,7 +18,15 @@ from exports.contacts.archives import GZIP_SIGNATURE, ZIP_SIGNATURES
 from exports.contacts.charsets import detect_encoding
 from exports.contacts.fields import ContactDataError
 from exports.contacts.import_settings import DELIMITERS, ImportSettings
-from exports.contacts.values import MAX_COLUMNS, MAX_FILE_BYTES, MAX_LINE_LENGTH, TOO_LARGE, UNREADABLE, to_text
+from exports.contacts.values import (
+    MAX_COLUMNS,
+    MAX_FILE_BYTES,
+    MAX_LINE_LENGTH,
+    NOT_TEXT,
+    TOO_LARGE,
+    UNREADABLE,
+    to_text,
+)
 from exports.support.isolation import IsolatedError, run_isolated
 
 Row = tuple[int, list[str]]
@@ -30,7 +38,12 @@ Line numbers start at 1. A row that spans several lines has the number of its fi
 MAX_SAMPLE_ROWS: Final = 100
 MAX_BATCH_ROWS: Final = 2_000
 MAX_BATCH_LENGTH: Final = 128 * 1024
-"""The number of characters after which a batch ends. Larger batches are slower, because of garbage collection."""
+"""The number of characters after which a batch ends."""
+
+SEPARATOR: Final = "\0"
+"""Separates the cells of a record. No storable value contains this character."""
+DECIMAL_POINT: Final = "\udffd"
+"""Stands for the point in a workbook's number, until the import's decimal separator is known."""
 
 ABSENT: Final = "\uffff"
 """The placeholder value for a key that is missing from an imported JSON object.
@@ -67,21 +80,27 @@ _TEXT_FORMATS: Final = {
 
 
 class Batch(NamedTuple):
-    """Consecutive rows, and the line number of each."""
+    """Consecutive rows, and the line number of each.
+
+    A record is a row's cells, joined by `SEPARATOR`. Most rows of a daily import are unchanged, and are never split.
+    """
 
     lines: list[int]
-    rows: list[list[str]]
+    records: list[str]
+
+    def list_rows(self) -> list[list[str]]:
+        return [record.split(SEPARATOR) for record in self.records]
 
     def split(self, index: int) -> tuple["Batch", "Batch"]:
-        return Batch(self.lines[:index], self.rows[:index]), Batch(self.lines[index:], self.rows[index:])
+        return Batch(self.lines[:index], self.records[:index]), Batch(self.lines[index:], self.records[index:])
 
     def extend(self, other: "Batch") -> None:
         self.lines.extend(other.lines)
-        self.rows.extend(other.rows)
+        self.records.extend(other.records)
 
-    def append(self, line: int, cells: list[str]) -> None:
+    def append(self, line: int, cells: Iterable[str]) -> None:
         self.lines.append(line)
-        self.rows.append(cells)
+        self.records.append(SEPARATOR.join([cell.replace(UNREADABLE, NOT_TEXT) for cell in cells]))
 
 
 def batched(rows: Iterable[Row]) -> Generator[Batch, None, None]:
@@ -90,12 +109,12 @@ def batched(rows: Iterable[Row]) -> Generator[Batch, None, None]:
     length = 0
     for line, cells in rows:
         batch.append(line, cells)
-        length += len(cells) + sum(map(len, cells))
-        if len(batch.rows) == MAX_BATCH_ROWS or length > MAX_BATCH_LENGTH:
+        length += len(batch.records[-1])
+        if len(batch.lines) == MAX_BATCH_ROWS or length > MAX_BATCH_LENGTH:
             yield batch
             batch = Batch([], [])
             length = 0
-    if batch.rows:
+    if batch.lines:
         yield batch
 
 
@@ -208,25 +227,23 @@ class CsvReader(Reader):
             lines = unparsed + block
             remaining = iter(lines)
             reader = csv.reader(remaining, delimiter=delimiter, strict=True)
-            numbers, rows = batch = Batch([], [])
+            numbers, records = batch = Batch([], [])
             parsed = 0
             with suppress(csv.Error):
                 while parsed < len(lines):
                     if '"' in lines[parsed]:
                         before = reader.line_num
-                        rows.append(next(reader))
+                        records.append(SEPARATOR.join(next(reader)))
                         numbers.append(first_line + parsed)
                         parsed += reader.line_num - before
                         continue
-                    if text := next(remaining).rstrip("\r\n"):  # splitting is three times as fast as `csv`
-                        rows.append(text.split(delimiter))
+                    if text := next(remaining).rstrip("\r\n"):  # many times as fast as `csv`
+                        records.append(text.replace(delimiter, SEPARATOR))
                         numbers.append(first_line + parsed)
                     parsed += 1
-            if max(map(len, rows), default=0) > MAX_COLUMNS:
-                line = next(line for line, cells in zip(*batch, strict=True) if len(cells) > MAX_COLUMNS)
-                raise ContactDataError(f"Line {line} has more than {MAX_COLUMNS:,} columns.")
-            for start in range(0, len(rows), MAX_BATCH_ROWS):
-                yield Batch(numbers[start : start + MAX_BATCH_ROWS], rows[start : start + MAX_BATCH_ROWS])
+            _check_widths(batch)
+            for start in range(0, len(records), MAX_BATCH_ROWS):
+                yield Batch(numbers[start : start + MAX_BATCH_ROWS], records[start : start + MAX_BATCH_ROWS])
             first_line += parsed
             unparsed = lines[parsed:]
             if sum(map(len, unparsed)) > MAX_LINE_LENGTH:
@@ -234,6 +251,13 @@ class CsvReader(Reader):
         if unparsed:
             # Fail the import instead of skipping the row, because later records cannot be located reliably.
             raise ContactDataError(f"The record on line {first_line} has unbalanced quotation marks.")
+
+
+def _check_widths(batch: Batch) -> None:
+    if max(map(len, batch.records), default=0) >= MAX_COLUMNS:
+        for line, record in zip(*batch, strict=True):
+            if record.count(SEPARATOR) >= MAX_COLUMNS:
+                raise ContactDataError(f"Line {line} has more than {MAX_COLUMNS:,} columns.")
 
 
 def _rate_delimiter(text: str, delimiter: str) -> tuple[float, ...]:
@@ -258,7 +282,7 @@ def _read_blocks(file: IO[bytes], encoding: str) -> Generator[list[str], None, N
     count = 0
     try:
         while block := text.read(MAX_BATCH_LENGTH) + text.readline(MAX_LINE_LENGTH + 1):
-            lines = io.StringIO(block, newline="").readlines()
+            lines = io.StringIO(block.replace(UNREADABLE, NOT_TEXT), newline="").readlines()
             count += len(lines)
             if len(lines[-1]) > MAX_LINE_LENGTH:
                 raise ContactDataError(f"Line {count} is longer than {MAX_LINE_LENGTH:,} characters.")
@@ -305,12 +329,6 @@ class JsonLinesReader(Reader):
             yield number, record if isinstance(record, dict) else {}
 
 
-class DecimalText(str):
-    """The text of a workbook's cell that holds a number with a decimal point."""
-
-    __slots__ = ()
-
-
 class WorkbookReader(Reader):
     """Reads the visible rows of one sheet of an XLSX workbook. A formula is read as its saved result."""
 
@@ -332,7 +350,13 @@ class WorkbookReader(Reader):
             match message:
                 case ["row", line, cells, percent]:
                     self._percent = percent
-                    yield line, [cell if isinstance(cell, str) else DecimalText(to_text(cell)) for cell in cells]
+                    yield (
+                        line,
+                        [
+                            cell if isinstance(cell, str) else to_text(cell).replace(".", DECIMAL_POINT)
+                            for cell in cells
+                        ],
+                    )
                 case ["hidden", line]:
                     self.hidden_lines.append(line)
                 case ["note", text]:

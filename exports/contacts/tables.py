@@ -16,7 +16,16 @@ from exports.contacts.fields import ContactDataError
 from exports.contacts.import_settings import NULL_MARKERS, ImportSettings
 from exports.contacts.irregular_rows import RowLog, RowRepair
 from exports.contacts.normalization import normalize_email
-from exports.contacts.readers import MAX_SAMPLE_ROWS, Batch, DecimalText, Reader, Row, WorkbookReader, open_reader
+from exports.contacts.readers import (
+    DECIMAL_POINT,
+    MAX_SAMPLE_ROWS,
+    SEPARATOR,
+    Batch,
+    Reader,
+    Row,
+    WorkbookReader,
+    open_reader,
+)
 from exports.contacts.values import MAX_HEADER_LENGTH
 
 MAX_FOOTER_ROWS: Final = 20
@@ -61,14 +70,17 @@ class Table:
             tag_columns: The columns to which continuation rows add their values.
         """
         marker = settings.null_marker
-        if marker is None and (seen := find_null_marker(self.sample)):
-            self.notes.append(f"Cells that contain {seen} were read as text. If they are empty, set the null marker.")
+        # Whoever chose to have no marker saw only the sample.
+        is_settled = marker is not None and bool(marker or find_null_marker(self.sample))
         for batch in self._read_data(settings, log, tag_columns):
             if marker:
-                for cells in batch.rows:
-                    while marker in cells:
-                        cells[cells.index(marker)] = ""
-            if batch.rows:
+                batch.records[:] = [_clear(marker, record) if marker in record else record for record in batch.records]
+            elif not is_settled and (seen := find_null_marker([batch.records])):
+                is_settled = True
+                self.notes.append(
+                    f"Cells that contain {seen} were read as text. If they are empty, set the null marker."
+                )
+            if batch.records:
                 yield batch
 
     def _read_data(self, settings: ImportSettings, log: RowLog, tag_columns: Collection[str]) -> Iterator[Batch]:  # noqa: ARG002
@@ -97,11 +109,10 @@ class _Sheet(Table):
             tag_columns=tag_columns,
             tag_separator=settings.tag_separator or ";",
         )
-        has_commas = isinstance(self.reader, WorkbookReader) and settings.decimal_separator == ","
+        point = settings.decimal_separator or "."
         for batch in repair.apply(self._drop_footer(id_index or 0, log)):
-            if has_commas:
-                for cells in batch.rows:
-                    cells[:] = [cell.replace(".", ",") if isinstance(cell, DecimalText) else cell for cell in cells]
+            if isinstance(self.reader, WorkbookReader):
+                batch.records[:] = [record.replace(DECIMAL_POINT, point) for record in batch.records]
             yield batch
         self.notes += repair.list_notes()
         for line in self.reader.hidden_lines:
@@ -116,10 +127,10 @@ class _Sheet(Table):
             last.extend(batch)
             body, last = last.split(-MAX_FOOTER_ROWS)
             yield body
-        body, footer = last.split(self._find_footer(list(zip(*last, strict=True)), id_index))
+        body, footer = last.split(self._find_footer(list(zip(last.lines, last.list_rows(), strict=True)), id_index))
         for line in footer.lines:
             log.skip(line, "below the last contact")
-        if footer.rows:
+        if footer.lines:
             self.reader.ends_mid_line = False
         yield body
 
@@ -168,6 +179,10 @@ class _Sheet(Table):
         return bool(is_remark or _FOOTER_START.match(filled[0]))
 
 
+def _clear(marker: str, record: str) -> str:
+    return SEPARATOR.join(["" if cell == marker else cell for cell in record.split(SEPARATOR)])
+
+
 def _may_identify(filled: Sequence[str]) -> bool:
     """Return whether a row could hold an email address, a phone number, or a name with a postal address."""
     # The digits in a cell such as "Generated on 2027-01-31" are no phone number.
@@ -202,19 +217,19 @@ def open_table(
     """
     with open_reader(file, settings, on_wait) as reader, closing(reader.read()) as batches:
         first = Batch([], [])
-        while len(first.rows) < MAX_SAMPLE_ROWS and (batch := next(batches, None)):
+        while len(first.lines) < MAX_SAMPLE_ROWS and (batch := next(batches, None)):
             first.extend(batch)
-        if not any(map(_get_filled, first.rows)):
+        if not any(record.replace(SEPARATOR, "").strip() for record in first.records):
             raise ContactDataError("All rows are hidden." if reader.hidden_lines else "The file is empty.")
         if settings.is_json_lines or settings.is_query_result:
-            header = _name_columns(first.rows[0])
+            header = _name_columns(first.records[0].split(SEPARATOR))
             _, body = first.split(1)
-            yield Table(header, chain([body], batches), reader.get_percent, _make_sample(body.rows, header))
+            yield Table(header, chain([body], batches), reader.get_percent, _make_sample(body, header))
             return
         index = _find_header(first.split(MAX_SAMPLE_ROWS)[0], settings)
-        header = _name_columns(first.rows[index])
+        header = _name_columns(first.records[index].split(SEPARATOR))
         above, body = first.split(index)[0], first.split(index + 1)[1]
-        if _is_data(header, _make_sample(body.rows, header), settings):
+        if _is_data(header, _make_sample(body, header), settings):
             if not has_only_identifiers:
                 raise ContactDataError(
                     f"Line {first.lines[index]} looks like a contact, not a header. "
@@ -226,20 +241,21 @@ def open_table(
             header,
             chain([body], batches),
             reader.get_percent,
-            _make_sample(body.rows, header),
+            _make_sample(body, header),
             reader.notes,
             reader.layout,
             reader=reader,
             lines_above=above.lines,
-            first_rows=body.rows[:MAX_SAMPLE_ROWS],
+            first_rows=body.split(MAX_SAMPLE_ROWS)[0].list_rows(),
             has_only_identifiers=has_only_identifiers,
         )
 
 
 def find_null_marker(sample: Iterable[Sequence[str]]) -> str | None:
     """Return the text that a database export seems to have written for its empty values, if there is one."""
-    cells = set(chain.from_iterable(sample))
-    return next((marker for marker in NULL_MARKERS if marker in cells), None)
+    text = SEPARATOR.join(["", *map(SEPARATOR.join, sample), ""])
+    present = filter(text.__contains__, NULL_MARKERS)  # much faster than the search for a whole cell
+    return next((marker for marker in present if f"{SEPARATOR}{marker}{SEPARATOR}" in text), None)
 
 
 def _find_header(first: Batch, settings: ImportSettings) -> int:
@@ -255,7 +271,7 @@ def _find_header(first: Batch, settings: ImportSettings) -> int:
         if settings.header_line not in first.lines:
             raise ContactDataError(f"Line {settings.header_line} is not among the file's first rows.")
         return first.lines.index(settings.header_line)
-    filled = list(map(_get_filled, first.rows))
+    filled = list(map(_get_filled, first.list_rows()))
     known = KNOWN_HEADERS | {simplify(header) for header in [*settings.columns, settings.id_column or "id"]}
     widths = Counter(len(cells) for cells in filled if cells)
     usual_width = max(widths, key=lambda width: width * widths[width], default=0)
@@ -300,13 +316,14 @@ def _name_columns(cells: Sequence[str]) -> list[str]:
     return list(names)
 
 
-def _make_sample(rows: Sequence[list[str]], header: Sequence[str]) -> list[list[str]]:
+def _make_sample(body: Batch, header: Sequence[str]) -> list[list[str]]:
     padding = [""] * len(header)
-    return [list(map(_make_printable, (cells + padding)[: len(header)])) for cells in rows[:MAX_SAMPLE_ROWS]]
+    rows = body.split(MAX_SAMPLE_ROWS)[0].list_rows()
+    return [list(map(_make_printable, (cells + padding)[: len(header)])) for cells in rows]
 
 
 def _make_printable(cell: str) -> str:
-    text = cell[:MAX_HEADER_LENGTH]
+    text = cell[:MAX_HEADER_LENGTH].replace(DECIMAL_POINT, ".")
     return (text if text.isprintable() else "".join(char if char.isprintable() else " " for char in text)).strip()
 
 

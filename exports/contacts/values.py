@@ -27,14 +27,21 @@ UNREADABLE: Final = "\0"
 """A sentinel for a cell whose value cannot be stored as text. A row with such a cell is not imported."""
 NO_RESULT: Final = "\udfff"
 """A sentinel for a formula without a saved result. Like undecodable bytes, it cannot be encoded as UTF-8."""
+NOT_TEXT: Final = "\udffe"
+"""Takes the place of `UNREADABLE` in a table, whose records use the null character to separate their cells."""
+
+
+def is_readable(text: str) -> bool:
+    """Return whether a table's text is free of the surrogates that mark what cannot be imported."""
+    return text.isascii() or text.encode(errors="ignore").decode() == text
 
 
 def describe_unreadable(cells: Iterable[str]) -> str:
-    """Return why a row that contains a null character or a surrogate cannot be imported, as a clause."""
+    """Return why a row that contains a surrogate cannot be imported, as a clause."""
     text = "".join(cells)
     if NO_RESULT in text:
         return "a formula has no saved result; open the workbook in a spreadsheet and save it again"
-    return "a value is not plain text" if UNREADABLE in text else "the row is not in the file's encoding"
+    return "a value is not plain text" if NOT_TEXT in text else "the row is not in the file's encoding"
 
 
 def to_text(value: object) -> str:

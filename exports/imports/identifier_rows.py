@@ -13,9 +13,9 @@ from exports.contacts.fields import ContactDataError, get_fields
 from exports.contacts.identifiers import find_emails
 from exports.contacts.normalization import normalize_country
 from exports.contacts.phones import find_phones
-from exports.contacts.readers import ABSENT, Batch
+from exports.contacts.readers import ABSENT, SEPARATOR, Batch
 from exports.contacts.tables import MIN_PHONE_DIGITS, Table, open_table
-from exports.contacts.values import describe_unreadable
+from exports.contacts.values import describe_unreadable, is_readable
 from exports.imports.importer import Importer
 from exports.imports.report import Report, Risk
 from exports.models import Contact, ContactImport, ImportStatus
@@ -110,11 +110,12 @@ class IdentifierImporter(Importer):
         mapped = [settings.columns.get(name) for name in table.header]
         indexes = [[index for index, each in enumerate(mapped) if each == part] for part in Row._fields]
         default_country = settings.default_country or ""
-        for lines, rows in table.read(settings, report):
+        for read in table.read(settings, report):
+            rows = read.list_rows()
             *columns, countries = (_join_cells(rows, each) for each in indexes)
             codes = {text: (normalize_country(text) or "") if text else default_country for text in set(countries)}
-            batch = list(zip(lines, map(Row, *columns, map(codes.__getitem__, countries)), strict=True))
-            if not _is_text("".join(chain(*columns))):
+            batch = list(zip(read.lines, map(Row, *columns, map(codes.__getitem__, countries)), strict=True))
+            if not is_readable("".join(chain(*columns))):
                 batch = [(line, row) for line, row in batch if _accept_text(line, row, report)]
             yield batch
             self.rows_read += len(rows)
@@ -201,7 +202,7 @@ def _may_be_data(header: Sequence[str], only_part: str) -> bool:
 
 def _read_header_as_data(table: Table) -> None:
     table.notes.append("The file has no known header, so its first line was read as data.")
-    table.batches = chain([Batch([1], [table.header])], table.batches)
+    table.batches = chain([Batch([1], [SEPARATOR.join(table.header)])], table.batches)
     table.sample = [table.header, *table.sample]
     table.header = [f"Column {number}" for number in range(1, len(table.header) + 1)]
 
@@ -216,11 +217,6 @@ def _join_cells(rows: Sequence[list[str]], indexes: Sequence[int]) -> list[str]:
 
 
 def _accept_text(line: int, row: Row, report: Report) -> bool:
-    if not (is_text := _is_text("".join(row))):
+    if not (is_text := is_readable("".join(row))):
         report.reject(line, describe_unreadable(row))
     return is_text
-
-
-def _is_text(text: str) -> bool:
-    """Return False if `text` has a null character or a surrogate, with which readers mark unreadable cells."""
-    return "\0" not in text and (text.isascii() or text.encode(errors="ignore").decode() == text)

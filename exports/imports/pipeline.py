@@ -8,8 +8,7 @@ longer than reading the file, and contacts are locked only briefly.
 import pickle
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
-from hashlib import blake2b
-from itertools import compress, islice
+from itertools import chain, compress, islice
 from operator import itemgetter, not_
 from typing import IO, Final, NamedTuple
 from uuid import UUID
@@ -17,10 +16,11 @@ from uuid import UUID
 from pyroaring import BitMap64
 
 from exports.contacts.fields import ContactDataError, get_fields
+from exports.contacts.identifiers import get_hasher
 from exports.contacts.lease import Progress
 from exports.contacts.mapping import FALLBACK_TYPES
 from exports.contacts.normalization import PARSER_VERSION, normalize_email, normalize_id
-from exports.contacts.readers import ABSENT, Batch
+from exports.contacts.readers import ABSENT, SEPARATOR, Batch
 from exports.contacts.store import (
     BATCH_SIZE,
     Change,
@@ -32,26 +32,27 @@ from exports.contacts.store import (
     is_valid_id,
 )
 from exports.contacts.tables import Table
-from exports.contacts.values import UNREADABLE, describe_unreadable
+from exports.contacts.values import describe_unreadable, is_readable
 from exports.imports.checks import Checks
 from exports.imports.report import ColumnReport, Report
-from exports.imports.row_hashes import HASH_BYTES, RowHashes
+from exports.imports.row_hashes import HASH_BYTES, RowHashes, hash_rows
 from exports.sql import execute
 from exports.states import FieldType
 
 MAX_BATCH_BYTES: Final = 4 * 1024 * 1024
 
+_FEW_BATCHES: Final = 5
+"""A merge of fewer batches loads only the hashes of the contacts that it names."""
 _SCAN_PERCENT: Final = 50
 """The part of the progress bar that is allotted to the first step."""
 _VALUE_SEPARATOR: Final = " ::: "  # Google Contacts puts several addresses or numbers in one cell
-_CELL_SEPARATOR: Final = UNREADABLE  # no storable value contains this character
 _FIND_INVALID: Final = """
 SELECT id, position, originals[position] FROM contacts, unnest(%(positions)s::int[]) position
 WHERE id = ANY (%(numbers)s::bigint[]) AND originals[position] IS NOT NULL AND coalesce(normalized[position], '') = ''
 """
 
-_Row = tuple[int, bytes, str]
-"""A row whose hash is unknown, as (line number, hash, its ID and mapped cells joined by `_CELL_SEPARATOR`)."""
+_Row = tuple[int, int, str]
+"""A row whose hash is unknown, as (line number, hash, record)."""
 
 
 class _Parsing(NamedTuple):
@@ -83,13 +84,14 @@ class Pipeline:
         self._checkpoint = checkpoint
         self._rows_read = 0
         self._percent = 0
-        self._existing = BitMap64()  # the contacts that were live before the scan
+        self._total = 0  # the number of contacts that were live before the scan
+        self._existing = BitMap64()  # those contacts, if the import is full
         self._imported = BitMap64()  # the contacts that are saved or known to be unchanged
         self._unreadable = BitMap64()  # the contacts whose rows have a readable ID and an unreadable value
 
         settings = report.settings
         fields = get_fields(tenant_id)
-        # Not in the file's order, on which neither a row's hash nor the choice between two addresses may depend.
+        # Not in the file's order, on which the choice between two addresses must not depend.
         headers = settings.sort_columns(name for name in table.header if settings.columns.get(name))
         self._fields = [fields[settings.columns[name]] for name in headers]
         self._keys = [field.key for field in self._fields]
@@ -108,11 +110,13 @@ class Pipeline:
         self._get_cells: Callable[[list[str]], Sequence[str]] = (
             itemgetter(id_index, *indexes) if indexes else lambda cells: [cells[id_index]]
         )
+        self._ignores_columns = len({id_index, *indexes}) < len(table.header)
         # Everything that affects parsing is part of each row's hash.
         targets = [(each.key, each.position, each.type, each.currency, each.role) for each in self._fields]
         clears_absent = is_full and settings.is_json_lines
-        configuration = repr((PARSER_VERSION, settings.parse_options, targets, clears_absent, self._id_is_email))
-        self._row_hash = blake2b(salt=blake2b(configuration.encode(), digest_size=16).digest(), digest_size=HASH_BYTES)
+        order = None if self._ignores_columns else (id_index, indexes)
+        configuration = (PARSER_VERSION, settings.parse_options, targets, order, clears_absent, self._id_is_email)
+        self._seed = get_hasher(tenant_id).hash_id(repr(configuration)) % 2**64
 
     def scan(self, spool: IO[bytes]) -> None:
         """Read the table, and write its new and changed rows to `spool`, a private temporary file.
@@ -120,12 +124,15 @@ class Pipeline:
         Raises:
             ContactDataError: The file is malformed.
         """
-        stored = RowHashes(self._tenant_id, self.report_progress)
-        self._existing = stored.numbers
+        batches = self._table.read(self._report.settings, self._report, self._tag_columns)
+        first = list(islice(batches, _FEW_BATCHES))
+        needs_all = self._is_full or len(first) == _FEW_BATCHES
+        stored = RowHashes(self._tenant_id, None if needs_all else self._list_ids(first), self.report_progress)
+        self._total, self._existing = stored.total, stored.numbers
         # Changed rows are collected across batches: each write statement has a fixed cost, and usually few rows change.
         pending: list[_Row] = []
         pending_size = 0
-        for batch in self._table.read(self._report.settings, self._report, self._tag_columns):
+        for batch in chain(first, batches):
             for row in self._find_changed(batch, stored):
                 pending.append(row)
                 pending_size += len(row[2])
@@ -133,7 +140,7 @@ class Pipeline:
                     pickle.dump(pending, spool)
                     pending = []
                     pending_size = 0
-            self._rows_read += len(batch.rows)
+            self._rows_read += len(batch.lines)
             self._percent = self._table.get_percent() * _SCAN_PERCENT // 100
             self.report_progress()
         pickle.dump(pending, spool)
@@ -159,19 +166,21 @@ class Pipeline:
                 self._write(previous, writer, checks)
         execute("SET CONSTRAINTS ALL DEFERRED", prepare=False)
         self._delete_missing(writer)
-        self._report.risks += checks.find_risks(self._report, len(self._existing), self._imported)
+        self._report.risks += checks.find_risks(self._report, self._total, self._imported)
 
     def report_progress(self) -> None:
         self._checkpoint(self._rows_read, self._percent)
 
+    def _list_ids(self, batches: Iterable[Batch]) -> list[str]:
+        ids = (self._read_id(self._get_cells(cells)[0]) for batch in batches for cells in batch.list_rows())
+        return list(filter(None, ids))
+
     def _find_changed(self, batch: Batch, stored: RowHashes) -> list[_Row]:
         """Return the rows with unknown hashes, and count the others. This is most of a daily import's work."""
-        texts = list(map(_CELL_SEPARATOR.join, map(self._get_cells, batch.rows)))
-        hashes = []
-        for text in texts:
-            state = self._row_hash.copy()
-            state.update(text.encode("utf-8", "surrogatepass"))
-            hashes.append(state.digest())
+        texts: Iterable[str] = batch.records
+        if self._ignores_columns:  # such as the time of the export, which would make every row look changed
+            texts = map(SEPARATOR.join, map(self._get_cells, batch.list_rows()))
+        hashes = hash_rows(texts, self._seed)
         numbers = stored.find(hashes)
         known = BitMap64(list(filter(None, numbers)))
         unchanged = known - self._imported
@@ -179,7 +188,7 @@ class Pipeline:
             self._inspect_known(zip(numbers, batch.lines, strict=True), stored)
         self._imported |= known
         self._report.counts["unchanged"] += len(unchanged)
-        return list(compress(zip(batch.lines, hashes, texts, strict=True), map(not_, numbers)))
+        return list(compress(zip(batch.lines, hashes, batch.records, strict=True), map(not_, numbers)))
 
     def _inspect_known(self, rows: Iterable[tuple[int, int]], stored: RowHashes) -> None:
         """Report the duplicates and invalid values among rows with known hashes, given as (contact number, line)."""
@@ -207,12 +216,14 @@ class Pipeline:
         lines: dict[str, int] = {}
         changes: dict[str, Change] = {}
         unreadable = []
-        for line, row_hash, text in rows:
-            id_cell, *cells = text.split(_CELL_SEPARATOR)
+        for line, digest, record in rows:
+            row_hash = digest.to_bytes(HASH_BYTES)
+            id_cell, *cells = self._get_cells(record.split(SEPARATOR))
+            text = "".join([id_cell, *cells])
             if (external_id := self._read_id(id_cell)) is None:
                 self._report.reject(line, "the ID is missing or malformed")
-            elif len(cells) != len(self._keys) or not _is_unicode(text):
-                self._report.reject(line, describe_unreadable(cells if len(cells) == len(self._keys) else [text]))
+            elif not is_readable(text):
+                self._report.reject(line, describe_unreadable([id_cell, *cells]))
                 unreadable.append(external_id)
             elif earlier := changes.get(external_id) or unwritten.get(external_id):
                 self._skip_duplicate(line, is_identical=earlier.row_hash == row_hash)
@@ -308,12 +319,3 @@ def _read_spool(spool: IO[bytes]) -> Iterator[tuple[list[_Row], int]]:
     while spool.tell() < size:
         rows = pickle.load(spool)  # noqa: S301 - written by this process to an unnamed file
         yield rows, _SCAN_PERCENT + (100 - _SCAN_PERCENT) * spool.tell() // size
-
-
-def _is_unicode(text: str) -> bool:
-    """Return whether `text` is free of the surrogates that stand for undecodable bytes."""
-    try:
-        text.encode()
-    except UnicodeEncodeError:
-        return False
-    return True

@@ -2,52 +2,62 @@
 
 from collections.abc import Callable, Iterable
 from itertools import repeat
-from struct import Struct
+from struct import unpack
 from typing import Final
 from uuid import UUID
 
 from pyroaring import BitMap64
+from xxhash import xxh3_64_intdigest
 
+from exports.models import Contact
 from exports.sql import execute
 
-HASH_BYTES: Final = 12
-_ENTRY: Final = Struct(f">{HASH_BYTES}sq")
-"""A row's hash, followed by its contact's number."""
+HASH_BYTES: Final = 8
 _PAGE_SIZE: Final = 20_000
 
 # The unique index includes these columns, so this is an index-only scan.
 _READ_PAGE: Final = """
-SELECT max(external_id), string_agg(row_hash || int8send(id), ''), json_agg(id), json_agg(id) FILTER (WHERE has_invalid)
+SELECT max(external_id), count(*), string_agg(coalesce(row_hash, int8send(0)) || int8send(id), ''),
+       json_agg(id) FILTER (WHERE has_invalid)
 FROM (SELECT external_id, id, row_hash, has_invalid FROM contacts
-      WHERE tenant_id = %(tenant_id)s AND external_id > %(after)s ORDER BY external_id LIMIT %(limit)s) AS page
+      WHERE tenant_id = %(tenant_id)s AND external_id > %(after)s
+        AND (%(ids)s::text[] IS NULL OR external_id = ANY (%(ids)s::text[]))
+      ORDER BY external_id LIMIT %(limit)s) AS page
 """
 
 
-class RowHashes:
-    """The hashes of the rows that a tenant's contacts were imported from.
+def hash_rows(records: Iterable[str], seed: int) -> list[int]:
+    """Return an unsigned 64-bit hash of each record. `seed` must be secret, because XXH3 is not cryptographic."""
+    return [xxh3_64_intdigest(record.encode("utf-8", "surrogatepass"), seed) for record in records]
 
-    They take about 120 bytes of memory per contact, but only until the file has been scanned.
+
+class RowHashes:
+    """The hashes of the rows that a tenant's contacts were imported from, or only the contacts with `external_ids`.
+
+    They take about 110 bytes of memory per contact, but only until the file has been scanned.
 
     Attributes:
-        numbers: All live contacts, with or without a hash.
-        invalid: The contacts that have an invalid value.
+        numbers: The live contacts that were loaded, with or without a hash.
+        invalid: Those of them that have an invalid value.
+        total: The number of all live contacts.
     """
 
-    def __init__(self, tenant_id: UUID, on_page: Callable[[], None]) -> None:
+    def __init__(self, tenant_id: UUID, external_ids: list[str] | None, on_page: Callable[[], None]) -> None:
         self.numbers = BitMap64()
         self.invalid = BitMap64()
-        self._numbers_by_hash: dict[bytes, int] = {}
-        after = ""
-        while True:
-            page = execute(_READ_PAGE, {"tenant_id": tenant_id, "after": after, "limit": _PAGE_SIZE}, prepare=False)
-            ((after, entries, numbers, invalid),) = page
-            self.numbers.update(numbers or [])
-            self.invalid.update(invalid or [])
-            self._numbers_by_hash.update(_ENTRY.iter_unpack(entries or b""))
-            if len(numbers or []) < _PAGE_SIZE:
-                return
+        self._numbers_by_hash: dict[int, int] = {}
+        parameters = {"tenant_id": tenant_id, "ids": external_ids, "limit": _PAGE_SIZE}
+        after, count = "", _PAGE_SIZE
+        while count == _PAGE_SIZE:
             on_page()
+            ((after, count, packed, invalid),) = execute(_READ_PAGE, {**parameters, "after": after}, prepare=False)
+            values = unpack(f">{2 * count}Q", packed or b"")
+            hashes, numbers = values[::2], values[1::2]
+            self.numbers.update(numbers)
+            self.invalid.update(invalid or [])
+            self._numbers_by_hash.update(zip(hashes, numbers, strict=True))
+        self.total = len(self.numbers) if external_ids is None else Contact.objects.filter(tenant_id=tenant_id).count()
 
-    def find(self, row_hashes: Iterable[bytes]) -> list[int]:
+    def find(self, row_hashes: Iterable[int]) -> list[int]:
         """Return the number of the contact that was imported from each row, or 0."""
         return list(map(self._numbers_by_hash.get, row_hashes, repeat(0)))

@@ -41,7 +41,7 @@ def tables(encoding: str = "utf-8") -> st.SearchStrategy[list[list[str]]]:
 def read(content: bytes, options: ImportSettings = AUTOMATIC, *, has_only_identifiers: bool = False) -> list[list[str]]:
     with open_table(io.BytesIO(content), options, has_only_identifiers=has_only_identifiers) as table:
         batches = table.read(options.replace(id_column=table.header[0]), Mock())
-        return [table.header, *(cells for batch in batches for cells in batch.rows)]
+        return [table.header, *(cells for batch in batches for cells in batch.list_rows())]
 
 
 def assert_readable_or_refused(content: bytes, options: ImportSettings = AUTOMATIC) -> None:
