@@ -232,7 +232,11 @@ def describe_counts(counts: BuildCounts, fields: Fields) -> Iterator[str]:
     for header, count in counts.cut.items():
         yield f"{header}: {count:,} cut to the maximum length"
     for key, count in counts.invalid.items():
-        treatment = "written as empty" if key in counts.blanked else "sent as imported"
+        treatment = "sent as imported"
+        if blanked := counts.blanked.get(key):
+            treatment = (
+                "written as empty" if blanked == count else f"{blanked:,} written as empty, the rest {treatment}"
+            )
         yield f"{get_field_label(key, fields)}: {count:,} invalid, {treatment}"
     if count := counts.unmatched_invalid:
         yield f"{count:,} left out: a condition tests an invalid value"

@@ -9,6 +9,7 @@ from django.db import transaction
 from psycopg import sql
 
 from exports.contacts.locks import lock_fields
+from exports.contacts.values import SPREADSHEET_ERRORS
 from exports.errors import ExportError
 from exports.models import ContactField
 from exports.states import FieldRole, FieldType
@@ -97,6 +98,11 @@ def normalized_sql(field: ContactField) -> sql.Composable:
 def is_invalid_sql(field: ContactField) -> sql.Composable:
     """Return an SQL condition that is true if a field's value could not be parsed."""
     return sql.SQL("({} IS NULL AND {} IS NOT NULL)").format(normalized_sql(field), original_sql(field))
+
+
+def is_spreadsheet_error_sql(field: ContactField) -> sql.Composable:
+    """Return an SQL condition that is true if a field's value is the result of a failed formula, such as `#N/A`."""
+    return sql.SQL("(contact.has_invalid AND {} = ANY ({}))").format(original_sql(field), sorted(SPREADSHEET_ERRORS))
 
 
 def _element_sql(array: str, field: ContactField) -> sql.Composable:

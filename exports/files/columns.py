@@ -9,7 +9,7 @@ from typing import Final
 from psycopg import sql
 
 from exports.contacts.field_types import TYPES
-from exports.contacts.fields import EXTERNAL_ID, normalized_sql, original_sql
+from exports.contacts.fields import EXTERNAL_ID, is_spreadsheet_error_sql, normalized_sql, original_sql
 from exports.contracts.contract import ContentTerms
 from exports.contracts.file_format import LineBreaks
 from exports.contracts.selection import Column
@@ -73,9 +73,10 @@ def get_column_fields(column: Column, fields: Fields) -> list[ContactField]:
 def compose_cell(column: Column, fields: Fields, contract: ContentTerms) -> sql.Composed:
     """Return the SQL expression that produces the text of one cell in the export file, before CSV quoting.
 
-    The expression reads `external_id`, `originals` and `normalized` from the table alias `contact`.
+    The expression reads `external_id`, `originals`, `normalized` and `has_invalid` from the table alias `contact`.
 
-    An invalid value produces an empty cell, unless the column's format is `as_stored`.
+    An invalid value produces an empty cell, unless the column's format is `as_stored`. A spreadsheet error
+    always does.
 
     A column with the `ColumnFormat.CHANGE` format marks each row as added, changed or removed. For such a
     column, this expression always produces the text for "added".
@@ -129,7 +130,7 @@ def _compose_text(column: Column, fields: Fields, contract: ContentTerms) -> sql
         is_last = column.line == contract.list_lines(column.field)[-1]
         value = sql.SQL("array_to_string({}[{}:], ', ')" if is_last else "{}[{}]").format(lines, column.line)
     elif column.format is ColumnFormat.AS_STORED:
-        value = original_sql(field)
+        value = _compose_stored(field)
     else:
         value = sql.SQL(_TEMPLATES[column.format]).format(normalized_sql(field), *column.words)
     is_free_text = column.format in (ColumnFormat.AS_STORED, ColumnFormat.NORMALIZED)
@@ -138,8 +139,12 @@ def _compose_text(column: Column, fields: Fields, contract: ContentTerms) -> sql
     return _escape_formula(value, contract)
 
 
+def _compose_stored(field: ContactField) -> sql.Composed:
+    return sql.SQL("CASE WHEN {} THEN NULL ELSE {} END").format(is_spreadsheet_error_sql(field), original_sql(field))
+
+
 def _compose_trimmed(field: ContactField) -> sql.Composed:
-    return sql.SQL("btrim({}, {})").format(original_sql(field), _BREAKS + _SPACES)
+    return sql.SQL("btrim({}, {})").format(_compose_stored(field), _BREAKS + _SPACES)
 
 
 def compose_constant(text: str, contract: ContentTerms) -> sql.Composed:

@@ -84,7 +84,7 @@ class BuildCounts(BaseModel):
     blanked: dict[str, int] = {}
     """For each contact field, the number of invalid values that were exported as empty cells.
 
-    Invalid values are exported this way in formatted or hashed columns.
+    Invalid values are exported this way in formatted or hashed columns, and spreadsheet errors in all columns.
     """
     cut: dict[str, int] = {}
     """The number of values in the file that were cut to their column's maximum length, by header."""

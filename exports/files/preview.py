@@ -112,6 +112,7 @@ def _compose_sample(fields: Fields) -> sql.Composed:
         originals[field.position] = value
         normalized[field.position] = normalize(FieldType(field.type), value)
     positions = range(1, max(originals) + 1)
-    return sql.SQL("SELECT 'C-1001' AS external_id, {}::text[] AS originals, {}::text[] AS normalized").format(
+    columns = "'C-1001' AS external_id, {}::text[] AS originals, {}::text[] AS normalized, false AS has_invalid"
+    return sql.SQL(f"SELECT {columns}").format(
         [originals.get(position) for position in positions], [normalized.get(position) for position in positions]
     )

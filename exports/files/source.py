@@ -5,7 +5,7 @@ because PostgreSQL's COPY command does not accept parameters.
 """
 
 import json
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from typing import Any, Final, NamedTuple, Self
@@ -14,7 +14,7 @@ from uuid import UUID
 from psycopg import sql
 
 from exports.contacts.conditions import POSTAL_ADDRESS, Condition, Entry, OneRowPer, find_list_conditions
-from exports.contacts.fields import get_fields, is_invalid_sql
+from exports.contacts.fields import get_fields, is_invalid_sql, is_spreadsheet_error_sql
 from exports.contracts.contract import ContentTerms
 from exports.contracts.file_format import Encoding
 from exports.files.columns import compose_cell, compose_counts, count_cut_cells
@@ -240,10 +240,9 @@ class ContactQuery:
         exceptions = sql.SQL("contact.has_invalid OR contact.id = ANY (ARRAY({}))").format(self._suppressed())
         columns = self.contract.columns
         sent = {key: get_field(key, self.fields) for column in columns for key in column.field_keys}
-        count = sql.SQL("count(*) FILTER (WHERE step IS NULL AND {} = ANY (invalid))")
-        invalid = {key: count.format(key) for key in sent}
         formatted = {column.field for column in columns if column.format is not ColumnFormat.AS_STORED}
-        keys = [sql.SQL("CASE WHEN {} THEN {} END").format(is_invalid_sql(field), key) for key, field in sent.items()]
+        invalid = {key: is_invalid_sql(field) for key, field in sent.items()}
+        blanked = {key: invalid[key] if key in formatted else is_spreadsheet_error_sql(sent[key]) for key in sent}
         exclusion = sql.SQL("jsonb_build_object('step', {}, 'label', {}, 'count', count(*) FILTER (WHERE step = {}))")
         in_contract = sql.SQL("count(*) FILTER (WHERE is_allowed AND (step IS NULL OR step >= {}))")
         return _STATISTICS.format(
@@ -255,15 +254,14 @@ class ContactQuery:
             before_narrowing=in_contract.format(len(self.contract.filters)) if self.is_narrowed else sql.NULL,
             privacy_step=[step.kind for step in self.steps].index(StepKind.PRIVACY_REQUESTS),
             lists=compose_versions(self.list_conditions, self.fields),
-            invalid=compose_counts(invalid),
-            blanked=compose_counts({key: each for key, each in invalid.items() if key in formatted}),
+            invalid=_count_keys(sent, "invalid"),
+            blanked=_count_keys(sent, "blanked"),
             judged=self.judge(
                 sql.SQL("true") if is_scan else exceptions,
                 is_allowed=self._is_not_suppressed(),
                 is_unmatched_invalid=self._is_unmatched_invalid(),
-                invalid=sql.SQL("CASE WHEN contact.has_invalid THEN ARRAY[{}]::text[] END").format(
-                    sql.SQL(", ").join(keys)
-                ),
+                invalid=_list_keys(invalid),
+                blanked=_list_keys(blanked),
             ),
         )
 
@@ -299,6 +297,18 @@ class ContactQuery:
         return sql.SQL("(({}) AND {} AND ({}) IS NOT TRUE)").format(
             sql.SQL(" OR ").join(doubts), sql.SQL(" AND ").join(lenient), sql.SQL(" AND ").join(strict)
         )
+
+
+def _list_keys(tests: Mapping[str, sql.Composable]) -> sql.Composed:
+    """Return an array of the keys whose tests are true of `contact`, if it has an invalid value."""
+    keys = sql.SQL(", ").join(sql.SQL("CASE WHEN {} THEN {} END").format(test, key) for key, test in tests.items())
+    return sql.SQL("CASE WHEN contact.has_invalid THEN ARRAY[{}]::text[] END").format(keys)
+
+
+def _count_keys(keys: Iterable[str], column: str) -> sql.Composed:
+    """Return an aggregate that counts, for each key, the selected contacts that have it in the array `column`."""
+    count = sql.SQL("count(*) FILTER (WHERE {} = ANY ({}) AND step IS NULL)")
+    return compose_counts({key: count.format(key, sql.Identifier(column)) for key in keys})
 
 
 def read_statistics(statements: Iterable[sql.Composable]) -> dict[str, Any]:

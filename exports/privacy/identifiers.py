@@ -28,10 +28,10 @@ With fewer fields, the address could match a different person.
 _CELLS: Final = sql.SQL("""
 SELECT DISTINCT {cells}
 FROM unnest({contact_ids}::bigint[], {revisions}::bigint[]) sent (contact_id, revision),
-LATERAL (SELECT last_revision, external_id, originals, normalized FROM former_identifiers
+LATERAL (SELECT last_revision, external_id, originals, normalized, true AS has_invalid FROM former_identifiers
          WHERE contact_id = sent.contact_id AND last_revision >= sent.revision
          UNION ALL
-         SELECT NULL, external_id, originals, normalized FROM contacts WHERE id = sent.contact_id
+         SELECT NULL, external_id, originals, normalized, has_invalid FROM contacts WHERE id = sent.contact_id
          ORDER BY last_revision NULLS LAST LIMIT 1) contact
 """)
 

@@ -23,6 +23,7 @@ from exports.states import Status
 from tests.support import decisions
 from tests.support.console.pages import EXPORTS, list_export_ids, sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
+from tests.support.contacts import delete
 from tests.support.contracts import make_contract
 from tests.support.factories import DestinationFactory
 from tests.support.privacy import collect_notices, erase, process_requests
@@ -100,13 +101,19 @@ def test_notice_repeats_joined_and_cut_cells_as_they_were_sent(german_partner: G
     assert "von" not in str(list(FormerIdentifiers.objects.values_list("originals")))
 
 
-def test_invalid_text_in_a_joined_column_is_counted(german_partner: GermanPartner) -> None:
-    save_contacts(german_partner.tenant.id, {"ann": {"family_name": "#N/A"}})
-    german_partner.change_contract(columns=[FULL_NAME], max_invalid_percent=100)
+def test_spreadsheet_error_is_counted_and_reaches_no_column(german_partner: GermanPartner) -> None:
+    delete(german_partner.tenant)
+    errors = {"given_name": "Ann", "family_name": "#N/A", "street": "#REF!", "phone": "#N/A", "country": "DE"}
+    others = {"given_name": "#1", "phone": "ask at desk", "country": "DE"}
+    save_contacts(german_partner.tenant.id, {"ann": errors, "bob": others})
+    german_partner.change_contract(columns=[FULL_NAME, "family_name", *LINES, "phone"], max_invalid_percent=100)
+    job = german_partner.create()
 
-    receipt = german_partner.api_client.get(f"{german_partner.deliver().id}/receipt/").json()
+    assert read_rows(german_partner, job) == [["Ann", "", "", "", ""], ["#1", "", "", "", "ask at desk"]]
 
-    assert receipt["file"]["counts"]["invalid"] == {"family_name": 1}
+    counts = german_partner.api_client.get(f"{job.id}/receipt/").json()["file"]["counts"]
+    assert counts["invalid"] == {"family_name": 1, "street": 1, "phone": 2}
+    assert counts["blanked"] == {"family_name": 1, "street": 1, "phone": 1}
 
 
 def test_long_values_hold_the_export_and_are_cut_once_it_is_released(german_partner: GermanPartner) -> None:
