@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from django.core.exceptions import ImproperlyConfigured
 
 from config.env import URL_VARIABLE, VARIABLES, read_environment, read_variable
+from exports.conf import IMPORT_THREADS
 
 EXIT_MISCONFIGURED = 3
 """The exit status for an error that a restart cannot fix.
@@ -85,7 +86,7 @@ PROCESSES = {
     ),
     "imports": ProcessType(
         "Runs contact imports and database syncs, which can take minutes.",
-        _celery_worker("imports", threads=3),
+        _celery_worker("imports", threads=IMPORT_THREADS),
         roles=("api",),
         secrets=("BROKER_URL", "CREDENTIAL_KEYS"),
     ),

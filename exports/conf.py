@@ -16,6 +16,8 @@ from pydantic import Field, NonNegativeInt, PositiveFloat, PositiveInt
 
 MIN_RENEWALS_PER_LEASE = 3
 """The minimum number of renewal intervals per lease. A lease must survive two failed renewals in a row."""
+IMPORT_THREADS = 3
+"""The number of imports that one `imports` process runs at a time."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -45,30 +45,47 @@ def submit_import(record: ContactImport, file: IO[bytes]) -> None:
 def start_sync(sync: DatabaseSync, created_by: str, *, needs_review: bool = False) -> ContactImport:
     """Queue an import for a `DatabaseSync`, or return the import that is already in progress.
 
-    If `needs_review` is true, an unfinished import is cancelled and replaced. The first import for each
+    If `needs_review` is true, an unfinished import is ended and replaced. The first import for each
     `DatabaseSync` waits until a user maps the columns to contact fields.
     """
     with transaction.atomic():
         DatabaseSync.objects.select_for_update(no_key=True).get(id=sync.id)
         unfinished = sync.imports.filter(finished_at=None)
         if needs_review:
-            finish_imports(unfinished, ImportStatus.CANCELED, detail="Superseded by a later run.")
+            # A failed run keeps holding exports, until a later one completes.
+            detail = "Superseded by a later run."
+            finish_imports(unfinished.filter(holds_exports=True), ImportStatus.FAILED, detail=detail)
+            finish_imports(unfinished, ImportStatus.CANCELED, detail=detail)
         needs_review = needs_review or not sync.imports.filter(status=ImportStatus.COMPLETED).exists()
         # A changed sync must not run unattended until its preview has been confirmed.
         last_review = sync.imports.filter(needs_review=True).order_by("-created_at").first()
         if last_review is not None and last_review.status != ImportStatus.COMPLETED:
             needs_review = True
         # An unconfirmed run keeps holding exports until the new one has a result.
-        return unfinished.exclude(_IS_UNCONFIRMED).first() or ContactImport.objects.create(
-            tenant_id=sync.tenant_id,
-            source=ImportSource.SYNC,
-            sync=sync,
-            name=sync.name,
-            mode=sync.mode,
-            settings=ImportSettings(is_query_result=True, encoding="utf-8", delimiter=",").as_json(),
-            needs_review=needs_review,
-            created_by=created_by,
-        )
+        return unfinished.exclude(_IS_UNCONFIRMED).first() or _create_run(sync, created_by, needs_review=needs_review)
+
+
+def start_scheduled_sync(sync: DatabaseSync) -> None:
+    """Queue a sync's due run. It fails if an earlier run still waits for a user, so that exports are held meanwhile."""
+    created_by = f"schedule:{sync.id}"
+    with transaction.atomic():
+        record = start_sync(sync, created_by)
+        if record.status in PAUSED_STATUSES and not sync.imports.filter(holds_exports=True).exists():
+            missed = sync.imports.filter(id=_create_run(sync, created_by, needs_review=False).id)
+            finish_imports(missed, ImportStatus.FAILED, detail=f"{record} of this sync must be reviewed first.")
+
+
+def _create_run(sync: DatabaseSync, created_by: str, *, needs_review: bool) -> ContactImport:
+    return ContactImport.objects.create(
+        tenant_id=sync.tenant_id,
+        source=ImportSource.SYNC,
+        sync=sync,
+        name=sync.name,
+        mode=sync.mode,
+        settings=ImportSettings(is_query_result=True, encoding="utf-8", delimiter=",").as_json(),
+        needs_review=needs_review,
+        created_by=created_by,
+    )
 
 
 def request_preview(record: ContactImport, settings: ImportSettings) -> bool:

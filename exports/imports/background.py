@@ -1,6 +1,6 @@
 """The jobs that run queued imports. Imports are queued in the database, so they survive a lost broker message.
 
-A process runs THREADS imports at a time, and keeps one thread for short ones. Nothing tells in advance how long an
+A process has IMPORT_THREADS threads, and keeps one for short ones. Nothing tells in advance how long an
 import takes: a small file can delete a million contacts, and a sync depends on its server. So every import starts as
 a short one. If it turns out long while the other threads run long ones, it is rolled back and waits for them.
 """
@@ -17,8 +17,9 @@ from django.db.models import Exists, F, OuterRef, Q, QuerySet
 from django.utils import timezone
 
 from exports import metrics
+from exports.conf import IMPORT_THREADS
 from exports.contacts.lease import ImportStoppedError, lease_expiry
-from exports.contacts.lifecycle import finish_imports, start_sync
+from exports.contacts.lifecycle import finish_imports, start_scheduled_sync
 from exports.errors import describe_internal_error
 from exports.imports.runner import run_import
 from exports.leases import claim_next, earliest, time_until
@@ -28,14 +29,12 @@ from exports.models.imports import PAUSED_STATUSES
 
 logger = logging.getLogger(__name__)
 
-THREADS: Final = 3
-"""Must equal the thread count of the `imports` process in `config.processes`."""
 MAX_SHORT_SECONDS: Final = 10
 MAX_INTERRUPTIONS: Final = 2
 MAX_PAUSE: Final = timedelta(days=7)
 """How long an uploaded file is kept while its import is waiting for a user's confirmation."""
 
-_long_slots = threading.BoundedSemaphore(THREADS - 1)
+_long_slots = threading.BoundedSemaphore(IMPORT_THREADS - 1)
 
 
 class _Turn:
@@ -71,9 +70,9 @@ def describe_wait(record: ContactImport) -> str:
         return "An earlier import of this tenant must finish first."
     running = ContactImport.objects.filter(status=ImportStatus.RUNNING, lease_expires_at__gt=ClockTimestamp())
     busy = running.exclude(source=ImportSource.COMMAND, size=None).count()  # the command is its own process
-    if record.is_long and busy >= THREADS - 1:
+    if record.is_long and busy >= IMPORT_THREADS - 1:
         return "This is a long import. It starts when a long import of another tenant ends."
-    if busy >= THREADS:
+    if busy >= IMPORT_THREADS:
         return "The import worker is busy with the imports of other tenants."
     return "No import worker has picked it up yet."
 
@@ -90,7 +89,7 @@ def schedule_imports() -> None:
         try:
             with transaction.atomic():
                 if sync := row.select_for_update(skip_locked=True, no_key=True, of=("self",)).first():
-                    start_sync(sync, f"schedule:{sync.id}")
+                    start_scheduled_sync(sync)
                     row.update(next_run_at=sync.get_next_run(now), problem="")
         except Exception as error:
             logger.exception("sync_not_queued", extra={"sync_id": str(sync_id)})

@@ -311,6 +311,37 @@ def test_reauthentication_keeps_the_crm_password_out_of_the_session(
     assert fields_of(resumed)["name"] == "Renamed"
 
 
+def run_on_schedule() -> ContactImport:
+    DatabaseSync.objects.update(next_run_at=timezone.now())
+    run_imports()
+    return ContactImport.objects.latest("created_at")
+
+
+@pytest.mark.representative
+def test_exports_are_held_until_a_changed_sync_has_caught_up(manager: RoleClient, crm: CrmDatabase) -> None:
+    holding = ContactImport.objects.filter(holds_exports=True)
+    crm.execute("UPDATE people SET consent = true")
+    preview_and_confirm(manager, set_up(manager, crm, cron_line="0 5 1 1 *"))
+    edit_url = f"/admin/imports/syncs/{DatabaseSync.objects.get().id}/"
+    crm.execute("UPDATE people SET consent = NULL")
+    assert run_on_schedule().status == "Waiting"
+
+    review = submit_form(manager, edit_url, query="SELECT * FROM people")["Location"]
+    run_imports()
+    assert holding.count() == 1
+    preview_and_confirm(manager, review)
+    assert holding.count() == 0
+
+    review = submit_form(manager, edit_url, query="SELECT * FROM people ORDER BY id")["Location"]
+    run_imports()
+    assert holding.count() == 0
+    missed = run_on_schedule()
+    assert run_on_schedule() == missed == holding.get()
+    preview_and_confirm(manager, review)
+    assert holding.count() == 1, "the reviewed rows are older than the missed run"
+    assert (run_on_schedule().status, holding.count()) == ("Completed", 0)
+
+
 @pytest.mark.representative
 def test_scheduled_database_sync_does_not_apply_unconfirmed_changes(
     manager: RoleClient, tenant: Tenant, crm: CrmDatabase
@@ -322,8 +353,7 @@ def test_scheduled_database_sync_does_not_apply_unconfirmed_changes(
     run_imports()
     fail_open_imports(tenant.id, "The preview was wrong.")
 
-    DatabaseSync.objects.update(next_run_at=timezone.now())
-    run_imports()
+    run_on_schedule()
 
     assert ContactImport.objects.count() == 3
     assert read_values(tenant, "notes") == before

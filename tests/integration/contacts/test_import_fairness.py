@@ -11,6 +11,7 @@ import pytest
 from django.db import connections
 
 from exports import metrics
+from exports.conf import IMPORT_THREADS
 from exports.contacts.lifecycle import submit_import
 from exports.contacts.store import changing_contacts
 from exports.imports import background
@@ -70,8 +71,8 @@ def test_short_import_is_not_stuck_behind_long_ones(monkeypatch: pytest.MonkeyPa
     assert "No import worker has picked it up yet." in read_page(first)
     follower = queue(slow[0], "id\n2\n")
 
-    with ThreadPoolExecutor(background.THREADS) as pool, blocking(slow):
-        for _ in range(background.THREADS):
+    with ThreadPoolExecutor(IMPORT_THREADS) as pool, blocking(slow):
+        for _ in range(IMPORT_THREADS):
             pool.submit(work)
         wait_until(lambda: imports.filter(is_long=True).exists())
         short = queue(small, "id\n1\n")
