@@ -47,15 +47,17 @@ class RowHashes:
         self.invalid = BitMap64()
         self._numbers_by_hash: dict[int, int] = {}
         parameters = {"tenant_id": tenant_id, "ids": external_ids, "limit": _PAGE_SIZE}
-        after, count = "", _PAGE_SIZE
-        while count == _PAGE_SIZE:
-            on_page()
+        after = ""
+        while True:
             ((after, count, packed, invalid),) = execute(_READ_PAGE, {**parameters, "after": after}, prepare=False)
             values = unpack(f">{2 * count}Q", packed or b"")
             hashes, numbers = values[::2], values[1::2]
             self.numbers.update(numbers)
             self.invalid.update(invalid or [])
             self._numbers_by_hash.update(zip(hashes, numbers, strict=True))
+            if count < _PAGE_SIZE:
+                break
+            on_page()
         self.total = len(self.numbers) if external_ids is None else Contact.objects.filter(tenant_id=tenant_id).count()
 
     def find(self, row_hashes: Iterable[int]) -> list[int]:

@@ -6,12 +6,12 @@ exactly what the import would do. What an import changes is up to its `Importer`
 
 import hashlib
 import logging
-import traceback
 import uuid
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
+from io import BufferedIOBase
 from tempfile import TemporaryFile
-from typing import IO, Any, Final
+from typing import IO, Any, Final, cast
 from uuid import UUID
 
 from django.db import Error, close_old_connections, transaction
@@ -24,7 +24,8 @@ from exports.contacts.lifecycle import finish_imports, supersede_previews
 from exports.contacts.locks import MAX_IMPORT_WAIT_SECONDS, is_lock_timeout, lock_fields, wait_for_lock
 from exports.contacts.sync import download
 from exports.contacts.tables import Table
-from exports.contacts.uploads import CHUNK_BYTES, open_upload, store_excerpt, store_upload
+from exports.contacts.uploads import open_upload, store_excerpt, store_upload
+from exports.errors import redact
 from exports.imports.contacts import ContactImporter, FieldImporter
 from exports.imports.importer import Importer
 from exports.imports.lists import ListFileImporter, RecipientImporter
@@ -87,12 +88,8 @@ def import_file(
 
 
 def _hash_file(file: IO[bytes]) -> str:
-    digest = hashlib.sha256()
     file.seek(0)
-    while block := file.read(CHUNK_BYTES):
-        digest.update(block)
-    file.seek(0)
-    return digest.hexdigest()
+    return hashlib.file_digest(cast("BufferedIOBase", file), "sha256").hexdigest()
 
 
 def check_file(record: ContactImport, file: IO[bytes], on_progress: Progress) -> ContactImport:
@@ -213,6 +210,5 @@ def _describe_failure(record: ContactImport, error: Exception) -> str:
     if isinstance(error, SecretError):
         return "A stored secret cannot be decrypted. Check CREDENTIAL_KEYS."
     kind = type(error.__cause__ or error).__name__
-    frames = "".join(traceback.format_tb(error.__traceback__))
-    logger.error("import_failed", extra={"import_id": str(record.id), "error": kind, "frames": frames})
+    logger.error("import_failed", exc_info=redact(error), extra={"import_id": str(record.id), "error": kind})
     return f"An unexpected error ended the import ({kind}). Try again, or check the server log."

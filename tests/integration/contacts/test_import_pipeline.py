@@ -28,6 +28,7 @@ from exports.contacts.identifiers import get_hasher
 from exports.contacts.lease import Progress
 from exports.contacts.lifecycle import cancel_import, confirm_import
 from exports.imports.pipeline import Pipeline
+from exports.imports.row_hashes import RowHashes
 from exports.imports.runner import import_file
 from exports.management import import_command
 from exports.models import Contact, ContactImport, ContactImportChunk, ContactStore, FeedEvent, Tenant
@@ -96,6 +97,33 @@ def test_import_parses_only_changed_rows(tenant: Tenant) -> None:
         assert normalize.call_count == 1
         with patch("exports.imports.pipeline.PARSER_VERSION", "next"):
             assert "0 added, 2 changed, 1 unchanged" in import_text(tenant, make_csv("123"))
+
+
+def test_change_in_an_ignored_column_is_not_parsed(tenant: Tenant) -> None:
+    import_text(tenant, "id,exported,email\n1,Monday,a@example.org\n2,Monday,b@example.org\n")
+
+    with patch("exports.contacts.normalization.normalize_email", return_value="parsed"):
+        output = import_text(tenant, "id,exported,email\n1,Tuesday,a@example.org\n2,Tuesday,c@example.org\n")
+
+    assert "1 changed, 1 unchanged" in output
+
+
+def test_same_row_under_another_header_is_not_taken_for_unchanged(tenant: Tenant) -> None:
+    import_text(tenant, "id,city,notes\n1,Bonn,Ulm\n")
+
+    import_text(tenant, "id,notes,city\n1,Bonn,Ulm\n")
+
+    assert read_values(tenant, "city") == {"1": "Ulm"}
+
+
+def test_small_merge_loads_only_the_hashes_of_its_own_contacts(tenant: Tenant) -> None:
+    import_text(tenant, make_csv("12345"))
+
+    with patch.object(RowHashes, "find", autospec=True, side_effect=RowHashes.find) as find:
+        assert "1 added, 0 changed, 1 unchanged" in import_text(tenant, make_csv("56"))
+
+    stored = find.call_args.args[0]
+    assert (len(stored.numbers), stored.total) == (1, 5)
 
 
 def test_import_reuses_the_previous_settings(tenant: Tenant) -> None:

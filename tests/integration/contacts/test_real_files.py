@@ -13,7 +13,7 @@ from exports.contacts.fields import get_fields, get_roles
 from exports.models import ClientScope, Contact, ContactField, ContactImport, Tenant
 from exports.states import FieldRole
 from tests.support import samples
-from tests.support.console.pages import fields_of, text_of
+from tests.support.console.pages import fields_of, submit_form, text_of
 from tests.support.contacts import import_text, preview_and_confirm, read_values, run_imports
 from tests.support.factories import ApiTestClientFactory
 from tests.support.roles import RoleClient
@@ -271,6 +271,17 @@ def test_null_marker_is_offered_as_empty_and_remembered(manager: RoleClient, ten
 
     assert read_values(tenant, "street") == {"1": None, "2": None}
     assert read_values(tenant, "family_name") == {"1": "Null", "2": "Null"}
+
+
+def test_null_marker_below_the_sample_is_reported_in_the_preview(manager: RoleClient) -> None:
+    rows = "".join(f"{number},NULLARBOR\n" for number in range(150))
+    urls = [upload(manager, f"id,city\n{rows}{last}".encode()) for last in ("", "150,NULL\n")]
+
+    for url in urls:
+        submit_form(manager, f"{url}mapping/")
+    run_imports()
+
+    assert ["Cells that contain NULL" in text_of(manager.get(url)) for url in urls] == [False, True]
 
 
 def test_new_fields_are_typed_by_their_headers(tenant: Tenant) -> None:

@@ -19,6 +19,7 @@ from exports.contacts.charsets import ENCODINGS
 from exports.contacts.fields import ContactDataError
 from exports.contacts.import_settings import AUTOMATIC, DELIMITERS, ImportSettings
 from exports.contacts.tables import open_table
+from exports.contacts.values import NOT_TEXT
 from tests.support.workbooks import make_workbook, make_zip, text_row
 
 HEADER = ["id", "email", "notes"]
@@ -41,7 +42,8 @@ def tables(encoding: str = "utf-8") -> st.SearchStrategy[list[list[str]]]:
 def read(content: bytes, options: ImportSettings = AUTOMATIC, *, has_only_identifiers: bool = False) -> list[list[str]]:
     with open_table(io.BytesIO(content), options, has_only_identifiers=has_only_identifiers) as table:
         batches = table.read(options.replace(id_column=table.header[0]), Mock())
-        return [table.header, *(cells for batch in batches for cells in batch.list_rows())]
+        rows = (cells for batch in batches for cells in batch.list_rows())
+        return [table.header, *([cell.replace(NOT_TEXT, "\0") for cell in cells] for cells in rows)]
 
 
 def assert_readable_or_refused(content: bytes, options: ImportSettings = AUTOMATIC) -> None:
