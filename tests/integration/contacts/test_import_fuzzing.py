@@ -63,7 +63,8 @@ def mutated(draw: st.DrawFn, content: bytes) -> bytes:
         start = draw(st.integers(0, len(content)))
         noise = draw(st.sampled_from(FRAGMENTS) | st.binary(max_size=4))
         content = content[:start] + noise + content[start + draw(st.sampled_from([0, 0, 1, 8])) :]
-    return content[: draw(st.integers(0, 4 * len(content)))]
+    is_cut_off = draw(st.sampled_from([False, False, False, True]))
+    return content[: draw(st.integers(0, len(content)))] if is_cut_off else content
 
 
 @st.composite
