@@ -29,6 +29,7 @@ nav:
       - reading-files.md
       - partners.md
       - mailings.md
+      - downloads.md
       - names-and-deltas.md
       - privacy.md
       - lists.md

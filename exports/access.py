@@ -129,6 +129,7 @@ GROUPS: dict[str, frozenset[str]] = {
     "Export viewers": VIEW_PERMISSIONS,
     "Export operators": VIEW_PERMISSIONS
     | {"add_exportjob", "cancel_exportjob", "change_terms_exportjob", "release_guard", "dismiss_exportjob"},
+    "Downloaders": VIEW_PERMISSIONS | {"view_contact", "add_exportjob", "cancel_exportjob", "download_exportjob"},
     APPROVERS: VIEW_PERMISSIONS | {"replace_exportjob"},
     "Reconciliation staff": VIEW_PERMISSIONS | {"reconcile_exportjob", "correct_exportjob"},
     "Privacy officers": VIEW_PERMISSIONS
@@ -142,6 +143,7 @@ GROUPS: dict[str, frozenset[str]] = {
 ROLE_SUMMARIES = {
     "Export viewers": "see exports, partners and schedules",
     "Export operators": "start, cancel and release exports",
+    "Downloaders": "see contacts, start and cancel exports, and download their own exports' files",
     APPROVERS: "replace failed and unknown exports",
     "Reconciliation staff": "reconcile and correct outcomes",
     "Privacy officers": "see contacts, and record objections and erasures",

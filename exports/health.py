@@ -38,6 +38,7 @@ from exports.models import (
     RunOutcome,
     Schedule,
     ScheduleRun,
+    StoredFile,
 )
 from exports.notifications.sending import find_active_subscriptions
 from exports.queries.attention import STALLED_AFTER, find_stuck_uploads, find_waiting
@@ -90,6 +91,7 @@ class Work(Enum):
     SYNCS = ("Sync late", ("bulk", BEAT))
     PRIVACY_REQUESTS = ("Request late", ("maintenance", BEAT))
     NOTICES = ("Notice not sent", ("maintenance", BEAT))
+    EXPIRED_FILES = ("File not deleted", ("maintenance", BEAT))
     NOTIFICATIONS = ("Notification not sent", ("maintenance", BEAT))
     JOBS = ("Job failing", ())
 
@@ -324,6 +326,12 @@ def _find_notices(scope: TenantScope) -> Iterator[Stall]:
         yield _blame_rewind(_blame(Stall(Work.NOTICES, notice, notice.destination.name, notice.due), notice.problem))
 
 
+def _find_expired_files(scope: TenantScope) -> Iterator[Stall]:
+    files = scope.narrow(StoredFile.objects.with_content()).select_related("job__destination")
+    for file in _list_overdue(files, F("expires_at")):
+        yield Stall(Work.EXPIRED_FILES, file.job, file.job.destination.name, file.due)
+
+
 def _find_notifications(scope: TenantScope) -> Iterator[Stall]:
     # A failing webhook's cursor may have moved on, because its rejected events are retried separately.
     pending = scope.narrow(find_active_subscriptions()).filter(Q(newest__gt=F("cursor")) | ~Q(failing_since=None))
@@ -376,5 +384,6 @@ _FINDERS: Final[tuple[Callable[[TenantScope], Iterator[Stall]], ...]] = (
     _find_syncs,
     _find_privacy_requests,
     _find_notices,
+    _find_expired_files,
     _find_notifications,
 )

@@ -370,6 +370,7 @@ class TransportKind(StrEnum):
     """How files reach a partner. Each value is the name of a package in `exports.transports`."""
 
     SFTP = "sftp"
+    DOWNLOAD = "download"
 
 
 class BaselineChoice(StrEnum):

@@ -55,6 +55,8 @@ class DecisionResult(Enum):
     """The export cannot be corrected to `Completed`, because no evidence proves that its file arrived."""
     NOT_AUTHORIZED = auto()
     """Delivery was never authorized, so there is no outcome to correct."""
+    IS_DOWNLOAD = auto()
+    """The database itself holds a download's outcome, so it cannot be wrong."""
     SAME_USER = auto()
     """The user might be the person who reconciled the export, and the tenant does not allow self-approval."""
     REPLACEMENT_EXISTS = auto()
@@ -122,6 +124,8 @@ def correct_outcome(decision: Decision) -> DecisionResult:
         return DecisionResult.ALREADY_DECIDED
     if job.delivery_authorized_at is None:
         return DecisionResult.NOT_AUTHORIZED
+    if job.destination.is_download:
+        return DecisionResult.IS_DOWNLOAD
     if decision.status is Status.COMPLETED:
         verdict = evaluate_for_user(job)
         if verdict is None or verdict.conclusion is not Conclusion.COMPLETED:

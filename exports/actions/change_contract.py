@@ -79,7 +79,7 @@ def propose_contract(
             created_by=proposed_by,
             **columns,
         )
-        if not versions.redirects_credential(terms):
+        if not (destination.is_download or versions.redirects_credential(terms)):
             ConnectionTest.objects.create(contract=version, requested_by=proposed_by)
         return version
 
@@ -222,8 +222,9 @@ def _load_change(versions: Versions) -> tuple[Contract | None, Contract | None]:
 
 
 def is_tested(version: DestinationContract) -> bool:
+    """Return whether a contract version has passed a connection test, or has no connection to test."""
     tests = ConnectionTest.objects.filter(contract=version, finished_at__isnull=False)
-    return tests.filter(report__problem="").exists()
+    return version.destination.is_download or tests.filter(report__problem="").exists()
 
 
 def has_overwrite_risk(version: DestinationContract) -> bool:

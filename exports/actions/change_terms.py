@@ -27,6 +27,7 @@ logger = logging.getLogger(__name__)
 
 RETRY_AFTER_SECONDS = 1
 """How long a client should wait before it retries. A row is normally locked for only milliseconds."""
+DOWNLOADS_STAY = "An export cannot be moved to or from a partner that takes downloads. Cancel it, and start a new one."
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -67,6 +68,8 @@ class NotChanged:
     """
 
     job: ExportJob
+    reason: str = ""
+    """A message for the user, if the export's state does not explain the rejection."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,6 +107,10 @@ def change_terms(edit: TermsEdit) -> TermsResult:
 
 def _change(edit: TermsEdit) -> TermsResult:
     destination = Destination.objects.filter(id=edit.destination_id, tenant_id=edit.tenant_id).first()
+    # This needs no lock: a partner's kind never changes, so neither does an export's.
+    job = ExportJob.objects.select_related("destination").filter(id=edit.job_id, tenant_id=edit.tenant_id).first()
+    if job and destination and (job.destination.is_download or destination.is_download):
+        return NotChanged(job, DOWNLOADS_STAY)
     version = ExportJob.objects.change_terms(
         tenant_id=edit.tenant_id,
         job_id=edit.job_id,

@@ -43,6 +43,12 @@ MAX_NAME_LENGTH = 100
 RETRY_TIMEOUT_SECONDS = 2.0
 """How long to keep retrying after transient database errors. The time is short because the caller is waiting."""
 
+NO_START_TIME = "A download cannot start later, because its file expires after an hour."
+
+
+class CreationRefusedError(ExportError):
+    """This partner takes downloads. A user with the role Downloaders starts them in the console."""
+
 
 class ColumnValuesError(ExportError):
     """The values do not match the columns that the contract lets each export fill."""
@@ -108,7 +114,8 @@ def create_export(
 ) -> CreationResult:
     """Create an export.
 
-    The caller must already have checked that `created_by` may export this tenant's contacts.
+    The caller must already have checked that `created_by` may export this tenant's contacts and, for a download
+    partner, download them.
 
     Args:
         destination: The partner. The export belongs to this partner's tenant.
@@ -128,7 +135,12 @@ def create_export(
         SelectionError: The selection is not valid for the partner or the tenant's fields. Nothing was
             written.
         ColumnValuesError: The values do not match the contract's columns. Nothing was written.
+        CreationRefusedError: A download was requested outside the console, or with a start time. Nothing was written.
     """
+    if destination.is_download and not from_console:
+        raise CreationRefusedError
+    if destination.is_download and not_before:
+        raise CreationRefusedError(NO_START_TIME)
     request = _Request(
         job_id=job_id or uuid.uuid4(),
         tenant_id=destination.tenant_id,

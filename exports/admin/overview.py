@@ -93,7 +93,7 @@ def _build_checklist(request: HttpRequest, partners: list[Destination], contacts
         ),
         SetupStep(
             "Add a partner",
-            "Enter its SFTP server, and choose the contacts and columns that it receives.",
+            "Choose SFTP or download, and the contacts and columns that it receives.",
             link("add_destination", "exports_destination_new"),
             is_done=bool(partners),
         ),

@@ -34,6 +34,7 @@ from exports.admin.navigation import build_sidebar, switch_tenant
 from exports.admin.notifications.pages import SubscriptionAdmin
 from exports.admin.overview import overview_context
 from exports.admin.partners import pages as partners
+from exports.admin.partners.forms import get_connection_form
 from exports.admin.privacy.urls import get_privacy_urls
 from exports.admin.schedules.pages import ScheduleAdmin
 from exports.admin.system.audit_log import AuditLogView
@@ -54,7 +55,7 @@ from exports.admin.team.urls import team_urls
 from exports.admin.views import reject_null_characters, render_page
 from exports.models import Hold
 from exports.queries.evidence_text import format_actor
-from exports.states import HoldCause
+from exports.states import HoldCause, TransportKind
 
 MODEL_ADMINS: Final[dict[type[Model], type[ConsoleAdmin]]] = {
     models.ExportJob: ExportJobAdmin,
@@ -95,7 +96,8 @@ class ConsoleSite(AdminSite):
     def __init__(self, name: str = "admin") -> None:
         super().__init__(name)
         audit_account_events()
-        for action in (CANCEL, TERMS, REPLACE, RUN_AGAIN, SEND_NOW, DISMISS):
+        of_transports = (each for kind in TransportKind for each in get_connection_form(kind).export_actions)
+        for action in (CANCEL, TERMS, REPLACE, RUN_AGAIN, SEND_NOW, DISMISS, *of_transports):
             register_action(action)
         for model, model_admin in MODEL_ADMINS.items():
             self.register(model, model_admin)

@@ -16,6 +16,7 @@ from exports.models import (
     AttemptProgress,
     CancellationRequest,
     DatabaseRewind,
+    Download,
     ExportAttemptEvent,
     ExportJob,
     Hold,
@@ -63,6 +64,11 @@ ON_HOLD = Badge("‖", "grey", "On hold")
 STOPPING = Badge("◔", "amber", "Stopping")
 SERVER_PROBLEM = Badge("◑", "amber", "Sending")
 DISPUTED = Badge("!", "amber", "Disputed")
+STORED = Badge("●", "green", "Stored for download")
+READY = Badge("↓", "blue", "Ready to download")
+DOWNLOADED = Badge("●", "green", "Downloaded")
+POSSIBLY_DOWNLOADED = Badge("?", "amber", "Possibly downloaded")
+NEVER_DOWNLOADED = Badge("⊘", "grey", "Never downloaded")
 
 
 @dataclass(frozen=True, slots=True)
@@ -100,7 +106,7 @@ def describe_status(history: History, held: ActiveHold | None = None) -> StatusT
                 return StatusText(SERVER_PROBLEM, headline, f"{held.reason} {detail}", held.reason)
             return StatusText(badge, "Sending.", detail, _describe_progress(history.progress))
         case Status.COMPLETED:
-            return _add_contradiction(StatusText(badge, "Delivered.", describe_proof(history)), history)
+            return _describe_completed(history)
         case Status.CANCELED:
             headline = "Cancelled while waiting." if history.events else "Cancelled before it started."
             return StatusText(badge, headline, "Nothing was sent.", _summarize_request(history.cancellation))
@@ -143,6 +149,27 @@ def _describe_lost_delivery(history: History) -> str:
     if any(rewind.detected_at >= job.created_at for rewind in rewinds):
         return "It may have been sent in the period that a database rewind lost."
     return ""
+
+
+def _describe_completed(history: History) -> StatusText:
+    if not history.job.destination.is_download:
+        return _add_contradiction(StatusText(BADGES[Status.COMPLETED], "Delivered.", describe_proof(history)), history)
+    if (file := history.stored_file) is None:  # It was reconciled after a rewind.
+        return StatusText(DOWNLOADED, "Downloaded.", describe_proof(history))
+    recipient = format_actor(history.job.created_by)
+    offer = (
+        "" if file.ended_by else format_html("Only {} can fetch it, until {}.", recipient, moment_tag(file.expires_at))
+    )
+    match list(file.downloads.all()):
+        case [] if file.ended_by:
+            headline = f"{file.ended_by.label}, never downloaded"
+            return StatusText(NEVER_DOWNLOADED, f"{headline}.", "Nothing was disclosed.", headline)
+        case []:
+            return StatusText(READY, "Ready to download.", offer, offer)
+        case [Download(is_presumed=True)]:
+            detail = "A database rewind may have lost the record, so the file counts as received."
+            return StatusText(POSSIBLY_DOWNLOADED, f"Possibly downloaded by {recipient}.", detail, detail)
+    return StatusText(DOWNLOADED, f"Downloaded by {recipient}.", offer, f"By {recipient}")
 
 
 def _describe_queued(held: ActiveHold | None) -> StatusText:

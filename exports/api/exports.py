@@ -160,6 +160,8 @@ class ExportViewSet(ClientViewSet):
         try:
             options = {name: body[name] for name in ("not_before", "name", "column_values") if name in body}
             result = creation.create_export(destination, self.actor, job_id, selection=selection, **options)
+        except creation.CreationRefusedError as error:
+            raise exceptions.ValidationError({"destination_id": [str(error)]}) from error
         except creation.ColumnValuesError as error:
             raise exceptions.ValidationError({"column_values": [str(error)]}) from error
         except SelectionError as error:
@@ -243,9 +245,9 @@ class ExportViewSet(ClientViewSet):
                 name = Destination.objects.get(id=edit.destination_id).name
                 edited = {"version": version, "destination_id": str(edit.destination_id), "destination_name": name}
                 return Response(represent([self.find(job_id)])[0] | edited)
-            case NotChanged(_):
+            case NotChanged(_, reason):
                 detail = "The export is not Queued in that version, is a replacement, or cannot use that destination."
-                return error_response(409, "NotChanged", detail, export=represent([self.find(job_id)])[0])
+                return error_response(409, "NotChanged", reason or detail, export=represent([self.find(job_id)])[0])
             case ExportNotFound():
                 raise exceptions.NotFound
             case TermsBusy(retry_after_seconds):

@@ -300,6 +300,7 @@ class DestinationSerializer(serializers.ModelSerializer[Destination]):
     archived_at = serializers.DateTimeField(
         allow_null=True, help_text="When the partnership ended. An archived partner stays disabled."
     )
+    kind = serializers.CharField(help_text="`sftp`, or `download`: only users in the console export to such a partner.")
     accepts_selection = serializers.SerializerMethodField(help_text="False for deltas and reusable file names.")
     per_export_columns = serializers.SerializerMethodField(help_text="The keys that `column_values` must have.")
 
@@ -310,6 +311,7 @@ class DestinationSerializer(serializers.ModelSerializer[Destination]):
             "name",
             "tenant",
             "tenant_id",
+            "kind",
             "is_enabled",
             "archived_at",
             "contract_version",

@@ -47,7 +47,16 @@ def try_sharing_store(tenant_id: UUID) -> bool:
 
 def lock_links(tenant_id: UUID) -> None:
     """Lock the links between a tenant's privacy requests and its contacts against other writers."""
-    _lock(f"exports.links:{tenant_id}")
+    _lock(name_links_lock(tenant_id))
+
+
+def share_links(tenant_id: UUID) -> None:
+    """Wait for the privacy requests that are being recorded, and keep new ones waiting."""
+    execute("SELECT pg_advisory_xact_lock_shared(hashtextextended(%(name)s, 0))", {"name": name_links_lock(tenant_id)})
+
+
+def name_links_lock(tenant_id: UUID) -> str:
+    return f"exports.links:{tenant_id}"
 
 
 def wait_for_lock(

@@ -100,9 +100,10 @@ class Versions:
         """Return whether a connection test is allowed for a contract version.
 
         The version must be active or proposed, and must not redirect a stored credential to a different
-        server or account.
+        server or account. A download has no connection to test.
         """
-        return version in (self.active, self.proposed) and not self.redirects_credential(version.terms)
+        is_current = version in (self.active, self.proposed)
+        return is_current and not (version.destination.is_download or self.redirects_credential(version.terms))
 
     def _is_undecided(self, version: DestinationContract) -> bool:
         return version != self.active and get_decision(version) is None

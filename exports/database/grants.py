@@ -51,6 +51,7 @@ NOTICE = (
     "id request_id destination_id export_ids contact_ids account created_at due_at problem sent_to dismissed_by"
     " dismissed_reason closed_at"
 )
+FILE_DELETION = "ciphertext deleted_at deletion_cause"
 TEST_RESULT = "started_at finished_at report"
 USER = "password last_login is_superuser username first_name last_name email is_staff is_active date_joined"
 HEARTBEAT = insert("process_id role started_at seen_at problem") | {"UPDATE": "role started_at seen_at problem"}
@@ -107,6 +108,9 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "export_rejections": READ,
         "authorized_files": READ,
         "exported_contacts": READ,
+        "stored_files": update(FILE_DELETION),
+        "stored_file_chunks": READ | {"DELETE": ALL},
+        "downloads": insert("id file_id downloaded_by"),
         "tenants": insert("id slug name is_active allows_self_approval")
         | update("slug name is_active allows_self_approval"),
         "memberships": insert("user_id tenant_id") | {"DELETE": ALL},
@@ -146,6 +150,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "holds": insert(HOLD) | update(HOLD_END),
         "attempt_progress": READ,
         "audit_entries": insert("tenant_id actor action target_key target_name detail recorded_at"),
+        "database_identity": READ,
         "database_rewinds": READ,
         "rewind_scans": update("started_at finished_at"),
         "rewind_releases": insert("rewind_id job_id released_by released_at"),
@@ -208,6 +213,9 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "export_rejections": insert("job_id version reasons"),
         "authorized_files": insert("attempt_id job_id rows counts revision"),
         "exported_contacts": insert("part attempt_id members"),
+        "stored_files": insert(ALL) | update(FILE_DELETION),
+        "stored_file_chunks": {"SELECT": "file_id", "INSERT": ALL, "DELETE": ALL},
+        "downloads": READ,
         "contact_changes": READ,
         "delta_files": insert("attempt_id job_id destination_id") | {"UPDATE": "is_compacted", "DELETE": ALL},
         "delta_rows": insert(ALL) | {"UPDATE": "row_hash", "DELETE": ALL},
@@ -310,6 +318,8 @@ GRANTS[Role.AUDITOR] = {
     "subscription_secrets": {"SELECT": "id subscription_id created_at ends_at"},
     "auth_user": {"SELECT": f"id {USER.removeprefix('password ')}"},
     "contact_import_chunks": {"SELECT": "contact_import_id index"},
+    "stored_files": {"SELECT": "job_id tenant_id expires_at deleted_at deletion_cause"},
+    "stored_file_chunks": {"SELECT": "file_id index"},
     "database_syncs": {"SELECT": "id tenant_id name engine host port tls_mode mode next_run_at"},
     "contact_stores": {"SELECT": "tenant_id revision imported_at"},
     "django_session": {"SELECT": "expire_date"},

@@ -135,6 +135,8 @@ class AboutToPublish(EvidenceRecord):
     kind: Literal["about_to_publish"] = "about_to_publish"
     files: tuple[FileToPublish, ...]
     directly: bool = False
+    for_download: bool = False
+    """Whether the file is stored in the transaction that writes this record, which therefore proves the outcome."""
     host_key: Text = ""
     """The type and fingerprint of the SSH host key that the server presented during this delivery."""
     existing_responses: dict[str, StatResult] = Field(default_factory=dict)

@@ -84,6 +84,11 @@ class Case:
         return any(isinstance(record, Fenced) for record in self.evidence)
 
     @property
+    def is_stored(self) -> bool:
+        """Whether the file was stored for download."""
+        return any(isinstance(record, AboutToPublish) and record.for_download for record in self.evidence)
+
+    @property
     def is_incomplete(self) -> bool:
         """Whether an evidence record cannot be read, for example because retention has blanked it."""
         return any(isinstance(record, Unreadable) for record in self.evidence)

@@ -225,6 +225,9 @@ def apply_rules(facts: Facts) -> Verdict:
     return next((rule.verdict for rule in RULES if rule.applies(facts)), UNPROVEN)
 
 
+STORED: Final = Verdict(Conclusion.COMPLETED, Proof.CONTENT, "The file was stored for download.")
+
+
 def evaluate(case: Case, evaluator: Evaluator) -> Verdict:
     """Return a verdict on whether a delivery's files arrived, based on the evidence.
 
@@ -239,7 +242,7 @@ def evaluate(case: Case, evaluator: Evaluator) -> Verdict:
 
 def evaluate_files(case: Case) -> Verdict:
     """Apply the proof rules to each file of a delivery. The verdict is `Completed` only if every file arrived."""
-    verdict = apply_rules(read_facts(case, case.files[0]))
+    verdict = STORED if case.is_stored else apply_rules(read_facts(case, case.files[0]))
     if verdict.conclusion is Conclusion.NOT_DELIVERED:
         # These rules rely on what the attempt did not record.
         return _INCOMPLETE if case.is_incomplete else _explain_not_delivered(case, verdict)

@@ -85,7 +85,7 @@ def reserve_name(job: ExportJob, attempt_id: UUID, contract: Contract, file_time
         reservation = {
             "job_id": job.id,
             "attempt_id": attempt_id,
-            "location": contract.connection.location,
+            "location": _get_location(job.destination_id, contract),
             "pattern": contract.file_name,
             "name": name,
             "file_time": file_time,
@@ -106,7 +106,7 @@ def next_sequence_number(destination_id: UUID, contract: Contract, day: date) ->
     use the same name pattern and remote location. If the pattern contains a full date, the sequence
     restarts every day.
     """
-    shared = Q(location=contract.connection.location, pattern=contract.file_name)
+    shared = Q(location=_get_location(destination_id, contract), pattern=contract.file_name)
     names = FileName.objects.filter(Q(destination_id=destination_id) | shared)
     if period := _get_period(contract, day):
         names = names.filter(period=period)
@@ -126,7 +126,7 @@ def advance_sequence(destination_id: UUID, contract: Contract, day: date, next_n
         file_time = datetime.combine(day, time.min, ZoneInfo(contract.time_zone))
         names.create(
             destination_id=destination_id,
-            location=contract.connection.location,
+            location=_get_location(destination_id, contract),
             pattern=contract.file_name,
             name=contract.final_name("", file_time, next_number - 1),
             file_time=file_time,
@@ -134,6 +134,11 @@ def advance_sequence(destination_id: UUID, contract: Contract, day: date, next_n
             number=next_number - 1,
             is_consumed=True,
         )
+
+
+def _get_location(destination_id: UUID, contract: Contract) -> str:
+    """Return the place within which names are unique. A partner without a server shares it with no other."""
+    return contract.connection.location or str(destination_id)
 
 
 def _get_period(contract: Contract, day: date) -> str:

@@ -24,6 +24,7 @@ from exports.models import (
     ImportMode,
     ImportSource,
     ImportTarget,
+    StoredFile,
 )
 from exports.models.base import ClockTimestamp
 from exports.queries.exported_contacts import list_contact_numbers
@@ -164,6 +165,8 @@ def import_recipients(
 def _get_file(job: ExportJob) -> AuthorizedFile:
     if job.status != Status.COMPLETED:
         raise ContactDataError("Only a completed export has recipients.")
+    if StoredFile.objects.filter(job_id=job.id, downloads=None).exists():
+        raise ContactDataError("This export has no recipients, because its file was not downloaded.")
     file = AuthorizedFile.objects.get(attempt_id=str(job.attempt_id))
     if file.counts.get("added") is not None:
         raise ContactDataError("A delta contains only the contacts that changed. Choose a full export.")

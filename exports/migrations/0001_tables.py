@@ -997,6 +997,7 @@ class Migration(migrations.Migration):
                             ("reconcile_exportjob", "Can reconcile an unknown outcome"),
                             ("correct_exportjob", "Can correct a recorded outcome"),
                             ("dismiss_exportjob", "Can dismiss a failed export"),
+                            ("download_exportjob", "Can start a download export and download its file"),
                         ),
                         "default_permissions": ("add", "view"),
                     },
@@ -1251,6 +1252,67 @@ class Migration(migrations.Migration):
                 "default_permissions": (),
                 "indexes": [models.Index(fields=["attempt_id"], name="ix_x_exported_contacts_attempt")],
             },
+        ),
+        migrations.CreateModel(
+            name="StoredFile",
+            fields=[
+                (
+                    "job",
+                    models.OneToOneField(
+                        "exports.exportjob",
+                        models.DO_NOTHING,
+                        primary_key=True,
+                        serialize=False,
+                        db_constraint=False,
+                        related_name="stored_file",
+                    ),
+                ),
+                (
+                    "tenant",
+                    models.ForeignKey(
+                        "exports.tenant", models.DO_NOTHING, related_name="+", db_constraint=False, db_index=False
+                    ),
+                ),
+                ("ciphertext", models.BinaryField(null=True)),
+                ("expires_at", models.DateTimeField()),
+                ("deleted_at", models.DateTimeField(null=True)),
+                ("deletion_cause", models.TextField(null=True)),
+            ],
+            options={
+                "db_table": "stored_files",
+                "default_permissions": (),
+                "indexes": [
+                    models.Index(fields=["expires_at"], condition=models.Q(deleted_at=None), name="ix_x_stored_files")
+                ],
+            },
+        ),
+        migrations.CreateModel(
+            name="StoredFileChunk",
+            fields=[
+                (
+                    "pk",
+                    models.CompositePrimaryKey(
+                        "file", "index", blank=True, editable=False, primary_key=True, serialize=False
+                    ),
+                ),
+                ("file", models.ForeignKey("exports.storedfile", models.DO_NOTHING, related_name="+", db_index=False)),
+                ("index", models.IntegerField()),
+                ("data", models.BinaryField()),
+            ],
+            options={"db_table": "stored_file_chunks", "default_permissions": ()},
+        ),
+        # Ciphertext does not compress.
+        migrations.RunSQL("ALTER TABLE stored_file_chunks ALTER data SET STORAGE EXTERNAL"),
+        migrations.CreateModel(
+            name="Download",
+            fields=[
+                ("id", models.UUIDField(primary_key=True, serialize=False)),
+                ("file", models.ForeignKey("exports.storedfile", models.DO_NOTHING, related_name="downloads")),
+                ("downloaded_by", models.TextField()),
+                ("recorded_at", models.DateTimeField(db_default=NOW)),
+                ("is_presumed", models.BooleanField(db_default=False)),
+            ],
+            options={"db_table": "downloads", "default_permissions": (), "ordering": ("recorded_at",)},
         ),
         migrations.CreateModel(
             name="ContactChange",

@@ -15,6 +15,7 @@ from exports.models.destinations import (
     DestinationSecret,
     OverwriteAgreement,
 )
+from exports.models.downloads import DeletionCause, Download, StoredFile, StoredFileChunk
 from exports.models.exports import (
     AuthorizedFile,
     CancellationRequest,
@@ -82,6 +83,7 @@ __all__ = [
     "DatabaseIdentity",
     "DatabaseRewind",
     "DatabaseSync",
+    "DeletionCause",
     "Delivery",
     "DeltaFile",
     "DeltaRow",
@@ -89,6 +91,7 @@ __all__ = [
     "DestinationContract",
     "DestinationSecret",
     "Dismissal",
+    "Download",
     "ExportAttemptEvent",
     "ExportJob",
     "ExportRejection",
@@ -122,6 +125,8 @@ __all__ = [
     "Schedule",
     "ScheduleRun",
     "Selection",
+    "StoredFile",
+    "StoredFileChunk",
     "Subscription",
     "SubscriptionSecret",
     "Tenant",

@@ -50,6 +50,11 @@ class Destination(models.Model):
     def __str__(self) -> str:
         return self.name
 
+    @property
+    def is_download(self) -> bool:
+        """Whether a user carries each file to the partner. There is no server, and only users start exports."""
+        return self.kind == TransportKind.DOWNLOAD
+
 
 class DestinationSecret(models.Model):
     """An encrypted credential. Only the worker and acknowledger roles can read the ciphertext."""

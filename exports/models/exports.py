@@ -85,6 +85,7 @@ class ExportJob(StatementOwned):
             ("reconcile_exportjob", "Can reconcile an unknown outcome"),
             ("correct_exportjob", "Can correct a recorded outcome"),
             ("dismiss_exportjob", "Can dismiss a failed export"),
+            ("download_exportjob", "Can start a download export and download its file"),
         )
 
     def __str__(self) -> str:

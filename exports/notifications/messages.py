@@ -113,6 +113,8 @@ def summarize_events(events: Sequence[FeedEvent], names: Mapping[UUID | None, st
 
 def _summarize(kind: FeedKind, partner: str, events: Sequence[FeedEvent]) -> Summary:
     title, explanation = map(str, TEXTS[kind])
+    if kind is FeedKind.COMPLETED and (destination := events[0].destination) and destination.is_download:
+        title, explanation = "Ready to download", "The user who started an export can download its file for one hour."
     subject = partner or make_printable(events[0].detail or "")
     if kind.startswith("export."):
         subject = f"{len(events):,} export{pluralize(len(events))} to {partner}"

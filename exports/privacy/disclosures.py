@@ -15,7 +15,7 @@ from exports.sql import execute
 from exports.states import Status
 
 _FILES: Final = """
-SELECT f.job_id, claim.contract_id, f.revision, array_agg(contact.id),
+SELECT f.job_id, claim.contract_id, f.revision, array_agg(contact.id), exports_never_left(j),
        bool_or(j.status = 'Failed') AND NOT EXISTS (
            SELECT FROM exports_history(f.job_id, f.attempt_id)
            WHERE kind IN ('Finished', 'ResolvedByRecovery') AND outcome = 'Completed'
@@ -25,7 +25,7 @@ JOIN exported_contacts c ON c.part = (contact.id >> 16)::int AND get_bit(c.membe
 JOIN authorized_files f ON f.attempt_id = c.attempt_id
 JOIN export_jobs j ON j.id = f.job_id AND j.tenant_id = %(tenant_id)s
 JOIN export_attempt_events claim ON (claim.job_id, claim.attempt_id, claim.kind) = (f.job_id, f.attempt_id, 'Claimed')
-GROUP BY f.attempt_id, claim.contract_id, j.delivery_authorized_at
+GROUP BY f.attempt_id, claim.contract_id, j.id
 ORDER BY j.delivery_authorized_at DESC
 """
 
@@ -45,11 +45,13 @@ class Disclosure:
     contact_ids: list[int]
     is_left_behind: bool
     """Whether the export failed, and its temporary file is not known to have been removed from the partner's server."""
+    is_not_downloaded: bool
+    """Whether the export is a download that nobody has fetched."""
 
     @property
     def may_have_arrived(self) -> bool:
-        """Whether the partner may have the data. False only if the export failed and left nothing behind."""
-        return self.export.status != Status.FAILED or self.is_left_behind
+        """Whether the partner may have the data. False if it was not downloaded, or failed and left nothing behind."""
+        return not self.is_not_downloaded and (self.export.status != Status.FAILED or self.is_left_behind)
 
     @property
     def account(self) -> str:
@@ -79,8 +81,9 @@ def find_disclosures(tenant_id: UUID, contact_ids: Sequence[int]) -> list[Disclo
             revision,
             contacts,
             is_left_behind=lacks_clean_up and _may_leave_files(contract_id),
+            is_not_downloaded=never_left,
         )
-        for job_id, contract_id, revision, contacts, lacks_clean_up in files
+        for job_id, contract_id, revision, contacts, never_left, lacks_clean_up in files
     ]
 
 

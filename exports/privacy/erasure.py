@@ -14,7 +14,7 @@ from django.db import transaction
 from exports.contacts.lifecycle import fail_open_imports
 from exports.contacts.locks import lock_store, wait_for_lock
 from exports.contacts.store import delete_contacts
-from exports.models import Destination, PrivacyRequest, RequestKind
+from exports.models import DeletionCause, Destination, PrivacyRequest, RequestKind, StoredFile
 from exports.privacy.selections import (
     PersonalValues,
     erase_from_drafts,
@@ -47,7 +47,11 @@ def erasing(tenant_id: UUID) -> Iterator[None]:
 
 
 def erase_contacts(request: PrivacyRequest) -> None:
-    """Delete the values of an erasure's confirmed contacts (invariant I16). Call this inside `erasing`."""
+    """Delete the values of an erasure's confirmed contacts (invariant I16), and the files that wait for download.
+
+    Call this inside `erasing` and `changing_requests`.
+    """
+    StoredFile.objects.filter(tenant_id=request.tenant_id).delete_content(DeletionCause.ERASURE)
     person = PersonalValues(request)
     request.mentioned_in = sorted({*request.mentioned_in, *find_mentioning_contracts(person)})
     request.save(update_fields=["mentioned_in"])

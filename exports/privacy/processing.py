@@ -1,4 +1,4 @@
-"""The background job for privacy requests. It creates and sends notices to partners, and completes erasures."""
+"""The background job for privacy. It notifies partners, completes erasures and deletes expired downloads."""
 
 import logging
 from collections import defaultdict
@@ -10,11 +10,12 @@ from uuid import UUID
 
 from django.db import transaction
 from django.db.models import F, QuerySet
+from django.db.models.functions import Now
 from django.utils import timezone
 
 from exports.errors import describe_internal_error, redact
 from exports.leases import earliest, get_retry_delay, lock_next, time_until
-from exports.models import ExportAttemptEvent, PrivacyNotice, PrivacyRequest, RequestKind
+from exports.models import DeletionCause, ExportAttemptEvent, PrivacyNotice, PrivacyRequest, RequestKind, StoredFile
 from exports.models.base import ClockTimestamp
 from exports.privacy.disclosures import Disclosure, find_confirmed_disclosures
 from exports.privacy.erasure import continue_erasure
@@ -43,11 +44,12 @@ _threads = TenantThreads()
 
 
 def run() -> None:
-    """Process all privacy requests that are due, and send pending notices to partners.
+    """Process all privacy requests that are due, send pending notices to partners, and delete expired files.
 
     Several workers can safely run this function at the same time.
     """
     _threads.run(_find_due_tenants, lambda id_: _process_next_request(id_) or send_next_notice(id_), MAX_RUN_SECONDS)
+    StoredFile.objects.filter(expires_at__lte=Now()).delete_content(DeletionCause.EXPIRY)
 
 
 def _find_due_tenants() -> list[UUID]:
@@ -63,6 +65,8 @@ def get_time_until_due() -> timedelta | None:
     return earliest(
         time_until(PrivacyRequest.objects.all(), "process_at"),
         time_until(PrivacyNotice.objects.filter(closed_at=None), "due_at"),
+        # A new file needs no wake-up: the job's slow poll finds it long before it expires.
+        time_until(StoredFile.objects.with_content(), "expires_at"),
     )
 
 

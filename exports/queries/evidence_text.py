@@ -41,6 +41,8 @@ def format_size(size: int | None) -> str:
 def describe_evidence(record: evidence.Evidence) -> str:  # noqa: C901, PLR0912 - one branch per kind of evidence
     """Return a short description of a delivery evidence record."""
     match record:
+        case evidence.AboutToPublish(for_download=True):
+            return "No privacy request excluded a contact when the file was stored."
         case evidence.AboutToPublish(files=files, directly=directly):
             names = ", ".join(file.final for file in files)
             return f"Started writing {names}." if directly else f"Uploaded {names} under a temporary name."

@@ -24,6 +24,7 @@ from exports.models import (
     Hold,
     OutboxMessage,
     Selection,
+    StoredFile,
     TermsChange,
 )
 from exports.states import EventKind, Status
@@ -175,6 +176,11 @@ class History:
         return AuthorizedFile.objects.filter(attempt_id=self.job.attempt_id).first() if self.job.attempt_id else None
 
     @cached_property
+    def stored_file(self) -> StoredFile | None:
+        """The file of a completed download export, with its downloads."""
+        return _load_stored_files([self.job]).get(self.job.id)
+
+    @cached_property
     def progress(self) -> AttemptProgress | None:
         """The progress of the current attempt."""
         return AttemptProgress.objects.filter(attempt_id=self.job.attempt_id).first() if self.job.attempt_id else None
@@ -216,13 +222,20 @@ def load_histories(jobs: Iterable[ExportJob]) -> dict[UUID, History]:
 
 
 def prefetch_attempts(histories: Iterable[History]) -> None:
-    """Load the `file` and `progress` attributes of many `History` objects in two queries."""
+    """Load the `file`, `stored_file` and `progress` attributes of many `History` objects at once."""
     by_attempt = {history.job.attempt_id: history for history in histories if history.job.attempt_id}
     files = AuthorizedFile.objects.in_bulk(by_attempt)
     progress = AttemptProgress.objects.in_bulk(by_attempt)
+    stored = _load_stored_files(history.job for history in by_attempt.values())
     for attempt_id, history in by_attempt.items():
+        history.stored_file = stored.get(history.job.id)
         history.file = files.get(attempt_id)
         history.progress = progress.get(attempt_id)
+
+
+def _load_stored_files(jobs: Iterable[ExportJob]) -> dict[UUID, StoredFile]:
+    ids = [job.id for job in jobs if job.status == Status.COMPLETED and job.destination.is_download]
+    return StoredFile.objects.defer("ciphertext").prefetch_related("downloads").in_bulk(ids)
 
 
 def load_history(job: ExportJob) -> History:

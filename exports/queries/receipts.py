@@ -62,6 +62,23 @@ class ReceiptServerSerializer(_Serializer):
     )
 
 
+class DownloadSerializer(_Serializer):
+    """One release of a file to its recipient."""
+
+    downloaded_by = serializers.CharField()
+    at = serializers.DateTimeField(source="recorded_at", format=None)
+    is_presumed = serializers.BooleanField(help_text="True if a database rewind may have lost the real record.")
+
+
+class ReceiptDownloadSerializer(_Serializer):
+    """The file that was stored for download. It counts as received only if `downloads` is not empty."""
+
+    expires_at = serializers.DateTimeField(format=None)
+    deleted_at = serializers.DateTimeField(allow_null=True, format=None)
+    deletion_cause = serializers.CharField(allow_null=True, help_text="Expiry, Erasure or Rewind.")
+    downloads = DownloadSerializer(many=True)
+
+
 class ReceiptContractSerializer(_Serializer):
     """The contract version under which the file was built and sent."""
 
@@ -88,7 +105,7 @@ class ReceiptRecordSerializer(_Serializer):
 class ReceiptSerializer(_Serializer):
     """A delivery receipt, which records what was sent, where and when, with the evidence and approvals.
 
-    The receipt confirms delivery only if the export's status is `Completed`.
+    The receipt confirms delivery only if the export's status is `Completed`. For a download, that means stored.
     """
 
     export_id = serializers.UUIDField(source="job.id")
@@ -108,6 +125,7 @@ class ReceiptSerializer(_Serializer):
     overwrite_agreement_ref = serializers.CharField(source="job.overwrite_agreement_ref", allow_null=True)
     file = ReceiptFileSerializer(source="*")
     server = ReceiptServerSerializer(allow_null=True)
+    download = ReceiptDownloadSerializer(allow_null=True)
     contract = ReceiptContractSerializer(allow_null=True)
     selection = SelectionSerializer(allow_null=True)
     column_values = serializers.DictField(child=serializers.CharField())
@@ -140,6 +158,7 @@ def build_receipt(history: History, format_outcome: EventFormatter = format_deta
         "sha256": bytes(job.expected_file_sha256 or b"").hex(),
         "contract": history.contract_version,
         "server": _describe_server(history),
+        "download": history.stored_file,
         "selection": history.selection,
         "export_name": history.name,
         "column_values": history.column_values,

@@ -19,6 +19,7 @@ from exports.contracts.versions import find_contract
 from exports.errors import SelectionError
 from exports.files.selections import check_selection
 from exports.queue.replacements import find_replacement_conflict
+from exports.states import TransportKind
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -60,6 +61,8 @@ NO_CONTRACT = "The contract is not approved yet."
 OUTDATED_CONTRACT = "The contract no longer passes validation. Edit it and approve the new version."
 EXPIRED_KEY = "The partner's PGP key has expired. Enter a new one in the contract."
 NO_SIGNING_KEY = "This partner gets signed files, and the workers' PGP_SIGNING_KEY is missing or has expired."
+
+NO_RECIPIENT = "Only a user in the console can start a download."
 
 
 class BuiltInReason(StrEnum):
@@ -154,6 +157,8 @@ def decide(job: ExportJob, selection: Selection | None) -> Decision:
 
 def _find_conflict(job: ExportJob, selection: Selection | None, contract: Contract) -> str:
     """Return the reason why the export cannot be sent safely under `contract`, or an empty string."""
+    if contract.connection.kind == TransportKind.DOWNLOAD and not _has_recipient(job):
+        return NO_RECIPIENT
     if conflict := contract.find_value_conflict(job.column_values):
         return conflict
     if selection is not None:
@@ -164,6 +169,11 @@ def _find_conflict(job: ExportJob, selection: Selection | None, contract: Contra
     if job.replaces_job_id is not None:
         return find_replacement_conflict(job, contract, overwrites=job.overwrite_agreement_ref is not None)
     return ""
+
+
+def _has_recipient(job: ExportJob) -> bool:
+    """Return whether a user started the export for its present partner."""
+    return job.created_by.startswith("user:") and job.replaces_job_id is None and job.version == 1
 
 
 def get_policy() -> Policy:

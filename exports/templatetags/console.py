@@ -13,9 +13,10 @@ from django.utils.html import format_html
 from exports.admin.access import TENANT_FIELD, has_many_tenants, selected_tenant
 from exports.admin.formats import clock_tag, counted, moment_tag, render_component, time_tag
 from exports.admin.forms import DEFAULT_REQUIRED_MESSAGE
-from exports.admin.status_text import BADGES, OUTCOMES, Badge, describe_decision
+from exports.admin.status_text import BADGES, OUTCOMES, STORED, Badge, describe_decision
 from exports.queries.evidence_text import format_actor, format_size
 from exports.queries.keyset import Page
+from exports.states import Status
 from exports.support.dates import format_day, format_utc, format_zoned
 
 register = template.Library()
@@ -98,13 +99,14 @@ def status_badge(status: Badge | str) -> dict[str, Any]:
 
 
 @register.inclusion_tag("components/status_bars.html")
-def status_bars(statuses: list[str]) -> dict[str, Any]:
+def status_bars(statuses: list[str], *, are_downloads: bool) -> dict[str, Any]:
     """Render a row of bars, one per export, with the newest on the right.
 
     `statuses` contains the status of each export, newest first.
     """
-    summary = ", ".join(f"{BADGES[status].label}: {count}" for status, count in Counter(statuses).most_common())
-    return {"badges": [BADGES[status] for status in reversed(statuses)], "summary": summary}
+    badges = {**BADGES, Status.COMPLETED: STORED} if are_downloads else BADGES
+    summary = ", ".join(f"{badges[status].label}: {count}" for status, count in Counter(statuses).most_common())
+    return {"badges": [badges[status] for status in reversed(statuses)], "summary": summary}
 
 
 @register.inclusion_tag("components/stat.html")

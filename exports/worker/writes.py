@@ -213,6 +213,13 @@ class AttemptWrites:
             if evidence is not None and WriteResult.APPLIED not in results:
                 self.append(evidence, may_exist=True)
 
+    def complete_delivery(self, transaction: Callable[[], WriteResult]) -> FinalWriteResult:
+        """Run a transaction that hands over the file and moves the export from `Delivering` to `Completed`.
+
+        It is repeated if it did not commit and the attempt still owns the export.
+        """
+        return self._write_final("finished", Status.DELIVERING, Status.COMPLETED, transaction)
+
     def return_lease(self) -> FinalWriteResult:
         """Release the lease on the export, without counting this attempt toward the attempt limit."""
         return self._write_final(

@@ -150,6 +150,9 @@ KINDS: dict[str, type[EvidenceForm]] = {"statement": StatementForm, "revoked": R
 @require_http_methods(["GET", "HEAD", "POST"])
 def evidence_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
     """Show the form for adding evidence about a delivery, or store the submitted evidence."""
+    if _is_settled(job):
+        notice = Notice("grey", "The outcome of a download needs no evidence.")
+        return render_export_notice(request, job, TITLE, notice, status=200)
     attempts = _find_attempts(job)
     if not attempts:
         notice = Notice("grey", "No worker has started this export, so there is nothing to add.")
@@ -190,10 +193,19 @@ def _find_attempts(job: ExportJob) -> list[tuple[str, str]]:
     return [(str(attempt_id), f"Attempt {number}") for attempt_id, number in newest]
 
 
+def _is_settled(job: ExportJob) -> bool:
+    """Return whether evidence is pointless. Only a database rewind can make a download's outcome unknown."""
+    return job.destination.is_download and job.status != Status.OUTCOME_UNKNOWN
+
+
+def _is_offered(job: ExportJob) -> bool:
+    return (job.delivery_authorized_at is not None or job.status == Status.FAILED) and not _is_settled(job)
+
+
 EVIDENCE = ExportAction(
     name="evidence",
     label="Add evidence",
     permission="reconcile_exportjob",
     view=evidence_view,
-    is_offered=lambda job: job.delivery_authorized_at is not None or job.status == Status.FAILED,
+    is_offered=_is_offered,
 )

@@ -126,6 +126,8 @@ def _find_obstacle(request: HttpRequest, case: AttemptCase) -> Notice | None:
     This repeats the checks of `correct_outcome()`, so that the user does not fill in the form in vain.
     """
     job = case.job
+    if job.destination.is_download:
+        return Notice("grey", "The record of a download cannot be corrected.", ("Start a new export instead.",))
     if case.corrected is not None:
         notes = (describe_earlier_decision(case.corrected), "A record can be corrected only once.")
         return Notice("grey", "This record has already been corrected.", notes)
@@ -153,11 +155,15 @@ def _find_obstacle(request: HttpRequest, case: AttemptCase) -> Notice | None:
     return None
 
 
+def _is_offered(job: ExportJob) -> bool:
+    return Status(job.status) in OPPOSITE and job.delivery_authorized_at is not None and not job.destination.is_download
+
+
 CORRECT = ExportAction(
     name="correct",
     label="Correct",
     permission="correct_exportjob",
     view=correct_view,
     requires_reauthentication=True,
-    is_offered=lambda job: Status(job.status) in OPPOSITE and job.delivery_authorized_at is not None,
+    is_offered=_is_offered,
 )

@@ -56,6 +56,7 @@ EXPECTED = {
         "release_guard",
         "dismiss_exportjob",
     },
+    "Downloaders": {"view_contact", "add_exportjob", "cancel_exportjob", "download_exportjob"},
     "Export replacement approvers": {"replace_exportjob"},
     "Reconciliation staff": {"reconcile_exportjob", "correct_exportjob"},
     "Privacy officers": {"view_contact", "view_privacyrequest", "add_privacyrequest", "change_privacyrequest"},

@@ -16,6 +16,7 @@ from tests.support.factories import (
     FeedEventFactory,
     ImportFactory,
     ScheduleFactory,
+    StoredFileFactory,
     SubscriptionFactory,
     SyncFactory,
     UserFactory,
@@ -65,6 +66,9 @@ CREATE_WORK: dict[str, Callable[[Destination, float], object]] = {
     ),
     "syncs": lambda partner, seconds: SyncFactory.create(tenant=partner.tenant, next_run_at=ago(seconds)),
     "privacy_requests": _create_privacy_request,
+    "expired_files": lambda partner, seconds: StoredFileFactory.create(
+        job__destination=partner, expires_at=ago(seconds)
+    ),
     "notifications": _create_notification,
 }
 """Maps the metric's label for a kind of work to a function that creates such work, due some seconds ago."""

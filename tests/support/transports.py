@@ -8,6 +8,7 @@ import pytest
 
 from exports.models import Destination, ExportJob
 from exports.states import TransportKind
+from tests.support.downloads import PrintShop
 from tests.support.factories import ExportFactory, RecipientFactory
 
 
@@ -30,7 +31,18 @@ def _make_sftp(request: pytest.FixtureRequest, terms: dict[str, Any]) -> Counter
     )
 
 
+def _make_download(_request: pytest.FixtureRequest, terms: dict[str, Any]) -> Counterpart:
+    shop = PrintShop.create(**terms)
+
+    def receive() -> list[bytes]:
+        files = map(shop.download, ExportJob.objects.filter(destination=shop.destination))
+        return [content for content in files if content is not None]
+
+    return Counterpart(shop.destination, create_export=shop.start, receive=receive)
+
+
 COUNTERPARTS: dict[TransportKind, Callable[[pytest.FixtureRequest, dict[str, Any]], Counterpart]] = {
     TransportKind.SFTP: _make_sftp,
+    TransportKind.DOWNLOAD: _make_download,
 }
 """For each transport, the function that creates its counterpart with the given terms outside the connection."""

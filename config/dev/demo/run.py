@@ -9,9 +9,11 @@ import uuid
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
+from http.cookiejar import CookieJar
 from pathlib import Path
 from typing import Any
 from urllib import error, request
+from urllib.parse import urlencode, urljoin
 
 from pysequoia import Tsk
 
@@ -25,6 +27,7 @@ from config.dev.demo.partners import (
     MISSING_FIELD,
     NEW_PARTNER,
     NEWSLETTER,
+    PRINT_SHOP,
     SILENT_PARTNER,
     SLOW_PARTNER,
     WRONG_COLUMNS,
@@ -40,6 +43,7 @@ TENANTS = {"nordwind": "Nordwind", "sonnenhof": "Sonnenhof"}
 USERS = {
     "vera": "Export viewers",
     "omar": "Export operators",
+    "doris": "Downloaders",
     "ruth": "Export replacement approvers",
     "rosa": "Reconciliation staff",
     "dora": "Privacy officers",
@@ -110,6 +114,8 @@ def run_demo(directory: Path, report: Callable[[str], None], *, once: bool) -> b
             return str(call_api(address, seeded["tokens"][f"crm-{HISTORY_PARTNERS[partner]}"], "", body)["id"])
 
         results = [run_sample(stack, sample, address, seeded) for sample in SAMPLES]
+        passwords = {name: password for name, password, _role in people}
+        results.append(run_download(stack, address, passwords["doris"], seeded["tokens"]["crm-nordwind"]))
         report("\n" + format_table(("export", "status", "at the partner", "seconds", ""), *results))
         notifications_arrived = wait_for_notifications(mail_server, receiver, report)
         if not once:
@@ -180,6 +186,15 @@ def make_plan(stack: Stack) -> dict[str, Any]:
         "destinations": [
             make_destination("nordwind", MAILING_HOUSE, contract=make_postal_terms("contacts-{key}.csv", "DE")),
             make_destination("nordwind", CATALOGUE, contract=make_postal_terms("druckhaus_{nnnn}.csv", "AT", "CH")),
+            {
+                "tenant": "nordwind",
+                "name": PRINT_SHOP,
+                "kind": "download",
+                "is_enabled": True,
+                "is_agreed": True,
+                "columns": [],
+                "contract": make_postal_terms("letters.csv", "DE") | {"console_cancellation_seconds": 0},
+            },
             make_destination("sonnenhof", NEWSLETTER, contract=make_newsletter_terms()),
             make_destination("nordwind", SLOW_PARTNER, stat_delay_seconds=20),
             make_destination("sonnenhof", AD_PLATFORM, method="key", contract=make_ad_platform_terms()),
@@ -306,6 +321,30 @@ def run_sample(stack: Stack, sample: Sample, address: str, seeded: Mapping[str, 
     left = f"{row['expected_file_bytes']:,} bytes as recorded" if row["status"] in _SENT_STATUSES else "nothing"
     verdict = "NOT AS INTENDED" if problem else "as intended"
     return sample.title, row["status"], problem or left, f"{time.monotonic() - started_at:.1f}", verdict
+
+
+def run_download(stack: Stack, address: str, password: str, token: str) -> Sequence[str]:
+    """Start a download in the console and fetch its file as a browser would. Return a row for the results table."""
+    title = "for a print shop without a server, downloaded by doris"
+    stack.report(f"running an export: {title}")
+    started_at = time.monotonic()
+    cookies = CookieJar()
+    browser = request.build_opener(request.ProxyHandler({}), request.HTTPCookieProcessor(cookies))
+
+    def post(path: str, **form: str) -> tuple[str, bytes]:
+        form["csrfmiddlewaretoken"] = next(str(each.value) for each in cookies if "csrf" in each.name)
+        with browser.open(urljoin(address, path), urlencode(form).encode(), _REQUEST_TIMEOUT_SECONDS) as response:
+            return response.url, response.read()
+
+    with browser.open(f"{address}/admin/", timeout=_REQUEST_TIMEOUT_SECONDS) as sign_in_page:
+        post(sign_in_page.url, login="doris", password=password)
+    export_page, _ = post("/admin/demo/download/")
+    if not export_page.endswith("/change/"):
+        return title, "", "no file was stored", "", "NOT AS INTENDED"
+    _, content = post(urljoin(export_page, "../file/"))
+    row = call_api(address, token, f"{export_page.split('/')[-3]}/")
+    verdict = "as intended" if hashlib.sha256(content).hexdigest() == row["expected_file_sha256"] else "NOT AS INTENDED"
+    return title, row["status"], f"{len(content):,} bytes downloaded", f"{time.monotonic() - started_at:.1f}", verdict
 
 
 def call_api(address: str, token: str, path: str, body: dict[str, str] | None = None) -> dict[str, Any]:

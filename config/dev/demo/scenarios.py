@@ -66,6 +66,13 @@ SCENARIOS: Final = {
         "This export was faster than you. Submit the request anyway to see what is recorded.",
         page="cancel",
     ),
+    "download": Scenario(
+        "Download a file",
+        "exports.download_exportjob",
+        partners.PRINT_SHOP,
+        Status.COMPLETED,
+        "This print shop has no server. Click Download, as if to pass the file on through its upload form.",
+    ),
     "replace": Scenario(
         "Replace a failure",
         "exports.replace_exportjob",
@@ -111,7 +118,7 @@ def start_scenario(request: HttpRequest, name: str) -> HttpResponse:
     if scenario.status is Status.FAILED:
         change_columns(partner, [*partners.LOYALTY_COLUMNS, partners.MISSING_FIELD])
     not_before = timezone.now() + timedelta(minutes=10) if scenario.status is Status.QUEUED else None
-    created = create_export(partner, actor_name(request.user), not_before=not_before)
+    created = create_export(partner, actor_name(request.user), not_before=not_before, from_console=partner.is_download)
     is_ready = isinstance(created, Created) and _wait_for_status(created.job, scenario.status)
     if scenario.status is Status.FAILED:
         change_columns(partner, partners.LOYALTY_COLUMNS)

@@ -15,12 +15,12 @@ from uuid import UUID, uuid4, uuid5
 
 from django.contrib.auth.hashers import PBKDF2PasswordHasher
 from django.contrib.auth.models import Group, User
+from django.core.management import CommandError
 from django.db import transaction
 from django.utils import timezone
 
 from config.dev.demo.contacts import CONSENT_FIELDS, make_contacts
-from exports.actions.change_contract import ApprovalResult, decide_contract, propose_contract
-from exports.conf import get_settings
+from exports.actions.change_contract import ApprovalResult, decide_contract, propose_contract, store_credential
 from exports.contacts.fields import add_field, get_fields
 from exports.contacts.lists import create_list
 from exports.contracts.contract import Contract
@@ -34,7 +34,6 @@ from exports.models import (
     Contact,
     ContactImport,
     Destination,
-    DestinationSecret,
     IdentifierList,
     ImportTarget,
     Membership,
@@ -44,8 +43,8 @@ from exports.models import (
 )
 from exports.models.base import ClockTimestamp
 from exports.notifications.subscribe import issue_secret, subscribe
-from exports.states import TERMINAL, Approval, FieldType, ListKind
-from exports.support.credentials import Secret, encrypt
+from exports.states import TERMINAL, Approval, FieldType, ListKind, TransportKind
+from exports.support.credentials import Secret
 
 _ACTOR = "user:demo"
 _REASON = "Set up for the demo."
@@ -83,6 +82,8 @@ def seed(plan: Mapping[str, Any]) -> dict[str, Any]:
 
 def seed_schedule(destination_id: str) -> str:
     """Create a daily schedule that is due now. Return the ID that the first scheduled export will have."""
+    if Destination.objects.get(id=destination_id).is_download:
+        raise CommandError("A partner that takes downloads cannot have a schedule.")
     now = timezone.now()
     times = {"cron_line": f"{now.minute} {now.hour} * * *", "time_zone": "UTC", "next_run_at": now}
     schedule, _ = Schedule.objects.update_or_create(
@@ -178,7 +179,7 @@ def seed_destination(spec: Mapping[str, Any], tenant: Tenant) -> str:
     If the destination already has a contract, the contract is updated only if `spec["is_agreed"]` is true.
     """
     destination, _ = Destination.objects.get_or_create(
-        tenant=tenant, name=spec["name"], defaults={"is_enabled": spec["is_enabled"]}
+        tenant=tenant, name=spec["name"], defaults={"is_enabled": spec["is_enabled"], "kind": spec.get("kind", "sftp")}
     )
     versions = load_versions(destination)
     active = find_contract(destination.active_contract_id)
@@ -191,12 +192,8 @@ def seed_destination(spec: Mapping[str, Any], tenant: Tenant) -> str:
 def store_contract(destination: Destination, spec: Mapping[str, Any], latest_number: int) -> None:
     """Store a demo partner's credential and propose a contract version. Approve the version if `spec["is_agreed"]`."""
     # The proposal's connection test runs later, once a worker has started.
-    credential = DestinationSecret.objects.create(
-        destination=destination,
-        ciphertext=encrypt(_choose_secret(spec), get_settings().credential_keys),
-        created_by=_ACTOR,
-    )
-    _propose(destination, make_contract(spec, credential.id), latest_number, approve=spec["is_agreed"])
+    credential_id = None if destination.is_download else store_credential(destination, _choose_secret(spec), _ACTOR).id
+    _propose(destination, make_contract(spec, credential_id), latest_number, approve=spec["is_agreed"])
 
 
 def change_columns(destination: Destination, columns: Sequence[str]) -> None:
@@ -231,7 +228,10 @@ def _choose_secret(spec: Mapping[str, Any]) -> Secret:
 
 def make_contract(spec: Mapping[str, Any], credential_id: UUID | None) -> Contract:
     """Build the contract of a demo partner from `spec`, the partner's entry in the sample data."""
-    terms = {
+    shared = {"columns": spec["columns"] or SAMPLE_COLUMNS, "max_running": 2} | spec.get("contract", {})
+    if spec.get("kind") == TransportKind.DOWNLOAD:
+        return Contract.from_flat({"kind": TransportKind.DOWNLOAD} | shared)
+    server = {
         "host": spec["host"],
         "port": spec["port"],
         "user": spec["user"],
@@ -239,7 +239,5 @@ def make_contract(spec: Mapping[str, Any], credential_id: UUID | None) -> Contra
         "host_keys": (spec["host_key"],),
         "folder": "/",
         "may_read": True,
-        "columns": spec["columns"] or SAMPLE_COLUMNS,
-        "max_running": 2,
     }
-    return Contract.from_flat(terms | spec.get("contract", {}))
+    return Contract.from_flat(server | shared)

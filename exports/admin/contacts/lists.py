@@ -7,6 +7,7 @@ from typing import Any, Final
 from django import forms
 from django.contrib import messages
 from django.db import OperationalError, transaction
+from django.db.models import Exists, OuterRef
 from django.http import HttpResponse
 from django.shortcuts import get_object_or_404, redirect
 from django.urls import reverse
@@ -38,6 +39,7 @@ from exports.models import (
     ImportMode,
     ImportSource,
     ImportTarget,
+    StoredFile,
 )
 from exports.queries.keyset import Keyset
 from exports.states import ListKind, Status
@@ -103,6 +105,7 @@ class RecipientsForm(ModeForm):
     def __init__(self, target: IdentifierList, **kwargs: Any) -> None:
         super().__init__(**kwargs)
         completed = ExportJob.objects.filter(tenant_id=target.tenant_id, status=Status.COMPLETED)
+        completed = completed.exclude(Exists(StoredFile.objects.filter(job=OuterRef("id"), downloads=None)))
         jobs = list(completed.order_by("-created_at", "-id").prefetch_related("destination")[:MAX_OFFERED_EXPORTS])
         files = AuthorizedFile.objects.filter(attempt_id__in=[job.attempt_id for job in jobs], counts__added=None)
         rows = dict(files.values_list("job_id", "rows"))

@@ -45,6 +45,7 @@ class ExportAction:
         view: Called with the request and the export, once the tenant and permission are checked.
         is_offered: Whether to show the button. Preconditions are checked again under the row lock.
         is_dangerous: Whether the button is red.
+        is_personal: Whether only the user who created the export sees the button.
         requires_reauthentication: Whether the user must have authenticated within the last five minutes.
         pages: Additional pages, each as (route, URL name, view). They require the same permission.
     """
@@ -55,6 +56,7 @@ class ExportAction:
     view: View
     is_offered: Callable[[ExportJob], bool]
     is_dangerous: bool = False
+    is_personal: bool = False
     requires_reauthentication: bool = False
     pages: tuple[tuple[str, str, View], ...] = ()
 
@@ -84,7 +86,10 @@ def find_actions(request: HttpRequest, job: ExportJob, names: Container[str] | N
     check can cost one query per row.
     """
     actions = [action for action in _list_allowed_actions(request) if names is None or action.name in names]
-    offered = {action.name: action for action in actions if action.is_offered(job)}
+    is_own = job.created_by == actor_name(request.user)
+    offered = {
+        action.name: action for action in actions if (is_own or not action.is_personal) and action.is_offered(job)
+    }
     if "replace" in offered:
         offered.pop("again", None)  # the "again" page would only link to the "replace" page
     return offered

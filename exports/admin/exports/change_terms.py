@@ -14,7 +14,15 @@ from django.utils.html import format_html
 from django.views.decorators.http import require_http_methods
 
 from exports.access import actor_name
-from exports.actions.change_terms import Changed, ExportNotFound, NotChanged, TermsBusy, TermsEdit, change_terms
+from exports.actions.change_terms import (
+    DOWNLOADS_STAY,
+    Changed,
+    ExportNotFound,
+    NotChanged,
+    TermsBusy,
+    TermsEdit,
+    change_terms,
+)
 from exports.admin.exports.action_page import (
     ExportAction,
     export_url,
@@ -38,7 +46,7 @@ from exports.admin.views import Notice
 from exports.models import CreationRequest, Destination, ExportJob, TermsChange
 from exports.queries.evidence_text import format_actor
 from exports.queries.history import load_history
-from exports.states import Status
+from exports.states import Status, TransportKind
 
 MAX_VERSION = 2_147_483_647
 
@@ -57,7 +65,7 @@ class TermsForm(ActionForm):
         max_value=MAX_VERSION,
         error_messages={"required": INCOMPLETE_FORM, "invalid": INCOMPLETE_FORM},
     )
-    destination = DestinationField(label="New partner")
+    destination = DestinationField(label="New partner", help_text="Partners that take downloads are not listed.")
     reason = long_text("Reason", help_text="Shown in the timeline.")
 
     def __init__(self, *args: Any, partners: QuerySet[Destination], **kwargs: Any) -> None:
@@ -68,7 +76,7 @@ class TermsForm(ActionForm):
 @require_http_methods(["GET", "HEAD", "POST"])
 def terms_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
     """Show and process the form that moves an export to another partner, including its confirmation step."""
-    enabled = Destination.objects.filter(tenant_id=job.tenant_id, is_enabled=True).order_by("name")
+    enabled = _find_partners(job)
     # A replay names the export's current partner, so a POST must accept that partner too.
     partners = enabled if request.method == "POST" else enabled.exclude(id=job.destination_id)
     obstacle = _find_obstacle(job, has_choice=partners.exists())
@@ -96,11 +104,14 @@ def terms_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
             assert_never(step)
 
 
+def _find_partners(job: ExportJob) -> QuerySet[Destination]:
+    enabled = Destination.objects.filter(tenant_id=job.tenant_id, is_enabled=True)
+    return enabled.exclude(kind=TransportKind.DOWNLOAD).order_by("name")
+
+
 def _is_offered(job: ExportJob) -> bool:
-    others = Destination.objects.filter(tenant_id=job.tenant_id, is_enabled=True).exclude(id=job.destination_id)
-    return (
-        job.status == Status.QUEUED and job.replaces_job_id is None and others.exists() and not _has_column_values(job)
-    )
+    others = _find_partners(job).exclude(id=job.destination_id)
+    return job.status == Status.QUEUED and not _find_obstacle(job, has_choice=others.exists())
 
 
 def _has_column_values(job: ExportJob) -> bool:
@@ -111,6 +122,8 @@ def _find_obstacle(job: ExportJob, *, has_choice: bool) -> str:
     """Return the reason why the export's partner cannot be changed, or an empty string."""
     if job.replaces_job_id is not None:
         return "A replacement always goes to the same partner as its original."
+    if job.destination.is_download:
+        return DOWNLOADS_STAY
     if _has_column_values(job):
         return "This export has values for its partner's columns. Cancel it, and start a new export."
     if job.status != Status.QUEUED:

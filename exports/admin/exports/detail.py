@@ -98,6 +98,8 @@ def _list_offers(
         actions.pop("again", None)
     if "replace" in actions and (is_blocked or history.replacement is not None or find_refusal(job)):
         del actions["replace"]
+    if download := actions.pop("file", None):
+        yield download.label, export_url(job.id, download.name), "primary"
     receipt = [("Receipt", export_url(job.id, "receipt"), "")] if job.delivery_authorized_at else []
     is_settled = job.status == Status.COMPLETED and state.badge is not DISPUTED
     if is_settled:

@@ -26,7 +26,7 @@ TABS: Final[Mapping[str, tuple[str, tuple[Status, ...]]]] = {
     "in_progress": ("In progress", IN_PROGRESS),
     Status.OUTCOME_UNKNOWN: ("Outcome unknown", (Status.OUTCOME_UNKNOWN,)),
     "failed": ("Failed", (Status.FAILED, Status.REJECTED)),
-    Status.COMPLETED: ("Delivered", (Status.COMPLETED,)),
+    Status.COMPLETED: ("Completed", (Status.COMPLETED,)),
     "cancelled": ("Cancelled", (Status.CANCELED, Status.STOPPED)),
 }
 """The tabs of the export list.

@@ -109,7 +109,7 @@ def may_be_replaced(job: ExportJob) -> bool:
 
 
 def _is_offered(job: ExportJob) -> bool:
-    if not may_be_replaced(job):
+    if not may_be_replaced(job) or job.destination.is_download:
         return False
     contract = find_contract(job.destination.active_contract_id)
     return contract is None or not contract.is_sequential

@@ -56,16 +56,25 @@ class StartForm(SelectionForm):
         widget=forms.DateTimeInput({"type": "datetime-local"}),
     )
 
-    def __init__(self, *, last_values: Mapping[str, str], **kwargs: Any) -> None:
+    def __init__(self, *, last_values: Mapping[str, str], may_download: bool, **kwargs: Any) -> None:
         super().__init__(**kwargs)
+        self.may_download = may_download
         help_text = "In the time zone {}. Leave empty to start as soon as possible."
         self.fields["not_before"].help_text = help_text.format(timezone.get_current_timezone_name())
         # A campaign code is not filled in, because sending the last one again is an easy mistake to make.
         for header in last_values.keys() & self.value_names.keys():
             self.fields[self.value_names[header]].widget.attrs["placeholder"] = f"Last time: {last_values[header]}"
 
+    def clean_destination(self) -> Destination:
+        partner: Destination = self.cleaned_data["destination"]
+        if partner.is_download and not self.may_download:
+            raise forms.ValidationError("This partner takes downloads. Starting one requires the role Downloaders.")
+        return partner
+
     def clean_not_before(self) -> datetime | None:
         not_before: datetime | None = self.cleaned_data["not_before"]
+        if not_before and self.partner and self.partner.is_download:
+            raise forms.ValidationError(creation.NO_START_TIME)
         if not_before and not_before < timezone.now() - MAX_START_TIME_AGE:
             raise forms.ValidationError("This time is in the past.")
         return not_before
@@ -102,7 +111,10 @@ class StartExportView(SelectionFormView):
         return self.repeated.selection if self.repeated else None
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        return super().get_form_kwargs() | {"last_values": self.repeated.column_values if self.repeated else {}}
+        return super().get_form_kwargs() | {
+            "last_values": self.repeated.column_values if self.repeated else {},
+            "may_download": self.request.user.has_perm("exports.download_exportjob"),
+        }
 
     def is_editing(self) -> bool:
         return CONFIRMED not in self.request.POST

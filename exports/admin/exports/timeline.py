@@ -51,7 +51,7 @@ INEFFECTIVE_CANCELLATIONS: Mapping[str, str] = {
 
 def build_timeline(history: History) -> list[Entry]:
     """Return everything that happened to an export, newest first."""
-    entries = [*_list_decisions(history), *_list_holds(history), *_list_events(history)]
+    entries = [*_list_decisions(history), *_list_holds(history), *_list_events(history), *_list_downloads(history)]
     # The sort is stable, so entries with the same time keep their causal order.
     return sorted(entries, key=lambda entry: entry.at)[::-1]
 
@@ -116,12 +116,24 @@ def _list_events(history: History) -> Iterator[Entry]:
         record = history.evidence.get(event.id)
         if is_delivered and isinstance(record, evidence.Published) and _was_accepted(record):
             continue  # The entry for the delivery says it.
+        if isinstance(record, evidence.AboutToPublish) and record.for_download:
+            continue  # Likewise.
         if isinstance(record, evidence.AboutToPublish) and not record.directly:
             yield Entry(event.recorded_at, f"Uploaded {format_size(history.job.expected_file_bytes)}")
         elif record is not None:
             yield Entry(event.recorded_at, describe_evidence(record).removesuffix(".") + _added_by(event))
         else:
             yield _describe_transition(event, history)
+
+
+def _list_downloads(history: History) -> Iterator[Entry]:
+    if (file := history.stored_file) is None:
+        return
+    for each in file.downloads.all():
+        verb = "Counted as downloaded" if each.is_presumed else "Downloaded"
+        yield Entry(each.recorded_at, verb + _by(each.downloaded_by))
+    if file.ended_by:
+        yield Entry(file.available_until, file.ended_by.label)
 
 
 def _was_accepted(record: evidence.Published) -> bool:
@@ -152,7 +164,8 @@ def _describe_transition(event: ExportAttemptEvent, history: History) -> Entry:
 
 def _describe_delivery(history: History) -> str:
     job = history.job
-    delivered = f"Delivered {job.expected_file_name} ({format_size(job.expected_file_bytes)})"
+    verb = "Stored" if job.destination.is_download else "Delivered"
+    delivered = f"{verb} {job.expected_file_name} ({format_size(job.expected_file_bytes)})"
     found = [
         file.after
         for record in history.evidence.values()
@@ -189,13 +202,17 @@ def build_stages(history: History, state: StatusText) -> list[Stage]:
     if job.delivery_authorized_at is not None:
         passed.append(Stage("Prepared", _measure(times.get(EventKind.CLAIMED), job.delivery_authorized_at), "green"))
     if job.status in {Status.COMPLETED, Status.OUTCOME_UNKNOWN}:
-        passed.append(Stage("Sent", _measure(job.delivery_authorized_at, times.get(EventKind.FINISHED)), "green"))
+        label = "Stored" if job.destination.is_download else "Sent"
+        passed.append(Stage(label, _measure(job.delivery_authorized_at, times.get(EventKind.FINISHED)), "green"))
 
     current = Stage(state.badge.label, clock_tag(history.since, job.created_at), state.badge.tone)
-    if state.badge.tone == "blue" and state.summary:
+    if history.stored_file:  # The time of the last transition is that of storing.
+        current = replace(current, note="")
+    elif state.badge.tone == "blue" and state.summary:
         current = replace(current, note=state.summary)
     note = "Not reached" if job.status in TERMINAL else ""
-    remaining = [Stage(label, note) for label in ("Prepare", "Send", "Confirm")]
+    labels = ("Prepare", "Store", "Download") if job.destination.is_download else ("Prepare", "Send", "Confirm")
+    remaining = [Stage(label, note) for label in labels]
     return [*passed, current, *remaining[len(passed) :]]
 
 

@@ -207,7 +207,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
         if self.is_proposed and not self.is_testing:
             context["has_overwrite_risk"] = has_overwrite_risk(version)
             is_unverified = self.report.refuses_taken_names is None and not contract.proof.overwrites
-            context["may_have_overwrite_risk"] = self.is_ready and is_unverified
+            context["may_have_overwrite_risk"] = self.is_ready and is_unverified and not self.destination.is_download
             context["effect"] = describe_effect(
                 self.destination, before, contract, fields, show_counts=may_count(self.request, contract, before)
             )

@@ -94,7 +94,8 @@ class EditorMixin(PartnerMixin):
         earlier = names[: names.index(self.step)]
         return super().get_context_data(
             draft=self.draft,
-            steps=STEPS,
+            steps=STEPS
+            | ({"contract": "Download", "contract_review": "Approve"} if self.destination.is_download else {}),
             previous_step=earlier[-1] if earlier else None,
             completed_steps=set(earlier) - {step for step, _ in self.problems},
             **kwargs,

@@ -6,7 +6,7 @@ Their fields, labels, help texts and validation come from the Pydantic models in
 from collections.abc import Callable, Iterator
 from enum import StrEnum
 from importlib import import_module
-from typing import Any, ClassVar, Final
+from typing import TYPE_CHECKING, Any, ClassVar, Final
 
 from django import forms
 from django.http import HttpRequest, HttpResponseBase, QueryDict
@@ -26,6 +26,9 @@ from exports.contracts.presets import load_presets
 from exports.contracts.selection import SelectionTerms, add_default_marker
 from exports.files.conditions import Fields
 from exports.states import TransportKind
+
+if TYPE_CHECKING:
+    from exports.admin.exports.action_page import ExportAction
 
 MAX_PASTED_LENGTH: Final = 20_000
 
@@ -105,7 +108,8 @@ class StepForm(forms.Form):
         collapsed = set(self.plain_terms) - set(self.main_terms)
         for group, title in self.groups.items():
             inputs = [self[name] for name in group.list_terms() if name in collapsed]
-            yield title, inputs, any(each.errors for each in inputs)
+            if inputs:
+                yield title, inputs, any(each.errors for each in inputs)
 
     def is_valid(self) -> bool:
         """Return whether the form and all its formsets are valid."""
@@ -134,10 +138,13 @@ class ConnectionForm(StepForm):
     """The base of each transport's form for the first step of the editor. `template` renders the step."""
 
     template: ClassVar[str]
+    choice: ClassVar[str]
+    """The transport's label on the page that adds a partner."""
     first_terms: ClassVar[tuple[str, ...]] = ()
     """The terms that are entered when the partner is added."""
     pages: ClassVar[tuple[tuple[str, Callable[..., HttpResponseBase], str], ...]] = ()
     """The transport's own pages about a partner: the route below the partner's URL, the view, and the name."""
+    export_actions: ClassVar[tuple["ExportAction", ...]] = ()
 
     def __init__(self, data: QueryDict | None, *, draft: Draft, **kwargs: Any) -> None:
         super().__init__(data, **kwargs)

@@ -117,7 +117,7 @@ class PartnerView(PartnerMixin, ConsoleView):
         destination = self.destination
         query = {"destination": str(destination.id)}
         if destination.is_enabled:
-            if self._may("add_schedule"):
+            if self._may("add_schedule") and not destination.is_download:
                 yield "Add a schedule", reverse("admin:exports_schedule_add", query=query)
             if self._may("add_exportjob") and contract and contract.only_changes:
                 yield "Resend all contacts", destination_url(destination, "resend")

@@ -42,7 +42,15 @@ class AddPartnerForm(ActionForm):
 
     destination_id = hidden_uuid()
     name = forms.CharField(label="Name", max_length=MAX_NAME_LENGTH)
-    kind = forms.ChoiceField(choices=[(kind, kind) for kind in TransportKind], widget=forms.HiddenInput, required=False)
+    kind = conditional(
+        forms.ChoiceField(
+            label="How it gets its files",
+            help_text="This cannot be changed later.",
+            choices=lambda: [(kind.value, get_connection_form(kind).choice) for kind in TransportKind],
+            initial=TransportKind.SFTP.value,
+            widget=forms.RadioSelect,
+        )
+    )
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

@@ -11,7 +11,7 @@ from django.utils import timezone
 
 from exports.admin.selections import SelectionForm, name_value_input
 from exports.contracts.checks import list_time_zones
-from exports.models import Schedule
+from exports.models import Destination, Schedule
 from exports.models.schedules import due_times
 
 DAYS: Any = (
@@ -59,6 +59,12 @@ class ScheduleForm(SelectionForm):
         coerce=lambda value: value == "True",
     )
     is_on = forms.BooleanField(label="Enabled", required=False, initial=True)
+
+    def clean_destination(self) -> Destination:
+        partner: Destination = self.cleaned_data["destination"]
+        if partner.is_download:
+            raise forms.ValidationError("This partner takes downloads, which a person must start.")
+        return partner
 
     def clean(self) -> None:
         """Build the cron expression and validate the contact IDs.

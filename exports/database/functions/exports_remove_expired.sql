@@ -14,7 +14,7 @@ BEGIN
     RETURN QUERY
     WITH expired AS MATERIALIZED (
         SELECT e.job_id, e.attempt_id, j.delivery_authorized_at,
-               f.attempt_id IS NOT NULL AND NOT (j.status = 'Failed' AND EXISTS (
+               f.attempt_id IS NOT NULL AND NOT public.exports_never_left(j) AND NOT (j.status = 'Failed' AND EXISTS (
                    SELECT FROM public.export_attempt_events r
                    WHERE r.job_id = e.job_id AND r.attempt_id = e.attempt_id AND r.kind = 'DeliveryEvidence'
                      AND public.exports_evidence(r.detail) ->> 'kind' = 'cleaned_up')) AS was_sent,
@@ -23,8 +23,9 @@ BEGIN
                (SELECT greatest(max(r.recorded_at), j.delivery_authorized_at) FROM public.export_attempt_events r
                 WHERE r.job_id = e.job_id AND r.attempt_id = e.attempt_id
                   AND r.kind IN ('Finished', 'ResolvedByRecovery')) AS ended_at,
-               -- A replacement does not count, because the partner may have dropped it as a repeat.
-               f.attempt_id IS NOT NULL AND j.status = 'Completed' AND j.replaces_job_id IS NULL
+               -- A replacement does not count, because the partner may have dropped it as a repeat. Nor does a download,
+               -- which may never have been passed on.
+               f.attempt_id IS NOT NULL AND j.status = 'Completed' AND j.replaces_job_id IS NULL AND d.kind <> 'download'
                AND c.key_field IS NULL AND f.counts ->> 'before_narrowing' IS NULL
                AND NOT EXISTS (SELECT FROM public.export_attempt_events r
                                WHERE r.job_id = e.job_id AND r.kind = 'DeliveryEvidence'
@@ -32,6 +33,7 @@ BEGIN
         FROM public.export_attempt_events e
         JOIN public.destination_contracts c ON c.id = e.contract_id
         JOIN public.export_jobs j ON j.id = e.job_id
+        JOIN public.destinations d ON d.id = j.destination_id
         LEFT JOIN public.authorized_files f ON f.attempt_id = e.attempt_id
         WHERE e.kind = 'Claimed' AND j.status NOT IN ('Queued', 'Running', 'Delivering', 'OutcomeUnknown')
           AND e.recorded_at < clock_timestamp() - make_interval(days => c.keep_days)),

@@ -8,7 +8,7 @@ from django.db import connection
 from exports.compat.driver_connection import open_driver_connection
 from exports.conf import get_settings
 from exports.database.schema import find_mismatch
-from exports.models import ContactStore, DatabaseSync, DestinationSecret, SubscriptionSecret
+from exports.models import ContactStore, DatabaseSync, DestinationSecret, StoredFile, SubscriptionSecret
 from exports.support.credentials import SecretError, rotate
 
 
@@ -32,6 +32,7 @@ class Command(BaseCommand):
             *SubscriptionSecret.objects.all(),
             *ContactStore.objects.all(),
             *DatabaseSync.objects.all(),
+            *StoredFile.objects.with_content(),
         ]
         for row in rows:
             ciphertext = bytes(row.ciphertext)

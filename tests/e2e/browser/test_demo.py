@@ -35,6 +35,11 @@ def follow_scenarios(page: Page, demo: Demo) -> None:
     start(page, demo, "Cancel too late")
     submit(page, "Too late to stop")
 
+    start(page, demo, "Download a file", "Download")
+    with page.expect_download() as download:
+        page.get_by_role("button", name="Download the file").click()
+    assert download.value.path().read_text().startswith("external_id,given_name")
+
     start(page, demo, "Replace a failure", "Replace")
     page.get_by_label("Reason").fill("The contract is fixed.")
     page.locator("#action-form button[type=submit]").click()

@@ -105,7 +105,7 @@ def test_demo_still_runs_with_the_changes_from_the_tutorial(directory: Path, tmp
 
 
 def assert_every_outcome(run: RunningCommand, directory: Path) -> None:
-    assert run.output.count(" as intended") == len(SAMPLES)
+    assert run.output.count(" as intended") == len(SAMPLES) + 1, "the samples and a download"
     assert "violations: 0" in run.output
     assert find_processes(directory) == []
 

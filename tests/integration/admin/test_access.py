@@ -64,6 +64,7 @@ ACTION_ROLES = {
     "evidence": STAFF,
 }
 """Maps each export action in the console to the user role that is needed to open the action's page."""
+SHARED_WITH_DOWNLOADERS = {"cancel", "cancel_outcome", "again", "send_now"}
 BULK_ACTION_TYPES = {"cancel": OPERATORS, "dismiss": OPERATORS, "replace": APPROVERS, "reconcile": STAFF}
 LIST_PAGES = {"start", "many", "bulk", "bulk_table", "download"}
 HOLD_PAGES = {"pause", "freeze", "end"}
@@ -118,6 +119,10 @@ def get_url(name: str, key: object) -> str:
     return f"/admin/exports/{name}/{key}/change/"
 
 
+def may_act(group: str, action: str, allowed: str) -> bool:
+    return group == allowed or (group == "Downloaders" and action in SHARED_WITH_DOWNLOADERS)
+
+
 def count_rows() -> tuple[int, ...]:
     """Return the row counts that export and hold actions would change."""
     tables: tuple[Any, ...] = (CancellationRequest, ExportAttemptEvent, ExportJob, OverwriteAgreement, Dismissal)
@@ -128,7 +133,8 @@ def test_all_export_and_hold_urls_have_an_access_test() -> None:
     assert list_custom_urls("exportjob") == ACTION_ROLES.keys() | LIST_PAGES | {
         "receipt",
         "contacts",
-    }  # see test_receipt
+        "file",
+    }  # see test_receipt and test_downloading
     assert list_custom_urls("hold") == HOLD_PAGES
 
 
@@ -162,7 +168,7 @@ def test_export_actions_enforce_role_and_tenant(group: str) -> None:
     before = count_rows()
 
     for name, allowed in ACTION_ROLES.items():
-        is_allowed = group == allowed
+        is_allowed = may_act(group, name, allowed)
         opened = 405 if name == "send_now" else 200
         assert web_client.get(own.action_url(name)).status_code == (opened if is_allowed else 403), name
         refused = {"cancel_outcome": 405, "again": 405, "send_now": 302, "correct": 409}.get(name, 400)
@@ -174,14 +180,14 @@ def test_export_actions_enforce_role_and_tenant(group: str) -> None:
             assert [response.status_code for response in responses] == [404] * 3, name
             assert len({response.content for response in responses}) == 1, name
     crossed = reverse("admin:exports_exportjob_cancel_outcome", args=[own.job.id, inaccessible.request_id])
-    assert web_client.get(crossed).status_code == (404 if group == OPERATORS else 403)
+    assert web_client.get(crossed).status_code == (404 if may_act(group, "cancel", OPERATORS) else 403)
     assert count_rows() == before
 
 
 @pytest.mark.parametrize("group", list_roles(STAFF))
 def test_bulk_action_is_accessible_only_to_its_creator(group: str) -> None:
     own = create_tenant_pages()
-    has_bulk_actions = group in BULK_ACTION_TYPES.values()
+    has_bulk_actions = any(may_act(group, *each) for each in BULK_ACTION_TYPES.items())
     author = sign_in_as(OPERATORS, own.tenant)
     web_client = sign_in_as(group, own.tenant)
     many = f"{reverse('admin:exports_exportjob_many')}?matching=yes&kind="
@@ -190,7 +196,7 @@ def test_bulk_action_is_accessible_only_to_its_creator(group: str) -> None:
 
     assert web_client.get(f"{many}cancel").status_code == 405
     for verb, allowed in BULK_ACTION_TYPES.items():
-        assert web_client.post(f"{many}{verb}").status_code == (302 if group == allowed else 403)
+        assert web_client.post(f"{many}{verb}").status_code == (302 if may_act(group, verb, allowed) else 403)
     assert web_client.post(f"{many}destroy").status_code == 404
     for url in (plan, f"{plan}table/"):
         assert web_client.get(url).status_code == (404 if has_bulk_actions else 403)

@@ -177,7 +177,7 @@ def test_export_list_shows_the_status_of_each_export(viewer: RoleClient, destina
 
     text = text_of(viewer.get(EXPORTS))
 
-    assert "All In progress 1 Outcome unknown Failed 1 Delivered Cancelled" in text
+    assert "All In progress 1 Outcome unknown Failed 1 Completed Cancelled" in text
     assert f"Delivered {destination.name} {sent.expected_file_name} 1 now" in text
     assert f"Not allowed {destination.name} The tenant is not active." in text
     assert f"Stopping {destination.name} By ann: wrong list" in text

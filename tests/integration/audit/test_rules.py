@@ -94,6 +94,16 @@ def privacy_request(kind: str, related: str = CONFIRMED_LINK) -> str:
     SELECT %(job)s, tenant_id, '{kind}', NULL, '{{}}', '', '', '{{}}', '', '' FROM contact"""
 
 
+def stored_file(expires_at: str = "now()") -> str:
+    return f"""INSERT INTO stored_files (job_id, tenant_id, expires_at)
+    SELECT id, tenant_id, {expires_at} FROM export_jobs WHERE id = %(job)s"""
+
+
+def download(by: str = "created_by", at: str = "now()") -> str:
+    return f"""WITH file AS ({stored_file()}) INSERT INTO downloads (id, file_id, downloaded_by, recorded_at)
+    SELECT id, id, {by}, {at} FROM export_jobs WHERE id = %(job)s"""
+
+
 VIOLATIONS: dict[str, list[tuple[History, str]]] = {
     "acted_after_takeover": [
         (
@@ -116,6 +126,29 @@ VIOLATIONS: dict[str, list[tuple[History, str]]] = {
     "person_not_followed": [(valid_histories.delivering, privacy_request("Objection", KNOWN_ADDRESS))],
     "unconfirmed_contact_named": [(valid_histories.delivering, privacy_request("Objection", NOTICE))],
     "erased_values_kept": [(valid_histories.delivering, privacy_request("Erasure"))],
+    "download_export_invalid": [
+        (
+            valid_histories.completed,
+            f"""WITH shop AS (INSERT INTO destinations (id, tenant_id, name, kind, is_enabled)
+                SELECT id, tenant_id, 'shop', 'download', true FROM export_jobs WHERE id = %(job)s)
+            {row("destination_id = id")}""",
+        )
+    ],
+    "download_not_allowed": [
+        (valid_histories.completed, download(by="'user:eve'")),
+        (valid_histories.completed, download(at="now() + interval '2 minutes'")),
+    ],
+    "stored_file_kept": [(valid_histories.completed, stored_file("now() - interval '2 hours'"))],
+    "suppressed_contact_downloaded": [
+        (
+            valid_histories.completed,
+            privacy_request(
+                "Objection",
+                f"""{CONFIRMED_LINK}), stored AS ({stored_file()}), downloaded AS (
+                INSERT INTO downloads (id, file_id, downloaded_by) VALUES (%(job)s, %(job)s, '')""",
+            ),
+        )
+    ],
     "disclosures_miscounted": [
         (valid_histories.delivering, "UPDATE authorized_files SET revision = 1, rows = 7 WHERE job_id = %(job)s")
     ],

@@ -21,6 +21,7 @@ APPEND_ONLY = [
     "export_rejections",
     "authorized_files",
     "exported_contacts",
+    "downloads",
     "destination_contracts",
     "contract_decisions",
     "overwrite_agreements",

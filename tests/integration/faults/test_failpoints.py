@@ -4,23 +4,23 @@ from __future__ import annotations
 
 import os
 import signal
-import socket
 import time
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
 import pytest
 from django.conf import settings
-from django.db import DatabaseError, InterfaceError, connections
+from django.db import DatabaseError, InterfaceError
 
 from exports.support import failpoints
 from exports.worker import spool_clean_up
 from tests.support.constants import ALIASES
 from tests.support.factories import Recipient
 from tests.support.faults.child_processes import run_in_child
+from tests.support.faults.connections import break_connection
 from tests.support.faults.convergence import assert_invariants, converge
 from tests.support.faults.failpoint_list import all_points
-from tests.support.faults.scenarios import POINTS_WITHOUT_SCENARIO, SCENARIOS, Scenario
+from tests.support.faults.scenarios import DOWNLOAD_POINTS, POINTS_WITHOUT_SCENARIO, SCENARIOS, STORE_POINTS, Scenario
 from tests.support.roles import run_as
 
 if TYPE_CHECKING:
@@ -70,7 +70,7 @@ def _restore_settings(settings: Any) -> None:
 
 
 def test_every_nonexempt_failpoint_has_a_scenario() -> None:
-    assert all_points() == {point for _, point in CASES} | POINTS_WITHOUT_SCENARIO
+    assert all_points() == {point for _, point in CASES} | {*STORE_POINTS, *DOWNLOAD_POINTS} | POINTS_WITHOUT_SCENARIO
 
 
 @pytest.mark.representative("deliver-authorize.after", "deliver-delivery.after_close")
@@ -145,14 +145,6 @@ def fail_at(case: tuple[Scenario, str], job_id: UUID, action: Callable[[], None]
         scenario.act(job_id, scenario.role)
     failpoints.disarm()
     assert reached == [point]
-
-
-def break_connection(using: str) -> None:
-    """Shut down the socket of this thread's database connection, if connected."""
-    raw = connections[using].connection
-    if raw is not None and not raw.closed:
-        with suppress(OSError), socket.socket(fileno=os.dup(raw.fileno())) as duplicate:
-            duplicate.shutdown(socket.SHUT_RDWR)
 
 
 def clean_up(spool: Path) -> None:

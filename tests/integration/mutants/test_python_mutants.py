@@ -30,6 +30,9 @@ _STALLS = "operations/test_stalls.py"
 _JOBS = "resilience/test_jobs.py"
 _POLLING = "reconciliation/test_polling.py"
 _SLOW = "resilience/test_neighbours.py::test_partner_with_its_share_of_slow_exports_waits_for_one_to_end"
+_DOWNLOADS = "downloads/test_downloading.py"
+_DOWNLOAD_RACES = "downloads/test_races.py"
+_DOWNLOAD_REJECTIONS = "downloads/test_rejections.py"
 GUARDS = [
     ("actions.team", "check_actors_finally()", "pass", _LOST_ACCESS),
     ("actions.team", "not user.has_perm(permission)", "False", _LOST_ACCESS),
@@ -95,6 +98,22 @@ GUARDS = [
     ("reconciliation.polling", "if is_locked:", "if True:", _POLLING),
     ("transports.sftp.polling", "is_delivering or ", "", _POLLING),
     ("reconciliation.polling", "responds, _may_await(within=RESPONSE_POLL_INTERVAL)", "responds", _POLLING),
+    ("transports.download.transport", "share_links(attempt.job.tenant_id)", "pass", _DOWNLOAD_RACES),
+    ("transports.download.transport", "sends_contacts=True", "sends_contacts=False", _DOWNLOAD_RACES),
+    ("transports.download.transport", "@transaction.atomic(durable=True)", "", "downloads/test_crashes.py"),
+    ("transports.download.transport", "self._file.bytes > MAX_FILE_BYTES", "False", _DOWNLOADS),
+    ("transports.download.storage", "digest.digest() != file.sha256", "False", _DOWNLOADS),
+    ("transports.download.downloading", "_require(_record(job, user_id))", "_record(job, user_id)", _DOWNLOADS),
+    ("transports.download.downloading", "name_links_lock(job.tenant_id)", "'another'", _DOWNLOAD_RACES),
+    ("transports.download.downloading", ".filter(id=download_id).exists()", "", "downloads/test_crashes.py"),
+    ("transports.download.console.page", "reauthentication=True", "reauthentication=False", _DOWNLOADS),
+    ("privacy.erasure", ".delete_content(DeletionCause.ERASURE)", "", _DOWNLOADS),
+    ("privacy.processing", ".delete_content(DeletionCause.EXPIRY)", "", _DOWNLOADS),
+    ("actions.create_export", "destination.is_download and not from_console", "False", _DOWNLOAD_REJECTIONS),
+    ("actions.change_terms", "job.destination.is_download or ", "", _DOWNLOAD_REJECTIONS),
+    ("actions.change_terms", " or destination.is_download", "", _DOWNLOAD_REJECTIONS),
+    ("admin.exports.start", "not self.may_download", "False", _DOWNLOAD_REJECTIONS),
+    ("queue.policy", "not _has_recipient(job)", "False", _DOWNLOAD_REJECTIONS),
 ]
 """Single guards: the module, the guard, its faulty replacement, and the integration tests that notice.
 

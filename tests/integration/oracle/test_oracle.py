@@ -35,6 +35,9 @@ def test_invariants_hold_in_a_long_random_run(servers: Servers) -> None:
     exercised = {"erasures", "notices", "removal rows", "replacements", "rebuilds", "stopped publications", "holds"}
     exercised |= {
         "decisions",
+        "downloads",
+        "stopped downloads",
+        "let_files_expire",
         "searches for erased values",
         "correct",
         "change_list",

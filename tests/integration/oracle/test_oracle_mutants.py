@@ -1,13 +1,11 @@
 """Tests of the oracle itself: each plants a fault, which the oracle must find within 1,000 steps."""
 
 import os
-from collections.abc import Iterator
-from contextlib import AbstractContextManager, contextmanager
+from contextlib import AbstractContextManager
 from typing import Any
 from unittest.mock import patch
 
 import pytest
-from django.db import connection
 from psycopg import sql
 
 from exports.contacts import matching, normalization
@@ -15,24 +13,11 @@ from exports.contacts.fields import original_sql
 from exports.files.baseline import apply_contract_change
 from exports.files.source import ContactQuery
 from exports.privacy.disclosures import Disclosure
+from tests.support.database.patches import patch_function
 from tests.support.oracle.driver import Servers
 from tests.support.oracle.simulation import run_oracle
 
 pytestmark = [pytest.mark.mutants, pytest.mark.django_db(transaction=True, databases="__all__")]
-
-
-@contextmanager
-def patch_function(name: str, old: str, new: str) -> Iterator[None]:
-    """Temporarily replace text in a database function."""
-    with connection.cursor() as cursor:
-        cursor.execute("SELECT pg_get_functiondef(%s::regproc)", [name])
-        (definition,) = cursor.fetchone()
-        assert old in definition
-        cursor.execute(definition.replace(old, new))
-        try:
-            yield
-        finally:
-            cursor.execute(definition)
 
 
 def _learn_only_once(person: matching.Person, source: int, identifiers: set[matching.Identifier]) -> bool:
@@ -97,6 +82,18 @@ FAULTS: dict[str, tuple[AbstractContextManager[Any], str]] = {
     "a temporary file that stays is not a disclosure": (
         patch.object(Disclosure, "may_have_arrived", property(lambda each: each.export.status != "Failed")),
         "I14",
+    ),
+    "a download ignores privacy requests": (
+        patch_function(
+            "exports_check_download",
+            "WHEN public.exports_is_objected_to",
+            "WHEN false AND public.exports_is_objected_to",
+        ),
+        "I15: the objectors|.*suppressed_contact_downloaded",
+    ),
+    "a file that was only stored counts as received": (
+        patch_function("exports_never_left", "d.kind = 'download'", "false"),
+        "I1[14]",
     ),
     "an erasure keeps former identifiers": (
         patch_function("exports_erase", "f.contact_id = l.contact_id", "false"),

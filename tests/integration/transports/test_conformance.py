@@ -166,7 +166,8 @@ def test_background_work_changes_nothing_at_the_partner(
     assert run_as("acknowledger", transport.test_connection, lambda _: None).problem == ""
     assert run_as("acknowledger", transport.poll, destination, None, timezone.now()) == []
     names, problem = run_as("acknowledger", transport.scan, [])
-    assert (names - {job.expected_file_name}, problem) == (set(), "")
+    assert names <= {job.expected_file_name}
+    assert bool(problem) == (transport.contract.connection.server is None), "without a server, no scan is complete"
     assert run_as("api", transport.find_overlap, destination, has_access=True) is None
     run_as("worker", transport.check_files, [job], "a test")
     assert counterpart.receive() == [FILE]

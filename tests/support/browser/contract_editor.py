@@ -1,6 +1,7 @@
 """Drives the contract editor in a browser."""
 
 from collections.abc import Callable, Sequence
+from functools import partial
 
 from playwright.sync_api import Page
 
@@ -28,12 +29,7 @@ def set_up_partner(
         conditions: The filter, as (field label, comparison, value) tuples.
         on_step: Called with the name of each form step, after that step is filled in.
     """
-
-    def finish(step: str, button: str = "Continue") -> None:
-        on_step(step)
-        with page.expect_navigation():
-            page.get_by_role("button", name=button).click()
-
+    finish = partial(finish_step, page, on_step)
     page.get_by_role("navigation", name="Console").get_by_role("link", name="Partners").click()
     page.get_by_role("link", name="Add a partner").click()
     page.get_by_label("Name").fill(name)
@@ -50,6 +46,19 @@ def set_up_partner(
     page.get_by_label("SHA256:").check()
     finish("connection")
 
+    select_contacts(page, columns, conditions)
+    finish("selection")
+    finish("file")
+    finish("review", "Submit and test the connection")
+
+
+def finish_step(page: Page, on_step: Callable[[str], object], step: str, button: str = "Continue") -> None:
+    on_step(step)
+    with page.expect_navigation():
+        page.get_by_role("button", name=button).click()
+
+
+def select_contacts(page: Page, columns: Sequence[str], conditions: Sequence[tuple[str, str, str]]) -> None:
     for index, label in enumerate(columns):
         page.get_by_role("button", name="Add column").click()
         page.locator(f"#columns-{index}").get_by_label("Field", exact=True).select_option(label=label)
@@ -62,6 +71,3 @@ def set_up_partner(
             row.get_by_label("Value").select_option(value)
         elif value:
             row.get_by_label("Value").fill(value)
-    finish("selection")
-    finish("file")
-    finish("review", "Submit and test the connection")

@@ -49,6 +49,7 @@ EXPORT_PAGES = {
     "correct": Status.COMPLETED,
     "receipt": Status.COMPLETED,
     "contacts": Status.COMPLETED,
+    "file": Status.COMPLETED,
 }
 """Maps the name of each export page in the console to a status in which that page is available."""
 RECORD_PAGES = {

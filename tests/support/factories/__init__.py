@@ -33,7 +33,12 @@ from tests.support.factories.destinations import (
     RecipientFactory,
     ScheduleFactory,
 )
-from tests.support.factories.exports import AttemptProgressFactory, ExportedContactsFactory, ExportFactory
+from tests.support.factories.exports import (
+    AttemptProgressFactory,
+    ExportedContactsFactory,
+    ExportFactory,
+    StoredFileFactory,
+)
 from tests.support.factories.heartbeats import BackgroundJobFactory, HeartbeatFactory
 from tests.support.factories.holds import HoldFactory
 from tests.support.factories.notifications import (
@@ -74,6 +79,7 @@ __all__ = [
     "RefusedEventFactory",
     "ScheduleFactory",
     "SessionFactory",
+    "StoredFileFactory",
     "SubscriptionFactory",
     "SubscriptionSecretFactory",
     "SyncFactory",

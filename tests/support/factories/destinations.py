@@ -128,7 +128,10 @@ class ContractFactory(DjangoModelFactory[DestinationContract]):
     ) -> DestinationContract:
         destination = values["destination"]
         defaults = _get_default_terms(values.pop("account"))
-        if (secret := values.pop("secret")) is None:
+        secret = values.pop("secret")
+        if destination.is_download:
+            defaults = {"kind": destination.kind, "columns": COLUMNS}
+        elif secret is None:
             defaults["credential_id"] = uuid.uuid4()
         else:
             defaults["credential_id"] = DestinationSecretFactory.create(destination=destination, secret=secret).id

@@ -14,7 +14,9 @@ from factory.django import DjangoModelFactory
 
 from exports.delivery.evidence import Found, Reply, StatResult
 from exports.files.contact_set import PART_SIZE
-from exports.models import AttemptProgress, Destination, ExportedContacts, ExportJob
+from exports.models import AttemptProgress, Destination, ExportedContacts, ExportJob, StoredFile
+from exports.models.base import ClockTimestamp
+from exports.models.downloads import DOWNLOAD_PERIOD
 from exports.states import Authorization, FailureReason, Status, WriteResult, derive_delivery_key
 from reconciliation.actions import DecisionResult
 from tests.support import decisions, transitions
@@ -168,3 +170,14 @@ def _finish_delivery(job: ExportJob, target: _Target) -> None:
     else:
         timeout = transitions.published(job, Reply.NO_RESPONSE, StatResult(found=Found.NO_RESPONSE))
         transitions.finish(job, target.status, evidence=[timeout])
+
+
+class StoredFileFactory(DjangoModelFactory[StoredFile]):
+    """Creates the record of a download's file, without content. For a real one, see `tests.support.downloads`."""
+
+    class Meta:
+        model = StoredFile
+
+    job = factory.SubFactory(ExportFactory, completed=True)
+    tenant = factory.SelfAttribute("job.tenant")
+    expires_at = ClockTimestamp() + DOWNLOAD_PERIOD

@@ -318,6 +318,10 @@ SCENARIOS = (
 )
 BY_NAME = {scenario.name: scenario for scenario in SCENARIOS}
 
+STORE_POINTS = ("store.after_intent", "store.after_chunk", "store.before_commit")
+DOWNLOAD_POINTS = (*_before_and_after("download"), "download.before_chunk")
+"""These two lists of failpoints are tested in tests/integration/downloads/test_crashes.py."""
+
 POINTS_WITHOUT_SCENARIO = frozenset(
     (
         *_before_and_after("replace", "decision", "user_evidence", "feed.number", "notification"),

@@ -2,30 +2,38 @@
 
 import csv
 import io
+import json
+import re
 import shutil
 import uuid
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import timedelta
 from enum import Enum, auto
+from functools import cached_property
 from pathlib import Path
 from typing import Any
 from uuid import UUID
 
+from django.contrib.auth.models import User
+from django.core import mail
 from django.db import connection
 from django.db.models import F
 from django.utils import timezone
+from pydantic import TypeAdapter
 
 from config.dev.partner import PartnerAccount
+from exports.access import actor_name
 from exports.actions.change_contract import ApprovalResult
 from exports.actions.create_export import Created, create_export
 from exports.actions.holds import EndHoldRequest, end_hold
-from exports.contacts.conditions import POSTAL_ADDRESS
+from exports.contacts.conditions import POSTAL_ADDRESS, Conditions, OneRowPer
 from exports.contacts.store import delete_contacts, save_contacts
 from exports.contracts.contract import Contract
 from exports.delivery.evidence import NotPublishedReason
 from exports.files.baseline import list_choices, resend_all
 from exports.files.builder import build
+from exports.files.selections import build_selection
 from exports.imports.runner import import_file
 from exports.models import (
     AuthorizedFile,
@@ -39,6 +47,8 @@ from exports.models import (
     ImportMode,
     PrivacyNotice,
     PrivacyRequest,
+    StoredFile,
+    StoredFileChunk,
 )
 from exports.privacy import requests
 from exports.privacy.disclosures import find_disclosures
@@ -51,7 +61,8 @@ from exports.transports.sftp.delivery_connection import DeliveryAbortedError
 from exports.transports.sftp.terms import SftpTerms
 from reconciliation.actions import DecisionResult
 from reconciliation.polling import poll_destination
-from tests.support import contracts, decisions, privacy
+from tests.support import contracts, decisions, downloads, privacy
+from tests.support.console.pages import signed_in
 from tests.support.contacts import run_imports
 from tests.support.database.cleanup import empty_tables
 from tests.support.factories import (
@@ -60,13 +71,14 @@ from tests.support.factories import (
     DestinationFactory,
     DestinationSecretFactory,
     TenantFactory,
+    UserFactory,
 )
 from tests.support.oracle.crm import Record
 from tests.support.oracle.partner import PUBLIC_KEY
 from tests.support.oracle.terms import SEPARATOR, Column, Group, Mailing, Terms
 from tests.support.queries import get_export
 from tests.support.recovery import requeue
-from tests.support.roles import RoleClient, run_as
+from tests.support.roles import RoleClient, confirm_identity, run_as
 from tests.support.worker import LocalWorker
 
 USER = "user:oracle"
@@ -171,6 +183,8 @@ class Driver:
         self.terms: dict[int, Terms] = {}
         self.contracts: dict[int, Contract] = {}
         self._list_ids: dict[str, str] = {}
+        self.erasures = 0
+        """How often contacts were erased on request: when an erasure was recorded, or a match of one confirmed."""
         self.ids: dict[int, str] = {}
         """The ID of every contact that was ever stored, by contact number."""
 
@@ -265,6 +279,7 @@ class Driver:
         if answers is not None:
             body["contacts"], body["rejected_contacts"] = self._split(answers)
         response = self.call("post", "privacy-requests/", body, expect=(201, 409) if answers is None else (201,))
+        self.erasures += is_erasure and response["code"] == 201
         return self._get_ids(response["matches"]) if response["code"] == 409 else set()
 
     def read_request(self, request_id: UUID) -> tuple[str, set[str]]:
@@ -280,6 +295,7 @@ class Driver:
 
     def escalate(self, objection_id: UUID, answers: Mapping[str, bool]) -> UUID:
         objection = PrivacyRequest.objects.get(id=objection_id)
+        self.erasures += 1
         return run_as(
             "api", requests.escalate_to_erasure, objection, USER, requests.Decisions(*self._split(answers))
         ).id
@@ -292,7 +308,8 @@ class Driver:
     def decide(self, request_id: UUID, contact_id: str, *, is_same_person: bool) -> None:
         (number,) = self._get_numbers([contact_id])
         body = {"contact": number, "is_same_person": is_same_person}
-        self.call("post", f"privacy-requests/{request_id}/decisions/", body)
+        request = self.call("post", f"privacy-requests/{request_id}/decisions/", body)
+        self.erasures += is_same_person and request["kind"] == "Erasure"
 
     def _get_numbers(self, ids: Collection[str]) -> list[int]:
         return [number for number, each in self.ids.items() if each in ids]
@@ -315,8 +332,10 @@ class Driver:
         privacy.process_requests(tenant=self.tenant)
 
     def collect_notices(self, index: int) -> list[tuple[int, bytes]]:
-        """Take a partner's notices from its servers, and return each with the account that it came to."""
-        notices = []
+        """Take a partner's notices from its servers and its mailbox, and return each with the account it came to."""
+        mails = [each for each in mail.outbox if each.to == [_get_mailbox(self.destinations[index])]]
+        mail.outbox[:] = [each for each in mail.outbox if each not in mails]
+        notices = [(0, _read_mail(each)) for each in mails]
         for number, account in enumerate(self.servers.accounts):
             for path in sorted(account.directory.glob(f"{self.destinations[index].id}/notices/*")):
                 notices.append((number, path.read_bytes()))
@@ -342,38 +361,44 @@ class Driver:
     # Contracts
 
     def add_partner(self, terms: Terms) -> None:
-        self.destinations.append(DestinationFactory.create(tenant=self.tenant))
+        self.destinations.append(
+            DestinationFactory.create(tenant=self.tenant, kind="download" if terms.is_download else "sftp")
+        )
         self.change_contract(len(self.destinations) - 1, terms, is_new_list=False)
 
     def change_contract(self, index: int, terms: Terms, *, is_new_list: bool) -> None:
         """Propose and approve a contract."""
         self.terms[index] = terms
         destination = self.destinations[index]
-        self._get_inbox(index).mkdir(parents=True, exist_ok=True)
-        (self._get_inbox(index).parent / "notices").mkdir(exist_ok=True)
-        account = self.servers.accounts[terms.account]
-        secret = DestinationSecretFactory.create(destination=destination, secret=Secret(password=account.password))
-        contract = Contract.from_flat(
-            {
-                "host": account.host,
-                "port": account.port,
-                "user": account.username,
-                "credential_id": secret.id,
-                "host_keys": (account.host_key,),
-                "folder": f"/{destination.id}/{terms.folder}",
-                "notices_to": f"/{destination.id}/notices",
-                "may_read": True,
-                "keep_days": 30,
-                **self._describe_file(terms),
-            }
-        )
-        version = contracts.propose(destination, contract=contract)
+        contract = Contract.from_flat(self._set_up_connection(index) | {"keep_days": 30} | self._describe_file(terms))
+        version = contracts.propose(destination, contract=contract, is_tested=not terms.is_download)
         choices = list_choices(self.contracts.get(index), contract)
         choice = BaselineChoice.NEW_LIST if is_new_list and choices else next(iter(choices), None)
         self.contracts[index] = contract
         assert contracts.approve(version, baseline=choice) is ApprovalResult.RECORDED
         destination.refresh_from_db()
         ConnectionTest.objects.all().delete()  # the next partner poll would spend most of its time on them
+
+    def _set_up_connection(self, index: int) -> dict[str, Any]:
+        """Create a partner's folders and credential, and return the terms that lead to them."""
+        terms, destination = self.terms[index], self.destinations[index]
+        if terms.is_download:
+            return {"kind": "download", "notices_to": _get_mailbox(destination), "console_cancellation_seconds": 0}
+        self._get_inbox(index).mkdir(parents=True, exist_ok=True)
+        (self._get_inbox(index).parent / "notices").mkdir(exist_ok=True)
+        account = self.servers.accounts[terms.account]
+        secret = DestinationSecretFactory.create(destination=destination, secret=Secret(password=account.password))
+        return {
+            "host": account.host,
+            "port": account.port,
+            "user": account.username,
+            "credential_id": secret.id,
+            "host_keys": (account.host_key,),
+            "folder": f"/{destination.id}/{terms.folder}",
+            "notices_to": f"/{destination.id}/notices",
+            "may_read": True,
+            "rejection_name": "{name}.rejected" if terms.may_reject else "",
+        }
 
     def resend_all(self, index: int) -> None:
         run_as("api", resend_all, self.destinations[index].id)
@@ -402,7 +427,6 @@ class Driver:
             "only_changes": terms.is_delta,
             "omit_removals": terms.is_delta and not terms.has_removals,
             "key_column": terms.key.header if terms.is_delta else "",
-            "rejection_name": "{name}.rejected" if terms.may_reject else "",
             "trailer_record": "END {rows}" if terms.has_trailer else "",
             "compression": "none" if terms.packaging == "pgp" else terms.packaging,
             "pgp_keys": PUBLIC_KEY if terms.packaging == "pgp" else "",
@@ -417,6 +441,8 @@ class Driver:
 
     def create_export(self, index: int, mailing: Mailing) -> UUID:
         body: dict[str, Any] = {"column_values": {"code": mailing.code}} if mailing.code else {}
+        if self.terms[index].is_download:
+            return self._create_download(index, mailing, body)
         if not mailing.is_narrowed:  # REST would take as long as the export itself.
             created = run_as("api", create_export, self.destinations[index], USER, **body)
             assert isinstance(created, Created), created
@@ -429,6 +455,44 @@ class Driver:
         body["selection"] = {name: value for name, value in selection.items() if value}
         body["destination_id"] = self.destinations[index].id
         return UUID(self.call("post", "exports/", body)["id"])
+
+    def _create_download(self, index: int, mailing: Mailing, options: dict[str, Any]) -> UUID:
+        if mailing.is_narrowed:
+            rule = _describe_rule(mailing.one_row_per)
+            conditions = TypeAdapter(Conditions).validate_python(_describe_groups(mailing.groups))
+            narrowing = (conditions, mailing.ids, OneRowPer.model_validate(rule) if rule else None)
+            options["selection"], _ = run_as("api", build_selection, self.tenant.id, uuid.uuid4(), *narrowing)
+        recipient = actor_name(self.downloaders[0][0])
+        created = run_as("api", create_export, self.destinations[index], recipient, from_console=True, **options)
+        assert isinstance(created, Created), created
+        return created.job.id
+
+    @cached_property
+    def downloaders(self) -> list[tuple[User, RoleClient]]:
+        """The recipient of all downloads, and a colleague with the same role."""
+        users = UserFactory.create_batch(2, tenants=[self.tenant], role="Downloaders")
+        return [(user, signed_in(user)) for user in users]
+
+    def download(self, job_id: UUID, *, is_recipient: bool) -> bytes | None:
+        user, client = self.downloaders[not is_recipient]
+        confirm_identity(client.session, user)
+        response = client.post(downloads.file_url(get_export(job_id)))
+        assert response.status_code in (200, 403, 409, 410), response.status_code
+        return downloads.read_body(response)
+
+    def let_files_expire(self) -> None:
+        """Let an hour pass for the files that are still stored."""
+        files = StoredFile.objects.with_content().filter(tenant=self.tenant, expires_at__gt=timezone.now())
+        downloads.expire(*(each.job for each in files))
+
+    def list_stored_files(self) -> set[UUID]:
+        return set(StoredFileChunk.objects.filter(file__tenant=self.tenant).values_list("file_id", flat=True))
+
+    def store_file(self, job_id: UUID, hooks: Hooks) -> Result:
+        """Run a download export to its end, releasing any safety hold."""
+        result = Result()
+        self._run_with_hooks(job_id, hooks, result)
+        return result
 
     def create_replacement(self, job_id: UUID) -> UUID | None:
         """Create a replacement and return its ID, or None if the application refuses."""
@@ -450,12 +514,7 @@ class Driver:
         hooks = [*hooks, ("delivery.after_close", read_upload)]
         if outcome in INTERRUPTED_AT:
             hooks.append((INTERRUPTED_AT[outcome], _interrupt))
-        for point in {point for point, _ in hooks}:
-            failpoints.arm(point, _chain([action for each, action in hooks if each == point]))
-        try:
-            job = self._run_attempts(get_export(job_id), result)
-        finally:
-            failpoints.disarm()
+        self._run_with_hooks(job_id, hooks, result)
         for path in list(inbox.iterdir()):
             if path.is_dir():
                 path.rmdir()
@@ -466,9 +525,17 @@ class Driver:
             path.unlink()
         if outcome is Outcome.REJECTED and result.name:
             self._reject(index, result.name)
+        return result
+
+    def _run_with_hooks(self, job_id: UUID, hooks: Hooks, result: Result) -> None:
+        for point in {point for point, _ in hooks}:
+            failpoints.arm(point, _chain([action for each, action in hooks if each == point]))
+        try:
+            job = self._run_attempts(get_export(job_id), result)
+        finally:
+            failpoints.disarm()
         result.status, result.delivery_key = job.status, job.delivery_key
         result.counts = AuthorizedFile.objects.filter(job_id=job_id).values_list("counts", flat=True).first() or {}
-        return result
 
     def _run_attempts(self, job: ExportJob, result: Result) -> ExportJob:
         for _ in range(MAX_ATTEMPTS):
@@ -534,6 +601,20 @@ def _describe_rule(rule: tuple[str, str] | None) -> dict[str, str] | None:
         return None
     key, prefer = rule
     return {"field": POSTAL_ADDRESS if key == "postal" else key} | ({"prefer": prefer} if prefer else {})
+
+
+def _get_mailbox(destination: Destination) -> str:
+    return f"{destination.id}@partner.example"
+
+
+def _read_mail(message: mail.EmailMessage) -> bytes:
+    """Return an emailed notice in the format of a file."""
+    if message.attachments:
+        return bytes(message.attachments[0][1])
+    _, *people, files, _ = str(message.body).split("\n\n")
+    cells = (re.split(r"(?:^|\n)([a-z][\w ]*): ", each)[1:] for each in people)
+    identifiers = [dict(zip(each[::2], each[1::2], strict=True)) for each in cells]
+    return json.dumps({"data": {"identifiers": identifiers, "files": files.splitlines()[1:]}}).encode()
 
 
 def _write_csv(rows: list[list[str]]) -> bytes:

@@ -42,6 +42,7 @@ class Export:
         copies: The rows with contact data, by delta key, or by contact ID for a full file.
         removed: The keys of the removal rows.
         is_left_behind: Whether the file stayed on the server under its temporary name.
+        is_only_stored: Whether the file is a download that nobody has fetched.
     """
 
     id: UUID
@@ -54,6 +55,7 @@ class Export:
     contract_size: int = 0
     has_arrived: bool = False
     is_left_behind: bool = False
+    is_only_stored: bool = False
     is_corrected: bool = False
     is_expired: bool = False
 
@@ -63,11 +65,11 @@ class Export:
 
     @property
     def counts_as_received(self) -> bool:
-        return self.status in ("Completed", "OutcomeUnknown") or self.is_left_behind
+        return (self.status in ("Completed", "OutcomeUnknown") and not self.is_only_stored) or self.is_left_behind
 
     @property
     def is_misrecorded(self) -> bool:
-        return self.status == ("Failed" if self.has_arrived else "Completed")
+        return self.status == ("Failed" if self.has_arrived else "Completed") and not self.is_only_stored
 
 
 def unpack(content: bytes, packaging: str) -> bytes:
@@ -148,7 +150,10 @@ class Partner:
 
     def expire(self, *, may_forget: bool) -> None:
         for export in self.exports:
-            export.is_expired = export.status != "OutcomeUnknown"
+            # No later file supersedes a download.
+            export.is_expired = export.status != "OutcomeUnknown" and not (
+                self.terms.is_download and export.has_arrived
+            )
         if may_forget:
             self.forgotten |= self._removed_for_certain
 
@@ -156,7 +161,7 @@ class Partner:
 
     def read(self, export: Export, content: bytes, selection: Selection) -> None:
         """Check that a file has only approved data (invariant I11), and note in `export` whose rows it has."""
-        rows = parse(content, self.terms)
+        rows = parse(content, export.terms)
         if not self.terms.is_delta:
             check_full_file(rows, selection)
             export.copies = {key: Copy(*each, export) for key, each in selection.rows.items()}

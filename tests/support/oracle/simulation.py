@@ -17,12 +17,13 @@ from tests.support.audit import find_violations
 from tests.support.oracle.crm import Crm, Habits, Person, Record
 from tests.support.oracle.driver import Driver, Hooks, Outcome, Result, Servers
 from tests.support.oracle.lists import Lists, list_entries, write_file
-from tests.support.oracle.partner import Export, Partner, check_full_file, parse
+from tests.support.oracle.partner import Copy, Export, Partner, check_full_file, parse
 from tests.support.oracle.requests import Request
 from tests.support.oracle.store import Store
 from tests.support.oracle.terms import (
     ATTRIBUTES,
     CONTACT_DETAILS,
+    DOWNLOAD_TERMS,
     NOTE_LINES,
     ONE_ROW_RULES,
     Group,
@@ -71,6 +72,21 @@ class Run:
     promised: list[Record] = field(default_factory=list)
 
 
+@dataclass
+class StoredFile:
+    """The file of a download export.
+
+    Attributes:
+        selection: What it had to say when it was built.
+        erasures: The number of the tenant's erasures when it was stored.
+    """
+
+    export: Export
+    selection: Selection
+    erasures: int
+    is_expired: bool = False
+
+
 class Company:
     """A tenant with its CRM and partners. `list_steps` names the methods that are steps."""
 
@@ -90,8 +106,10 @@ class Company:
         self.partners: list[Partner] = []
         self.accepted_invalid_values: set[int] = set()
         self.reported: dict[str, set[Person]] = defaultdict(set)
-        for is_delta in (True, False):
-            self.partners.append(Partner(self._choose_terms(partial(draw_terms, rng, is_delta=is_delta))))
+        self.files: list[StoredFile] = []
+        kinds: list[dict[str, Any]] = [{"is_delta": True}, {"is_delta": False}]
+        for fixed in (*kinds, DOWNLOAD_TERMS) if rng.random() < 0.5 else kinds:
+            self.partners.append(Partner(self._choose_terms(partial(draw_terms, rng, **fixed))))
             self.log(f"partner {len(self.partners) - 1}: {self.partners[-1].terms}")
             self._create_lists(self.partners[-1].terms.groups)
             product.add_partner(self.partners[-1].terms)
@@ -101,6 +119,9 @@ class Company:
         requests = self.store.requests
         table: list[tuple[Step, int, object]] = [
             (self.export, 26, True),
+            (self.store_file, 9, self.partners[-1].terms.is_download),
+            (self.download, 11, self.files),
+            (self.let_files_expire, 1, self.files),
             (self.change_contacts, 28, True),
             (self.change_contract, 6, True),
             (self.try_terms, 4, True),
@@ -124,7 +145,7 @@ class Company:
         self.store.change(self.events)
 
     def record_request(self) -> None:
-        self.store.record_request()
+        self.store.record_request(record.person for file in self.files[-1:] for record in file.export.records)
 
     def ask_for_erasure(self) -> None:
         self.store.ask_for_erasure(self.rng.choice(self._list_objections()))
@@ -210,7 +231,7 @@ class Company:
         is_full = self.rng.random() < 0.4
         source: list[list[str]] | UUID
         source, entries = write_file(self.rng.choices(self.store.history, k=6), kind)
-        for _, export in self._find_exports(lambda each: each.status == "Completed" and not each.terms.is_delta)[-1:]:
+        for _, export in self._find_exports(_has_recipients)[-1:]:
             recipients = [live[each.id] for each in export.records if each.id in live]
             found = {entry for each in recipients for entry in list_entries(each, kind)}
             # What a list takes from a deleted contact, or from a reused ID, is not specified.
@@ -224,11 +245,13 @@ class Company:
     # Contracts
 
     def change_contract(self) -> None:
-        index = self._choose_partner()
+        index = 2 if self.files and self.rng.random() < 0.2 else self._choose_partner()
         old = self.partners[index].terms
         new = self._choose_terms(partial(change_terms, self.rng, old))
         if self.rng.random() < 0.7:
             new = replace(new, is_delta=index == 0)
+        if old.is_download:
+            new = replace(new, **DOWNLOAD_TERMS)
         is_new_list = (new.account, new.folder) != (old.account, old.folder) and self.rng.random() < 0.5
         changes = {name: value for name, value in vars(new).items() if value != getattr(old, name)}
         self.log(f"partner {index}: {changes}{', new list' * is_new_list}")
@@ -271,9 +294,12 @@ class Company:
 
     def export(self) -> None:
         index = self._choose_partner()
-        terms = self.partners[index].terms
+        mailing = self._draw_mailing(self.partners[index].terms)
+        self._run(index, self.product.create_export(index, mailing), mailing)
+
+    def _draw_mailing(self, terms: Terms) -> Mailing:
         mailing = Mailing(code=f"W{self.rng.randrange(100)}" if terms.has_code else "")
-        if terms.has_unique_names and not terms.is_delta and self.store.live and self.rng.random() < 0.4:
+        if terms.takes_selections and self.store.live and self.rng.random() < 0.4:
             options: dict[str, Any] = {
                 "groups": (*draw_groups(self.rng, self.rng.choice((0, 1))), self._draw_export_group()),
                 "ids": frozenset(self.rng.choices(list(self.store.live), k=12)),
@@ -281,7 +307,7 @@ class Company:
             }
             mailing = replace(mailing, **dict(self.rng.sample(list(options.items()), self.rng.choice((1, 2)))))
         self._create_lists(mailing.groups)
-        self._run(index, self.product.create_export(index, mailing), mailing)
+        return mailing
 
     def _draw_export_group(self) -> Group:
         return draw_list_group(self.rng) if self.rng.random() < 0.6 else draw_groups(self.rng, 1)[0]
@@ -365,16 +391,22 @@ class Company:
             run.authorizable = {key: each for key, each in store.live.items() if key not in excluded}
 
         def note_upload() -> None:
-            run.unpublishable = self.product.list_excluded()
-            if run.interruptions:  # The file may have an address that a match has dropped since.
-                run.unpublishable.update(*(self.product.read_request(each.id)[1] for each in store.requests))
-            run.promised = [each for each in store.latest.values() if any(one.covers(each) for one in store.requests)]
+            run.unpublishable = self._list_unpublishable(may_have_changed=bool(run.interruptions))
+            run.promised = self._list_promised()
 
         hooks: Hooks = [("build.before", note_build), ("authorize.before", note_authorization)]
         if self.rng.random() < 0.3:
             moment = self.rng.choice(MOMENTS)
             hooks.insert(0, (moment, partial(self._interfere, run, partner, moment)))
-        return [*hooks, ("delivery.after_close", note_upload)]
+        return [*hooks, ("finished.before" if partner.terms.is_download else "delivery.after_close", note_upload)]
+
+    def _list_unpublishable(self, *, may_have_changed: bool) -> set[str]:
+        """Return the IDs that may stop a file. After changes, it may have an address that a match has dropped."""
+        undecided = (self.product.read_request(each.id)[1] for each in self.store.requests if may_have_changed)
+        return self.product.list_excluded().union(*undecided)
+
+    def _list_promised(self) -> list[Record]:
+        return [each for each in self.store.latest.values() if any(one.covers(each) for one in self.store.requests)]
 
     def _interfere(self, run: Run, partner: Partner, moment: str) -> None:
         """Change contacts or record a request during an export, preferably for someone in its file."""
@@ -397,17 +429,9 @@ class Company:
     def _check_timing(self, export: Export, run: Run, result: Result, outcome: Outcome) -> None:
         """Check that the file was current when it was authorized, and had no objector when it was published."""
         records = export.records
-        assert not run.has_stale_list, "I11: a list had changed before authorization"
-        for record in records:
-            current = run.authorizable.get(record.id)
-            assert current, f"I11: {record} was deleted or excluded before authorization"
-            is_current = all(
-                current.cells[key].text == cell.text for key, cell in record.cells.items() if key != "email_other"
-            )
-            assert is_current or len(run.builds) > 3, f"I11: {record} had changed before authorization"
+        _check_authorization(records, run)
         if result.name:
-            objectors = {(each.id, each.person) for each in run.promised} & {(each.id, each.person) for each in records}
-            assert not objectors, f"I15: the objectors {objectors} were sent"
+            _check_objectors(records, run.promised)
         is_stopped = result.status == "Failed" and bool(run.unpublishable & {each.id for each in records})
         assert is_stopped or result.status == outcome.status, f"I14: {outcome} was recorded as {result.status}"
         assert bool(result.name) == (outcome.arrives or outcome is Outcome.LOST_BY_PARTNER) or is_stopped, "I8: no file"
@@ -466,6 +490,84 @@ class Company:
             self.reported[label] |= people
         self.counts.update({"rows": len(export.copies), "removal rows": len(export.removed)})
 
+    # Downloads
+
+    def store_file(self) -> None:
+        """Run a download export, perhaps while contacts change. Its bytes are judged when they are downloaded."""
+        index, partner, run = len(self.partners) - 1, self.partners[-1], Run()
+        mailing = self._draw_mailing(partner.terms)
+        job_id = self.product.create_export(index, mailing)
+        self.log(f"partner {index}: export {job_id}, {mailing}")
+        result = self.product.store_file(job_id, self._make_hooks(run, partner, mailing))
+        selection = run.builds[-1]
+        export = Export(job_id, result.delivery_key, partner.terms, mailing, result.status, is_only_stored=True)
+        export.contract_size = selection.contract_size
+        export.copies = {key: Copy(*each, export) for key, each in selection.rows.items()}
+        _check_counts(result.counts, selection, partner.terms, export.records)
+        _check_authorization(export.records, run)
+        if not run.interruptions:
+            self._check_hold(index, export, run.builds[0], was_held=result.was_held)
+        if result.was_held:
+            self.accepted_invalid_values.add(index)
+        if result.status == "Completed":
+            _check_objectors(export.records, run.promised)
+            self.files.append(StoredFile(export, selection, self.product.erasures))
+        else:
+            assert result.status == "Failed", f"I6: a download ended as {result.status}"
+            assert run.unpublishable & export.copies.keys(), "I12: an export failed without a cause"
+        partner.exports.append(export)
+
+    def download(self) -> None:
+        """Ask for a recent file. It must arrive if, and only if, nothing has happened that forbids it."""
+        file = self.rng.choice(self.files[-2:])
+        export, is_recipient = file.export, self.rng.random() < 0.9
+        is_erased = self.product.erasures > file.erasures
+        assert not (is_erased and export.id in self.product.list_stored_files()), "I11: a file survived an erasure"
+        content = self.product.download(export.id, is_recipient=is_recipient)
+        self.log(
+            f"download {export}{' by a colleague' * (not is_recipient)}: {'refused' if content is None else 'sent'}"
+        )
+        is_allowed = is_recipient and not (file.is_expired or is_erased)
+        if content is None:
+            is_stopped = is_allowed and bool(self._list_unpublishable(may_have_changed=True) & export.copies.keys())
+            assert is_stopped or not is_allowed, "I13: a download was refused without a cause"
+            self.counts["stopped downloads"] += is_stopped
+            return
+        assert is_allowed, "I11: a file was downloaded by a colleague, after its expiry or after an erasure"
+        _check_objectors(export.records, self._list_promised())
+        self.partners[-1].read(export, content, file.selection)
+        self.partners[-1].held |= export.copies
+        export.has_arrived, export.is_only_stored = True, False
+        self.counts["downloads"] += 1
+
+    def let_files_expire(self) -> None:
+        self.product.let_files_expire()
+        for file in self.files:
+            file.is_expired = True
+        if self.files and self.rng.random() < 0.5:  # Otherwise, only the download's own check protects the files.
+            self._let_partners_act()
+            assert not self.product.list_stored_files(), "I11: an expired file was not deleted"
+
+
+def _check_authorization(records: list[Record], run: Run) -> None:
+    assert not run.has_stale_list, "I11: a list had changed before authorization"
+    for record in records:
+        current = run.authorizable.get(record.id)
+        assert current, f"I11: {record} was deleted or excluded before authorization"
+        is_current = all(
+            current.cells[key].text == cell.text for key, cell in record.cells.items() if key != "email_other"
+        )
+        assert is_current or len(run.builds) > 3, f"I11: {record} had changed before authorization"
+
+
+def _check_objectors(sent: list[Record], promised: list[Record]) -> None:
+    objectors = {(each.id, each.person) for each in promised} & {(each.id, each.person) for each in sent}
+    assert not objectors, f"I15: the objectors {objectors} were sent"
+
+
+def _has_recipients(export: Export) -> bool:
+    return export.status == "Completed" and not (export.terms.is_delta or export.is_only_stored)
+
 
 def _count_invalid(selection: Selection, terms: Terms) -> Counter[str]:
     keys = {key for column in terms.columns for key in column.fields}
@@ -509,6 +611,8 @@ def run_history(servers: Servers, seed: int, steps: int, counts: Counter[str], l
         # A correction after the retention period cannot repair everything.
         if rng.random() < retention_share and not any(each.has_misrecorded_export for each in partners):
             log.append("retention")
+            for company in companies:
+                company.let_files_expire()
             expire_retention_period()
             for company in companies:
                 company.expire()

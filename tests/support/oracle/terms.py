@@ -211,6 +211,7 @@ class Terms:
         takes_code: Whether a full file has the column `code`, whose text is entered for each export.
     """
 
+    is_download: bool
     is_delta: bool
     key: Column
     postal_layout: tuple[Column, ...]
@@ -264,6 +265,10 @@ class Terms:
     @property
     def has_unique_names(self) -> bool:
         return "{key}" in self.file_name or "{n" in self.file_name
+
+    @property
+    def takes_selections(self) -> bool:
+        return not self.is_delta and (self.has_unique_names or self.is_download)
 
     @property
     def may_reject(self) -> bool:
@@ -321,6 +326,8 @@ CHOICES: dict[str, tuple[Any, ...]] = {
     "max_invalid_percent": (100, 100, 100, 20),
 }
 """The possible values of the simple terms. The likelier ones are repeated."""
+DOWNLOAD_TERMS: dict[str, Any] = {"is_download": True, "is_delta": False, "reports_rejections": False, "account": 0}
+"""The terms that every contract of a download partner has."""
 DELTA_TERMS = ("is_delta", "key", "account", "folder", "other_columns", "other_columns", "filters", "filters")
 """The terms that change most often, because they affect what a partner holds."""
 
@@ -339,7 +346,9 @@ def draw_term(rng: Random, name: str) -> Any:
 
 
 def draw_terms(rng: Random, **fixed: Any) -> Terms:
-    return Terms(**{name: draw_term(rng, name) for name in Terms.__annotations__} | fixed)
+    """Draw the terms of an SFTP partner, unless `fixed` says otherwise."""
+    drawn = {name: draw_term(rng, name) for name in Terms.__annotations__ if name != "is_download"}
+    return Terms(**drawn | {"is_download": False} | fixed)
 
 
 def _reformat(rng: Random, column: Column, choices: Iterable[Column]) -> Column:

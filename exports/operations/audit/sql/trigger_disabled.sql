@@ -9,6 +9,7 @@ FROM (VALUES ('export_jobs', 'tg_export_jobs_creation'), ('export_jobs', 'tg_exp
              ('contacts', 'tg_contacts_person'), ('contacts', 'tg_contacts_changes'), ('destinations', 'tg_destinations_active'),
              ('destinations', 'tg_destinations_archive'),
              ('contact_imports', 'tg_contact_imports_feed'), ('schedule_runs', 'tg_schedule_runs_feed'),
+             ('database_rewinds', 'tg_database_rewinds_files'),
              ('holds', 'tg_holds_feed'), ('destination_contracts', 'tg_destination_contracts_feed')) guard (on_table, name)
 WHERE NOT EXISTS (
     SELECT FROM pg_trigger t

@@ -1,0 +1,19 @@
+"""The first step of the contract editor for a download partner."""
+
+from typing import Final
+
+from exports.admin.partners.forms import ConnectionForm
+from exports.transports.download.console.page import DOWNLOAD
+
+
+class DownloadForm(ConnectionForm):
+    """Explains downloads. There is no server to describe."""
+
+    template = "admin/exports/transports/download/step_connection.html"
+    choice = "Download: one of us fetches each file and passes it on"
+    export_actions = (DOWNLOAD,)
+    main_terms = ("contact",)
+    custom_terms = ("deadline_seconds",)
+
+
+FORM: Final = DownloadForm

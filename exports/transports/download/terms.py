@@ -1,0 +1,30 @@
+"""The terms of a partner whose files are downloaded and passed on by hand."""
+
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, Final, Literal
+
+from exports.contracts.connection import ConnectionTerms
+from exports.states import TransportKind
+
+if TYPE_CHECKING:
+    from exports.contracts.contract import Contract
+
+
+class DownloadTerms(ConnectionTerms):
+    """There is no server, so nothing orders, overwrites or acknowledges files, and any file name is allowed."""
+
+    method = "for download"
+
+    kind: Literal[TransportKind.DOWNLOAD] = TransportKind.DOWNLOAD
+
+    def find_contract_conflicts(self, contract: "Contract") -> Iterator[tuple[str, str]]:
+        if contract.only_changes:
+            yield (
+                "only_changes",
+                "A download always has the whole selection, because no one knows what the partner has.",
+            )
+        if contract.notices_to.startswith("/"):
+            yield "notices_to", "This partner has no server. Enter an email address or a webhook URL."
+
+
+TERMS: Final = DownloadTerms

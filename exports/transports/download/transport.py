@@ -1,0 +1,130 @@
+"""Delivers a file by storing it for download.
+
+The intent to publish, the file and the outcome commit together, so the outcome is never unknown.
+"""
+
+import logging
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Final
+
+from django.db import transaction
+
+from exports.contacts.locks import share_links
+from exports.delivery.evidence import AboutToPublish, NotPublished, NotPublishedReason, encode
+from exports.delivery.proof_rules import STORED, Conclusion, Proof, Verdict
+from exports.errors import ExportBuildError, ExportError
+from exports.files.spool import ExportFile
+from exports.models import ExportAttemptEvent, ExportJob
+from exports.states import PublishingResult, Status, WriteResult
+from exports.support.failpoints import failpoint
+from exports.transports.base import Transport
+from exports.transports.download.storage import FileUnreadableError, store_file
+
+if TYPE_CHECKING:
+    from exports.worker.attempt import Attempt
+
+logger = logging.getLogger(__name__)
+
+MAX_FILE_MEGABYTES: Final = 50
+MAX_FILE_BYTES: Final = MAX_FILE_MEGABYTES * 1024 * 1024
+
+_REFUSALS: Final = {
+    PublishingResult.CONTACT_SUPPRESSED: NotPublished(
+        reason=NotPublishedReason.CONTACT_SUPPRESSED,
+        text="A privacy request excluded a contact after the file was authorized.",
+    ),
+    PublishingResult.DEADLINE_OVER: NotPublished(
+        reason=NotPublishedReason.DEADLINE, text="The file was not stored before the deadline."
+    ),
+    PublishingResult.NOT_OWNER: NotPublished(
+        reason=NotPublishedReason.NOT_OWNER, text="Recovery took the export over."
+    ),
+}
+_FILE_LOST: Final = NotPublished(
+    reason=NotPublishedReason.FILE_LOST, text="The worker lost the file that it had built."
+)
+
+
+class _NotStoredError(ExportError):
+    """Rolls the transaction back."""
+
+    def __init__(self, evidence: NotPublished) -> None:
+        super().__init__()
+        self.evidence = evidence
+
+
+class DownloadDelivery:
+    """Implements `Delivery`."""
+
+    def __init__(self, attempt: "Attempt", file: ExportFile) -> None:
+        self._attempt = attempt
+        self._file = file
+
+    def prepare(self) -> bool:
+        if self._file.bytes > MAX_FILE_BYTES:
+            raise ExportBuildError(
+                f"The file is larger than {MAX_FILE_MEGABYTES} MB, the limit for a download.",
+                "Compress it in the contract, or split the selection into several exports.",
+            )
+        return True
+
+    def run(self) -> None:
+        try:
+            written = self._attempt.writes.complete_delivery(self._store)
+        except _NotStoredError as error:
+            verdict = Verdict(Conclusion.NOT_DELIVERED, Proof.NOT_PUBLISHED, "The file was not stored.")
+            self._attempt.finish(self._file, verdict, error.evidence)
+        else:
+            logger.info("delivery_ended", extra={"outcome": Status.COMPLETED, "written": written})
+
+    @transaction.atomic(durable=True)
+    def _store(self) -> WriteResult:
+        attempt = self._attempt
+        job_id, attempt_id, worker_id = attempt.job.id, attempt.writes.attempt_id, attempt.worker.worker_id
+        # An erasure that committed during this transaction would miss the file.
+        share_links(attempt.job.tenant_id)
+        intent = ExportAttemptEvent.objects.record_publishing(
+            job_id=job_id,
+            attempt_id=attempt_id,
+            observed_by=worker_id,
+            detail=encode(AboutToPublish(files=(), for_download=True)),
+            deadline_seconds=attempt.contract.connection.deadline_seconds,
+            sends_contacts=True,
+        )
+        if intent is not PublishingResult.RECORDED:
+            raise _NotStoredError(_REFUSALS[intent])
+        failpoint("store.after_intent")
+        try:
+            store_file(attempt.job, self._file)
+        except FileUnreadableError as error:
+            raise _NotStoredError(_FILE_LOST) from error
+        written = ExportJob.objects.finish_delivery(
+            job_id=job_id,
+            attempt_id=attempt_id,
+            worker_id=worker_id,
+            outcome=Status.COMPLETED,
+            reason=None,
+            explanation=STORED.reason,
+        )
+        transaction.set_rollback(written is not WriteResult.APPLIED)
+        failpoint("store.before_commit")
+        return written
+
+    def request_shutdown(self) -> None:
+        """Do nothing: storing takes seconds, and an interrupted transaction leaves nothing behind."""
+
+    def close(self) -> None:
+        pass
+
+
+class DownloadTransport(Transport):
+    """The transport of `TransportKind.DOWNLOAD`."""
+
+    def start(self, attempt: "Attempt", file: ExportFile) -> DownloadDelivery:
+        return DownloadDelivery(attempt, file)
+
+    def scan(self, predicted: Sequence[str]) -> tuple[set[str], str]:  # noqa: ARG002 - there is nowhere to look
+        return set(), "Downloads cannot be checked. Ask the downloaders which files they have passed on."
+
+
+TRANSPORT: Final = DownloadTransport
