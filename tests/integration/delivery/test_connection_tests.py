@@ -39,7 +39,7 @@ def test_connection_test_leaves_no_files_on_the_server(partner: TestPartner) -> 
 
     assert (report.problem, changes) == ("", {})
     assert [step.name for step in report.steps] == list(StepName)
-    (replaces,) = (step.text for step in report.steps if step.name is StepName.REPLACE)
+    (replaces,) = (step.text for step in report.steps if step.name == StepName.REPLACE)
     assert ("never replaces" in replaces) is (partner.name != "rclone")
     assert partner.names() == before
 
