@@ -166,7 +166,7 @@ def complete_setup(token: str, user: User, tenant: Tenant) -> None:
     with lock_team():
         check_setup_token(token)
         tenant.save()
-        audit_tenant(user, "Created tenant", tenant)
+        audit_tenant(user, "Created organization", tenant)
         access = Access(list(Group.objects.order_by("id")), [tenant], is_owner=True)
         _save_user(user, access)
         _audit(user, "Completed setup", user, access)
@@ -386,7 +386,7 @@ def _authorize(user: User, permission: str) -> User:
 def _delete_memberships(user: User, member: User, tenants: Collection[Tenant]) -> None:
     Membership.objects.filter(user=member, tenant__in=tenants).delete()
     for tenant in tenants:
-        AuditEntry.objects.record(actor_name(user), "Removed user from tenant", member, tenant_id=tenant.id)
+        AuditEntry.objects.record(actor_name(user), "Removed user", member, tenant_id=tenant.id)
 
 
 def _save_user(user: User, access: Access) -> None:

@@ -62,8 +62,8 @@ def _list_blocked_partners(request: HttpRequest, scope: TenantScope) -> Iterator
 
 
 def _count_waiting(waiting: Waiting) -> str:
-    template = "{} export is waiting." if waiting.count == 1 else "{} exports are waiting."
-    return template.format(format_count(waiting.count, MAX_WAITING))
+    subject = "export is" if waiting.count == 1 else "exports are"
+    return f"{format_count(waiting.count, MAX_WAITING)} {subject} waiting."
 
 
 def _describe_waiting(request: HttpRequest, stall: Stall) -> AttentionItem:

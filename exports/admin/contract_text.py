@@ -1,6 +1,7 @@
 """Readable descriptions of contract terms and of an export file's statistics (`BuildCounts`)."""
 
 from collections.abc import Iterator, Mapping, Sequence
+from datetime import date
 from enum import StrEnum
 from typing import Any, Final
 
@@ -29,7 +30,8 @@ from exports.files.conditions import Fields
 from exports.files.counts import BuildCounts, StepKind
 from exports.files.review import Explanation
 from exports.models import Contact
-from exports.states import ColumnFormat, Operator
+from exports.states import ColumnFormat, FieldType, Operator
+from exports.support.dates import format_day
 
 OPERATOR_LABELS: Final = {
     Operator.IS: "is",
@@ -116,10 +118,19 @@ def _describe_comparison(condition: Condition, fields: Fields) -> str:
     label = OPERATOR_LABELS[condition.operator]
     if kind := LIST_FIELDS.get(condition.field):
         return f"{kind.label} {label} {''.join(condition.values)}"
-    values = join_values(condition.values)
+    is_date = condition.field in fields and fields[condition.field].type == FieldType.DATE
+    values = join_values([_format_date(each) for each in condition.values] if is_date else condition.values)
     comparison = label.replace("…", values) if condition.operator in WITH_DAYS else f"{label} {values}".rstrip()
     or_empty = ", or is empty" if condition.include_empty else ""
     return f"{get_field_label(condition.field, fields)} {comparison}{or_empty}"
+
+
+def _format_date(text: str) -> str:
+    """Format an ISO date. Other text, such as a number of days, is returned unchanged."""
+    try:
+        return format_day(date.fromisoformat(text))
+    except ValueError:
+        return text
 
 
 def describe_rule(rule: OneRowPer, fields: Fields) -> str:

@@ -35,9 +35,8 @@ def time_tag(at: datetime) -> SafeString:
     When the page is printed, the exact time is also shown.
     """
     age = timezone.now() - at
-    template = "{} ago" if age > timedelta() else "in {}"
-    text = "now" if abs(age) < MINUTE else template.format(format_duration(abs(age)))
-    return _wrap_time(at, text, is_relative=True)
+    text = f"{format_duration(age)} ago" if age > timedelta() else f"in {format_duration(-age)}"
+    return _wrap_time(at, "now" if abs(age) < MINUTE else text, is_relative=True)
 
 
 def moment_tag(at: datetime) -> SafeString:

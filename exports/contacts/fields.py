@@ -72,7 +72,7 @@ def add_field(
         if key in fields:
             raise ContactDataError(f"The field “{key}” already exists.")
         if len(fields) > MAX_FIELDS:
-            raise ContactDataError(f"A tenant can have at most {MAX_FIELDS} fields.")
+            raise ContactDataError(f"Contacts can have at most {MAX_FIELDS} fields.")
         position = max(field.position for field in fields.values()) + 1
         return ContactField.objects.create(
             tenant_id=tenant_id, key=key, label=label, type=field_type, role=role or "", position=position

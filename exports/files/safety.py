@@ -50,7 +50,7 @@ _DESCRIPTIONS: Final = {
     Check.SIZE_CHANGED: (
         "The number of selected contacts changed from {reference:,} to {value:,} since the last delivery."
     ),
-    Check.MANY_REMOVALS: "The delta removes {value:,} of the partner's {reference:,} contacts.",
+    Check.MANY_REMOVALS: "The file removes {value:,} of the partner's {reference:,} contacts.",
     Check.INVALID_VALUES: "The field {field} is invalid for {value:,} of {reference:,} contacts.",
     Check.TOO_LONG: "Values in the column {field} are too long ({value:,}). Releasing the export cuts them.",
     Check.STALE_IMPORT: "The last import was over {value:,} h ago; the contract allows {reference:,} h.",

@@ -24,7 +24,7 @@ from exports.models import Contact, Selection
 MAX_LISTED_CONTACTS: Final = 10_000
 
 SEQUENTIAL: Final = (
-    "This partner receives deltas or reuses a file name, so it would take a partial file for its whole list."
+    "This partner receives only changes or reuses a file name, so it would take a partial file for its whole list."
     " Export all contacts instead."
 )
 RULE_IS_FIXED: Final = "The contract sets its own “One row per”, which an export cannot change."

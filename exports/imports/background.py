@@ -67,7 +67,7 @@ def run_queued_imports() -> None:
 def describe_wait(record: ContactImport) -> str:
     """Say why a queued import has not started."""
     if _find_ahead(record.tenant_id, record.created_at).exists():
-        return "An earlier import of this tenant must finish first."
+        return "An earlier import must finish first."
     running = ContactImport.objects.filter(status=ImportStatus.RUNNING, lease_expires_at__gt=ClockTimestamp())
     busy = running.exclude(source=ImportSource.COMMAND, size=None).count()  # the command is its own process
     if record.is_long and busy >= IMPORT_THREADS - 1:

@@ -31,7 +31,7 @@ TEXTS: Mapping[FeedKind, tuple[str, str]] = {
     ),
     FeedKind.REJECTED_BY_PARTNER: (
         "Rejected by the partner",
-        "Ask the partner why, then start a new export. The next delta repeats the rejected changes.",
+        "Ask the partner why, then start a new export. The next file repeats the rejected changes.",
     ),
     FeedKind.UNREACHABLE: (
         "Partner cannot be reached",

@@ -8,7 +8,8 @@ from exports.models import ExportAttemptEvent, ExportJob
 from exports.states import EventKind
 
 SEQUENTIAL: Final = (
-    "Deltas and files with a reusable name must arrive in order, so they cannot be replaced. Start a new export."
+    "Files of changes and files with a reusable name must arrive in order, so they cannot be replaced."
+    " Start a new export."
 )
 MOVED: Final = "The partner's server or folder has changed since this file was first sent. Start a new export."
 REPACKAGED: Final = "The compression or encryption has changed since this file was first sent. Start a new export."

@@ -22,7 +22,7 @@ from exports.models import AuditEntry, Contact, ContactField, ContactStore
 from exports.models.audit import format_contact_numbers
 from exports.privacy.disclosures import find_disclosures
 from exports.privacy.subjects import find_suppressing_requests
-from exports.queries.explanations import explain_for_partners
+from exports.queries.explanations import Answer, explain_for_partners
 from exports.queries.keyset import Keyset
 from exports.states import FieldRole, FieldType
 
@@ -101,11 +101,16 @@ class ContactView(ConsoleView):
         return super().get_context_data(
             contact=contact,
             values=values,
-            answers=[
-                (each, describe_explanation(each.explanation, contact) if each.explanation else "")
-                for each in (explain_for_partners(contact) if contact.external_id else ())
-            ],
+            answers=[self._describe(each) for each in explain_for_partners(contact)] if contact.external_id else [],
             privacy_requests=find_suppressing_requests(contact),
             **get_disclosure_context(contact.tenant_id, find_disclosures(contact.tenant_id, [contact.id])),
             **kwargs,
         )
+
+    def _describe(self, answer: Answer) -> tuple[Answer, str, str]:
+        """Add why the contact is left out, and the name of the contact that is sent in its place."""
+        if answer.explanation is None:
+            return answer, "", ""
+        other = answer.explanation.sent_instead
+        other_name = other.get_title(self.contact_fields) if other else ""
+        return answer, describe_explanation(answer.explanation, self.contact), other_name

@@ -100,7 +100,9 @@ class FillForm(IdentifierFileForm, ModeForm):
 class RecipientsForm(ModeForm):
     field_order = ("export", "mode")
 
-    export = forms.ChoiceField(help_text=f"The latest {MAX_OFFERED_EXPORTS} completed exports, without deltas.")
+    export = forms.ChoiceField(
+        help_text=f"The latest {MAX_OFFERED_EXPORTS} completed exports, except those that sent only changes."
+    )
 
     def __init__(self, target: IdentifierList, **kwargs: Any) -> None:
         super().__init__(**kwargs)

@@ -59,8 +59,8 @@ class StartForm(SelectionForm):
     def __init__(self, *, last_values: Mapping[str, str], may_download: bool, **kwargs: Any) -> None:
         super().__init__(**kwargs)
         self.may_download = may_download
-        help_text = "In the time zone {}. Leave empty to start as soon as possible."
-        self.fields["not_before"].help_text = help_text.format(timezone.get_current_timezone_name())
+        zone = timezone.get_current_timezone_name()
+        self.fields["not_before"].help_text = f"In the time zone {zone}. Leave empty to start as soon as possible."
         # A campaign code is not filled in, because sending the last one again is an easy mistake to make.
         for header in last_values.keys() & self.value_names.keys():
             self.fields[self.value_names[header]].widget.attrs["placeholder"] = f"Last time: {last_values[header]}"

@@ -287,7 +287,7 @@ class DismissRemovalView(DismissView):
     """
 
     submit_label = "Dismiss removal row"
-    effect = "The person's key is deleted, so no delta will remove the person from this partner's list."
+    effect = "The person's key is deleted, so no later file will remove the person from this partner's list."
 
     def form_valid(self, form: ReasonForm) -> HttpResponse:
         """Allow the erasure request to finish without waiting for this partner."""

@@ -95,8 +95,7 @@ class FinishForm(forms.Form):
     def __init__(self, review: Review, data: QueryDict | None = None) -> None:
         super().__init__(data)
         if names := ", ".join(destination.name for destination in review.delta_destinations):
-            help_text = "Baselines start empty for %s: the next file has every contact and no removal rows."
-            self.fields["deltas"].help_text = help_text % names
+            self.fields["deltas"].help_text = f"The next file for {names} has every contact and no removal rows."
         else:
             del self.fields["deltas"]
         self._sequences = {f"next-{each.destination.id}-{each.day}": each for each in review.sequences}

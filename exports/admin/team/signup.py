@@ -41,7 +41,7 @@ class SetupForm(AccountForm):
     organization = forms.CharField(
         label="Organization",
         max_length=200,
-        help_text="Your first tenant: the company or brand whose contacts you export.",
+        help_text="The company or brand whose contacts you export.",
     )
     email = forms.EmailField(label="Email address", max_length=254)
     allows_self_approval = make_self_approval_field()

@@ -92,7 +92,7 @@ class TenantFormView(ConsoleFormView):
             tenant = form.save()
             if self.instance is None:
                 Membership.objects.create(user=user, tenant=tenant)
-            team.audit_tenant(user, "Changed tenant" if self.instance else "Created tenant", tenant)
+            team.audit_tenant(user, "Changed organization" if self.instance else "Created organization", tenant)
         return redirect("admin:exports_tenant_change", tenant.id)
 
 

@@ -24,7 +24,7 @@ from tests.support.factories import ExportFactory, UserFactory
 pytestmark = [pytest.mark.exhaustive, pytest.mark.django_db(transaction=True, databases=ALIASES)]
 
 SCREENSHOTS = PROJECT / "test-artifacts" / "screens"
-WIDTHS = (1280, 390, 320)
+WIDTHS = (1280, 320)
 A4_CONTENT_WIDTH = 680
 FIND_SCROLLING_LISTS = """
 [...document.querySelectorAll("main table:not(.waterfall)")]

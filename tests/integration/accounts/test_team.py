@@ -37,7 +37,7 @@ def test_changed_permissions_take_effect_on_the_next_request(
 
     assert web_client.get(page).status_code == 200
     assert set(AuditEntry.objects.values_list("tenant", "action", "detail")) == {
-        (other.id, "Removed user from tenant", ""),
+        (other.id, "Removed user", ""),
         (tenant.id, "Changed access", "Roles: Export operators."),
     }
     assert save(owner, vera, OPERATORS, tenant, is_active="") == 302

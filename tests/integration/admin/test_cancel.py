@@ -14,6 +14,7 @@ from django.db import connections
 from exports.models import CancellationRequest, Destination, ExportJob, Tenant
 from exports.states import CancellationOutcome
 from tests.support.console.pages import fields_of, sign_in_as, text_of
+from tests.support.console.text_rules import find_repeated_sentences
 from tests.support.database.sessions import session
 from tests.support.factories import ExportFactory, TenantFactory
 from tests.support.roles import RoleClient
@@ -111,6 +112,7 @@ def test_cancel_page_shows_the_recorded_outcome(operator: RoleClient, destinatio
     assert (recorded.outcome, recorded.reason) == (outcome, "the partner called")
     assert response.redirect_chain == [(f"{get_url(job)}{recorded.id}/", 302)]
     assert text_of(response).count(sentence) == 1
+    assert find_repeated_sentences(response.content.decode()) == []
     if outcome is CancellationOutcome.STOP_REQUESTED:
         assert "Cancelled" not in text_of(response)
 
