@@ -24,7 +24,7 @@ def describe_effect(
 ) -> str:
     """Summarize how a contract change would affect the exported data, based on the current contacts.
 
-    For example: "4 → 59 contacts (55 new); adds Street, Birthday".
+    For example: "4 → 59 contacts (55 new). Adds Street, Birthday".
     """
     try:
         counts = _describe_selection(destination.tenant_id, before, after, fields) if show_counts else WITHHELD
@@ -37,19 +37,19 @@ def describe_effect(
     old = _get_formats(before, fields) if before else {}
     new = _get_formats(after, fields)
     if added := [label for label in new if label not in old]:
-        parts.append(f"{'adds' if before else 'sends'} {', '.join(added)}")
+        parts.append(f"{'Adds' if before else 'Sends'} {', '.join(added)}")
     if removed := [label for label in old if label not in new]:
-        parts.append(f"removes {', '.join(removed)}")
+        parts.append(f"Removes {', '.join(removed)}")
     # A change of format can disclose as much as a new field, for example from hashed to plain text.
     for label, formats in new.items():
         if old.get(label, formats) != formats:
             parts.append(f"{label}: {', '.join(sorted(old[label]))} → {', '.join(sorted(formats))}")
     if after.omit_removals:
-        parts.append("the partner is not told about removals")
+        parts.append("The partner is not told about removals")
     values = destination.schedules.values_list("column_values", flat=True)
     if outdated := sum(bool(after.find_value_conflict(each)) for each in values):
         parts.append(f"{outdated} schedule{pluralize(outdated)} must be edited to match the entered columns")
-    return "; ".join(parts)
+    return ". ".join(parts)
 
 
 def _describe_selection(tenant_id: UUID, before: Contract | None, after: Contract, fields: Fields) -> str:

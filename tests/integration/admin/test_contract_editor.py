@@ -302,7 +302,7 @@ def test_sending_only_changes_adds_a_change_marker_unless_removals_are_omitted(
     assert "Remove that column first." in text_of(submit_form(ann, step, omit_removals="on"))
 
     submit_form(ann, step, **columns("email"))
-    assert "the partner is not told about removals" in ann.get(url(destination, "review")).context["effect"]
+    assert "The partner is not told about removals" in ann.get(url(destination, "review")).context["effect"]
 
 
 def test_previewing_real_contacts_requires_permission(destination: Destination) -> None:
@@ -518,7 +518,7 @@ def test_approval_page_summarizes_contact_and_column_changes(bob: RoleClient, de
     version = propose(destination, contract=make_contract(columns=["email", "street", "birthday"]))
 
     text = text_of(bob.get(version_url(version)))
-    assert "1 → 3 contacts (2 new); adds Street, Birthday; removes City; Email: SHA-256 → As imported" in text
+    assert "1 → 3 contacts (2 new). Adds Street, Birthday. Removes City. Email: SHA-256 → As imported" in text
     assert "Conditions Country is DE None: all contacts are sent" in text
 
 
@@ -527,7 +527,7 @@ def test_approval_page_opens_even_if_contacts_cannot_be_counted(bob: RoleClient,
     version = propose(destination)
 
     with lock_contacts():
-        assert "could not be counted in time; sends ID, Email" in text_of(bob.get(version_url(version)))
+        assert "could not be counted in time. Sends ID, Email" in text_of(bob.get(version_url(version)))
 
 
 def test_contract_editor_shows_an_error_if_filters_use_a_renamed_field(

@@ -1,6 +1,5 @@
 """Rules for the text of every console page."""
 
-
 import pytest
 
 from tests.support.console.crawler import list_pages, resolve_url
