@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 from django.contrib.auth.models import User
+from django.db import connections
 from playwright.sync_api import sync_playwright
 
 from config.dev.directory import StackDirectory
@@ -34,6 +35,7 @@ def chromium(django_db_setup: None) -> Iterator[Browser]:  # noqa: ARG001 - orde
     Playwright's event loop runs in the main thread until the browser closes.
     """
     program = _require_chromium()
+    connections.close_all()  # Django keeps separate connections while an event loop runs.
     with pytest.MonkeyPatch.context() as patch, sync_playwright() as playwright:
         # Django otherwise refuses queries in a thread with a running event loop.
         patch.setenv("DJANGO_ALLOW_ASYNC_UNSAFE", "true")
@@ -41,6 +43,7 @@ def chromium(django_db_setup: None) -> Iterator[Browser]:  # noqa: ARG001 - orde
             executable_path=program, args=["--headless", "--no-sandbox", "--disable-gpu"]
         )
         yield browser
+        connections.close_all()
         browser.close()
 
 

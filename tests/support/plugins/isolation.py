@@ -53,7 +53,7 @@ def django_db_setup(django_db_setup: None) -> Iterator[None]:  # noqa: ARG001 - 
 
 
 @pytest.fixture(autouse=True)
-def _isolate(request: pytest.FixtureRequest) -> Iterator[None]:
+def _isolate(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     marker = request.node.get_closest_marker("django_db")
     options = marker.kwargs if marker else {}
     if not options.get("transaction") and not {"transactional_db", "live_server"} & set(request.fixturenames):
@@ -72,6 +72,7 @@ def _isolate(request: pytest.FixtureRequest) -> Iterator[None]:
         patch.setattr(stop_watcher, "MAX_IDLE_SECONDS", 0.05)  # Shortens the wait for its session to end.
         yield
         _join_lingering_threads()
+        monkeypatch.undo()  # Otherwise, the reused sessions would be prepared with the test's patches.
         for connection in connections.all(initialized_only=True):
             reset_session(connection)
         DatabaseIdentity.objects.update(**identity)
