@@ -145,6 +145,7 @@ def test_uploads_of_a_crafted_workbook_do_not_delay_a_cancellation(web_port: int
     assert ContactImport.objects.filter(status="Queued").count() == CLIENTS
 
 
+@pytest.mark.exhaustive
 def test_large_body_is_rejected_before_it_is_received_unless_the_sender_may_upload(
     web_port: int, tenant: Tenant
 ) -> None:

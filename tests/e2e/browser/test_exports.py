@@ -126,6 +126,7 @@ def test_export_list_shows_a_message_when_the_session_expires(operator: BrowserT
     page.get_by_text("Signed out: reload the page").wait_for()
 
 
+@pytest.mark.exhaustive
 def test_filtering_and_canceling_work_without_javascript(
     open_tab: Callable[..., BrowserTab], tenant: Tenant, destination: Destination
 ) -> None:
@@ -211,7 +212,7 @@ def submit_cancellation(tab: BrowserTab, job: ExportJob) -> str:
     return tab.text()
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("point", "outcome", "end", "status"),
     [

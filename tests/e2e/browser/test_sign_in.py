@@ -79,6 +79,7 @@ def test_user_can_sign_in_with_an_authenticator_app(anonymous: BrowserTab, open_
     again.page.wait_for_url(f"**{LIST}")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("rita")
 def test_user_can_sign_in_with_a_passkey(anonymous: BrowserTab) -> None:
     page = anonymous.page

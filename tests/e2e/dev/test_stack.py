@@ -59,6 +59,7 @@ def test_devstack_restarts_cleanly_after_sigkill(directory: Path) -> None:
     assert find_processes(directory) == []
 
 
+@pytest.mark.exhaustive
 def test_devstack_data_survives_a_server_crash(directory: Path) -> None:
     with run_stack(directory) as run:
         write_row(directory)

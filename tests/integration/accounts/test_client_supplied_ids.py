@@ -90,6 +90,7 @@ def test_privacy_request_form_rejects_ids_from_another_tenant(tenant: Tenant) ->
     assert Contact.objects.get() == contact
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     "path", ["/admin/contacts/", "/admin/fields/new/", "/admin/imports/new/", "/admin/imports/syncs/new/", SEARCH]
 )

@@ -73,6 +73,7 @@ def test_replacement_is_refused_if_the_approver_of_its_token_loses_access() -> N
     assert (response.status_code, ExportJob.objects.count()) == (403, 1)
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("path", "form"),
     [

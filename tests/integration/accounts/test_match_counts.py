@@ -78,6 +78,7 @@ def test_proposal_is_counted_only_for_users_who_may_view_contacts(
     assert "2 → 1 contact" in text_of(web_client.get(proposal))
 
 
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("editor_url")
 def test_new_export_page_does_not_depend_on_the_selection_without_the_permission(
     web_client: RoleClient, administrator: User

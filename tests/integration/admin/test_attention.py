@@ -32,6 +32,7 @@ def create_held_export(destination: Destination) -> ExportJob:
     return job
 
 
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("healthy_processes")
 def test_attention_list_shows_the_oldest_export_first(operator: RoleClient, approved_destination: Destination) -> None:
     destination = approved_destination

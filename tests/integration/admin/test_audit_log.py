@@ -33,6 +33,7 @@ def list_actions(web_client: RoleClient, **query: Any) -> list[str]:
     return [line.what for line in web_client.get(LOG, query).context["page"].rows]
 
 
+@pytest.mark.exhaustive
 def test_audit_log_lists_the_newest_actions_first(approved_destination: Destination, operator: RoleClient) -> None:
     admin = sign_in_as("Export administrators", approved_destination.tenant, username="ada")
     approve(propose(DestinationFactory.create(tenant=approved_destination.tenant)))

@@ -171,6 +171,7 @@ def test_editor_validates_filters_and_columns_against_field_types(ann: RoleClien
     assert ann.post(url(destination, "selection"), {"goto": "change"}).status_code == 400
 
 
+@pytest.mark.exhaustive
 def test_contract_editor_preserves_unedited_terms(ann: RoleClient, destination: Destination) -> None:
     ContactFieldFactory.create(tenant=destination.tenant, key="consent", type="boolean")
     contract = activate(
@@ -246,7 +247,7 @@ def test_preview_shows_which_contacts_are_excluded_because_of_invalid_values(
     assert "misspelled" not in ann.get(url(destination, "selection")).content.decode()
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("encoding", "expected"), [("latin-1", ["euro", "turkish"]), ("windows-1252", ["turkish"]), ("utf-8", [])]
 )
@@ -276,6 +277,7 @@ def test_preview_lists_contacts_with_unencodable_values(
     assert "turkish" not in restricted.content.decode()
 
 
+@pytest.mark.exhaustive
 def test_contract_editor_prefills_columns_from_a_header_row_or_preset(
     ann: RoleClient, destination: Destination
 ) -> None:
@@ -291,6 +293,7 @@ def test_contract_editor_prefills_columns_from_a_header_row_or_preset(
     assert (contract.columns[0].format, contract.delimiter, len(contract.filters)) == ("sha256", ",", 1)
 
 
+@pytest.mark.exhaustive
 def test_sending_only_changes_adds_a_change_marker_unless_removals_are_omitted(
     ann: RoleClient, destination: Destination
 ) -> None:

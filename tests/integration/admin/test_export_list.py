@@ -24,6 +24,7 @@ def follow(web_client: RoleClient, path: str, rel: str) -> str | None:
     return EXPORTS + link.group(1).replace("&amp;", "&") if link else None
 
 
+@pytest.mark.exhaustive
 def test_pagination_works_in_both_directions(
     viewer: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -48,6 +49,7 @@ def test_pagination_works_in_both_directions(
     assert viewer.get(f"{EXPORTS}?at=nonsense", follow=True).status_code == 400
 
 
+@pytest.mark.exhaustive
 def test_search_finds_an_export_by_any_of_its_identifiers(
     viewer: RoleClient, destination: Destination, tenant: Tenant
 ) -> None:

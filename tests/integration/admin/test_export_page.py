@@ -246,6 +246,7 @@ def test_timeline_links_to_the_schedule_by_name(viewer: RoleClient, approved_des
     assert f"/admin/exports/schedule/{schedule.id}/change/" in page(viewer, job)
 
 
+@pytest.mark.exhaustive
 def test_missing_field_offers_to_edit_the_contract_until_it_exists(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:

@@ -193,6 +193,7 @@ def test_overview_explains_that_the_user_has_no_role(destination: Destination) -
     assert "You have no role yet." in text
 
 
+@pytest.mark.exhaustive
 def test_overview_uses_constant_number_of_queries(viewer: RoleClient, approved_destination: Destination) -> None:
     counts = []
     ExportFactory.create(destination=approved_destination, failed=True)

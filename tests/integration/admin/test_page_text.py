@@ -19,6 +19,7 @@ EXEMPT = {
 }
 
 
+@pytest.mark.exhaustive
 @pytest.mark.django_db(transaction=True, databases=ALIASES)
 def test_every_page_follows_the_rules_for_text() -> None:
     data = PageData()

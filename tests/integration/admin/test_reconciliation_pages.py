@@ -106,6 +106,7 @@ def test_reconciliation_is_recorded_once_with_user_and_reason(
     assert "Delivered. rita confirmed it: ticket 7." in text_of(staff.get(get_url(job, "change")))
 
 
+@pytest.mark.exhaustive
 def test_evidence_references_are_not_truncated_at_semicolons(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
@@ -398,7 +399,7 @@ print(" ".join(str(p.name) for g in admin.site.urls[0] for p in getattr(g, "url_
 """
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("has_role", [True, False])
 def test_reconciliation_urls_require_a_configured_reconciler_role(*, has_role: bool) -> None:
     environment = {**os.environ, "DJANGO_SETTINGS_MODULE": "config.settings.local", "EXPORT_ROLE": "api"}

@@ -246,6 +246,7 @@ def test_cannot_select_an_overwrite_agreement_from_another_tenant(approver: Role
     assert replacements_of(failed) == []
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("changed", "message"),
     [

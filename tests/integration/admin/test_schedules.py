@@ -39,6 +39,7 @@ def test_schedule_shows_next_five_runs_in_its_time_zone(ann: RoleClient, destina
     assert "At 06:30 on Monday (Europe/Berlin)" in text_of(ann.get(LIST))
 
 
+@pytest.mark.exhaustive
 def test_overdue_run_is_kept_after_an_unrelated_edit(ann: RoleClient, destination: Destination) -> None:
     submit_form(ann, f"{LIST}add/", destination=str(destination.id), **WEEKLY)
     schedule = Schedule.objects.get()

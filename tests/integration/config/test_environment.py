@@ -31,6 +31,7 @@ def _empty_environment() -> Iterator[None]:
         yield
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("case", ["trusted", "unknown issuer", "wrong host name"])
 def test_redis_password_is_sent_only_to_verified_server(stack: Stack, tmp_path: Path, settings: Any, case: str) -> None:
     certificate = make_certificate(tmp_path)

@@ -65,7 +65,7 @@ COMMANDS = {
 }
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("role", "mode"),
     [("worker", "transaction"), ("dispatcher", "statement"), ("api", "transaction"), ("migration", "transaction")],

@@ -143,6 +143,7 @@ def test_cannot_confirm_an_import_with_an_outdated_preview(manager: RoleClient) 
     assert manager.get(f"{url}mapping/")["Location"] == url
 
 
+@pytest.mark.exhaustive
 def test_overview_shows_a_failed_import_until_it_is_dismissed(manager: RoleClient) -> None:
     set_heartbeats(*ALL_COMPONENTS)
     url = upload(manager, "id,notes\n1,a\n1,b\n")
@@ -155,6 +156,7 @@ def test_overview_shows_a_failed_import_until_it_is_dismissed(manager: RoleClien
     assert "Line 3" not in text_of(manager.get("/admin/"))
 
 
+@pytest.mark.exhaustive
 def test_field_can_be_redefined_until_a_contract_uses_it(manager: RoleClient, tenant: Tenant) -> None:
     for key, status in [("joined", 302), ("joined", 400), ("external_id", 400), ("No Key", 400)]:
         assert submit_form(manager, "/admin/fields/new/", label="Joined", key=key).status_code == status
@@ -315,7 +317,7 @@ def test_contact_pages_reject_unauthorized_users(manager: RoleClient) -> None:
     assert "zoe@" not in text_of(administrator.get(f"/admin/imports/{record.id}/"))
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("first_mode", "mode"), [("full", "full"), ("merge", "full"), ("merge", "merge")])
 def test_preview_warns_if_a_previously_imported_column_is_missing(
     manager: RoleClient, tenant: Tenant, first_mode: str, mode: str

@@ -89,7 +89,7 @@ def test_scheduled_database_sync_reuses_the_saved_column_mapping(
     assert "are missing: consent" in run_now(manager).detail
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 def test_synced_values_do_not_depend_on_the_servers_settings(
     manager: RoleClient, tenant: Tenant, crm: CrmDatabase
 ) -> None:
@@ -120,7 +120,7 @@ def test_synced_values_do_not_depend_on_the_servers_settings(
         assert read_values(tenant, "sports", normalized=True)["1"] == "golf\nski, alpine"
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 def test_failed_sync_gives_the_cause_and_a_remedy(manager: RoleClient, crm: CrmDatabase) -> None:
     expected = {"(SELECT id FROM people)": "add LIMIT 1"}
     if crm.engine == "postgresql":
@@ -180,7 +180,7 @@ def test_database_sync_rejects_huge_rows_instead_of_exhausting_memory(manager: R
     assert "Could not read from 127.0.0.1" in record.detail
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 def test_user_can_cancel_a_sync_if_the_crm_database_hangs(manager: RoleClient, crm: CrmDatabase) -> None:
     is_waiting = Event()
 
@@ -222,7 +222,7 @@ def test_database_sync_cannot_write_to_the_source_database(manager: RoleClient, 
     assert Contact.objects.count() == 5
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 def test_database_sync_errors_do_not_reveal_contact_data(manager: RoleClient, crm: CrmDatabase, settings: Any) -> None:
     def fail(**changes: str) -> str:
         set_up(manager, crm, **changes)
@@ -280,7 +280,7 @@ def test_malicious_mysql_server_cannot_read_local_files(manager: RoleClient, crm
     assert ContactImport.objects.get().status == "Failed"
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 def test_password_is_required_to_change_sync_connection_settings(manager: RoleClient, tenant: Tenant) -> None:
     url = f"/admin/imports/syncs/{SyncFactory.create(tenant=tenant).id}/"
 
@@ -342,7 +342,7 @@ def test_exports_are_held_until_a_changed_sync_has_caught_up(manager: RoleClient
     assert (run_on_schedule().status, holding.count()) == ("Completed", 0)
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 def test_scheduled_database_sync_does_not_apply_unconfirmed_changes(
     manager: RoleClient, tenant: Tenant, crm: CrmDatabase
 ) -> None:

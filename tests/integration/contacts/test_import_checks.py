@@ -190,6 +190,7 @@ def test_wrong_files_wait_for_confirmation(recipient: Recipient, size: int) -> N
     assert f"0 added, 0 changed, {size} unchanged" in import_text(recipient.tenant, to_csv(people), "--full")
 
 
+@pytest.mark.exhaustive
 def test_wrong_merge_waits_although_it_is_small_beside_the_tenant(recipient: Recipient) -> None:
     people = Crm(500).people
     import_text(recipient.tenant, to_csv(people))
@@ -306,6 +307,7 @@ def test_exports_are_held_until_a_waiting_import_is_settled(recipient: Recipient
     assert export(recipient, local_worker)[1] == []
 
 
+@pytest.mark.exhaustive
 def test_failed_import_holds_only_its_tenants_exports_until_it_is_made_up_for(
     recipient: Recipient, local_worker: LocalWorker, tenant: Tenant
 ) -> None:
@@ -325,7 +327,7 @@ def test_failed_import_holds_only_its_tenants_exports_until_it_is_made_up_for(
     assert export(recipient, local_worker)[1] == []
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("is_command", [False, True])
 def test_failed_merge_holds_exports_until_the_same_one_is_repeated(
     recipient: Recipient, local_worker: LocalWorker, *, is_command: bool
@@ -386,6 +388,7 @@ def test_check_gives_the_result_that_the_import_would_have(tenant: Tenant) -> No
     assert ContactImport.objects.count() == 1
 
 
+@pytest.mark.exhaustive
 def test_preview_has_a_line_per_column_and_examples_only_for_contact_viewers(recipient: Recipient) -> None:
     tenant = recipient.tenant
     rows = "".join(f"{n};Yes;4 Elm Row;+49301234567;Bonn;x\n" for n in range(200))

@@ -73,6 +73,7 @@ def test_special_characters_are_stored_verbatim(tenant: Tenant, delimiter: str) 
         assert read_values(tenant, key) == {row[0]: row[index] if row[index].strip() else None for row in rows}
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("text", "encoding", "arguments"),
     [
@@ -121,6 +122,7 @@ LETTERS = {
 }
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("program", EXPORTS)
 def test_import_recognizes_column_headers_from_common_applications(tenant: Tenant, program: str) -> None:
     cells = dict(cell.split("=") for cell in EXPORTS[program].split(","))

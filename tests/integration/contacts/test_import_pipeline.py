@@ -178,6 +178,7 @@ def test_deleted_contact_keeps_its_internal_id_when_it_is_imported_again(tenant:
     assert Contact.objects.filter(id=other.id).exists()
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("before", "content", "reason", "after"),
     [
@@ -330,6 +331,7 @@ background.run_queued_imports()
 """
 
 
+@pytest.mark.exhaustive
 def test_interrupted_import_is_retried_before_later_imports(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12345"))
     queue(tenant, make_csv("12346"), mode="full")

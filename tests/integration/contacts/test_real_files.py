@@ -50,6 +50,7 @@ def test_phone_numbers_are_real_or_invalid(tenant: Tenant) -> None:
     assert ContactImport.objects.get().invalid == 1
 
 
+@pytest.mark.exhaustive
 def test_hidden_sheets_and_rows_are_not_imported_but_reported(tenant: Tenant) -> None:
     workbook = openpyxl.Workbook()
     for name, ids in {"Old": ["a"], "Current": ["b", "c", "d"]}.items():
@@ -215,6 +216,7 @@ def test_row_with_an_address_is_never_the_header(tenant: Tenant) -> None:
         import_text(tenant, rows)
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     "content",
     [
@@ -258,7 +260,7 @@ def test_error_names_the_real_format(tenant: Tenant, message: str) -> None:
     assert not Contact.objects.exists()
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("marker", ["NULL", "\\N"])
 def test_null_marker_is_offered_as_empty_and_remembered(manager: RoleClient, tenant: Tenant, marker: str) -> None:
     content = f"id,last name,street\n1,Null,{marker}\n"

@@ -169,6 +169,7 @@ def test_untested_version_does_not_overwrite_another_tenants_file(
     series.deliver()
 
 
+@pytest.mark.exhaustive
 def test_tenant_without_access_to_an_account_takes_none_of_its_sequence_numbers(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:

@@ -81,6 +81,7 @@ def execute_as_admin(urls: ConnectionUrls, statement: str, database: str = "post
         admin.execute(statement)
 
 
+@pytest.mark.exhaustive
 def test_provisioning_supports_sql_ascii_server(urls: ConnectionUrls) -> None:
     with connect(urls.admin_url) as admin:  # simulates a SQL_ASCII database
         admin.execute("ALTER ROLE CURRENT_USER SET client_encoding = 'SQL_ASCII'")

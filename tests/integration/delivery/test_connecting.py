@@ -343,6 +343,7 @@ def test_ssh_certificate_requires_the_matching_private_key(shared_directory: Pat
         assert "does not belong" in str(get_connect_error(partner, other))
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("line", "message"),
     [

@@ -141,6 +141,7 @@ def test_refused_connection_is_reported(openssh: TestPartner) -> None:
     assert "Connection refused" in report.problem
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("publishing", list(Publishing))
 def test_connection_test_reports_whether_the_server_protects_existing_files(
     partner: TestPartner, publishing: Publishing

@@ -59,7 +59,7 @@ failure_rates = pytest.mark.parametrize(
 )
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @failure_rates
 def test_files_arrive_once_despite_dropped_connections(tmp_path: Path, count: int, chance: float) -> None:
     behaviour = Behaviour(chance=chance)

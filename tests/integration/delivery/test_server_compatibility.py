@@ -132,6 +132,7 @@ def test_contract_accepts_ssh_keyscan_output_and_trailing_slashes(openssh: TestP
     assert openssh.with_terms(host_keys=output.splitlines(), folder=f"{openssh.root}/").contract == openssh.contract
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("key_type", KeyType)
 def test_generated_ssh_key_is_accepted_by_openssh(tmp_path: Path, key_type: KeyType) -> None:
     secret = Secret(private_key=generate_private_key(key_type))

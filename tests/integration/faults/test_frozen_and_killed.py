@@ -108,6 +108,7 @@ def test_reconciling_a_late_delivery_requires_no_justification(
     assert reconcile(reload(job), justification="") is DecisionResult.RECORDED  # No justification is needed.
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("point", ["delivery.after_publish", "finished.before"])
 def test_recovery_completes_the_export_if_its_file_was_already_published(point: str, recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination)
@@ -143,7 +144,7 @@ def test_resumed_worker_does_not_publish_a_replaced_export(recipient: Recipient,
     assert reload(original).status == Status.OUTCOME_UNKNOWN
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("publishing", "content"), [("rename", "checksum"), ("direct", "empty")])
 def test_polling_uploads_a_missing_marker_file_exactly_once(
     partner: PartnerAccount, publishing: str, content: str

@@ -125,6 +125,7 @@ def test_encrypted_build_uses_constant_memory(tenant: Tenant, key: str) -> None:
     assert max(sizes) - before < 15_000_000
 
 
+@pytest.mark.exhaustive
 def test_full_disk_fails_the_build_and_stops_the_encryption_process(tenant: Tenant, small_disk: Path, key: str) -> None:
     samples.load(tenant, samples.edge_case_rows(20_000))
 
@@ -146,6 +147,7 @@ def test_stopping_a_build_ends_the_encryption_process(tenant: Tenant, spool: Pat
     assert (find_encryption_pids(), list(spool.iterdir())) == ([], [])
 
 
+@pytest.mark.exhaustive
 def test_killed_encryption_process_is_a_retryable_error(tenant: Tenant, spool: Path, key: str) -> None:
     samples.load(tenant, samples.edge_case_rows(20_000))
 

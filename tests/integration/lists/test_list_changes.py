@@ -114,6 +114,7 @@ def test_preview_of_a_role_change_says_who_would_leave_a_list(centre: CallCentre
     assert "Contacts that would no longer be on the list “Gone away”: 1." in page
 
 
+@pytest.mark.exhaustive
 def test_list_in_use_cannot_be_deleted(centre: CallCentre) -> None:
     paths = {name: centre.add_list(name, "phone", numbers(3)) for name in ("Active", "Proposed", "Weekly", "Once")}
     centre.change_contract(filters=[not_on("Active")])

@@ -28,6 +28,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 GERMAN = {"field": "country", "values": ["DE"]}
 
 
+@pytest.mark.exhaustive
 def test_each_kind_of_list_matches_other_spellings_and_only_its_own_tenant(centre: CallCentre) -> None:
     cases = [
         ("phone", "030 / 111 11 11\n(030) 9999999\n", "ann"),
@@ -184,6 +185,7 @@ def test_empty_first_replacement_fills_a_list_only_if_it_is_confirmed(centre: Ca
     assert centre.receive_where(not_on("Register")) == ["ann", "bob", "cy"]
 
 
+@pytest.mark.exhaustive
 def test_waiting_upload_does_not_end_the_hold_of_a_waiting_api_import(centre: CallCentre) -> None:
     path = centre.add_list("Register", "phone", "+49309999999\n")
     centre.run_import(f"{path}imports/?mode=full", "+49301111111\n")

@@ -156,6 +156,7 @@ def test_missed_run_is_reported_until_the_partners_next_export(
     assert read_stalls() == set()
 
 
+@pytest.mark.exhaustive
 def test_failed_sync_is_reported_once_until_it_is_dismissed(tenant: Tenant, tmp_path: Path) -> None:
     sync = SyncFactory.create(tenant=tenant)
     failure = {"source": "sync", "status": "Failed", "detail": "No route to host.", "created_at": ago(125)}
@@ -168,6 +169,7 @@ def test_failed_sync_is_reported_once_until_it_is_dismissed(tenant: Tenant, tmp_
     assert read_stalls() == set()
 
 
+@pytest.mark.exhaustive
 def test_exception_of_a_notice_is_recorded_on_it_without_its_message(
     partner: Any, local_worker: LocalWorker, caplog: pytest.LogCaptureFixture, tmp_path: Path
 ) -> None:
@@ -237,6 +239,7 @@ def test_job_that_no_longer_finishes_is_reported() -> None:
     assert read_stalls() == {("unknown", "jobs")}
 
 
+@pytest.mark.exhaustive
 def test_exception_of_a_poll_is_reported_only_to_the_partners_tenant(approved_destination: Destination) -> None:
     with patch.object(polling, "run_scans", side_effect=KeyError), pytest.raises(KeyError):
         run_as("acknowledger", polling.poll_destination, approved_destination.id)
@@ -245,6 +248,7 @@ def test_exception_of_a_poll_is_reported_only_to_the_partners_tenant(approved_de
     assert is_all_clear(TenantFactory.create())
 
 
+@pytest.mark.exhaustive
 def test_exception_of_a_sync_is_recorded_on_it_and_stops_no_other(caplog: pytest.LogCaptureFixture) -> None:
     broken = SyncFactory.create(next_run_at=ago(2), cron_line="0 * * * *", time_zone="Removed/Zone")
     other = SyncFactory.create(next_run_at=ago(1))

@@ -115,6 +115,7 @@ def test_erasure_removes_the_selected_contacts_and_no_others(recipient: Recipien
     assert [str(each) for each in Contact.objects.filter(external_id__in=(ID, "spouse", "duplicate"))] == ["spouse"]
 
 
+@pytest.mark.exhaustive
 def test_privacy_objection_can_be_converted_to_an_erasure_request(
     recipient: Recipient, local_worker: LocalWorker, partner: PartnerAccount, officer: RoleClient
 ) -> None:

@@ -155,6 +155,7 @@ def test_database_dump_contains_no_personal_data_after_erasure(
     assert PrivacyRequest.objects.get().status == "Completed"
 
 
+@pytest.mark.exhaustive
 def test_erasure_forgets_the_persons_key_even_if_a_stranger_gets_their_id(
     stack: Stack, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:

@@ -141,6 +141,7 @@ def test_objection_follows_a_merge_and_then_a_new_address(crm: Crm) -> None:
     assert crm.send() == {"N"}
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("kept", ["+49301234567,2 Low Rd,999", ",1 High St,12345"])
 def test_objection_follows_a_name_with_a_phone_number_or_postal_address(crm: Crm, kept: str) -> None:
     crm.upload("A,Pat,Lee,,,+49301234567,1 High St,12345")
@@ -149,6 +150,7 @@ def test_objection_follows_a_name_with_a_phone_number_or_postal_address(crm: Crm
     assert crm.send() == {"S"}
 
 
+@pytest.mark.exhaustive
 def test_erasing_an_objector_after_a_merge_asks_again_and_erases_the_new_contact(crm: Crm) -> None:
     crm.upload(f"A,{PAT}")
     objection = crm.object(external_id="A")
@@ -276,6 +278,7 @@ def test_only_match_is_not_erased_if_it_has_another_name_than_was_entered(crm: C
     assert crm.send() == {"S"}
 
 
+@pytest.mark.exhaustive
 def test_erasure_waits_for_decisions_and_acts_on_them(crm: Crm) -> None:
     crm.upload(f"A,{PAT}", f"D,{PAT}", "S,Sam,Lee,p@example.org")
     crm.send()
@@ -297,6 +300,7 @@ def test_erasure_waits_for_decisions_and_acts_on_them(crm: Crm) -> None:
     assert crm.decide(request, "S", is_same_person=True, status=409)["code"] == "AlreadyDecided"
 
 
+@pytest.mark.exhaustive
 def test_rejection_drops_what_was_linked_only_through_the_contact(crm: Crm) -> None:
     crm.upload(f"A,{PAT}", "S,Sam,Lee,p@example.org,,+49301234567", "T,Sam,Lee,,,+49301234567", f"U,{PAT}")
     request = crm.object(email="p@example.org")
@@ -360,6 +364,7 @@ def test_spreadsheet_error_is_not_another_name(crm: Crm) -> None:
     assert crm.send() == set()
 
 
+@pytest.mark.exhaustive
 def test_chain_of_referrals_ends_after_twenty_links(crm: Crm) -> None:
     crm.upload(*(f"P{number},,,{number}@example.org,{number + 1}@example.org" for number in range(30)))
     request = crm.object(external_id="P0")

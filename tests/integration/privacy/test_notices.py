@@ -105,6 +105,7 @@ def test_privacy_notice_is_sent_after_an_export_is_corrected_to_delivered(
     assert erasure.status == "NeedsAttention"
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("pgp_keys", ["", PUBLIC_KEY], ids=["plain", "encrypted"])
 def test_privacy_notice_email_is_encrypted_only_if_a_pgp_key_exists(
     partner: PartnerAccount, local_worker: LocalWorker, settings: Any, pgp_keys: str

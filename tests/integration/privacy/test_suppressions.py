@@ -112,6 +112,7 @@ def lose_address_before_it_is_suppressed(tenant: Tenant) -> None:
     record_request(PrivacyRequest(tenant=tenant, kind="Objection"), Subject(email=ADDRESS))
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     "change",
     [

@@ -73,6 +73,7 @@ def test_dispatcher_limits_the_batch_size(recipient: Recipient, empty_broker: re
     assert len(set(get_queued_ids(empty_broker))) == 5
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("accept_mode", [AcceptMode.CLOSED, AcceptMode.RESET, AcceptMode.SILENT])
 def test_broker_outage_leaves_outbox_messages_unpublished(
     accept_mode: AcceptMode, recipient: Recipient, relay: Relay, empty_broker: redis.Redis
@@ -188,6 +189,7 @@ def create_export_parameters(recipient: Recipient, job_id: uuid.UUID) -> dict[st
     }
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("point", ["dispatch.publish.before", "dispatch.publish.after", "dispatch.commit.before"])
 def test_dispatcher_republishes_a_batch_after_losing_its_database_session(
     point: str,

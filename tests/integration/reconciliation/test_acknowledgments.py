@@ -84,6 +84,7 @@ def get_responses(job: ExportJob) -> list[tuple[Binding, bool]]:
 # Kinds of response
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("contract", [{}, {"may_read": False}, {"existence_check": ExistenceCheck.LIST}])
 def test_acknowledgment_file_resolves_an_unknown_outcome(server: AcknowledgingServer, contract: dict[str, Any]) -> None:
     job = ExportFactory.create(destination=server.create_destination(**contract), publish_timed_out=True)

@@ -46,6 +46,7 @@ def start_replacement(original: ExportJob, destination: Destination) -> ExportJo
 # Replacement creation
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     "traits",
     [

@@ -171,6 +171,7 @@ def test_delivery_cannot_be_authorized_after_a_database_restore() -> None:
     assert transitions.authorize(job, destination) is Authorization.FROZEN
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(("is_rewound", "status"), [(False, Status.FAILED), (True, Status.OUTCOME_UNKNOWN)])
 def test_interrupted_delivery_has_an_unknown_outcome_after_a_database_rewind(
     recipient: Recipient, local_worker: LocalWorker, status: Status, *, is_rewound: bool

@@ -111,6 +111,7 @@ def test_cancellation_warns_if_the_export_predates_a_database_rewind(
     assert ("nothing was sent" in page) is not predates_rewind
 
 
+@pytest.mark.exhaustive
 def test_administrator_chooses_which_missed_runs_start_after_a_database_rewind(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
@@ -168,6 +169,7 @@ def test_export_cannot_be_resent_if_a_scan_found_its_file(recipient: Recipient, 
         assert "File found" in text_of(finish_review(administrator))
 
 
+@pytest.mark.exhaustive
 def test_delta_export_includes_all_contacts_after_a_database_rewind(
     partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
@@ -355,6 +357,7 @@ def test_rewind_cannot_be_reviewed_without_access_to_inactive_tenants() -> None:
     assert administrator.get(REVIEW_URL).status_code == 403
 
 
+@pytest.mark.exhaustive
 def test_privacy_notices_wait_for_review_if_they_predate_a_database_rewind(
     partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:

@@ -218,6 +218,7 @@ def test_export_with_entered_values_cannot_change_partner(german_partner: German
     assert "Cancel it, and start a new export." in text_of(operator.get(f"{EXPORTS}{job.id}/terms/"))
 
 
+@pytest.mark.exhaustive
 def test_schedule_passes_its_name_and_values_to_its_exports(german_partner: GermanPartner) -> None:
     german_partner.change_contract(columns=["external_id", CAMPAIGN])
     other = german_partner.create(column_values=SPRING)

@@ -99,6 +99,7 @@ def test_erasure_clears_filter_values_even_if_the_field_was_renamed(
     assert [(each["field"], each["values"]) for each in conditions] == [("mobile", [])] * 2
 
 
+@pytest.mark.exhaustive
 def test_deleting_a_field_erases_its_values_from_saved_filters(
     german_partner: GermanPartner, manager: RoleClient, operator: RoleClient
 ) -> None:
@@ -125,6 +126,7 @@ def test_erasing_a_deleted_contact_removes_its_data_from_filters(
     assert Selection.objects.get().conditions[0]["values"] == []
 
 
+@pytest.mark.exhaustive
 def test_contact_field_deletion_fails_if_another_field_takes_over_its_key(
     german_partner: GermanPartner, manager: RoleClient
 ) -> None:

@@ -109,6 +109,7 @@ def test_replacement_export_inherits_the_contact_selection(german_partner: Germa
     assert german_partner.api_client.get(f"{result.job.id}/receipt/").json()["selection"]["listed_count"] == 1
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("terms", [{"file_name": "people.csv"}, {"only_changes": True, "key_column": "external_id"}])
 def test_sequential_destination_rejects_one_off_selections(
     german_partner: GermanPartner, operator: RoleClient, terms: dict[str, Any]
@@ -172,6 +173,7 @@ def test_rerunning_an_export_reuses_the_original_contact_selection(
     assert operator.get(START, {"again": str(uuid.uuid4())}).status_code == 404
 
 
+@pytest.mark.exhaustive
 def test_editing_a_schedule_affects_only_later_runs(german_partner: GermanPartner) -> None:
     web_client = sign_in_to_list_contacts(german_partner)
     assert "Unknown IDs (1): typo" in text_of(
@@ -188,6 +190,7 @@ def test_editing_a_schedule_affects_only_later_runs(german_partner: GermanPartne
     assert german_partner.receive(run_schedule()) == ["ann", "bob", "cy"]
 
 
+@pytest.mark.exhaustive
 def test_scheduled_export_is_empty_after_its_contacts_are_deleted(
     german_partner: GermanPartner,
 ) -> None:
@@ -258,6 +261,7 @@ def test_cannot_delete_a_field_that_a_selection_needs(
     assert "is used by a schedule" in text_of(submit_form(manager, url))
 
 
+@pytest.mark.exhaustive
 def test_schedule_filters_require_a_non_sequential_destination(
     german_partner: GermanPartner,
 ) -> None:

@@ -173,6 +173,7 @@ def test_delta_rows_are_sent_again_after_an_unknown_outcome(series: ExportSeries
     assert export(series) == ["brief,,gone", "000001,new@example.org,changed"]
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("cause", ["rejection", "correction"])
 def test_rows_of_an_unsuccessful_delta_are_sent_again(series: ExportSeries, cause: str) -> None:
     series.change_contract(rejection_name="{name}.nak")

@@ -174,6 +174,7 @@ def test_worker_aborts_its_upload_when_the_drain_timeout_expires(
     assert reload(job).failure_reason == FailureReason.NOT_DELIVERED
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("point", ["delivery.after_intent", "delivery.before_publish", "delivery.after_publish"])
 def test_shutdown_lets_a_worker_finish_publishing_its_file(
     point: str, short_drain: Path, recipient: Recipient, local_worker: LocalWorker

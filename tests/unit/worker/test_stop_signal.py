@@ -5,6 +5,8 @@ from __future__ import annotations
 import threading
 from typing import TYPE_CHECKING
 
+import pytest
+
 from exports.support.stop_signal import StopReason, StopSignal
 
 if TYPE_CHECKING:
@@ -116,6 +118,7 @@ def race(stop: StopSignal, calls: list[int]) -> None:
         thread.join(20)
 
 
+@pytest.mark.exhaustive
 def test_concurrent_stop_requests_run_each_callback_once() -> None:
     for _ in range(200):
         stop = StopSignal()
