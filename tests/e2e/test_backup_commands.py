@@ -146,6 +146,7 @@ def test_interrupted_restore_leaves_the_database_empty(
         assert restored.execute(TABLES).fetchall() == []
 
 
+@pytest.mark.exhaustive
 def test_backup_reports_what_makes_it_useless(source: dict[str, str], tmp_path: Path) -> None:
     archive = tmp_path / "backup.zip"
     failing = replace_program(tmp_path / "failing", "pg_dump", "exit 1")

@@ -155,6 +155,7 @@ def test_options_in_database_url_apply_to_every_session(installation: Installati
     assert sessions == [(True, "from-url")]
 
 
+@pytest.mark.exhaustive
 def test_untrusted_database_server_certificate_is_rejected(installation: Installation, tmp_path: Path) -> None:
     url = re.sub("(?<=sslrootcert=)[^&]+", str(make_certificate(tmp_path)), installation.environment["DATABASE_URL"])
     result = run_python(installation.environment | {"DATABASE_URL": url}, "manage.py", "audit_exports")

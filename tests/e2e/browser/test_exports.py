@@ -58,6 +58,7 @@ def test_export_can_be_canceled_with_keyboard_only(operator: BrowserTab, destina
     page.get_by_text("Cancelled before it started. Nothing was sent.").wait_for()
 
 
+@pytest.mark.exhaustive
 def test_error_summary_receives_focus_if_the_form_is_invalid(operator: BrowserTab, destination: Destination) -> None:
     page = operator.open(get_url(ExportFactory.create(destination=destination), "cancel"))
     page.locator("#id_reason").evaluate("each => each.removeAttribute('maxlength')")
@@ -106,6 +107,7 @@ def test_export_list_is_not_refreshed_while_rows_are_selected(operator: BrowserT
     assert box.count() == 0
 
 
+@pytest.mark.exhaustive
 def test_list_shows_fourteen_exports_without_scrolling(operator: BrowserTab, destination: Destination) -> None:
     for _ in range(14):
         ExportFactory.create(destination=destination)

@@ -95,6 +95,7 @@ def test_new_export_page_does_not_depend_on_the_selection_without_the_permission
     assert [submit_form(web_client, START, **probe).context["review"].counts.rows for probe in probes] == [1, 0, 1]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("editor_url")
 def test_schedule_form_does_not_reveal_which_ids_exist(web_client: RoleClient) -> None:
     for external_id in ("C-1", "C-9"):

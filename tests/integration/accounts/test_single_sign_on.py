@@ -53,6 +53,7 @@ def test_sso_login_keeps_the_existing_password_valid(administrator: User) -> Non
     assert administrator.check_password(PASSWORD)
 
 
+@pytest.mark.exhaustive
 def test_user_cannot_link_two_sso_identities_at_once(administrator: User, owner: User) -> None:
     sign_in("first")
 

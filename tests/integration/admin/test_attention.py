@@ -161,6 +161,7 @@ def test_evidence_of_a_normal_delivery_is_classified_as_routine() -> None:
     assert not is_routine("[" * 100_000)
 
 
+@pytest.mark.exhaustive
 def test_attention_list_uses_constant_number_of_queries(staff: RoleClient, approved_destination: Destination) -> None:
     counts = []
     ExportFactory.create(destination=approved_destination, failed=True)

@@ -159,6 +159,7 @@ def test_bulk_action_is_denied_to_the_worker_role() -> None:
         run_as("worker", bulk_action.run_batch)
 
 
+@pytest.mark.exhaustive
 def test_bulk_action_can_be_retried_for_a_locked_export(operator: RoleClient, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     path = plan(operator, "cancel", job, ExportFactory.create(destination=destination))

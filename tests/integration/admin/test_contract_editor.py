@@ -341,6 +341,7 @@ def test_empty_preview_explains_how_filters_treat_empty_values(ann: RoleClient, 
     assert "Empty values" not in preview(include_empty="on")
 
 
+@pytest.mark.exhaustive
 def test_contract_draft_is_private_and_can_be_discarded(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
@@ -356,6 +357,7 @@ def test_contract_draft_is_private_and_can_be_discarded(
     assert "filters-0-field" in fields_of(ann.get(url(destination, "selection")))
 
 
+@pytest.mark.exhaustive
 def test_draft_needs_another_review_after_another_user_proposes_a_version(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
@@ -439,6 +441,7 @@ def test_putty_key_is_rejected_with_conversion_instructions(ann: RoleClient, des
     assert not DestinationSecret.objects.exists()
 
 
+@pytest.mark.exhaustive
 def test_ssh_com_key_is_rejected_with_conversion_instructions(ann: RoleClient, destination: Destination) -> None:
     response = submit_form(ann, url(destination), private_key="---- BEGIN SSH2 ENCRYPTED PRIVATE KEY ----\r\nP2/56w")
 
@@ -456,6 +459,7 @@ def test_host_key_can_be_pasted_in_the_rfc_4716_format(ann: RoleClient, destinat
     assert OTHER_KEY in fields_of(ann.get(url(destination)))["host_keys"]
 
 
+@pytest.mark.exhaustive
 def test_revoked_pgp_key_is_rejected_with_the_reason(ann: RoleClient, destination: Destination) -> None:
     activate(destination)
     with run_gnupg() as gnupg:
@@ -469,6 +473,7 @@ def test_revoked_pgp_key_is_rejected_with_the_reason(ann: RoleClient, destinatio
     assert "has been revoked. Ask the partner for its current encryption key." in text_of(response)
 
 
+@pytest.mark.exhaustive
 def test_expired_pgp_key_is_rejected_with_the_reason(ann: RoleClient, destination: Destination) -> None:
     activate(destination)
     with run_gnupg() as gnupg:
@@ -533,6 +538,7 @@ def test_approval_page_opens_even_if_contacts_cannot_be_counted(bob: RoleClient,
         assert "could not be counted in time. Sends ID, Email" in text_of(bob.get(version_url(version)))
 
 
+@pytest.mark.exhaustive
 def test_contract_editor_shows_an_error_if_filters_use_a_renamed_field(
     ann: RoleClient, destination: Destination
 ) -> None:

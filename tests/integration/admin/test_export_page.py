@@ -159,6 +159,7 @@ def test_failure_message_starts_with_the_cause(reason: FailureReason, message: s
     assert failure_detail(job).startswith(message)
 
 
+@pytest.mark.exhaustive
 def test_export_page_does_not_report_a_released_lease_as_a_crash(
     viewer: RoleClient, approved_destination: Destination, settings: Any
 ) -> None:
@@ -301,6 +302,7 @@ def test_untrusted_text_is_escaped(viewer: RoleClient, destination: Destination)
     assert "hologram" in text
 
 
+@pytest.mark.exhaustive
 def test_long_timeline_is_truncated_without_extra_queries(
     viewer: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -111,6 +111,7 @@ def test_component_outage_is_shown_with_its_impact(missing: list[str], message: 
     assert message in text_of(viewer.get("/admin/health/"))
 
 
+@pytest.mark.exhaustive
 def test_overview_links_to_the_items_that_outages_push_off_it(viewer: RoleClient, tenant: Tenant) -> None:
     ProcessHeartbeat.objects.filter(process_id__in=["worker", "dispatcher"]).delete()
     ExportFactory.create_batch(5, destination=DestinationFactory.create(approved=True, tenant=tenant), failed=True)
@@ -120,6 +121,7 @@ def test_overview_links_to_the_items_that_outages_push_off_it(viewer: RoleClient
     assert f"Show all {outages + 5}" in overview(viewer)
 
 
+@pytest.mark.exhaustive
 def test_overview_counts_match_the_lists_they_link_to(viewer: RoleClient, approved_destination: Destination) -> None:
     for destination in (approved_destination, DestinationFactory.create()):
         ExportFactory.create(destination=destination)
@@ -159,6 +161,7 @@ def test_proposed_contract_is_listed_until_it_is_approved(viewer: RoleClient, de
     assert "needs approval" not in overview(viewer)
 
 
+@pytest.mark.exhaustive
 def test_overview_flags_an_upload_that_makes_no_progress(viewer: RoleClient, approved_destination: Destination) -> None:
     attempt = ExportFactory.create(destination=approved_destination, delivering=True)
     ExportJob.objects.update(delivery_authorized_at=timezone.now() - timedelta(minutes=10))
@@ -170,6 +173,7 @@ def test_overview_flags_an_upload_that_makes_no_progress(viewer: RoleClient, app
     assert "64% of 100 bytes" in text_of(viewer.get("/admin/exports/exportjob/"))
 
 
+@pytest.mark.exhaustive
 def test_overview_shows_a_warning_30_days_before_a_pgp_key_expires(
     viewer: RoleClient, approved_destination: Destination
 ) -> None:

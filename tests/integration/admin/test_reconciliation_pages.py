@@ -181,6 +181,7 @@ def test_form_explains_which_evidence_a_correction_requires(
     assert submit_form(staff, get_url(job, "correct"), **CORRECTION).status_code == (302 if size_identifies else 409)
 
 
+@pytest.mark.exhaustive
 def test_pages_show_the_old_and_new_status_of_a_corrected_export(
     staff: RoleClient, approved_destination: Destination
 ) -> None:

@@ -268,6 +268,7 @@ def test_invalid_overwrite_agreement_is_rejected(
     assert OverwriteAgreement.objects.count() == 1
 
 
+@pytest.mark.exhaustive
 def test_replacement_form_can_be_resubmitted_after_a_lock_timeout(
     approver: RoleClient, failed: ExportJob, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -91,6 +91,7 @@ def test_start_page_warns_if_the_export_would_be_on_hold(
     assert NO_CONTRACT in without_contract
 
 
+@pytest.mark.exhaustive
 def test_preview_failure_does_not_block_the_export(operator: RoleClient, approved_destination: Destination) -> None:
     with connections["default"].cursor() as cursor:
         cursor.execute("REVOKE SELECT ON contacts FROM exports_api")
@@ -122,6 +123,7 @@ def test_starting_an_export_requires_operator_role(approved_destination: Destina
         assert START not in web_client.get("/admin/exports/exportjob/").content.decode()
 
 
+@pytest.mark.exhaustive
 def test_rerun_page_suggests_a_replacement_if_the_export_failed(
     operator: RoleClient, approved_destination: Destination
 ) -> None:

@@ -120,6 +120,7 @@ def test_partner_cannot_be_changed_after_export_leaves_the_queue(
     assert "Cancelled before it started." in submit_conflicting(operator, ended, pages[1])
 
 
+@pytest.mark.exhaustive
 def test_changing_the_partner_can_be_retried_after_a_lock_timeout(
     operator: RoleClient, destination: Destination, other_destination: Destination
 ) -> None:

@@ -42,6 +42,7 @@ def use_in_contract(tenant: Tenant, key: str) -> None:
     ContractFactory.create(destination__tenant=tenant, terms=make_contract(columns=[key]).model_dump(mode="json"))
 
 
+@pytest.mark.exhaustive
 def test_import_suggests_a_date_format_for_unambiguous_dates(manager: RoleClient) -> None:
     def suggest(first: str, second: str) -> str:
         url = upload(manager, f"id,birthday\n1,{first}\n2,{second}\n")
@@ -123,6 +124,7 @@ def test_uploaded_file_is_imported_only_after_confirmation(manager: RoleClient, 
     assert "crm.csv Completed Upload 0 1 1 0 0" in text_of(manager.get("/admin/imports/"))
 
 
+@pytest.mark.exhaustive
 def test_cannot_confirm_an_import_with_an_outdated_preview(manager: RoleClient) -> None:
     url = upload(manager, "id,x\n1,a\n")
     submit_form(manager, f"{url}mapping/", column_1="notes")

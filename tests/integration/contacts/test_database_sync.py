@@ -138,7 +138,7 @@ def test_failed_sync_gives_the_cause_and_a_remedy(manager: RoleClient, crm: CrmD
     assert "usually because of a join" in ContactImport.objects.latest("created_at").detail
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 def test_interrupted_database_sync_deletes_no_contacts(manager: RoleClient, crm: CrmDatabase) -> None:
     class CutNearTheEnd(TrafficHandler):
         """A proxy handler that drops the database connection shortly before the end of a query result.
@@ -295,6 +295,7 @@ def test_password_is_required_to_change_sync_connection_settings(manager: RoleCl
     assert (DatabaseSync.objects.count(), ContactImport.objects.get().status) == (0, "Canceled")
 
 
+@pytest.mark.exhaustive
 def test_reauthentication_keeps_the_crm_password_out_of_the_session(
     manager: RoleClient, tenant: Tenant, settings: Any
 ) -> None:

@@ -264,6 +264,7 @@ def test_unattended_import_does_not_change_the_mapping(tenant: Tenant, content: 
     assert "Imported" in import_text(tenant, content)
 
 
+@pytest.mark.exhaustive
 def test_confirming_an_old_preview_does_not_undo_a_withdrawal(recipient: Recipient, local_worker: LocalWorker) -> None:
     tenant = recipient.tenant
     people = Crm(10).people
@@ -284,6 +285,7 @@ def test_confirming_an_old_preview_does_not_undo_a_withdrawal(recipient: Recipie
     assert (findings, recipient.file_path(job).read_text().split()[1:]) == ([], ["10", "5", "6"])
 
 
+@pytest.mark.exhaustive
 def test_exports_are_held_until_a_waiting_import_is_settled(recipient: Recipient, local_worker: LocalWorker) -> None:
     people = Crm(10).people
     import_text(recipient.tenant, to_csv(people))

@@ -151,6 +151,7 @@ def test_phone_number_is_parsed_again_when_the_country_changes(tenant: Tenant) -
     assert read_values(tenant, "phone", normalized=True) == expected
 
 
+@pytest.mark.exhaustive
 def test_invalid_values_are_counted_on_every_import(tenant: Tenant) -> None:
     content = "id,email\n" + "".join(f"{number},n/a\n" for number in range(2_100))
     for _ in range(2):
@@ -357,6 +358,7 @@ def test_stalled_imports_are_marked_as_failed(tenant: Tenant) -> None:
     assert (get_ids(tenant), ContactImportChunk.objects.count()) == ("", 0)
 
 
+@pytest.mark.exhaustive
 def test_import_fails_if_a_chunk_of_its_stored_file_is_missing(tenant: Tenant) -> None:
     content = "id,notes\n" + "".join(f"{number},{'é' * 200_000}\n" for number in range(6))
     damaged = queue(tenant, content)

@@ -182,6 +182,7 @@ def test_provisioning_revokes_a_membership_granted_by_another_role(provisioned: 
     execute_as_admin(provisioned, f"DROP OWNED BY {MANAGER}; REVOKE exports_owner FROM {MANAGER}")
 
 
+@pytest.mark.exhaustive
 def test_dropped_role_is_recreated_with_privileges(provisioned: ConnectionUrls) -> None:
     execute_as_admin(provisioned, "DROP OWNED BY exports_auditor", DATABASE)
     execute_as_admin(provisioned, f"REVOKE ALL ON DATABASE {DATABASE} FROM exports_auditor; DROP ROLE exports_auditor")
@@ -213,6 +214,7 @@ def test_owner_role_takes_over_an_existing_database(urls: ConnectionUrls) -> Non
     assert check(urls) == []
 
 
+@pytest.mark.exhaustive
 def test_legacy_public_schema_is_transferred_to_the_owner_role(provisioned: ConnectionUrls) -> None:
     execute_as_admin(
         provisioned, "ALTER SCHEMA public OWNER TO postgres; GRANT CREATE ON SCHEMA public TO PUBLIC", DATABASE
@@ -252,6 +254,7 @@ def test_provisioning_fails_before_any_change_if_a_privilege_is_missing(
     assert value(urls.admin_url, "SELECT to_regrole('exports_owner')") is None
 
 
+@pytest.mark.exhaustive
 def test_setup_reports_a_missing_createrole_privilege(urls: ConnectionUrls) -> None:
     environment = {
         "DATABASE_URL": as_manager(urls, "CREATEDB").admin_url,

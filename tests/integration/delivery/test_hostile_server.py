@@ -120,7 +120,7 @@ def test_session_stops_waiting_for_a_slow_server_at_the_deadline(make_partner: M
     assert (result.found, result.text) == (Found.NO_RESPONSE, "the deadline passed")
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("quirk", "kind"), [(Quirk.NO_VERSION, ConnectFailure.NO_RESPONSE), (Quirk.OLD_VERSION, ConnectFailure.SFTP)]
 )

@@ -34,6 +34,7 @@ def read_folder(partner: TestPartner) -> dict[str, bytes]:
     return {path.name: path.read_bytes() for path in partner.root.iterdir()}
 
 
+@pytest.mark.exhaustive
 def test_export_is_delivered_to_an_erlang_sftp_server(tmp_path: Path) -> None:
     with run_erlang(tmp_path) as partner:
         assert run_test(partner).problem == ""

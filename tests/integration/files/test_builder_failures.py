@@ -86,6 +86,7 @@ def test_unreachable_database_interrupts_the_build(tenant: Tenant, spool: Path) 
     assert list(spool.glob("*")) == []
 
 
+@pytest.mark.exhaustive
 def test_build_is_interrupted_if_its_database_session_is_terminated(
     tenant: Tenant, spool: Path, admin_url: str
 ) -> None:

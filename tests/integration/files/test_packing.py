@@ -136,6 +136,7 @@ def test_full_disk_fails_the_build_and_stops_the_encryption_process(tenant: Tena
     assert find_encryption_pids() == []
 
 
+@pytest.mark.exhaustive
 def test_stopping_a_build_ends_the_encryption_process(tenant: Tenant, spool: Path, key: str) -> None:
     load_large_contacts(tenant)
     running = RunningBuild(tenant, pgp_keys=key, compression="gzip")
@@ -185,6 +186,7 @@ def test_pgp_key_description_shows_owner_fingerprint_and_expiry(key: str, old_ke
     assert find_expiry("") is None
 
 
+@pytest.mark.exhaustive
 def test_pgp_key_expires_when_all_its_encryption_subkeys_have_expired(partner: GnuPG) -> None:
     fingerprint = next(describe_keys(partner.make_key("sub@partner.example", "never"))).split()[0]
     partner.run("--quick-set-expire", fingerprint, "20d", "*")

@@ -36,6 +36,7 @@ def test_safety_check_compares_the_contact_count_with_the_last_delivery(
     assert run(local_worker, ExportFactory.create(destination=recipient.destination)) == []
 
 
+@pytest.mark.exhaustive
 @uses_database
 def test_later_export_is_held_if_more_values_become_invalid(local_worker: LocalWorker, partner: PartnerAccount) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=3)

@@ -74,6 +74,7 @@ def test_command_reports_unusable_rows_and_never_guesses_a_country_without_evide
     assert target.size == 2
 
 
+@pytest.mark.exhaustive
 def test_file_without_a_header_keeps_its_first_line_after_confirmation(centre: CallCentre) -> None:
     path = centre.add_list("Staff", "id", "external_id\nann\n")
     waiting = centre.run_import(f"{path}imports/?mode=full", "bob\nzed\n")
@@ -104,6 +105,7 @@ def test_workbook_with_many_hidden_entries_waits(centre: CallCentre) -> None:
     )
 
 
+@pytest.mark.exhaustive
 def test_preview_of_a_role_change_says_who_would_leave_a_list(centre: CallCentre) -> None:
     centre.add_list("Gone away", "name_postal", "name,street,postal_code\nBob Öst,Ring 2,10115\n")
     record = request_role(get_fields(centre.tenant.id)["given_name"], None, "user:mia")

@@ -156,6 +156,7 @@ def test_unfilled_outdated_or_failed_list_holds_only_the_exports_that_use_it(cen
     assert centre.call("get", path).json()["version"] == 1
 
 
+@pytest.mark.exhaustive
 def test_recipients_of_an_export_stay_listed_under_a_new_id(centre: CallCentre) -> None:
     earlier = centre.create(selection={"external_ids": ["ann", "cy"]})
     path = centre.add_list("Called", "phone")

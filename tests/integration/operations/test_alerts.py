@@ -55,6 +55,7 @@ def test_broker_outage_suppresses_dependent_alerts(scrape: Scrape, tmp_path: Pat
     check_firing(tmp_path, [(scrape(), 5)], {"ExportsBrokerDown"})
 
 
+@pytest.mark.exhaustive
 def test_alert_fires_if_prometheus_cannot_scrape_the_metrics(scrape: Scrape, tmp_path: Path) -> None:
     check_firing(tmp_path, [(scrape(), 5), ("", 15)], {"ExportsNotScraped"})
     down = '# TYPE up gauge\nup{job="contact-exports",instance="127.0.0.1:9103"} 0\n'

@@ -102,6 +102,7 @@ def test_stopped_process_is_named_as_the_cause(process: str, approved_destinatio
     check_firing(tmp_path, [(scrape_metrics(), 1)], {"ExportsComponentDown", "ExportsWorkStalled"})
 
 
+@pytest.mark.exhaustive
 def test_broker_outage_is_not_blamed_on_the_processes(approved_destination: Destination, settings: Any) -> None:
     settings.CELERY_BROKER_URL = "redis://127.0.0.1:1/0"
     set_heartbeats("beat", "exports", "maintenance", "acknowledgments", "bulk", "imports", seconds_ago=125)
@@ -142,6 +143,7 @@ def test_held_export_pages_nobody(
     check_firing(tmp_path, [(scrape_metrics(), 1)], alerts)
 
 
+@pytest.mark.exhaustive
 def test_missed_run_is_reported_until_the_partners_next_export(
     approved_destination: Destination, tmp_path: Path
 ) -> None:
@@ -264,6 +266,7 @@ def test_exception_of_a_sync_is_recorded_on_it_and_stops_no_other(caplog: pytest
     assert read_stalls() == set()
 
 
+@pytest.mark.exhaustive
 def test_exception_of_a_takeover_is_recorded_on_it_and_stops_no_other(caplog: pytest.LogCaptureFixture) -> None:
     broken, other = ExportFactory.create(delivering=True), ExportFactory.create(running=True)
     expire_lease(broken, seconds=130)

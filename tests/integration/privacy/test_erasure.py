@@ -175,6 +175,7 @@ def test_erasure_forgets_the_persons_key_even_if_a_stranger_gets_their_id(
     assert recipient.file_path(deliver(recipient, local_worker)).read_text() == "email,op\n"
 
 
+@pytest.mark.exhaustive
 def test_erasure_completes_once_the_pending_removal_is_dismissed(
     stack: Stack, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
@@ -237,6 +238,7 @@ def test_database_refuses_to_erase_a_merely_suppressed_contact(recipient: Recipi
         cursor.execute("SELECT exports_erase(%s)", [objection.id])
 
 
+@pytest.mark.exhaustive
 def test_delta_export_built_during_an_erasure_retains_no_erased_data(
     stack: Stack, partner: PartnerAccount, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:

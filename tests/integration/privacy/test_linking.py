@@ -234,6 +234,7 @@ def test_erasure_does_not_skip_a_file_full_of_its_placeholder(crm: Crm) -> None:
     assert len(crm.send()) == 10
 
 
+@pytest.mark.exhaustive
 def test_postal_notice_does_not_depend_on_field_keys(crm: Crm, partner: PartnerAccount) -> None:
     crm.upload("A,Pat,Lee,,,,1 High St,12345")
     run_as("api", rename_field, get_fields(crm.recipient.tenant.id)["family_name"], "surname")
@@ -262,6 +263,7 @@ def test_reused_id_releases_the_stranger_and_never_names_them(crm: Crm) -> None:
     assert crm.named() == [{"external_id": "A", "email": "sam@example.org"}]
 
 
+@pytest.mark.exhaustive
 def test_contact_that_once_had_the_address_is_listed_but_neither_left_out_nor_erased(crm: Crm) -> None:
     crm.upload(f"A,{PAT}")
     crm.upload("A,Pat,Lee,new@example.org")
@@ -312,6 +314,7 @@ def test_rejection_drops_what_was_linked_only_through_the_contact(crm: Crm) -> N
     assert crm.send() == {"S", "T"}
 
 
+@pytest.mark.exhaustive
 def test_rejected_namesake_stays_released(crm: Crm) -> None:
     crm.upload(f"A,{PAT}", f"N,{PAT}")
     crm.decide(crm.object(external_id="A"), "N", is_same_person=False)
@@ -319,6 +322,7 @@ def test_rejected_namesake_stays_released(crm: Crm) -> None:
     assert crm.send() == {"N"}
 
 
+@pytest.mark.exhaustive
 def test_objector_is_left_out_when_their_id_returns_from_a_rejected_stranger(crm: Crm) -> None:
     crm.upload(f"A,{PAT}")
     request = crm.object(external_id="A")
@@ -333,6 +337,7 @@ def test_objector_is_left_out_when_their_id_returns_from_a_rejected_stranger(crm
     assert crm.named() == []
 
 
+@pytest.mark.exhaustive
 def test_objector_is_left_out_when_merged_into_a_rejected_contact(crm: Crm) -> None:
     crm.upload(f"A,{PAT}", "S,Sam,Lee,p@example.org")
     crm.decide(crm.object(external_id="A"), "S", is_same_person=False)
@@ -340,6 +345,7 @@ def test_objector_is_left_out_when_merged_into_a_rejected_contact(crm: Crm) -> N
     assert crm.send() == set()
 
 
+@pytest.mark.exhaustive
 def test_placeholder_does_not_make_the_earlier_holder_of_an_id_the_same_person(crm: Crm) -> None:
     others = [f"P{number},Person,{number},noemail@example.com" for number in range(10)]
     crm.upload("A,Sam,Roe,noemail@example.com,sam@example.org", *others)
@@ -357,6 +363,7 @@ def test_only_match_is_not_erased_if_it_has_another_id_than_was_entered(crm: Crm
     assert crm.send() == {"S"}
 
 
+@pytest.mark.exhaustive
 def test_spreadsheet_error_is_not_another_name(crm: Crm) -> None:
     crm.upload("A,Pat,Lee")
     crm.object(external_id="A")
@@ -424,6 +431,7 @@ def test_search_by_name_tells_namesakes_apart(crm: Crm) -> None:
     assert "Enter a name, postal code" in search(street="1 High St")
 
 
+@pytest.mark.exhaustive
 def test_entered_id_with_another_name_is_left_out_but_not_named(crm: Crm) -> None:
     crm.upload("A,Sam,Roe,sam@example.org")
     crm.send()

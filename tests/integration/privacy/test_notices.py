@@ -165,6 +165,7 @@ class Unavailable(BaseHTTPRequestHandler):
         self.send_error(503)
 
 
+@pytest.mark.exhaustive
 def test_privacy_job_calls_a_failing_webhook_only_once_per_run(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
@@ -222,7 +223,7 @@ def test_privacy_notices_are_signed_by_the_maintenance_process(
     assert len(message.valid_sigs) == 1
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("is_dismissed", [False, True])
 def test_privacy_notice_is_sent_again_after_an_outcome_is_corrected(
     partner: PartnerAccount, local_worker: LocalWorker, *, is_dismissed: bool

@@ -181,6 +181,7 @@ def test_upload_of_a_lost_worker_counts_as_received_until_it_is_removed(
         assert [each.may_have_arrived for each in find_disclosures(recipient.tenant.id, [number])] == [False]
 
 
+@pytest.mark.exhaustive
 def test_each_account_is_notified_only_of_what_it_received(
     partner: PartnerAccount, local_worker: LocalWorker, stack: Stack
 ) -> None:

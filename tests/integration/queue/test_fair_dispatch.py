@@ -184,6 +184,7 @@ def test_every_outbox_insert_sets_the_tenant(recipient: Recipient) -> None:
         assert "INTO outbox (message_id, kind, job_id, tenant_id, created_at)" in text, name
 
 
+@pytest.mark.exhaustive
 def test_dispatcher_reads_few_rows_even_if_the_outbox_is_large(recipient: Recipient) -> None:
     add_wake_ups(uuid.uuid4())
     add_wake_ups(uuid.uuid4(), published="2020-01-01")

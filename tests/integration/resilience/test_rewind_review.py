@@ -196,6 +196,7 @@ def test_delta_export_includes_all_contacts_after_a_database_rewind(
     assert (recipient.inbox / "delta-005.csv").read_text().count("@example.org") == CONTACT_COUNT
 
 
+@pytest.mark.exhaustive
 def test_reviewer_can_set_the_next_file_number_for_a_past_date(
     partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
@@ -264,6 +265,7 @@ def test_unapproved_server_is_not_scanned_after_a_database_rewind(
     assert RewindScan.objects.get().files == ["moved-1.csv"]
 
 
+@pytest.mark.exhaustive
 def test_privacy_request_lists_possibly_disclosed_files_after_a_database_rewind(
     recipient: Recipient, administrator: RoleClient
 ) -> None:
@@ -324,6 +326,7 @@ def test_rewind_review_cannot_finish_while_exports_are_running(administrator: Ro
     assert find_open_rewind() is not None
 
 
+@pytest.mark.exhaustive
 def test_second_database_rewind_invalidates_earlier_review_decisions(administrator: RoleClient) -> None:
     job = ExportFactory.create()
     first = rewind_database()
@@ -378,6 +381,7 @@ def test_privacy_notices_wait_for_review_if_they_predate_a_database_rewind(
     assert collect_ids() == ["000001"]
 
 
+@pytest.mark.exhaustive
 def test_console_shows_possible_data_loss_after_a_restore(recipient: Recipient, administrator: RoleClient) -> None:
     name = f"contacts-{uuid4()}.csv"
     (recipient.inbox / name).touch()

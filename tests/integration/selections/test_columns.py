@@ -76,6 +76,7 @@ def test_joined_columns_skip_empty_fields_and_no_line_is_lost(german_partner: Ge
         rename_field(get_fields(german_partner.tenant.id)["notes"], "title")
 
 
+@pytest.mark.exhaustive
 def test_notice_repeats_joined_and_cut_cells_as_they_were_sent(german_partner: GermanPartner) -> None:
     tenant = german_partner.tenant
     sent = {
@@ -126,6 +127,7 @@ def test_long_values_hold_the_export_and_are_cut_once_it_is_released(german_part
     assert german_partner.api_client.get(f"{job.id}/receipt/").json()["file"]["counts"]["cut"] == {"city": 2}
 
 
+@pytest.mark.exhaustive
 def test_delta_is_held_only_for_long_values_that_it_contains(german_partner: GermanPartner) -> None:
     german_partner.change_contract(columns=["external_id", SHORT_CITY], **DELTAS)
     first = german_partner.create()

@@ -86,6 +86,7 @@ def test_suppression_applies_to_email_addresses_used_as_contact_ids(german_partn
     assert "fay@example.org" not in read_values(german_partner.tenant, "country")
 
 
+@pytest.mark.exhaustive
 def test_erasure_clears_filter_values_even_if_the_field_was_renamed(
     german_partner: GermanPartner, manager: RoleClient
 ) -> None:

@@ -158,6 +158,7 @@ def test_export_form_rejects_an_incomplete_management_form(
     assert operator.post(START, fields).status_code == 400
 
 
+@pytest.mark.exhaustive
 def test_rerunning_an_export_reuses_the_original_contact_selection(
     german_partner: GermanPartner, operator: RoleClient
 ) -> None:
@@ -229,6 +230,7 @@ def test_erasure_removes_contact_identifiers_from_an_export_selection(german_par
     assert german_partner.receive(job) == ["ann"]
 
 
+@pytest.mark.exhaustive
 def test_export_is_rejected_after_erasure_empties_its_filter(
     german_partner: GermanPartner, operator: RoleClient
 ) -> None:
@@ -246,6 +248,7 @@ def test_export_is_rejected_after_erasure_empties_its_filter(
     )
 
 
+@pytest.mark.exhaustive
 def test_cannot_delete_a_field_that_a_selection_needs(
     german_partner: GermanPartner,
 ) -> None:

@@ -157,6 +157,7 @@ def test_explanations_agree_with_the_delivered_file(shop: GermanPartner) -> None
     }
 
 
+@pytest.mark.exhaustive
 def test_contact_page_explains_the_contract_and_the_latest_selection(shop: GermanPartner) -> None:
     shop.create(name="Spring", selection={"conditions": [{"field": "total", "operator": "greater", "values": ["5"]}]})
     manager = sign_in_as("Contact managers", shop.tenant)

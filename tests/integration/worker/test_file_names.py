@@ -95,6 +95,7 @@ def test_contract_change_does_not_restart_file_numbering(series: ExportSeries, o
     assert deliver_created_at(series) == "new_c_20260131_003.csv"
 
 
+@pytest.mark.exhaustive
 def test_old_acknowledgment_is_ignored_after_the_sftp_account_changes(
     series: ExportSeries, other_account: PartnerAccount
 ) -> None:

@@ -95,6 +95,7 @@ def test_worker_can_renew_its_expired_lease(recipient: Recipient, holder: LeaseH
     assert holder.lost == []
 
 
+@pytest.mark.exhaustive
 def test_leases_are_renewed_while_an_unrelated_export_is_locked(recipient: Recipient, holder: LeaseHolder) -> None:
     held = ExportFactory.create(
         destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
@@ -111,6 +112,7 @@ def test_leases_are_renewed_while_an_unrelated_export_is_locked(recipient: Recip
     assert holder.lost == []
 
 
+@pytest.mark.exhaustive
 def test_losing_one_lease_does_not_stop_the_renewal_of_others(recipient: Recipient, holder: LeaseHolder) -> None:
     lost = ExportFactory.create(
         destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds

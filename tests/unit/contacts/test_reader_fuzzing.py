@@ -71,6 +71,7 @@ def test_any_bytes_give_a_table_or_a_clear_error(depth: int) -> None:
     check()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("depth", DEPTHS)
 def test_damaged_workbook_gives_a_table_or_a_clear_error(depth: int) -> None:
     with zipfile.ZipFile(io.BytesIO(to_workbook([HEADER, ["1", "a", "b"]]))) as archive:
@@ -102,6 +103,7 @@ def test_csv_is_read_back_unchanged_in_any_dialect_and_encoding(depth: int) -> N
     check()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("depth", DEPTHS)
 def test_workbook_and_compressed_json_lines_are_read_back_unchanged(depth: int) -> None:
     @settings(max_examples=4 * depth, deadline=None)
