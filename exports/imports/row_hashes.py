@@ -34,7 +34,7 @@ def hash_rows(records: Iterable[str], seed: int) -> list[int]:
 class RowHashes:
     """The hashes of the rows that a tenant's contacts were imported from, or only the contacts with `external_ids`.
 
-    They take about 110 bytes of memory per contact, but only until the file has been scanned.
+    They take about 120 bytes of memory per contact, but only until the file has been scanned.
 
     Attributes:
         numbers: The live contacts that were loaded, with or without a hash.
