@@ -150,7 +150,7 @@ def test_hold_ends_even_if_the_probe_file_cannot_be_deleted(tmp_path: Path, part
 
 def create_recipient(server: TestPartner, account: PartnerAccount) -> Recipient:
     """Create a recipient whose contract points to `server`."""
-    terms = server.contract.model_dump(include={"host", "port", "user", "host_keys", "folder"})
+    terms = server.terms.model_dump(include={"host", "port", "user", "host_keys", "folder"})
     return RecipientFactory.create(account=account, terms=terms, contract__secret=server.secret)
 
 
