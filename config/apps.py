@@ -9,8 +9,6 @@ ROLES_WITHOUT_CONSOLE = frozenset({"owner", "worker", "acknowledger", "dispatche
 
 
 class ConsoleAdminConfig(SimpleAdminConfig):
-    """The app configuration for the console's admin site."""
-
     default_site = "exports.admin.site.ConsoleSite"
 
     def ready(self) -> None:
@@ -27,8 +25,6 @@ class ConsoleAdminConfig(SimpleAdminConfig):
 
 
 class ConfigConfig(AppConfig):
-    """The app configuration for `config`, which contains the settings, startup checks and launch commands."""
-
     name = "config"
     default = True
 

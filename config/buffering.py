@@ -83,8 +83,6 @@ class _Response:
 
 @dataclass
 class _Client:
-    """The connection of one request."""
-
     receive: Receive
     send: Send
     has_unread_body: bool = True
@@ -185,7 +183,6 @@ def _limit_transfer(size: int) -> asyncio.Timeout:
 
 
 def _build_environ(scope: Message) -> WSGIEnvironment:
-    """Return the WSGI environment of a request, without its body (PEP 3333)."""
     host, port = scope.get("server") or ("localhost", 80)
     environ: WSGIEnvironment = {
         "REQUEST_METHOD": scope["method"],

@@ -74,7 +74,6 @@ class SharedCache(BaseCache):
             return default
 
     def set(self, key: str, value: object, timeout: Any = DEFAULT_TIMEOUT, version: int | None = None) -> None:
-        """Store a JSON-serializable value for `timeout` seconds."""
         try:
             self._redis.set(self.make_key(key, version), json.dumps(value), px=self._to_milliseconds(timeout))
         except RedisError:
@@ -84,7 +83,6 @@ class SharedCache(BaseCache):
             self._pending_deletes.delete(key, version)
 
     def add(self, key: str, value: object, timeout: Any = DEFAULT_TIMEOUT, version: int | None = None) -> bool:
-        """Store a value unless the key exists, and return whether it was stored."""
         if self.has_key(key, version):
             return False
         try:
@@ -94,7 +92,6 @@ class SharedCache(BaseCache):
             return self._fallback.add(key, value, timeout, version)
 
     def delete(self, key: str, version: int | None = None) -> bool:
-        """Delete a key, and return whether it existed."""
         existed = self._fallback.delete(key, version)
         return self._delete_from_redis(key, version) or existed
 

@@ -55,7 +55,6 @@ app = Celery("contact-exports")
 
 
 def configure() -> dict[str, Any]:
-    """Return Celery's settings."""
     export_settings = get_settings()
     return {
         # The `celery` command overrides `broker_url` with the raw BROKER_URL variable, which lacks the options that
@@ -164,8 +163,6 @@ def close_stale_connections(**_: object) -> None:
 
 @signals.beat_init.connect
 def start_beat(sender: Service, **_: object) -> None:
-    """Run the startup checks for Celery beat, and exit if a check fails."""
-
     def stop(*_: object) -> None:
         # Celery's handler only raises SystemExit, which is lost if it causes another error while a task is being sent.
         sender.stop()

@@ -5,7 +5,6 @@ from exports.support.periodic import Job
 
 
 def get_jobs(settings: ExportSettings) -> list[Job]:
-    """Return all background jobs, with the intervals from `settings`."""
     return [
         Job("reconciliation.recover", "reconciliation.recovery.recover", "maintenance", settings.recover_every_seconds),
         Job("exports.sweep", "exports.queue.sweeper.run", "maintenance", settings.sweep_every_seconds),

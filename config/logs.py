@@ -20,7 +20,6 @@ SHARED_PROCESSORS: list[Processor] = [
     structlog.stdlib.ExtraAdder(),
     structlog.processors.TimeStamper(fmt="iso", utc=True),
 ]
-"""The structlog processors that are applied to every log record, including records from libraries."""
 
 LIBRARY_LOG_LEVELS = dict.fromkeys(("paramiko", "celery.app.trace", "celery.worker.strategy", "celery.beat"), "WARNING")
 """The minimum log levels for noisy libraries.
@@ -30,7 +29,6 @@ The INFO messages of these libraries are redundant or irrelevant to operators.
 
 
 def configure_structlog() -> None:
-    """Route structlog records and Python warnings to the standard logging handlers."""
     logging.captureWarnings(capture=True)
     structlog.configure(
         processors=[
@@ -44,10 +42,6 @@ def configure_structlog() -> None:
 
 
 def logging_config(*, as_json: bool | None) -> dict[str, Any]:
-    """Return the value for Django's `LOGGING` setting.
-
-    If `as_json` is None, logs are written as JSON unless stderr is a terminal.
-    """
     json_lines = not sys.stderr.isatty() if as_json is None else as_json
     return {
         "version": 1,

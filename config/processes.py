@@ -24,8 +24,6 @@ STARTUP_ERROR_PREFIX = "Cannot start "
 
 @dataclass(frozen=True)
 class ProcessType:
-    """The definition of one kind of long-running process: its command, database roles and secrets."""
-
     purpose: str
     arguments: str
     """A Python module and its arguments; `{bind}` stands for the web server's address."""
@@ -37,11 +35,9 @@ class ProcessType:
     """If set, a process group starts the command with `--once` at this interval, which saves memory."""
 
     def get_arguments(self, bind: str) -> list[str]:
-        """Return the name of the Python module to run, followed by its command-line arguments."""
         return self.arguments.format(bind=bind).split()
 
     def get_command(self, bind: str) -> list[str]:
-        """Return the command line that starts this process. Run the command from the project directory."""
         return [sys.executable, "-m", *self.get_arguments(bind)]
 
 
@@ -154,7 +150,6 @@ def select_settings(name: str, variables: Mapping[str, str]) -> dict[str, str]:
 
 
 def select_system_variables(variables: Mapping[str, str]) -> dict[str, str]:
-    """Return the environment variables that every process inherits, such as `PATH` and `HOME`."""
     return {
         key: value
         for key, value in variables.items()

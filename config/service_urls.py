@@ -110,6 +110,5 @@ def parse_public_url(url: str) -> str:
 
 
 def get_host(url: str) -> str:
-    """Return a URL's host in the form used by ALLOWED_HOSTS."""
     host = urlsplit(url).hostname or ""
     return f"[{host}]" if ":" in host else host

@@ -29,7 +29,6 @@ class TenantScope:
     tenant_ids: frozenset[UUID] | None
 
     def covers(self, tenant_id: UUID) -> bool:
-        """Return whether the given tenant is in this `TenantScope`."""
         return self.tenant_ids is None or tenant_id in self.tenant_ids
 
     def narrow(self, rows: Rows, path: str = "tenant_id") -> Rows:
@@ -187,6 +186,5 @@ def create_groups(app_config: AppConfig, using: str, **_: Any) -> None:
 
 
 def can_approve(user: User, tenant_ids: Iterable[UUID]) -> bool:
-    """Return whether a user may approve replacements in all of the given tenants."""
     scope = find_tenant_scope(user)
     return all(map(scope.covers, tenant_ids)) and user.groups.filter(name=APPROVERS).exists()

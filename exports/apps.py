@@ -36,12 +36,9 @@ def apply_grants(*, using: str, **_: Any) -> None:
 
 
 class ExportsConfig(AppConfig):
-    """Application configuration for the exports app."""
-
     name = "exports"
 
     def ready(self) -> None:
-        """Connect the database signal receivers and arm the configured failpoints."""
         connection_created.connect(sessions.prepare_session, dispatch_uid="exports.database.sessions")
         connection_created.connect(rewinds.check_on_connect, dispatch_uid="exports.database.rewinds")
         failpoints.arm_from(get_settings().failpoints)

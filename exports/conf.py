@@ -17,7 +17,6 @@ from pydantic import Field, NonNegativeInt, PositiveFloat, PositiveInt
 MIN_RENEWALS_PER_LEASE = 3
 """The minimum number of renewal intervals per lease. A lease must survive two failed renewals in a row."""
 IMPORT_THREADS = 3
-"""The number of imports that one `imports` process runs at a time."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -140,7 +139,6 @@ class ExportSettings:
     """The address on which each process serves its metrics."""
 
     def find_conflicts(self) -> Iterator[str]:
-        """Yield an error message for each combination of settings that cannot work together."""
         if self.renew_seconds * MIN_RENEWALS_PER_LEASE > self.lease_seconds:
             yield "EXPORT_RENEW_SECONDS must be at most a third of EXPORT_LEASE_SECONDS, so that two renewals may fail."
         if self.stop_poll_seconds >= self.lease_seconds:
@@ -154,5 +152,4 @@ class ExportSettings:
 
 
 def get_settings() -> ExportSettings:
-    """Return the settings of the current process."""
     return settings.EXPORTS

@@ -50,7 +50,6 @@ from exports.queue.jobs import find_export_problem
 from exports.states import TERMINAL, HoldCause, Status
 
 MAX_STALLS: Final = 25
-"""The maximum number of items that one query reports."""
 MAX_RETENTION_AGE_SECONDS: Final = 25 * 3600.0
 """Retention runs once a day, and a run may take an hour."""
 
@@ -175,7 +174,6 @@ def find_outages(components: Sequence[ComponentStatus]) -> list[Outage]:
 
 
 def find_obstacle(work: Work, outages: Sequence[Outage]) -> Outage | None:
-    """Return the outage that best explains why `work` does not move, if any."""
     by_component = {outage.component: outage for outage in outages}
     return next((by_component[name] for name in ("broker", *work.needs) if name in by_component), None)
 

@@ -34,9 +34,6 @@ def claim_next(due: QuerySet[RowT], **changes: object) -> RowT | None:
         due: The rows that need work, in order of priority.
         **changes: The field values that mark a row as claimed. After the row is updated, it must no
             longer match `due`.
-
-    Returns:
-        The updated row, or None if no row is available.
     """
     with transaction.atomic():
         row = lock_next(due)
@@ -67,7 +64,6 @@ def get_retry_delay(failing_for: timedelta, minimum: timedelta, maximum: timedel
 
 
 def run_until_idle(process_next: Callable[[], bool], max_seconds: float) -> None:
-    """Call `process_next` until it returns False or `max_seconds` have passed."""
     deadline = time.monotonic() + max_seconds
     while time.monotonic() < deadline and process_next():
         pass

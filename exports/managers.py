@@ -32,8 +32,6 @@ Model = TypeVar("Model", bound=models.Model)
 
 
 class StatementManager(models.Manager[Model]):
-    """Base class for model managers that run the SQL statements registered in `exports.sql`."""
-
     def _execute(self, name: str, /, *, prepare: bool = True, **params: object) -> list[Row]:
         return execute(STATEMENTS[name].text, params, prepare=prepare, using=self.db)
 
@@ -62,8 +60,6 @@ _POLICY_ANNOTATIONS = {
 
 
 class ExportJobManager(StatementManager[Model]):
-    """The model manager that creates exports and changes their status."""
-
     def create_export(
         self,
         *,
@@ -224,14 +220,11 @@ class ExportJobManager(StatementManager[Model]):
         """Start a new attempt on a queued export.
 
         Args:
-            job_id: The export to claim.
             checked_version: The export's version at the time of the policy check. The claim succeeds only
                 if the version has not changed.
             attempt_id: The new attempt's ID, which is the fencing token for the attempt's later writes.
-            worker_id: The worker process that claims the export.
             contract_id: The contract version that applies to the whole attempt.
             lease_seconds: The duration of the initial lease.
-            destination_id: The export's destination.
             max_running: The destination's concurrency limit.
         """
         [(result,)] = self._execute(
@@ -277,19 +270,11 @@ class ExportJobManager(StatementManager[Model]):
         Once the upload is authorized, the export can no longer be stopped (invariant I4).
 
         Args:
-            job_id: The export.
-            attempt_id: The attempt that built the file.
             final_name: The file's name on the partner's server.
-            file_rows: The number of data rows.
-            file_bytes: The file's size.
-            file_sha256: The file's digest.
             parts: The number (`ExportedContacts.part`) of each bitmap segment in `members`.
             members: The concatenated bitmap segments. They record which contacts the file contains.
             counts: The file's `BuildCounts`, as JSON.
             revision: The revision of the contact store from which the file was built.
-
-        Returns:
-            `AUTHORIZED`, or the reason for the refusal.
         """
         [(result,)] = self._execute(
             "authorize_delivery",
@@ -377,8 +362,6 @@ class ExportJobManager(StatementManager[Model]):
         have gone longest without a wake-up message come first.
 
         Args:
-            destination_id: The ID of the partner.
-            batch: The maximum number of exports.
             woken_before: Skip exports that got a wake-up message at or after this time. Pass "infinity" to
                 disable this filter.
             job_id: If given, create a message only for this export.
@@ -438,8 +421,6 @@ class AttemptEventManager(StatementManager[Model]):
 
 
 class CancellationRequestManager(StatementManager[Model]):
-    """The model manager that records cancellation requests."""
-
     def record(
         self,
         *,
@@ -478,8 +459,6 @@ class CancellationRequestManager(StatementManager[Model]):
 
 
 class HoldManager(StatementManager[Model]):
-    """The model manager for holds. A hold pauses exports."""
-
     def open_hold(
         self,
         *,
@@ -518,8 +497,6 @@ class WakeUp(NamedTuple):
 
 
 class OutboxManager(StatementManager[Model]):
-    """Locks outbox messages and marks them as published. Used by the dispatcher."""
-
     def take(self, *, batch: int, after_tenant: UUID) -> list[WakeUp]:
         """Return up to `batch` unpublished outbox messages, and lock them until the transaction ends.
 
@@ -529,11 +506,9 @@ class OutboxManager(StatementManager[Model]):
         return [WakeUp(*row) for row in rows]
 
     def has_unpublished(self) -> bool:
-        """Return whether the outbox contains a message that has not been published to the broker."""
         [(exists,)] = execute("SELECT EXISTS (SELECT FROM outbox WHERE published_at IS NULL)", using=self.db)
         return bool(exists)
 
     def mark_published(self, *, message_ids: list[UUID]) -> list[UUID]:
-        """Mark wake-up messages as published to the broker, and return the IDs of the newly marked messages."""
         rows = self._execute("mark_published", prepare=False, message_ids=message_ids)
         return [message_id for (message_id,) in rows]

@@ -40,8 +40,6 @@ UserEvidence = PartnerStatement | AccessRevoked | Document
 
 
 class DecisionResult(Enum):
-    """The result of a user's request to reconcile or correct an export's outcome."""
-
     RECORDED = auto()
     NOT_FOUND = auto()
     """The export does not exist or belongs to another tenant."""
@@ -201,7 +199,6 @@ def count_evidence(job_id: UUID, attempt_id: UUID | None) -> int:
 
 
 def find_event(job: ExportJob, kind: EventKind) -> ExportAttemptEvent | None:
-    """Return the event of the given kind from the export's current attempt, or None."""
     events = ExportAttemptEvent.objects.filter(Q(attempt_id=job.attempt_id), job_id=job.id, kind=kind)
     return events.first()
 

@@ -10,8 +10,6 @@ from reconciliation.conf import ALIAS
 
 
 class ReconciliationConfig(AppConfig):
-    """The Django app for recovery and reconciliation."""
-
     name = "reconciliation"
 
     def ready(self) -> None:

@@ -66,9 +66,6 @@ class Proposal(TypedDict):
     """The proposed outcome for one export in a bulk reconciliation, stored as JSON.
 
     Attributes:
-        group: How the export was classified.
-        attempt_id: The export attempt that was examined.
-        evidence_count: The number of evidence records that the attempt had when it was examined.
         size: The file size that the partner reported in its list of received files.
         sha256: The file hash from the same list.
     """
@@ -88,7 +85,6 @@ def classify_exports(action: BulkAction, listed: Mapping[str, set[ListedFile]], 
     Args:
         action: An unconfirmed bulk action.
         listed: The partner's list of received files, keyed by file name.
-        reference: The source of the list, such as a ticket number.
     """
     items = list(action.items.order_by("id").values_list("id", "job_id"))
     for start in range(0, len(items), BATCH_SIZE):
@@ -127,10 +123,6 @@ def _propose(
 
 
 def _classify(case: Case, entries: set[ListedFile], statement: PartnerStatement | None) -> tuple[Group, str]:
-    """Return an export's `Group` in a bulk reconciliation, and the reason for choosing that group.
-
-    `entries` contains the entries in the partner's list that match the export's file name.
-    """
     if len(entries) > 1:
         return Group.UNCLEAR, "The partner's list names this file twice, with different sizes or content."
     if statement is None:

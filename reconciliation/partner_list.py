@@ -47,7 +47,6 @@ def read_partner_list(content: bytes, names: Collection[str]) -> dict[str, set[L
     """Parse a partner's list of received files.
 
     Args:
-        content: The uploaded or pasted list.
         names: The file names to look for. Entries with other names are ignored.
 
     Returns:

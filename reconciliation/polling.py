@@ -37,7 +37,6 @@ IDLE_POLL_INTERVAL: Final = timedelta(days=1)
 NEXT_RETRY: Final = Coalesce("retry_at", F("created_at") + timedelta(seconds=10))
 """When the server of an `Unreachable` hold is polled next."""
 MAX_DUE_DESTINATIONS: Final = 100
-"""The maximum number of partners that are polled in one cycle."""
 
 
 def poll_due_destinations() -> dict[str, int]:

@@ -50,7 +50,6 @@ def check_remote_files(jobs: list[ExportJob], observed_by: str) -> None:
 
     Args:
         jobs: Exports whose delivery was authorized.
-        observed_by: The actor to record with the evidence.
     """
     by_destination: dict[UUID, list[ExportJob]] = {}
     for job in jobs:

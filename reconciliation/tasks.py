@@ -16,7 +16,6 @@ Discarding the task is harmless. The poll remains due, so a later task polls the
 
 
 def start_polls() -> None:
-    """Queue a polling task for each destination that is due."""
     for destination_id in polling.start_poll_cycle():
         poll_destination.apply_async(
             (str(destination_id),), queue="acknowledgments", expires=POLL_EXPIRY_SECONDS, retry=False
@@ -25,7 +24,6 @@ def start_polls() -> None:
 
 @shared_task(name="reconciliation.poll_destination", ignore_result=True)
 def poll_destination(destination_id: str) -> None:
-    """Poll one partner's server and do any pending work, such as collecting acknowledgments."""
     # The worker has many threads. None keeps a database connection while it is idle, or while a server is silent.
     before_remote_wait.set(_disconnect_once)
     try:

@@ -36,14 +36,11 @@ def find_valkey_server() -> Path:
 
 
 class Broker:
-    """A Valkey server that stores its data in DIR/broker."""
-
     def __init__(self, directory: StackDirectory) -> None:
         self._directory = directory
         self.port = 0
 
     def start(self) -> None:
-        """Start the server and wait until it accepts connections."""
         root = self._directory.path / "broker"
         root.mkdir(mode=0o700, exist_ok=True)
         password = self._directory.get_password("broker")
@@ -56,5 +53,4 @@ class Broker:
         )
 
     def url(self) -> str:
-        """Return the broker URL, including the password."""
         return f"redis://:{self._directory.get_password('broker')}@{LOOPBACK}:{self.port}/0"

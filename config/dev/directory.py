@@ -31,7 +31,6 @@ _MAX_START_ATTEMPTS = 3
 
 
 def is_listening(port: int) -> bool:
-    """Return whether a server accepts connections on a loopback port."""
     with socket.socket() as client:
         client.settimeout(1)
         return client.connect_ex((LOOPBACK, port)) == 0
@@ -54,7 +53,6 @@ def is_ready(host: str, port: int) -> bool:
 
 
 def find_free_port() -> int:
-    """Return an unused port that is not in `STANDARD_PORTS`."""
     while True:
         with socket.create_server((LOOPBACK, 0)) as server:
             port: int = server.getsockname()[1]
@@ -126,10 +124,8 @@ class StackDirectory:
         the port, or if the sessions of a crashed PostgreSQL server have not yet exited.
 
         Args:
-            name: The name of the process and of its log file.
             command: A function that takes a port and returns the command line.
             ready: Text that the server prints once it accepts connections.
-            **options: Passed to `Processes.start()`.
 
         Raises:
             DevstackError: Every attempt failed.
@@ -175,7 +171,6 @@ class StackDirectory:
         return process
 
     def close(self) -> None:
-        """Stop every process and unlock the directory."""
         self.processes.stop_all()
         self._lock.close()
 

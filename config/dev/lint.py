@@ -20,7 +20,6 @@ CHECKS = (
 
 
 def run_check(check: tuple[str, ...]) -> bool:
-    """Run one static check, print its result, and return whether it passed."""
     started_at = time.monotonic()
     environment = os.environ | make_environment("config.settings.base", ALLOWED_HOSTS="exports.example")
     done = subprocess.run(

@@ -13,8 +13,6 @@ from config.dev.processes import write_private
 
 @dataclass(frozen=True)
 class PartnerAccount:
-    """The address and credentials of an account on the embedded SFTP server."""
-
     host: str
     port: int
     host_key: str
@@ -37,7 +35,6 @@ class PartnerServer:
         self.port = 0
 
     def start(self) -> None:
-        """Start the server and wait until it accepts connections."""
         for path in (self._server_files, self._directory.path / "partner"):
             path.mkdir(mode=0o700, exist_ok=True)
         self._get_key("host_key")
@@ -77,5 +74,4 @@ class PartnerServer:
 
 
 def _format_public_key(key: asyncssh.SSHKey) -> str:
-    """Return the public key in known_hosts format: the key type and the base64 data."""
     return " ".join(key.export_public_key().decode().split()[:2])

@@ -24,8 +24,6 @@ from config.dev.directory import LOOPBACK
 
 @unique
 class FileOperation(StrEnum):
-    """An operation that creates, changes or removes a file."""
-
     CREATED = "created"
     OPENED = "opened"
     """The file was opened for writing without the exclusive flag."""
@@ -68,7 +66,6 @@ class JournalingSFTPServer(asyncssh.SFTPServer):
         self._written: dict[object, str] = {}
 
     def open(self, path: bytes, pflags: int, attrs: asyncssh.SFTPAttrs) -> object:
-        """Open a file."""
         opened = super().open(path, pflags, attrs)
         name = self._map(path)
         if pflags & asyncssh.FXF_WRITE:
@@ -78,31 +75,25 @@ class JournalingSFTPServer(asyncssh.SFTPServer):
         return opened
 
     def close(self, file_obj: object) -> _Completion:
-        """Close a file."""
         if name := self._written.pop(file_obj, None):
             self._open_for_writing[name] -= 1
         return super().close(file_obj)
 
     def exit(self) -> None:
-        """End the SFTP session and stop tracking its open files."""
         self._open_for_writing.subtract(self._written.values())
         self._written.clear()
         super().exit()
 
     def link(self, oldpath: bytes, newpath: bytes) -> _Completion:
-        """Create a hard link."""
         return self._apply_and_record(FileOperation.LINKED, oldpath, newpath, super().link)
 
     def rename(self, oldpath: bytes, newpath: bytes) -> _Completion:
-        """Rename a file."""
         return self._apply_and_record(FileOperation.RENAMED, oldpath, newpath, super().rename)
 
     def posix_rename(self, oldpath: bytes, newpath: bytes) -> _Completion:
-        """Rename a file, replacing the target if it exists."""
         return self._apply_and_record(FileOperation.REPLACED, oldpath, newpath, super().posix_rename)
 
     def remove(self, path: bytes) -> _Completion:
-        """Remove a file."""
         result = super().remove(path)
         self._record(Event(FileOperation.REMOVED, self._map(path)))
         return result
@@ -170,10 +161,6 @@ class _AuthenticatingServer(asyncssh.SSHServer):
 
 
 async def serve(directory: Path, port: int) -> None:
-    """Run the development SFTP server until SIGTERM or SIGINT.
-
-    The server's accounts and files are stored in `directory`.
-    """
     stop_requested = asyncio.Event()
     for number in (signal.SIGTERM, signal.SIGINT):
         asyncio.get_running_loop().add_signal_handler(number, stop_requested.set)

@@ -90,8 +90,6 @@ def write_private(file: Path, text: str) -> None:
 
 @dataclass(frozen=True)
 class Process:
-    """A child process and its log file."""
-
     popen: subprocess.Popen[bytes]
     log: Path
 
@@ -102,7 +100,6 @@ class Process:
         return self.log.read_text(errors="replace")
 
     def read_last_lines(self) -> str:
-        """Return the path of the log file and its last few lines, for use in an error message."""
         return "\n".join([f"(from {self.log})", *self.read_output().splitlines()[-_MAX_SHOWN_LINES:]])
 
 
@@ -158,11 +155,6 @@ class Processes:
         return process.read_output()
 
     def stop(self, names: Iterable[str], grace_seconds: float | None = None) -> None:
-        """Stop the processes listed in `names`.
-
-        First, send each process the stop signal that is configured for it. Then wait until all the processes
-        exit or the grace period ends. Finally, kill their process groups.
-        """
         names = list(names)
         running = {name: found for name in names if (found := self._find(name))}
         for pid, stop_signal in running.values():

@@ -58,11 +58,9 @@ class Stack:
             raise
 
     def stop(self) -> None:
-        """Stop all of the stack's processes, and release the lock on its data directory."""
         self.directory.close()
 
     def remove(self) -> None:
-        """Stop all of the stack's processes, and delete its data directory."""
         self.directory.remove()
 
     def __enter__(self) -> Self:
@@ -93,13 +91,11 @@ class Stack:
         return self.processes.run(command[0], [sys.executable, "manage.py", *command], environment=environment)
 
     def provision(self, environment: Mapping[str, str]) -> None:
-        """Create any missing roles, tables and grants."""
         self.report("creating roles and tables")
         self.manage(environment, "provision_roles")
         self.manage(environment, "migrate", "--no-input", "--skip-checks")
 
     def prepare(self) -> dict[str, str]:
-        """Provision the database, write the `env` file, and return the environment variables."""
         environment = self.get_environment() | {"EXPORT_DRAIN_SECONDS": _DRAIN_SECONDS}
         account = self.partner.add_account("partner")
         for name in ("host", "port", "host_key", "username", "password", "directory"):

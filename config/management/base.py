@@ -10,12 +10,9 @@ from exports.errors import ExportError
 
 
 class DevCommand(BaseCommand):
-    """A long-running command that reports its progress line by line."""
-
     requires_system_checks = ()
 
     def report(self, line: str) -> None:
-        """Write a line of output immediately, even to a pipe."""
         self.stdout.write(line)
         self.stdout.flush()
 

@@ -134,9 +134,7 @@ def plan(
 
     Args:
         kind: A key of HANDLERS.
-        user: The user who may confirm the action.
         job_ids: The exports, in processing order.
-        requested_by: The actor recorded in each export's history.
         chosen_by: The filters that selected the exports, or None if the user selected them individually.
     """
     with transaction.atomic():

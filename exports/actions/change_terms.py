@@ -49,8 +49,6 @@ class TermsEdit:
 
 @dataclass(frozen=True, slots=True)
 class Changed:
-    """Returned when the export's destination was changed. `version` is the export's new version."""
-
     version: int
 
 

@@ -202,10 +202,6 @@ def find_refusal(job: ExportJob, *, overwrites: bool = False) -> str:
 
 
 def list_objections(original: ExportJob, answers: Answers) -> tuple[str, ...]:
-    """Return one message for each reason why a replacement could cause a duplicate delivery.
-
-    The reasons depend on the original export's status and on the answers in the replacement request.
-    """
     is_unreconciled = original.status == Status.OUTCOME_UNKNOWN
     statements = {
         "The first attempt may still deliver its file.": answers.original_may_still_upload.yes,
@@ -236,7 +232,6 @@ class _PlannedReplacement:
         return self._check_replay()
 
     def validate(self) -> ReplacementResult | None:
-        """Return the reason for rejecting the replacement request, or None if the request is valid."""
         if reason := find_refusal(self.original, overwrites=self.request.overwrite_agreement_ref is not None):
             return ReplacementRefused(reason)
         answers = self.request.answers
@@ -252,7 +247,6 @@ class _PlannedReplacement:
         return None if ref is None or agreements.exists() else AgreementNotFound()
 
     def write(self) -> ReplacementResult:
-        """Insert the replacement export into the database."""
         try:
             failpoint("replace.before")
             written = ExportJob.objects.create_replacement(

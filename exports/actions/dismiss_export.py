@@ -32,6 +32,5 @@ def dismiss_export(job_id: UUID, *, recorded_by: str, reason: str, undo: bool = 
 
 
 def is_dismissed(job_id: UUID) -> bool:
-    """Return whether an export is currently dismissed from the "Needs attention" list."""
     latest = Dismissal.objects.filter(job_id=job_id).order_by("-id").first()
     return latest is not None and not latest.is_undone

@@ -79,8 +79,6 @@ def open_hold(pause: PauseRequest) -> HoldOpened | IdReused:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class EndHoldRequest:
-    """A request to end a hold."""
-
     hold_id: UUID
     ended_by: str
     reason: str
@@ -88,15 +86,11 @@ class EndHoldRequest:
 
 @dataclass(frozen=True, slots=True)
 class HoldEnded:
-    """Returned when `end_hold()` has ended the hold."""
-
     hold: Hold
 
 
 @dataclass(frozen=True, slots=True)
 class AlreadyEnded:
-    """Returned when another request has already ended the hold."""
-
     hold: Hold
 
 

@@ -82,8 +82,6 @@ class RequestIdReused:
 
 
 class BusyCause(StrEnum):
-    """The reason why a cancellation request returned `Busy` instead of a definite result."""
-
     REFUSED = "Refused"
     """The transaction was rolled back, so the cancellation request had no effect."""
     UNKNOWN = "Unknown"
@@ -148,7 +146,6 @@ def _process(request: CancellationInput) -> CancellationResult:
 
 
 def decide(status: Status, *, stop_requested: bool) -> CancellationOutcome:
-    """Return the outcome of cancelling an export that has the given status."""
     match status:
         case Status.QUEUED:
             return CancellationOutcome.CANCELED_WHILE_QUEUED

@@ -52,8 +52,6 @@ class UnconfirmedAccountError(ExportError):
 
 
 class Credential(StrEnum):
-    """A credential that an owner can reset."""
-
     PASSWORD = "password"  # noqa: S105 - a name, not a secret
     TWO_FACTOR = "two-factor"
     SINGLE_SIGN_ON = "single-sign-on"
@@ -82,20 +80,16 @@ class InvitationLink:
 
 @dataclass(frozen=True, slots=True)
 class Access:
-    """A user's roles and tenants. Every role applies in each of these tenants."""
-
     roles: Collection[Group]
     tenants: Collection[Tenant]
     is_owner: bool = False
 
     @classmethod
     def of_user(cls, user: User) -> Self:
-        """Return a user's current roles and tenants."""
         return cls(list(user.groups.all()), list(Tenant.objects.filter(memberships__user=user)), user.is_superuser)
 
     @classmethod
     def of_invitation(cls, invitation: Invitation) -> Self:
-        """Return the access that a user gets by accepting `invitation`."""
         return cls(list(invitation.roles.all()), list(invitation.tenants.all()), invitation.is_owner)
 
     def includes(self, other: Self) -> bool:
@@ -120,7 +114,6 @@ def get_grantable_roles(user: User) -> QuerySet[Group]:
 
 
 def may_grant(user: User, access: Access) -> bool:
-    """Return whether `user` may grant the roles and tenants in `access` to another user."""
     scope = find_tenant_scope(user)
     return (
         user.has_perm("exports.add_membership")
@@ -173,7 +166,6 @@ def complete_setup(token: str, user: User, tenant: Tenant) -> None:
 
 
 def audit_tenant(user: User, action: str, tenant: Tenant) -> None:
-    """Record a tenant's `is_active` and `allows_self_approval` settings in the audit log."""
     state = "Active" if tenant.is_active else "Inactive"
     detail = f"{state}. Self-approval is {'on' if tenant.allows_self_approval else 'off'}."
     AuditEntry.objects.record(actor_name(user), action, tenant, detail=detail, tenant_id=tenant.id)

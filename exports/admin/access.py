@@ -32,8 +32,6 @@ class TenantRequiredError(Exception):
 
 
 def per_request(function: Callable[[HttpRequest], Result]) -> Callable[[HttpRequest], Result]:
-    """Cache a function's result for the lifetime of the request."""
-
     @wraps(function)
     def cached(request: HttpRequest) -> Result:
         results: dict[object, Result] = vars(request).setdefault("console_cache", {})
@@ -70,7 +68,6 @@ def tenant_scope(request: HttpRequest) -> TenantScope:
 
 @per_request
 def available_tenants(request: HttpRequest) -> list[Tenant]:
-    """Return the tenants that the user can select in the sidebar, ordered by name."""
     return list(tenant_scope(request).narrow(Tenant.objects.order_by("name"), "id"))
 
 
@@ -130,7 +127,6 @@ def require_permission(request: HttpRequest, permission: str) -> None:
 
 
 def audit(request: HttpRequest, action: str, target: Model, detail: str = "", *, tenant_id: UUID | None = None) -> None:
-    """Record the user's action in the audit log; see `AuditEntryManager.record()`."""
     AuditEntry.objects.record(actor_name(request.user), action, target, detail, tenant_id=tenant_id)
 
 

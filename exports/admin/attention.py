@@ -154,13 +154,11 @@ def get_cached_item_count(request: HttpRequest) -> str | None:
 
 @require_safe
 def count_view(request: HttpRequest) -> HttpResponse:
-    """Respond with the item count for the "Needs attention" badge in the sidebar."""
     require_permission(request, "exports.view_exportjob")
     return HttpResponse(refresh_item_count(request), content_type="text/plain")
 
 
 def invalidate_item_count(request: HttpRequest) -> None:
-    """Invalidate the user's cached count of "Needs attention" items."""
     cache.delete(_get_cache_key(request))
 
 
@@ -206,14 +204,11 @@ def list_items(request: HttpRequest, max_exports: int) -> list[AttentionItem]:
 
 
 class AttentionView(ConsoleView):
-    """Lists the items that need attention, each with an action button."""
-
     permission_required = "exports.view_exportjob"
     template_name = "admin/exports/attention.html"
     title = "Needs attention"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the "Needs attention" items to the context."""
         return super().get_context_data(
             items=list_items(self.request, MAX_LISTED_EXPORTS),
             attention_count=refresh_item_count(self.request),

@@ -82,7 +82,6 @@ class ConditionForm(RowForm):
         return row | {"values": [value.strip() for value in values if value.strip()]}
 
     def check_record(self, record: Condition) -> None:
-        """Check that the condition's operator and values suit the type of its contact field."""
         compose_entry(record, self.contact_fields)
 
 
@@ -166,7 +165,6 @@ ContractConditionFormSet = make_formset(ContractConditionForm, MAX_CONDITIONS, G
 
 
 def make_rule_inputs(fields: Fields, stored: Row | None) -> dict[str, forms.Field]:
-    """Return the inputs for a `OneRowPer`. Render them with components/one_row_per.html."""
     rule = {"field": "", "prefer": ""} | (stored or {})
     keys = {"": "Contact", POSTAL_ADDRESS: "Postal address"}
     keys |= {key: each.label for key, each in fields.items() if key != EXTERNAL_ID and not TYPES[each.type].is_category}
@@ -182,6 +180,5 @@ def make_rule_inputs(fields: Fields, stored: Row | None) -> dict[str, forms.Fiel
 
 
 def read_rule(form: forms.Form) -> Row | None:
-    """Return the rule in a validated form's inputs, as JSON."""
     key = form.cleaned_data.get("merge_by")
     return {"field": key, "prefer": form.cleaned_data.get("prefer", "")} if key else None

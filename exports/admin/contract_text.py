@@ -90,17 +90,14 @@ _STEP_REASONS: Final = {
 
 
 def get_label(name: str) -> str:
-    """Return the label of a contract term."""
     return get_term(name).title or name.replace("_", " ").capitalize()
 
 
 def get_field_label(key: str, fields: Fields) -> str:
-    """Return the label of a contact field, or its key if the tenant has no such field."""
     return fields[key].label if key in fields else key
 
 
 def describe_choice(choice: StrEnum) -> str:
-    """Return the label of an enum member."""
     return _CHOICE_LABELS.get(choice) or getattr(choice, "label", "") or choice.name.replace("_", " ").capitalize()
 
 
@@ -163,7 +160,6 @@ def describe_explanation(explanation: Explanation, contact: Contact) -> str:
 
 
 def describe_format(column: Column) -> str:
-    """Return the label of a column's format, followed by `column.value` in quotes if there is a value."""
     label = FORMAT_LABELS[column.format]
     return f"{label} “{column.value}”" if column.value else label
 

@@ -38,7 +38,6 @@ class ChoiceFilter(SimpleListFilter):
             self.lookup_choices.append((value, value))
 
     def queryset(self, _request: HttpRequest, queryset: Rows) -> Rows:
-        """Filter the queryset by the selected value, if any."""
         value = (self.value() or "").strip()
         return self.filter_by(queryset, value) if value else queryset
 
@@ -48,28 +47,21 @@ class ChoiceFilter(SimpleListFilter):
 
 
 class KindFilter(ChoiceFilter):
-    """Filters the events of export attempts by kind."""
-
     title = "kind"
     parameter_name = "kind"
 
     def lookups(self, _request: HttpRequest, _model_admin: object) -> Choices:
-        """Return all event kinds."""
         return [(kind.value, kind.value) for kind in EventKind]
 
 
 class OpenHoldFilter(ChoiceFilter):
-    """Filters holds by whether they are active."""
-
     title = "state"
     parameter_name = "state"
 
     def lookups(self, _request: HttpRequest, _model_admin: object) -> Choices:
-        """Return the filter's choices: "Active" and "Ended"."""
         return [("open", "Active"), ("ended", "Ended")]
 
     def filter_by(self, rows: Rows, value: str) -> Rows:
-        """Filter the holds by whether they are active or have ended."""
         if value not in {"open", "ended"}:
             return rows.none()
         return rows.filter(ended_at__isnull=value == "open")

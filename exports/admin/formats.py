@@ -65,7 +65,6 @@ def render_component(name: str, **context: object) -> SafeString:
 
 
 def render_active_badge(*, is_active: bool) -> SafeString:
-    """Return a badge that reads "Active" or "Inactive"."""
     label, tone = ("Active", "green") if is_active else ("Inactive", "grey")
     return render_component("badge", label=label, tone=tone)
 

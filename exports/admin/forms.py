@@ -23,7 +23,6 @@ MAX_CHOICES = 500
 """The maximum number of partners shown in a select box."""
 CONFIRMED = "confirmed"
 CHANGE = "change"
-"""The `name` attribute of the button that leads from a confirmation page back to the form."""
 DEFAULT_REQUIRED_MESSAGE = forms.Field().error_messages["required"]
 INCOMPLETE_FORM = "This page is incomplete. Nothing was changed. Reload it and try again."
 
@@ -31,8 +30,6 @@ FieldT = TypeVar("FieldT", bound=forms.Field)
 
 
 class FormStep(Enum):
-    """The steps of a form that has a confirmation page."""
-
     FILL_IN = auto()
     REVIEW = auto()
     EXECUTE = auto()
@@ -63,8 +60,6 @@ class ActionForm(forms.Form):
 
 
 class _LimitedChoiceIterator(ModelChoiceIterator):  # type: ignore[type-arg] # generic to the type checker only
-    """Iterates over the first `MAX_CHOICES` objects."""
-
     def __init__(self, field: Any) -> None:
         super().__init__(field)
         self.queryset = field.queryset[:MAX_CHOICES]
@@ -85,7 +80,6 @@ class DestinationField(forms.ModelChoiceField):  # type: ignore[type-arg] # gene
 
 
 def hide_only_tenant(field: Any) -> None:
-    """Choose the tenant and hide a model choice field, if it offers only one."""
     if len(tenants := list(field.queryset)) == 1:
         is_multiple = isinstance(field, forms.ModelMultipleChoiceField)
         field.widget = forms.MultipleHiddenInput() if is_multiple else forms.HiddenInput()
@@ -93,7 +87,6 @@ def hide_only_tenant(field: Any) -> None:
 
 
 def posted_data(request: HttpRequest) -> QueryDict | None:
-    """Return `request.POST` for a POST request, or None otherwise, for use as a form's `data` argument."""
     return request.POST if request.method == "POST" else None
 
 
@@ -107,7 +100,6 @@ def current_step(request: HttpRequest, form: ActionForm) -> FormStep:
 def long_text(
     label: str, *, required: bool = True, help_text: str = "", rows: int = 3, **kwargs: Any
 ) -> forms.CharField:
-    """Return a multi-line text field."""
     widget = forms.Textarea({"rows": rows, "cols": 60})
     return forms.CharField(
         label=label, required=required, help_text=help_text, max_length=MAX_REASON_LENGTH, widget=widget, **kwargs
@@ -115,7 +107,6 @@ def long_text(
 
 
 def short_text(label: str, *, required: bool = True, help_text: str = "", **kwargs: Any) -> forms.CharField:
-    """Return a single-line text field."""
     widget = forms.TextInput({"size": 50, "autocomplete": "off"})
     return forms.CharField(
         label=label, required=required, help_text=help_text, max_length=MAX_LINE_LENGTH, widget=widget, **kwargs
@@ -139,7 +130,6 @@ def radio_choice(
     help_text: str = "",
     **kwargs: Any,
 ) -> forms.ChoiceField:
-    """Return a radio button field without a preselected choice."""
     return forms.ChoiceField(label=label, choices=choices, help_text=help_text, widget=forms.RadioSelect(), **kwargs)
 
 
@@ -158,7 +148,6 @@ def _check_past(at: datetime) -> None:
 
 
 def hidden_uuid() -> forms.UUIDField:
-    """Return a hidden field for a form's idempotency key."""
     return forms.UUIDField(
         widget=forms.HiddenInput(),
         validators=[validate_request_id],
@@ -181,14 +170,12 @@ class DateRangeForm(forms.Form):
     end = forms.DateField(label="To", required=False, widget=forms.DateInput({"type": "date"}))
 
     def clean_end(self) -> date | None:
-        """Reject a range that ends before it starts."""
         end: date | None = self.cleaned_data["end"]
         if end and end < (self.cleaned_data.get("start") or end):
             raise forms.ValidationError("The end date is before the start date.")
         return end
 
     def get_range(self, column: str) -> Q:
-        """Return a filter condition that restricts a timestamp column to the chosen date range."""
         condition = Q()
         zone = timezone.get_current_timezone()
         if start := self.cleaned_data["start"]:

@@ -20,9 +20,7 @@ from exports.models import AuditEntry
 from exports.queries.keyset import InvalidCursorError, Keyset, ModelT, Page
 
 CURSOR_VAR = "at"
-"""The query parameter that holds the pagination cursor."""
 MAX_SHOWN_CHANGES = 10
-"""The maximum number of audit log entries shown on a record's page."""
 PAGE_SIZE = 50
 
 
@@ -43,8 +41,6 @@ def _omit_only_tenant(request: HttpRequest, columns: Iterable[Any]) -> list[Any]
 
 
 class KeysetChangeList(CursorChangeList):
-    """A change list that uses keyset pagination and never counts rows."""
-
     cursor_parameter = CURSOR_VAR
     model_admin: "ConsoleAdmin"
     page: Page[Model]
@@ -70,10 +66,7 @@ class ConsoleAdmin(RecordAdmin):
     """A read-only change list and detail page, restricted to the user's tenants.
 
     Attributes:
-        keyset: The order of the list.
         tenant_path: The lookup from a row to its tenant's ID.
-        list_title: The heading of the list, if it differs from the model's plural name.
-        empty_text: The message for an empty list.
     """
 
     keyset: ClassVar[Keyset]
@@ -88,11 +81,9 @@ class ConsoleAdmin(RecordAdmin):
     sortable_by = ()
 
     def get_changelist(self, request: HttpRequest, **kwargs: Any) -> type[KeysetChangeList]:  # noqa: ARG002 - the framework's signature
-        """Use keyset pagination."""
         return KeysetChangeList
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
-        """Return the records of the user's tenants."""
         return self.narrow(super().get_queryset(request), tenant_scope(request))
 
     def get_list_display(self, request: HttpRequest) -> list[Any]:
@@ -102,20 +93,16 @@ class ConsoleAdmin(RecordAdmin):
         return _omit_only_tenant(request, super().get_fields(request, obj))
 
     def narrow(self, rows: QuerySet[Any], scope: TenantScope) -> QuerySet[Any]:
-        """Restrict rows to the tenants in `scope`."""
         return scope.narrow(rows, self.tenant_path)
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:  # noqa: ARG002 - used by subclasses
-        """Return the label and URL of each button at the top of the list page."""
         return []
 
     def links(self, request: HttpRequest, obj: Any) -> list[tuple[str, str]]:  # noqa: ARG002 - used by subclasses
-        """Return the label and URL of each button on a record's page."""
         return []
 
     @admin.display(description="history")
     def history(self, obj: Model) -> SafeString:
-        """Return the latest audit entries about a record."""
         return render_to_string(
             "components/history.html", {"entries": AuditEntry.objects.about(obj)[:MAX_SHOWN_CHANGES]}
         )
@@ -125,11 +112,9 @@ class ConsoleAdmin(RecordAdmin):
         raise Http404
 
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
-        """Show the list page with the buttons from `list_links()`."""
         return super().changelist_view(request, {**(extra_context or {}), "links": self.list_links(request)})
 
     def get_record_context(self, request: HttpRequest, obj: Any) -> dict[str, Any]:
-        """Use the record's name as the title, and add the buttons from `links()`."""
         context: dict[str, Any] = {
             "links": self.links(request, obj),
             "show_save_and_add_another": False,

@@ -23,7 +23,6 @@ class Entry:
 
     @cached_property
     def url(self) -> str:
-        """The URL path of the page that this sidebar entry links to."""
         return reverse(f"admin:{self.url_name}")
 
 
@@ -57,7 +56,6 @@ SECTIONS: Final[dict[str, list[Entry]]] = {
 
 
 def build_sidebar(request: HttpRequest) -> dict[str, Any]:
-    """Return the context of the sidebar template."""
     sections = [
         (heading, allowed)
         for heading, entries in SECTIONS.items()

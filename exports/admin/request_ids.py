@@ -22,8 +22,6 @@ def request_id_for(request: HttpRequest, action: str, subject: object) -> UUID:
     therefore count as one request. The key is derived from the session, so other users cannot guess it.
 
     Args:
-        request: The HTTP request for the action's page.
-        action: The name of the action.
         subject: The object that the action applies to. Its string form is part of the key.
     """
     key = ":".join((str(request.session.session_key), action, str(subject), str(_request_number(request))))

@@ -32,14 +32,12 @@ class TypedSelect(forms.Select):
         self.types = types
 
     def create_option(self, *args: Any, **kwargs: Any) -> dict[str, Any]:
-        """Add a `data-types` attribute that lists the contact field types to which the option applies."""
         option = super().create_option(*args, **kwargs)
         option["attrs"]["data-types"] = " ".join(self.types.get(option["value"], ()))
         return option
 
     @classmethod
     def for_options(cls, options_by_type: Mapping[str, Sequence[str]]) -> "TypedSelect":
-        """Build the widget from a dictionary that maps each contact field type to its allowed options."""
         types: dict[str, list[str]] = {}
         for field_type, options in options_by_type.items():
             for option in options:
@@ -68,13 +66,11 @@ class RowForm(forms.Form):
 
     @property
     def is_blank(self) -> bool:
-        """Whether the user left the row empty."""
         return not any(self[name].data for name in self.main_inputs)
 
     def add_field_picker(
         self, extra: Sequence[tuple[str, str]] = (), name: str = "field", label: str = "Field"
     ) -> None:
-        """Add a select input that offers the tenant's contact fields and then the `extra` choices."""
         labels = {key: field.label for key, field in self.contact_fields.items()}
         choices = {"": "Choose a field"} | labels | dict(extra)
         # A field may be renamed while a draft uses it. Its row must fail validation, not turn blank and be skipped.
@@ -84,7 +80,6 @@ class RowForm(forms.Form):
         self.fields[name] = forms.ChoiceField(label=label, choices=choices, required=False, widget=widget)
 
     def from_row(self, row: Row) -> dict[str, Any]:
-        """Convert one row of JSON data to values for the form's inputs."""
         return row
 
     def to_row(self) -> Row:
@@ -102,7 +97,6 @@ class RowForm(forms.Form):
         return True
 
     def clean(self) -> None:
-        """Validate the row as a whole."""
         if self.is_blank or self.errors:
             return
         try:
@@ -160,6 +154,5 @@ class RowFormSet(forms.BaseFormSet):  # type: ignore[type-arg] # generic to the 
 
 
 def make_formset(form: type[RowForm], max_rows: int, base: type[RowFormSet] = RowFormSet) -> type[RowFormSet]:
-    """Return a formset class for the given `RowForm` subclass."""
     formset = forms.formset_factory(form, base, extra=0, max_num=max_rows, validate_max=True)
     return cast("type[RowFormSet]", formset)

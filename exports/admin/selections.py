@@ -35,16 +35,10 @@ _SELECTION_INPUTS: Final = ("destination", "external_ids", "merge_by", "prefer",
 
 
 def name_value_input(header: str) -> str:
-    """Return the name of the input for a per-export column."""
     return f"value-{quote(header, safe='')}"
 
 
 def describe_selection(selection: Selection) -> list[str]:
-    """Describe a contact selection as lines of text.
-
-    There is one line for each condition. Where relevant, further lines count the contacts listed by ID,
-    the unknown IDs, and the entries that erasure requests have removed.
-    """
     fields = get_fields(selection.tenant_id)
     try:
         lines = [describe_condition(condition, fields) for condition in get_conditions(selection)]
@@ -150,7 +144,6 @@ class SelectionForm(ActionForm):
 
     @property
     def contract_terms(self) -> list[str]:
-        """The contract's conditions and rule, as text."""
         if self.contract is None:
             return []
         lines = [describe_condition(each, self.contact_fields) for each in self.contract.filters] or ["All contacts"]
@@ -169,12 +162,10 @@ class SelectionForm(ActionForm):
 
     @property
     def unknown_ids_message(self) -> str:
-        """An error message that lists the first few unknown contact IDs."""
         shown = ", ".join(self.unknown_ids[:MAX_SHOWN_IDS]) + (", …" if len(self.unknown_ids) > MAX_SHOWN_IDS else "")
         return f"Unknown IDs ({len(self.unknown_ids):,}): {shown}"
 
     def clean(self) -> None:
-        """Build a selection from the entered conditions and contact IDs, and validate it against the contract."""
         super().clean()
         if self.partner is None or self.errors.keys() & _SELECTION_INPUTS:
             return
@@ -213,27 +204,18 @@ class SelectionForm(ActionForm):
 
 
 class SelectionFormView(ConsoleFormView):
-    """A page with a SelectionForm.
-
-    A POST request that includes the `edit` parameter adds or removes a filter condition.
-    """
-
     def get_partners(self) -> QuerySet[Destination]:
-        """Return the partners that the user may export to."""
         enabled = Destination.objects.filter(is_enabled=True, tenant__is_active=True).select_related("tenant")
         return tenant_scope(self.request).narrow(enabled).order_by("name", "id")
 
     def get_previous_selection(self) -> Selection | None:
-        """Return the contact selection with which to prefill the form, if any."""
         return None
 
     def get_initial(self) -> dict[str, Any]:
-        """Preselect the partner named in the query string. If only one partner is available, preselect that partner."""
         ids = list(self.get_partners().values_list("id", flat=True)[:2])
         return {"destination": self.request.GET.get("destination", ids[0] if len(ids) == 1 else None)}
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Add the available partners and any previous contact selection to the form's arguments."""
         return super().get_form_kwargs() | {
             "partners": self.get_partners(),
             "previous": self.get_previous_selection(),

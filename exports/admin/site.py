@@ -103,12 +103,10 @@ class ConsoleSite(AdminSite):
             self.register(model, model_admin)
 
     def register(self, model_or_iterable: type[Model] | Iterable[type[Model]], *args: Any, **kwargs: Any) -> None:
-        """Register models with the admin site, skipping any model from an app in `HIDDEN_APPS`."""
         models = [model_or_iterable] if isinstance(model_or_iterable, type) else list(model_or_iterable)
         super().register([each for each in models if each._meta.app_label not in HIDDEN_APPS], *args, **kwargs)  # noqa: SLF001 - documented by Django
 
     def each_context(self, request: HttpRequest) -> dict[str, Any]:
-        """Add the sidebar to the context. If a hold is stopping all exports, also add a banner."""
         context = {**super().each_context(request), "time_zone": timezone.get_current_timezone_name()}
         if not self.has_permission(request):
             return context
@@ -130,7 +128,6 @@ class ConsoleSite(AdminSite):
         return []
 
     def get_urls(self) -> list[URLPattern | URLResolver]:
-        """Add the pages that have no ModelAdmin."""
         return [
             path("", self.admin_view(self._show_overview), name="index"),
             path("login/", self._redirect_to_sign_in, name="login"),
@@ -168,7 +165,6 @@ class ConsoleSite(AdminSite):
         return bool(super().has_permission(request)) and has_second_factor(request.user)
 
     def admin_view(self, view: Any, cacheable: bool = False) -> Any:  # noqa: FBT001, FBT002 - the framework's signature
-        """Wrap a view to authenticate the user, reject null characters in the query and use the browser's time zone."""
         protected_view = super().admin_view(view, cacheable)
 
         @wraps(protected_view)
@@ -191,7 +187,6 @@ class ConsoleSite(AdminSite):
         return TemplateResponse(request, "admin/index.html", context)
 
     def _redirect_to_sign_in(self, request: HttpRequest) -> HttpResponse:
-        """Redirect to the sign-in page, or to two-factor setup if the user has no second factor."""
         next_url = request.GET.get(REDIRECT_FIELD_NAME) or reverse(f"{self.name}:index")
         if not request.user.is_authenticated:
             return redirect_to_login(next_url, reverse("account_login"))

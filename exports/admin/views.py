@@ -45,11 +45,6 @@ class AttentionItem:
     """One row of the "Needs attention" list.
 
     Attributes:
-        tone: The style of the row's badge.
-        label: The text of the badge.
-        subject: The name of the affected partner or object.
-        summary: A one-line explanation of why the subject needs attention.
-        action: The text of the row's button.
         url: The page that the button opens. The user must be allowed to open this page.
     """
 
@@ -87,13 +82,10 @@ def render_page(
 def render_notice(
     request: HttpRequest, title: str, breadcrumbs: Breadcrumbs, notice: Notice, *, status: int
 ) -> TemplateResponse:
-    """Render a page that shows only a notice."""
     return render_page(request, "admin/exports/notice.html", title, breadcrumbs, status=status, notice=notice)
 
 
 class ConsoleMixin(PermissionRequiredMixin, ContextMixin):
-    """A view mixin that checks `permission_required` and adds the sidebar, title and breadcrumbs to the context."""
-
     request: HttpRequest
     title: str = ""
 
@@ -108,15 +100,12 @@ class ConsoleMixin(PermissionRequiredMixin, ContextMixin):
         return f"{title} {preposition} {tenant}" if has_many_tenants(self.request) else title
 
     def get_title(self) -> str:
-        """Return the page heading."""
         return self.title
 
     def get_breadcrumbs(self) -> Breadcrumbs:
-        """Return the label and URL of each parent page, outermost first."""
         return []
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the sidebar, title and breadcrumbs to the context."""
         shell = _get_shell_context(self.request, self.get_title(), self.get_breadcrumbs())
         return shell | super().get_context_data(**kwargs)
 
@@ -136,15 +125,12 @@ class ConsoleFormView(ConsoleMixin, FormView):  # type: ignore[type-arg] # gener
     is_dangerous = False
 
     def get_cancel_url(self) -> str:
-        """Return the URL of the Back button. The default is the URL of the parent page."""
         parents = self.get_breadcrumbs()
         return parents[-1][1] if parents else reverse("admin:index")
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the form's buttons to the context."""
         buttons = {"button": self.submit_label, "is_dangerous": self.is_dangerous, "back": self.get_cancel_url()}
         return buttons | super().get_context_data(**kwargs)
 
     def form_invalid(self, form: BaseForm) -> HttpResponse:
-        """Show the form and its errors in an HTTP 400 response."""
         return self.render_to_response(self.get_context_data(form=form), status=400)

@@ -168,7 +168,6 @@ class ClientViewSet(GenericViewSet[Any]):
 
     @cached_property
     def client(self) -> Client:
-        """The authenticated API client."""
         return cast("ClientToken", self.request.auth).client
 
     @cached_property
@@ -184,7 +183,6 @@ class ClientViewSet(GenericViewSet[Any]):
 
     @cached_property
     def scope(self) -> TenantScope:
-        """The tenants that the client may access."""
         token: Any = self.request.auth
         return TenantScope(frozenset(token.tenant_ids) - {None})
 

@@ -34,7 +34,6 @@ class CountryQuery(TenantQuery):
     )
 
     def validate_default_country(self, text: str) -> str:
-        """Return the country's ISO code."""
         code = normalize_country(text)
         if code is None:
             raise serializers.ValidationError("Expected a country name or code, such as DE.")

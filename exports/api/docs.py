@@ -22,7 +22,6 @@ Json = dict[str, Any]
 @csrf_exempt  # The CSRF check would read the body of an anonymous POST request.
 @require_safe
 def docs_view(request: HttpRequest) -> HttpResponse:
-    """Render the API reference. Like the OpenAPI document, the page is public."""
     return render(request, "api_docs.html", _build_reference())
 
 

@@ -88,7 +88,6 @@ class ExportViewSet(ClientViewSet):
         return job
 
     def respond_with(self, job: ExportJob, *, is_new: bool, **extra: Any) -> Response:
-        """Return a response that contains the export. A new export gets status 201 and a Location header."""
         headers = {"Location": reverse("api:export", args=[job.id], request=self.request)} if is_new else {}
         return Response(represent([job])[0] | extra, status=201 if is_new else 200, headers=headers)
 
@@ -295,7 +294,6 @@ def respond_busy(retry_after: int = RETRY_AFTER_SECONDS, **fields: str) -> Respo
 
 
 def build_replacement_request(job: ExportJob, decided_by: str, body: dict[str, Any]) -> replacement.ReplacementRequest:
-    """Convert a validated request body to the request object for replacing an export."""
     return replacement.ReplacementRequest(
         tenant_id=job.tenant_id,
         replaced_job_id=job.id,
@@ -320,7 +318,6 @@ ReplacementFailure = (
 
 
 def respond_not_replaced(result: ReplacementFailure) -> Response:
-    """Return an error response that explains why a replacement export could not be created."""
     match result:
         case creation.IdReused():
             return error_response(409, "IdReused", ID_REUSED)

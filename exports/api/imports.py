@@ -75,7 +75,6 @@ class FileQuery(CountryQuery):
         return _find_encoding(name)
 
     def validate_columns(self, text: str) -> dict[str, str]:
-        """Parse the JSON object that maps column headers to contact fields."""
         try:
             columns = ImportSettings(columns=json.loads(text)).columns
         except (ValueError, RecursionError):

@@ -76,7 +76,6 @@ class PrivacyRequestViewSet(ClientViewSet):
     pagination_class = Pagination
 
     def handle_exception(self, exc: Exception) -> Response:
-        """Convert exceptions from privacy operations to API errors."""
         if isinstance(exc, ConfirmationRequiredError):
             matches = MatchSerializer(exc.matches, many=True).data
             return error_response(409, "ConfirmationRequired", str(exc), matches=matches)

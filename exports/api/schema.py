@@ -180,6 +180,5 @@ class SchemaView(SpectacularAPIView):
     permission_classes = (AllowAny,)
 
     def initial(self, request: Request, *args: Any, **kwargs: Any) -> None:
-        """Reject unknown query parameters."""
         super().initial(request, *args, **kwargs)
         validate_query(request, SchemaQuery)

@@ -134,7 +134,6 @@ class AnswerBody(StrictSerializer):
     source = serializers.CharField(max_length=MAX_LINE_LENGTH)  # type: ignore[assignment] # the metaclass removes declared fields
 
     def validate(self, attrs: dict[str, Any]) -> Answer:
-        """Convert the validated fields to an `Answer` object."""
         return Answer(**attrs)
 
 
@@ -151,7 +150,6 @@ class AnswersBody(StrictSerializer):
     why_nevertheless = serializers.CharField(required=False, allow_blank=True, max_length=MAX_REASON_LENGTH)
 
     def validate(self, attrs: dict[str, Any]) -> Answers:
-        """Convert the validated fields to an `Answers` object."""
         return Answers(**attrs)
 
 
@@ -397,7 +395,6 @@ class DigitsField(serializers.IntegerField):
     """
 
     def to_internal_value(self, data: float | str) -> int:
-        """Parse an integer, rejecting any character other than a digit."""
         if not re.fullmatch("[0-9]+", str(data)):
             self.fail("invalid")
         return int(super().to_internal_value(data))
@@ -446,7 +443,6 @@ class ErrorSerializer(serializers.Serializer[Any]):
 
 
 def represent(jobs: Iterable[ExportJob]) -> list[dict[str, Any]]:
-    """Serialize exports, loading their holds in bulk."""
     listed = list(jobs)
     attach_summaries(listed)
     return list(ExportSerializer(listed, many=True, context={"held": find_holds(listed)}).data)

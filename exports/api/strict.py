@@ -38,7 +38,6 @@ class IdField(serializers.UUIDField):
     """A serializer field that accepts a UUID only as a string. The base class would also accept an integer."""
 
     def to_internal_value(self, data: object) -> UUID:
-        """Return the UUID, or fail validation."""
         if not isinstance(data, str):
             self.fail("invalid", value=data)
         return super().to_internal_value(data)

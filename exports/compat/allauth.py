@@ -44,14 +44,10 @@ __all__ = [
 
 
 class LockoutAdapter(DefaultAccountAdapter):
-    """A base account adapter that lets subclasses choose the rate limit key for failed sign-ins."""
-
     def get_lockout_key(self, request: HttpRequest, username: str) -> str:
-        """Return the key that the rate limiter uses to count failed sign-ins."""
         raise NotImplementedError
 
     def on_sign_in_failed(self, request: HttpRequest) -> None:
-        """Handle a failed sign-in."""
         raise NotImplementedError
 
     def pre_authenticate(self, request: HttpRequest, **credentials: Any) -> None:
@@ -63,16 +59,13 @@ class LockoutAdapter(DefaultAccountAdapter):
         super().pre_authenticate(request, username=key)
 
     def authentication_failed(self, request: HttpRequest, **credentials: Any) -> None:  # noqa: ARG002 - the library's signature
-        """Call `on_sign_in_failed()`."""
         self.on_sign_in_failed(request)
 
 
 def is_mfa_enabled(user: AbstractBaseUser, types: Sequence[str]) -> bool:
-    """Return whether a user has an authenticator of one of the given types."""
     return bool(get_mfa_adapter().is_mfa_enabled(user, types))
 
 
 def end_sessions(user: User, *, except_key: str | None) -> None:
-    """End all of a user's sessions, except the one with the given session key."""
     for session in UserSession.objects.filter(user=user).exclude(session_key=except_key):
         session.end()

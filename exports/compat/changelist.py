@@ -33,7 +33,6 @@ class CursorChangeList(ChangeList):
         self.title = self.get_title() or capfirst(str(self.opts.verbose_name_plural))
 
     def get_title(self) -> str:
-        """Return the heading of the list, or an empty string to use the model's plural name."""
         raise NotImplementedError
 
     def load_page(self, request: HttpRequest, rows: QuerySet[Model]) -> list[Model]:
@@ -54,7 +53,6 @@ class CursorChangeList(ChangeList):
         return []
 
     def get_results(self, request: HttpRequest) -> None:
-        """Load one page, and set the attributes that the admin's templates read."""
         rows = self.load_page(request, self.queryset)
         self.result_list = rows
         # Equal counts keep the search form from showing a total, which is not computed.

@@ -16,6 +16,5 @@ from redis import Redis
 
 
 def get_redis_client(channel: Any) -> Redis:
-    """Return the Redis client that a kombu channel uses to send messages."""
     client: Redis = channel.client
     return client

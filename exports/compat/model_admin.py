@@ -28,7 +28,6 @@ class RecordAdmin(_ModelAdmin):
 
     @property
     def view_permission(self) -> str:
-        """The name of the model's "view" permission, in the form "app_label.view_modelname"."""
         return f"{self.opts.app_label}.view_{self.opts.model_name}"
 
     def get_record_context(self, request: HttpRequest, obj: Any) -> dict[str, Any]:
@@ -38,7 +37,6 @@ class RecordAdmin(_ModelAdmin):
     def render_change_form(
         self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
     ) -> HttpResponse:
-        """Render the change form with extra template context from `get_record_context()`."""
         context |= self.get_record_context(request, kwargs.get("obj"))
         return super().render_change_form(request, context, *args, **kwargs)
 

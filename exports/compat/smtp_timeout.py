@@ -22,8 +22,6 @@ TIMEOUT_SECONDS: Final = 15.0
 
 
 class _TimeoutMixin:
-    """A mixin that limits the total duration of an smtplib client's connection."""
-
     sock: socket.socket | None = None
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -33,7 +31,6 @@ class _TimeoutMixin:
         super().__init__(*args, **kwargs)
 
     def close(self) -> None:
-        """Cancel the timeout and close the connection."""
         self._timer.cancel()
         super().close()  # type: ignore[misc] # defined by the smtplib class
 
@@ -47,9 +44,6 @@ class _SMTPOverTLS(_TimeoutMixin, smtplib.SMTP_SSL):
 
 
 class TimeoutEmailBackend(EmailBackend):
-    """Django's SMTP backend with a total timeout for each connection."""
-
     @property
     def connection_class(self) -> type[smtplib.SMTP]:
-        """The smtplib class for the configured TLS mode."""
         return _SMTPOverTLS if self.use_ssl else _SMTP

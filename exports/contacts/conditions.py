@@ -103,7 +103,6 @@ def find_list_conditions(entries: Iterable[Entry]) -> list[Condition]:
 
 
 def is_group(entry: object) -> bool:
-    """Return whether an entry, parsed or as JSON, is a group."""
     return isinstance(entry, Group) or (isinstance(entry, Mapping) and "any_of" in entry)
 
 

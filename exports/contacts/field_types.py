@@ -106,7 +106,6 @@ TYPES: Final[dict[str, TypeDefinition]] = {
 
 
 def get_parser(field_type: str, options: ParseOptions) -> Parser:
-    """Return the function that normalizes non-blank values of a `FieldType`."""
     return TYPES[field_type].make_parser(options)
 
 

@@ -49,8 +49,6 @@ class Identifiers(NamedTuple):
 
 
 class Hasher:
-    """Hashes identifiers with one tenant's secret key."""
-
     def __init__(self, key: bytes) -> None:
         self._states = {kind: blake2b(key=key, person=kind.encode(), digest_size=8) for kind in IdentifierKind}
 
@@ -64,7 +62,6 @@ class Hasher:
         return self.hash(IdentifierKind.ID, external_id)
 
     def hash_emails(self, text: str) -> list[int]:
-        """Return the hash of every email address in `text`."""
         return [self.hash(IdentifierKind.EMAIL, address) for address in find_emails(text)]
 
     def hash_phones(self, text: str, country: str = "") -> list[int]:
@@ -159,7 +156,6 @@ def squeeze(text: str) -> str:
 
 
 def remove_invisible(text: str) -> str:
-    """Remove characters that have no width, such as U+200B, which copying from a web page often adds."""
     if text.isprintable():
         return text
     return "".join(each for each in text if each.isprintable() or each.isspace())

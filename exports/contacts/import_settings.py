@@ -18,8 +18,6 @@ NULL_MARKERS: Final = ("\\N", "NULL", "[NULL]", "<null>", "(null)", "null")
 
 
 class UnknownColumns(StrEnum):
-    """How an import treats columns that match no contact field."""
-
     IGNORE = "ignore"
     ADD = "add"
     REJECT = "reject"
@@ -73,7 +71,6 @@ class ImportSettings(BaseModel):
 
     @property
     def parse_options(self) -> ParseOptions:
-        """The options for parsing imported values. Defaults are used for any options that are not set."""
         return ParseOptions(**self.model_dump(include=set(PARSE_SETTINGS), exclude_none=True))
 
     def sort_columns(self, headers: Iterable[str]) -> list[str]:
@@ -88,11 +85,9 @@ class ImportSettings(BaseModel):
         )
 
     def replace(self, **changes: Any) -> Self:
-        """Return a validated copy with some settings changed."""
         return self.model_validate(self.model_dump() | changes)
 
     def as_json(self) -> dict[str, Any]:
-        """Return the import settings in the JSON form that is stored in the database."""
         return self.model_dump(mode="json", exclude_defaults=True)
 
 

@@ -62,7 +62,6 @@ class RowRepair:
         self._first_lines: dict[str, int] = {}
 
     def apply(self, batches: Iterable[Batch]) -> Iterator[Batch]:
-        """Yield the usable rows. A batch can be empty."""
         result = Batch([], [])
         last_line, last_widths = 0, [self._width]
         for batch in filter(itemgetter(0), batches):
@@ -83,7 +82,6 @@ class RowRepair:
         yield result
 
     def list_notes(self) -> list[str]:
-        """Describe the repairs that were made."""
         return [
             f"{text}: {count:,}, first on line {self._first_lines[text]}."
             for text, count in self._counts.items()

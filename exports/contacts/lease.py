@@ -24,7 +24,6 @@ class ImportStoppedError(ExportError):
 
 
 def lease_expiry() -> Expression:
-    """Return the expiry time of a lease that starts at the database's current time."""
     return ClockTimestamp() + timedelta(seconds=get_settings().lease_seconds)
 
 

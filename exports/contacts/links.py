@@ -139,7 +139,6 @@ class StoredDirectory(Directory):
             pending = [each for each in pending if each.advance(self, is_new)]
 
     def load(self, lookups: Iterable[Lookup], ids: Iterable[int] = (), numbers: Iterable[int] = ()) -> None:
-        """Add the contacts that hold the given values, have the given ID hashes, or have the given numbers."""
         wanted = set(numbers)
         if missing := list(set(lookups) - self.holders.keys()):
             hashes, entered = map(list, zip(*missing, strict=True))

@@ -66,8 +66,6 @@ def wait_for_lock(
 
     Args:
         lock: One of this module's locking functions.
-        tenant_id: The tenant to lock.
-        seconds: How long to keep retrying.
         on_retry: Called after each lock timeout. It can raise to stop waiting.
 
     Raises:
@@ -86,7 +84,6 @@ def wait_for_lock(
 
 
 def is_lock_timeout(error: Exception) -> bool:
-    """Return whether an exception reports that PostgreSQL's `lock_timeout` expired."""
     return isinstance(error, OperationalError) and isinstance(error.__cause__, LockNotAvailable)
 
 

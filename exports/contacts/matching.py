@@ -119,7 +119,6 @@ class Person:
         return {value for identifiers in self.sources.values() for each, value in identifiers if each is kind}
 
     def list_lookups(self) -> Iterator[Lookup]:
-        """Yield what must be in `Directory.holders` before the rules are applied."""
         for kind in SHAREABLE:
             for value in self.get_hashes(kind):
                 yield Lookup(value, (kind, value) in self.sources[ENTERED])

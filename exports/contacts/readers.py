@@ -104,7 +104,6 @@ class Batch(NamedTuple):
 
 
 def batched(rows: Iterable[Row]) -> Generator[Batch, None, None]:
-    """Group rows into non-empty batches of limited size."""
     batch = Batch([], [])
     length = 0
     for line, cells in rows:

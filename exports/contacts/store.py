@@ -85,8 +85,6 @@ RETURNING id_hash, email_hashes, phone_hashes, postal_hash, name_hash
 
 
 class Outcome(StrEnum):
-    """The effect of saving one contact."""
-
     ADDED = "added"
     CHANGED = "changed"
     UNCHANGED = "unchanged"
@@ -193,7 +191,6 @@ class ContactWriter:
         return self.write(self.prepare(changes, self.load([change.external_id for change in changes])))
 
     def load(self, external_ids: Sequence[str]) -> dict[str, Stored]:
-        """Return the contacts and tombstones that have these IDs."""
         ids = {self._hasher.hash_id(external_id): external_id for external_id in external_ids}
         found = {}
         for number, is_live, originals, normalized, row_hash, *hashes in self._execute(_SELECT, hashes=list(ids)):
@@ -327,7 +324,6 @@ def _make_parser(field_type: str, options: ParseOptions) -> Parser:
 
 
 def is_valid_id(text: str) -> bool:
-    """Return whether `text` is a valid external ID for a contact."""
     return (
         0 < len(text) <= MAX_ID_LENGTH
         and text.isprintable()
@@ -369,6 +365,5 @@ def save_contacts(
 
 
 def delete_contacts(tenant_id: UUID, numbers: Collection[int]) -> int:
-    """Delete contacts. See `ContactWriter.delete`."""
     with changing_contacts(tenant_id) as linker:
         return ContactWriter(tenant_id, DEFAULT_OPTIONS, linker).delete(numbers)

@@ -87,8 +87,6 @@ _SHOWN_MYSQL_ERRORS: Final = frozenset(
 
 @dataclass(frozen=True, slots=True)
 class SyncRequest:
-    """The SQL query and connection settings for a database sync."""
-
     is_postgresql: bool
     host: str
     addresses: Sequence[str]

@@ -47,8 +47,6 @@ class Table:
     """Unique column headers, and rows of text that can be read once.
 
     Attributes:
-        sample: The first rows, shortened for display.
-        layout: Words for the user on the file's format.
         notes: Remarks for the user about the whole table. The list is complete after `read()`.
         hidden_rows: The number of a workbook's rows that were left out as hidden. It is known after `read()`.
     """
@@ -192,7 +190,6 @@ def _may_identify(filled: Sequence[str]) -> bool:
 
 
 def _is_separated(above: Row, below: Row) -> bool:
-    """Return whether there is a blank line between two rows, or the upper row is itself blank."""
     line, cells = above
     last_line = line + sum(cell.count("\n") for cell in cells)
     return below[0] > last_line + 1 or not _get_filled(cells)

@@ -36,7 +36,6 @@ def store_upload(import_id: UUID, file: IO[bytes]) -> int:
 
 
 def open_upload(import_id: UUID, size: int) -> IO[bytes]:
-    """Return a stored file as a seekable binary stream."""
     return io.BufferedReader(_ChunkReader(import_id, size), CHUNK_BYTES)
 
 

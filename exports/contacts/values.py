@@ -32,12 +32,10 @@ NOT_TEXT: Final = "\udffe"
 
 
 def is_readable(text: str) -> bool:
-    """Return whether a table's text is free of the surrogates that mark what cannot be imported."""
     return text.isascii() or text.encode(errors="ignore").decode() == text
 
 
 def describe_unreadable(cells: Iterable[str]) -> str:
-    """Return why a row that contains a surrogate cannot be imported, as a clause."""
     text = "".join(cells)
     if NO_RESULT in text:
         return "a formula has no saved result; open the workbook in a spreadsheet and save it again"

@@ -29,7 +29,6 @@ class Terms(ContractPart):
 
     @classmethod
     def list_terms(cls) -> dict[str, FieldInfo]:
-        """Return the terms that a user edits, by name."""
         return dict(cls.model_fields)
 
     def find_conflicts(self) -> Iterator[tuple[str, str]]:

@@ -71,7 +71,6 @@ def check_notices_to(value: str) -> str:
 
 
 def check_suffix(value: str) -> str:
-    """Require a non-empty, portable file name suffix."""
     if not value:
         raise ValueError("Enter the end of the name, such as .ready.")
     return check_pattern(value, "")

@@ -117,7 +117,6 @@ def get_terms_class(kind: str) -> type[ConnectionTerms]:
 
 
 def parse_connection(value: object) -> ConnectionTerms:
-    """Validate a connection's terms with the model that their `kind` names."""
     if isinstance(value, ConnectionTerms):
         return value
     if not isinstance(value, Mapping) or value.get("kind") not in list(TransportKind):

@@ -11,8 +11,6 @@ MAX_TEST_SECONDS: Final = 60.0
 
 
 class Step(BaseModel, frozen=True):
-    """The result of one step of a connection test. The connection test may continue after a failed step."""
-
     name: str
     passed: bool
     text: str

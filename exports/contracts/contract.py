@@ -96,13 +96,11 @@ def flatten(terms: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def list_groups(kind: str) -> tuple[type[Terms], ...]:
-    """Return the groups into which the terms of a `TransportKind`'s contracts are divided."""
     connection, *publishing = get_terms_class(kind).list_groups()
     return connection, SelectionTerms, FileTerms, *publishing, DeliveryTerms
 
 
 def get_term(name: str) -> FieldInfo:
-    """Return the definition of a term, whichever transport has it."""
     owners: tuple[type[Terms], ...] = (Contract, *map(get_terms_class, TransportKind))
     return next(owner.model_fields[name] for owner in owners if name in owner.model_fields)
 
@@ -120,7 +118,6 @@ _MESSAGES: Final = {
     "value_error": "{error}",
     "less_than_equal": "Enter {le} or less.",
 }
-"""User-facing messages for pydantic's error types."""
 
 
 def list_problems(error: ValidationError) -> dict[str, list[str]]:

@@ -55,13 +55,10 @@ class ControlFile(ContractPart):
         return ("{stem}" if self.replaces_extension else "{name}") + self.suffix
 
     def get_name(self, data_name: str) -> str:
-        """Return the name that this control file has when it accompanies the given data file."""
         return expand_name(self.pattern, data_name)
 
 
 class DeliveryTerms(Terms):
-    """When exports start, how many run at once, and what happens to the records of a delivery."""
-
     console_cancellation_seconds: int = Field(60, ge=0, le=86_400, title="Cancellation window in the console (seconds)")
     """How long an export created in the console waits before it starts, so that a mistake can be cancelled."""
     cancellation_seconds: int = Field(0, ge=0, le=86_400, title="Cancellation window for API and schedules (seconds)")

@@ -15,8 +15,6 @@ Record = Annotated[Line, AfterValidator(check_record)]
 
 
 class Delimiter(StrEnum):
-    """The character between columns."""
-
     COMMA = ","
     SEMICOLON = ";"
     TAB = "\t"
@@ -33,8 +31,6 @@ class Encoding(StrEnum):
 
 
 class LineEnd(StrEnum):
-    """The line terminator."""
-
     LF = "lf"
     CRLF = "crlf"
 
@@ -48,16 +44,12 @@ class LineBreaks(StrEnum):
 
 
 class Compression(StrEnum):
-    """The compression that is applied before encryption."""
-
     NONE = "none"
     GZIP = "gzip"
     ZIP = "zip"
 
 
 class FileTerms(Terms):
-    """How files are named and written."""
-
     file_name: Annotated[str, AfterValidator(checks.check_file_name)] = "contacts-{key}.csv"
     """Placeholders: {key} (delivery key), {nnn} (sequence number), {yyyy} {yy} {mm} {dd} (date), {hh} {mi} {ss} (time)
     and {unix}. A name without {key} or a number is reusable, so files are sent one at a time.
@@ -108,7 +100,6 @@ class FileTerms(Terms):
         return "{rows" in self.header_record
 
     def find_conflicts(self) -> Iterator[tuple[str, str]]:
-        """Yield a (field name, error message) pair for each conflict between the contract's file format options."""
         yield from super().find_conflicts()
         for name in ("header_record", "trailer_record"):
             if missing := checks.find_missing_character(getattr(self, name), self.encoding):

@@ -36,7 +36,6 @@ def list_parts(pattern: str) -> list[str]:
 
 
 def is_numbered(pattern: str) -> bool:
-    """Return whether the pattern contains a sequence number."""
     return "number" in list_parts(pattern)
 
 
@@ -46,12 +45,10 @@ def is_unique(pattern: str) -> bool:
 
 
 def depends_only_on_key(pattern: str) -> bool:
-    """Return whether the pattern has no placeholder other than the delivery key."""
     return set(list_parts(pattern)) <= {"key"}
 
 
 def has_full_date(pattern: str) -> bool:
-    """Return whether the pattern contains the year, month and day."""
     return {"year", "mm", "dd"} <= set(list_parts(pattern))
 
 

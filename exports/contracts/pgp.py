@@ -165,12 +165,10 @@ def check_keys(text: str) -> str:
 
 
 def find_usable_keys(text: str) -> list[RecipientKey]:
-    """Return the PGP keys that have not expired."""
     return [key for key in read_keys(text) if key.expires_at > datetime.now(UTC)]
 
 
 def describe_keys(text: str) -> Iterator[str]:
-    """Yield each key's fingerprint, user IDs and expiry date."""
     for key in read_keys(text):
         expiry = "does not expire" if key.expires_at == _NEVER else f"expires on {format_day(key.expires_at)}"
         note = " (legacy key: workers need GnuPG)" if key.is_legacy else ""

@@ -18,7 +18,6 @@ def check_record(template: str) -> str:
 
 
 def render_record(template: str, name: str, day: date, rows: int) -> str:
-    """Fill in a header or trailer template with the file name, the date and the number of data rows."""
     parts = {"yyyy": f"{day:%Y}", "yy": f"{day:%y}", "mm": f"{day:%m}", "dd": f"{day:%d}", "name": name, "tab": "\t"}
 
     def substitute(match: re.Match[str]) -> str:

@@ -11,8 +11,6 @@ from exports.compat.driver_connection import open_driver_connection
 
 
 class Listener:
-    """Listens on some channels through the calling thread's database connection."""
-
     def __init__(self, channels: Collection[str]) -> None:
         self._channels = channels
         self._session: psycopg.Connection | None = None

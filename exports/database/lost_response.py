@@ -25,7 +25,6 @@ TRANSIENT_SQLSTATES = frozenset({"55P03", "57014", "40001", "40P01"})
 REREAD_TIMEOUT_SECONDS = 5.0
 """How long to keep trying to find out whether a write was applied, after its response is lost."""
 PAUSE_SECONDS = 0.1
-"""The delay before a failed database query is retried."""
 
 
 class Failure(Enum):

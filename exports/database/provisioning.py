@@ -52,8 +52,6 @@ class ProvisioningError(ExportError):
 
 @dataclass(frozen=True, slots=True)
 class ConnectionUrls:
-    """The connection strings of the administrator and of each role, including passwords."""
-
     admin_url: str
     role_urls: Mapping[Role, str]
 
@@ -66,12 +64,10 @@ class ConnectionUrls:
 
     @property
     def database(self) -> str:
-        """The name of the application's database."""
         return str(conninfo_to_dict(self.role_urls[Role.OWNER])["dbname"])
 
     @property
     def passwords(self) -> dict[Role, str]:
-        """The passwords found in the connection strings of the database roles, keyed by role."""
         found = {role: conninfo_to_dict(url).get("password") for role, url in self.role_urls.items()}
         return {role: str(password) for role, password in found.items() if password}
 

@@ -116,10 +116,6 @@ WHERE rolname = ANY(%s)
 
 
 def find_differences(connection: Connection) -> list[str]:
-    """Return a message for each difference between the actual and the expected database roles.
-
-    A role may be missing, or may have a wrong attribute, membership or session default.
-    """
     return [problem for problem, _ in _find_problems(connection)]
 
 

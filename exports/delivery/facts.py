@@ -59,7 +59,6 @@ class Case:
         evidence: The attempt's evidence records, oldest first.
         original: For a replacement, the file of the original export.
         original_acknowledged: Whether the partner acknowledged the original export's file.
-        may_overwrite: Whether the partner has agreed to an overwrite.
     """
 
     terms: ProofTerms
@@ -80,12 +79,10 @@ class Case:
 
     @property
     def is_fenced(self) -> bool:
-        """Whether a later export has started fencing, which stops this attempt from publishing files."""
         return any(isinstance(record, Fenced) for record in self.evidence)
 
     @property
     def is_stored(self) -> bool:
-        """Whether the file was stored for download."""
         return any(isinstance(record, AboutToPublish) and record.for_download for record in self.evidence)
 
     @property
@@ -121,8 +118,6 @@ class After(StrEnum):
 
 
 class Temporary(StrEnum):
-    """Whether an uploaded file still exists under its temporary name after the rename request."""
-
     PRESENT = "present"
     GONE = "gone"
     UNKNOWN = "unknown"

@@ -45,8 +45,6 @@ class Conclusion(StrEnum):
 
 
 class Proof(StrEnum):
-    """The kind of evidence that proves the outcome of a delivery."""
-
     CONTENT = "content"
     SIZE = "size"
     RESPONSE = "response"
@@ -73,8 +71,6 @@ class Evaluator(StrEnum):
 
 @dataclass(frozen=True)
 class Verdict:
-    """The result of evaluating a delivery's evidence: the outcome, the kind of proof, and an explanation for users."""
-
     conclusion: Conclusion
     proof: Proof
     reason: str
@@ -221,7 +217,6 @@ _INCOMPLETE: Final = replace(UNPROVEN, reason="Some evidence was deleted after t
 
 
 def apply_rules(facts: Facts) -> Verdict:
-    """Evaluate the facts about one file of a delivery, and return the verdict of the first matching rule."""
     return next((rule.verdict for rule in RULES if rule.applies(facts)), UNPROVEN)
 
 

@@ -118,18 +118,10 @@ def build(
     The caller must delete the file.
 
     Args:
-        job_id: The ID of the export.
-        attempt_id: The ID of the attempt that owns the file.
-        tenant_id: The ID of the tenant whose contacts are read.
-        contract: The contract that defines the contact selection and the file format.
         stop: A signal that stops the build within 100 ms, even if the query is waiting for a lock.
         contract_id: The ID of the contract version. If given, the SQL for a full file is cached,
             unless the export has a selection of its own, merges contacts or uses a list.
-        name: The name that the file will have on the partner's server.
         day: The date for header and trailer records. Defaults to today in the contract's time zone.
-        conditions: Additional conditions that narrow the contract's selection.
-        numbers: If given, the selection is limited to the contacts with these numbers.
-        one_row_per: The export's own rule for merging contacts.
         progress: A function that is called after each block is written. It receives the row count
             and the byte count so far.
 
@@ -174,15 +166,12 @@ def build(
 
 
 class _HashedFile:
-    """A writable stream that tracks the SHA-256 digest and size of its content."""
-
     def __init__(self, stream: BinaryIO) -> None:
         self.digest = hashlib.sha256()
         self.size = 0
         self._stream = stream
 
     def write(self, block: bytes) -> int:
-        """Write `block` to the stream, and update the digest and size."""
         self.digest.update(block)
         self.size += len(block)
         return self._stream.write(block)
@@ -208,18 +197,12 @@ def _get_cached_queries(
 
 
 def _compose_full_queries(query: ContactQuery) -> sql.Composed:
-    """Return the SQL statements that read the statistics and rows for a full (non-delta) export file."""
     rows = query.select_ordered(sql.SQL("int8send(contact.id), {}").format(query.cells()))
     statistics = query.statistics(count_selected=query.contract.has_count_in_header)
     return sql.SQL("; ").join([statistics, *query.cut_statistics(), compose_copy(rows, query.contract)])
 
 
 def _compose_delta_build(query: ContactQuery, job_id: UUID, attempt_id: UUID) -> sql.Composed:
-    """Return the SQL statements that build a delta file.
-
-    They add a row to `delta_files`, compare the current contacts with the partner's delta baseline, and
-    then output the file's rows.
-    """
     settings = _compose_settings(SETTINGS | deltas.SETTINGS, attempt_id)
     queries = sql.SQL("{statistics}; {comparison} {copy}").format(
         statistics=query.statistics(count_selected=False),

@@ -112,7 +112,6 @@ def count_cut_cells(fields: Fields, contract: ContentTerms) -> sql.Composed | No
 
 
 def compose_counts(counts: Mapping[str, sql.Composable]) -> sql.Composed:
-    """Return a JSON object of the counts that are not zero."""
     # jsonb_build_object() takes at most 50 pairs.
     pairs = [sql.SQL(" || jsonb_build_object({}, nullif({}, 0))").format(key, count) for key, count in counts.items()]
     return sql.SQL("jsonb_strip_nulls(jsonb_build_object(){})").format(sql.Composed(pairs))
@@ -148,7 +147,6 @@ def _compose_trimmed(field: ContactField) -> sql.Composed:
 
 
 def compose_constant(text: str, contract: ContentTerms) -> sql.Composed:
-    """Return the SQL for a cell that contains fixed text, which may be empty."""
     return _finish_cell(_escape_formula(sql.Literal(text), contract), contract)
 
 

@@ -21,7 +21,6 @@ from exports.models import ContactField
 from exports.states import FieldRole, FieldType, Operator
 
 Fields = Mapping[str, ContactField]
-"""A tenant's contact fields, indexed by field key."""
 
 MAX_DAYS: Final = 36_500
 

@@ -48,7 +48,6 @@ def begin_file(contract: ContentTerms, name: str, day: date, rows: int) -> bytes
 
 
 def end_file(contract: ContentTerms, name: str, day: date, rows: int) -> bytes:
-    """Return the trailer record, if the contract has one."""
     if not contract.trailer_record:
         return b""
     return _encode_line(render_record(contract.trailer_record, name, day, rows), contract)

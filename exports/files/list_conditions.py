@@ -80,7 +80,6 @@ def compose_versions(conditions: Iterable[Condition], fields: Mapping[str, Conta
 
 
 def count_listed(tenant_id: UUID) -> dict[str, int]:
-    """Return how many of a tenant's contacts are on each of its lists, by the list's name."""
     counts = {}
     for target in IdentifierList.objects.filter(tenant_id=tenant_id).order_by("name"):
         query = _COUNT.format(tenant_id, _compose_is_listed(target))

@@ -30,8 +30,6 @@ def pack(target: IO[bytes], contract: FileTerms, name: str) -> Iterator[IO[bytes
     """Yield a writable stream that compresses and encrypts data as the contract specifies.
 
     Args:
-        target: The stream that the resulting bytes are written to.
-        contract: The contract that defines the compression and the PGP keys.
         name: The file's name on the partner's server. If the file is a zip archive, the name of the CSV
             file inside the archive is derived from `name`.
     """
@@ -52,7 +50,6 @@ def pack(target: IO[bytes], contract: FileTerms, name: str) -> Iterator[IO[bytes
 
 
 def _get_entry_name(name: str) -> str:
-    """Return the name of the CSV file inside a zip archive, given the archive's name."""
     while name.endswith(_PACKAGING_SUFFIXES):
         name = name.rpartition(".")[0]
     return name if "." in name else f"{name}.csv"

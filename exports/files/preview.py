@@ -20,7 +20,6 @@ MAX_ROWS: Final = 3
 MAX_LISTED_CONTACTS: Final = 10
 """The maximum number of contacts that a preview lists for each problem."""
 EXAMPLE_KEY: Final = "…"
-"""The placeholder for the delivery key when a file name is previewed."""
 
 _SAMPLE_VALUES: Final[dict[str, str]] = {
     FieldType.EMAIL: "zoe@example.org",
@@ -36,8 +35,6 @@ _SAMPLE_VALUES: Final[dict[str, str]] = {
 
 @dataclass(frozen=True, slots=True)
 class Preview:
-    """A preview of an export file: an example name, the first rows and the number of selected contacts."""
-
     file_name: str
     text: str
     count: int | None
@@ -63,7 +60,6 @@ def preview_file(query: ContactQuery, *, show_contacts: bool, show_count: bool =
     selected contacts.
 
     Args:
-        query: The query that selects the contacts.
         show_contacts: Whether real contacts may be shown. If this is false or no contact matches, the
             preview shows one fictitious contact.
         show_count: If false, no contacts are read, and any row count in a header or trailer is zero.

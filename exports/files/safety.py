@@ -87,7 +87,6 @@ class Finding(BaseModel):
         return 100 * abs(other.value - self.value) <= TOLERANCE_PERCENT * self.value
 
     def describe(self) -> str:
-        """Describe the failed safety check in one sentence for operators."""
         imported = f"the list “{self.field}”" if self.field else "the contacts"
         return _DESCRIPTIONS[self.check].format(**self.model_dump(), imported=imported)
 
@@ -98,13 +97,10 @@ def run_checks(
     """Run the safety checks on an export file, and yield a `Finding` for each check that fails.
 
     Args:
-        terms: The contract terms that set the limits for the checks.
-        counts: The statistics collected while the file was built.
         rows: The number of rows in the file. A delta file with no changes has no rows, which does not
             cause a check to fail.
         previous_size: The number of contacts that the contract selected for the previous delivery. None if
             this is the first delivery.
-        now: The current time.
     """
     if counts.selected == 0 and not terms.send_empty:
         yield Finding(check=Check.NO_CONTACTS)

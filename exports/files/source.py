@@ -98,7 +98,6 @@ class ContactQuery:
     Its methods raise SelectionError if a column or condition is not valid for the tenant's fields.
 
     Attributes:
-        conditions: Conditions that a contact must meet in addition to those in the contract.
         numbers: If given, only contacts with these contact numbers (primary keys) can be selected. None
             means no restriction. An empty list selects no contacts.
         one_row_per: The export's rule, which applies only if the contract has none.
@@ -120,7 +119,6 @@ class ContactQuery:
         numbers: Sequence[int] | None = None,
         one_row_per: OneRowPer | None = None,
     ) -> Self:
-        """Load the tenant's contact field definitions from the database, and return a new `ContactQuery`."""
         return cls(tenant_id, contract, get_fields(tenant_id), conditions, numbers, one_row_per)
 
     @property
@@ -209,7 +207,6 @@ class ContactQuery:
         self.select(self.cells())
 
     def count(self) -> int:
-        """Return the number of contacts that are currently selected."""
         ((count,),) = execute(self.select(sql.SQL("count(*)")).as_string(), prepare=False)
         return int(count)
 

@@ -46,7 +46,6 @@ class ExportFile:
         rows: The number of data rows, without header and trailer.
         bytes: The size on disk.
         sha256: The digest of the content on disk.
-        contacts: The internal IDs of the contacts in the file.
     """
 
     path: Path
@@ -159,18 +158,15 @@ def remove_file(name: str, directory: int) -> bool:
 
 
 def file_name(job_id: UUID, attempt_id: UUID) -> str:
-    """Return the name of an attempt's local spool file. The name consists of the export ID and the attempt ID."""
     return f"{job_id}.{attempt_id}.part"
 
 
 def parse_file_name(name: str) -> tuple[UUID, UUID] | None:
-    """Return the export ID and attempt ID in a spool file's name, or None for any other name."""
     match = _NAME.fullmatch(name)
     return None if match is None else (UUID(match[1]), UUID(match[2]))
 
 
 def log_not_removed(name: str, error: OSError) -> None:
-    """Log that a spool file could not be removed. Include the export attempt's ID and the error code."""
     job_id, attempt_id = parse_file_name(name) or (None, None)
     context = {"job_id": str(job_id), "attempt_id": str(attempt_id), "file": name}
     logger.error("spool_file_not_removed", extra=context | {"error": errno.errorcode.get(error.errno or 0, "")})

@@ -65,7 +65,6 @@ def run_queued_imports() -> None:
 
 
 def describe_wait(record: ContactImport) -> str:
-    """Say why a queued import has not started."""
     if _find_ahead(record.tenant_id, record.created_at).exists():
         return "An earlier import must finish first."
     running = ContactImport.objects.filter(status=ImportStatus.RUNNING, lease_expires_at__gt=ClockTimestamp())
@@ -78,7 +77,6 @@ def describe_wait(record: ContactImport) -> str:
 
 
 def schedule_imports() -> None:
-    """Recover interrupted imports, expire abandoned imports, and queue each `DatabaseSync` that is due."""
     _recover_interrupted()
     abandoned = ContactImport.objects.filter(status__in=PAUSED_STATUSES, created_at__lt=ClockTimestamp() - MAX_PAUSE)
     finish_imports(abandoned, ImportStatus.FAILED, detail=f"The import was not confirmed within {MAX_PAUSE.days} days.")

@@ -107,7 +107,6 @@ class Checks:
                         watch.partners.add(partner)
 
     def observe(self, changed: Sequence[Saved]) -> None:
-        """Count a batch of contacts that existed and have changed."""
         self._strangers += sum(map(self._is_someone_else, changed))
         for watch in self._watches.values():
             index = watch.contact_field.position - 1

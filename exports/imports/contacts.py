@@ -23,8 +23,6 @@ from exports.states import FieldType
 
 
 class ContactImporter(Importer):
-    """Adds, updates and deletes contacts."""
-
     def open(self, file: IO[bytes] | None) -> AbstractContextManager[Table]:
         if file is None:
             raise ContactDataError("The database sync has been deleted.")
@@ -74,8 +72,6 @@ class ContactImporter(Importer):
 
 
 class FieldImporter(Importer):
-    """Converts or deletes a field, or changes its role, by importing its stored values again."""
-
     def open(self, _file: IO[bytes] | None) -> AbstractContextManager[Table]:
         return nullcontext(read_field(self.record.tenant_id, self.settings))
 

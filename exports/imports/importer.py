@@ -47,7 +47,6 @@ class Importer(ABC):
         """Open the data to import. `file` is None if the import has neither a file nor a sync."""
 
     def needs_mapping(self) -> bool:
-        """Return whether a user must map the table's columns first."""
         return False
 
     @abstractmethod

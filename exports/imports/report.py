@@ -77,8 +77,6 @@ class ColumnReport:
 
 @dataclass(slots=True)
 class Report:
-    """Collects the result of an import while it runs. `columns` is keyed by field key."""
-
     settings: ImportSettings
     counts: Counter[str] = field(default_factory=Counter)
     columns: dict[str, ColumnReport] = field(default_factory=dict)
@@ -103,7 +101,6 @@ class Report:
         self.remark(line, f"{UNREADABLE}{reason}.")
 
     def remark(self, line: int, message: str) -> None:
-        """Record something that the user should know about a row."""
         self._listed[message] += 1
         if self._listed[message] <= MAX_LISTED_LINES:
             self.problems.append({"line": line, "message": message})
@@ -151,7 +148,6 @@ class Report:
 
 
 def format_lines(numbers: Sequence[int]) -> str:
-    """Format the sorted line numbers that a report lists, with consecutive ones as a range."""
     runs = [[number for _, number in run] for _, run in groupby(enumerate(numbers), lambda pair: pair[1] - pair[0])]
     ranges = ", ".join(f"{run[0]:,}" if len(run) == 1 else f"{run[0]:,}\N{EN DASH}{run[-1]:,}" for run in runs)
     if len(numbers) == MAX_LISTED_LINES:

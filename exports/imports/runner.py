@@ -61,11 +61,8 @@ def import_file(
     """Import a seekable file in the current process. An error in the file gives the status `Failed`, and is not raised.
 
     Args:
-        created_by: The actor to show in the import history.
-        name: The file name to show in the import history.
         settings: What is not given is detected, or taken from an earlier import.
         is_confirmed: Whether to complete the import whatever the checks find.
-        on_progress: Called after each batch.
     """
     record = ContactImport.objects.create(
         tenant_id=tenant_id,
@@ -162,7 +159,6 @@ def _run(importer: Importer, file: IO[bytes] | None, lease: ImportLease) -> None
 
 @contextmanager
 def _import_transaction(importer: Importer) -> Iterator[None]:
-    """Open a transaction and lock the tenant's field definitions."""
     tenant_id = importer.record.tenant_id
     get_store(tenant_id)  # created outside the transaction, because other writers would wait for an uncommitted row
     with transaction.atomic():

@@ -12,8 +12,6 @@ from exports.models import AuditEntry
 
 @contextmanager
 def audit_saved_users(command: str, action: str) -> Iterator[None]:
-    """Record `action` in the audit log for each user that the block saves."""
-
     def record(instance: User, **_: Any) -> None:
         AuditEntry.objects.record(f"command:{command}", action, instance)
 

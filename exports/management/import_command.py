@@ -43,7 +43,6 @@ class ImportCommand(BaseCommand):
         raise NotImplementedError
 
     def read_settings(self, settings: ImportSettings, options: dict[str, Any]) -> ImportSettings:
-        """Add the command's own options to those that describe the file's format."""
         return settings.replace(columns=dict(options["map"]))
 
     def add_map_argument(self, parser: ArgumentParser) -> None:
@@ -62,7 +61,6 @@ class ImportCommand(BaseCommand):
             yield f"Ignored columns: {', '.join(record.ignored_columns)}. See --map."
 
     def handle(self, *_: Any, file: Path, **options: Any) -> None:
-        """Import the file and print the report."""
         tenant = Tenant.objects.filter(slug=options["tenant"]).first()
         if tenant is None:
             raise CommandError(f"There is no tenant {options['tenant']!r}.")

@@ -10,8 +10,6 @@ from exports.models.tenants import Tenant
 
 
 class AuditEntryManager(models.Manager["AuditEntry"]):
-    """The manager for adding and reading audit log entries."""
-
     def record(
         self,
         actor: str,
@@ -28,7 +26,6 @@ class AuditEntryManager(models.Manager["AuditEntry"]):
         Args:
             actor: `user:<username>` or `client:<name>`.
             action: A fixed phrase in the past tense, such as "Issued token".
-            target: The object that the action was performed on.
             detail: A description of the change, or the reason that the actor gave.
             tenant_id: Defaults to the target's tenant. An entry without a tenant is shown in the audit log
                 only to users who have access to every tenant.
@@ -51,16 +48,13 @@ class AuditEntryManager(models.Manager["AuditEntry"]):
         )
 
     def about_contacts(self, tenant_id: UUID) -> models.QuerySet["AuditEntry"]:
-        """Return the entries that `record_contact_access()` made for a tenant."""
         return self.filter(target_key=_get_contacts_key(tenant_id))
 
     def about(self, target: models.Model) -> models.QuerySet["AuditEntry"]:
-        """Return the audit log entries about one object, newest first."""
         return self.filter(target_key=_get_key(target)).order_by("-id")
 
 
 def format_contact_numbers(numbers: Iterable[int]) -> str:
-    """Return the `detail` of an entry about contacts that someone saw."""
     return f"Contact numbers: {', '.join(map(str, numbers)) or 'none'}"
 
 

@@ -13,16 +13,12 @@ DOWNLOAD_PERIOD: Final = timedelta(hours=1)
 
 
 class DeletionCause(models.TextChoices):
-    """Why a stored file was deleted."""
-
     EXPIRY = "Expiry", "Expired"
     ERASURE = "Erasure", "Deleted by an erasure"
     REWIND = "Rewind", "Deleted after a database rewind"
 
 
 class StoredFileQuerySet(models.QuerySet["StoredFile"]):
-    """Queries for stored files."""
-
     def with_content(self) -> Self:
         return self.filter(deleted_at=None)
 

@@ -268,8 +268,6 @@ class CreationRequest(StatementOwned):
 
 
 class TermsChange(StatementOwned):
-    """A record of moving a queued export to another destination."""
-
     id = models.BigAutoField(primary_key=True)
     job = unconstrained_foreign_key("exports.ExportJob")
     version = models.IntegerField()
@@ -288,8 +286,6 @@ class TermsChange(StatementOwned):
 
 
 class ExportRejection(StatementOwned):
-    """A record of why the export policy rejected one version of an export."""
-
     id = models.BigAutoField(primary_key=True)
     job = unconstrained_foreign_key("exports.ExportJob")
     version = models.IntegerField()

@@ -47,8 +47,6 @@ class FeedEvent(models.Model):
 
 
 class Channel(models.TextChoices):
-    """The channel through which a subscription's notifications are sent."""
-
     MAIL = "mail", "Email to me"
     WEBHOOK = "webhook", "Signed webhook"
     SLACK = "slack", "Slack"

@@ -93,7 +93,6 @@ class RewindScan(models.Model):
         return f"scan of {self.destination_id}"
 
     def find_file(self, delivery_key: str) -> str | None:
-        """Return the first file name in `files` that contains `delivery_key`, or None."""
         return next((name for name in self.files if delivery_key in name), None)
 
 

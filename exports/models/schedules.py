@@ -84,13 +84,10 @@ class Schedule(models.Model):
         return derive_id(self.id, due_at.astimezone(UTC).isoformat())
 
     def due_times(self, after: datetime) -> Iterator[datetime]:
-        """Yield this schedule's due times after `after`, in UTC."""
         return due_times(self.cron_line, self.time_zone, after)
 
 
 class RunOutcome(models.TextChoices):
-    """The outcome of a scheduled run."""
-
     STARTED = "Started", "Started"
     MISSED = "Missed", "Missed: not started within the maximum delay"
     SKIPPED = "Skipped", "Skipped: the previous export was unfinished"

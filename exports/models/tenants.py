@@ -90,8 +90,6 @@ class UnconfirmedAccount(models.Model):
 
 
 class ClientScope(models.TextChoices):
-    """The scopes that an API client can be granted."""
-
     CREATE = "create", "Create exports"
     VIEW = "view", "View exports and partners"
     CANCEL = "cancel", "Cancel exports"
@@ -154,7 +152,6 @@ class ClientToken(models.Model):
 
     @property
     def has_expired(self) -> bool:
-        """Whether the token's lifetime is over."""
         return self.expires_at <= timezone.now()
 
     @staticmethod

@@ -26,7 +26,6 @@ LATE_AFTER = timedelta(minutes=10)
 Exports normally start within seconds, or within minutes if the partner is busy.
 """
 MAX_LATE_EXPORTS = 1_000
-"""The maximum number of late exports that `report_late_exports()` reports in one call."""
 
 _TRY_LOCK = "SELECT pg_try_advisory_xact_lock(hashtext('exports.notifications.feed'))"
 _LOCK = "SELECT pg_advisory_xact_lock(hashtext('exports.notifications.feed'))"
@@ -85,10 +84,6 @@ def lock_numbering() -> Iterator[int]:
 
 
 def report_late_exports() -> int:
-    """Add a feed event for each late export, and return the number of events.
-
-    An export is late if it has been queued for too long and is not on hold.
-    """
     reported = FeedEvent.objects.filter(job_id=OuterRef("id"), kind=FeedKind.WAITING)
     waiting = ExportJob.objects.filter(status=Status.QUEUED, woken_at__lt=ClockTimestamp() - LATE_AFTER)
     late = waiting.exclude(Q(IS_EXPORT_HELD) | Exists(reported)).order_by("woken_at")[:MAX_LATE_EXPORTS]

@@ -17,7 +17,6 @@ from exports.states import FeedKind
 from exports.support.printable import make_printable
 
 MAX_SUMMARIES = 20
-"""The maximum number of event summaries in one email or chat message."""
 MAX_DETAIL_LENGTH = 500
 
 TEXTS: Mapping[FeedKind, tuple[str, str]] = {
@@ -90,8 +89,6 @@ TEXTS: Mapping[FeedKind, tuple[str, str]] = {
 
 @dataclass(frozen=True, slots=True)
 class Summary:
-    """A notification entry that summarizes events of the same kind, with a link to the relevant console page."""
-
     headline: str
     explanation: str
     url: str
@@ -163,7 +160,6 @@ def get_subject(summaries: Sequence[Summary]) -> str:
 
 
 def as_text(summaries: Sequence[Summary]) -> str:
-    """Format summaries as plain text."""
     return "\n\n".join(f"{each.headline}\n{each.explanation}\n{each.url}" for each in summaries)
 
 
@@ -178,7 +174,6 @@ def as_json(event: FeedEvent) -> dict[str, Any]:
 
 
 def as_chat(channel: Channel, summaries: Sequence[Summary]) -> dict[str, Any]:
-    """Return the payload for a Slack or Microsoft Teams incoming webhook."""
     if channel is Channel.SLACK:
         return {"text": as_text(summaries).replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;")}
     # Use TextRun, because TextBlock would render Markdown links in a partner's error message.

@@ -38,7 +38,6 @@ from exports.support.printable import make_printable
 logger = logging.getLogger(__name__)
 
 MAX_RUN_SECONDS = 20.0
-"""The time limit for one run of the task that sends notifications."""
 LEASE = timedelta(minutes=2)
 """How long a worker reserves a subscription while sending its notifications.
 
@@ -53,10 +52,6 @@ _threads = TenantThreads()
 
 
 def run() -> None:
-    """Assign sequence numbers to new `FeedEvent` rows, then send the notifications that are due.
-
-    Sending stops when no more notifications are due, or when `MAX_RUN_SECONDS` have passed.
-    """
     _threads.run(_find_due_tenants, send_next, MAX_RUN_SECONDS)
 
 
@@ -116,11 +111,6 @@ def _find_due() -> QuerySet[Subscription]:
 
 
 def _find_events(subscription: Subscription) -> list[FeedEvent]:
-    """Return the events to include in a subscription's next notification.
-
-    A webhook request contains one event. An email or chat message contains up to `MAX_EVENTS_PER_MESSAGE`
-    unsent events.
-    """
     events = FeedEvent.objects.filter(
         tenant_id=subscription.tenant_id,
         number__gt=subscription.cursor,

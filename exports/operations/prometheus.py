@@ -104,7 +104,6 @@ class Gauges(Collector):
     """
 
     def collect(self) -> Iterator[GaugeMetricFamily]:
-        """Yield the Prometheus gauges that report the current system state."""
         try:
             gauges = list(_query_gauges())
         except (OperationalError, InterfaceError) as error:

@@ -11,7 +11,6 @@ logger = logging.getLogger(__name__)
 
 
 def apply_retention() -> dict[str, int]:
-    """Delete all expired data, and return the number of deleted rows by kind."""
     return remove_expired() | prune()
 
 
@@ -27,7 +26,6 @@ def remove_expired() -> dict[str, int]:
 
 
 def prune() -> dict[str, int]:
-    """Delete obsolete rows from internal tables, and return the number of rows deleted from each table."""
     deleted: dict[str, int] = dict(sql.execute("SELECT table_name, deleted FROM exports_prune()"))
     logger.info("tables_pruned", extra=deleted)
     return deleted

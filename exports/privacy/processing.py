@@ -94,11 +94,6 @@ def _process_next_request(tenant_id: UUID) -> bool:
 
 
 def _process(request: PrivacyRequest) -> bool:
-    """Process a privacy request as far as possible, and return whether processing is complete.
-
-    First, create the privacy notices that will be sent to partners. Then, for an erasure request, run the
-    next erasure step.
-    """
     # Checked before planning: an export that is authorized in between is then seen by one of the two queries.
     may_be_in_flight = ExportAttemptEvent.objects.filter(
         job__tenant_id=request.tenant_id,

@@ -149,7 +149,6 @@ def search_person(tenant_id: UUID, subject: Subject) -> tuple[list[Match], Query
 
 
 def find_matches(request: PrivacyRequest) -> list[Match]:
-    """Return the contacts that are listed on a recorded request, including rejected ones."""
     person = load_people([request.id])[request.id]
     directory = StoredDirectory(request.tenant_id)
     directory.load(person.list_lookups(), numbers=person.links)

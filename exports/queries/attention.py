@@ -157,7 +157,6 @@ def find_waiting(scope: TenantScope) -> list[Waiting]:
 
 
 def find_proposals(scope: TenantScope) -> QuerySet[DestinationContract]:
-    """Return the contract versions that await approval, oldest first."""
     versions = DestinationContract.objects.all()
     newer = versions.filter(destination_id=OuterRef("destination_id"), version__gt=OuterRef("version"))
     active = Destination.objects.filter(active_contract_id=OuterRef("id"))

@@ -37,8 +37,6 @@ CLIENT = "client:"
 
 
 class Category(TextChoices):
-    """A category of actions, used to filter the audit log."""
-
     STARTS = "starts", "Started exports"
     EXPORTS = "exports", "Changes to exports"
     RECONCILIATION = "reconciliation", "Reconciliation"

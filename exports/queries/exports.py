@@ -157,7 +157,6 @@ def _find_by_file_name(name: str, scope: TenantScope) -> set[UUID]:
 
 
 def find_by_name(text: str, scope: TenantScope) -> set[UUID]:
-    """Return the IDs of the exports whose name contains `text`."""
     named = _filter_by_tenant(CreationRequest.objects.exclude(name=""), scope).filter(name__icontains=text)
     return set(named.order_by("-recorded_at").values_list("job_id", flat=True)[:MAX_NAME_MATCHES])
 

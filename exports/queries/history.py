@@ -58,12 +58,10 @@ class History:
 
     @cached_property
     def evidence(self) -> dict[int, Evidence]:
-        """The decoded evidence records, by event ID."""
         return {each.id: decode(each.detail) for each in self.events if each.kind == EventKind.DELIVERY_EVIDENCE}
 
     @property
     def attempt_events(self) -> list[ExportAttemptEvent]:
-        """The events of the current attempt."""
         return [event for event in self.events if event.attempt_id == self.job.attempt_id]
 
     @property
@@ -79,7 +77,6 @@ class History:
 
     @property
     def cancellation(self) -> CancellationRequest | None:
-        """The request that cancelled the export while it was still queued, or None."""
         return self._cancellation(self.job.cancellation_request_id)
 
     @property
@@ -104,7 +101,6 @@ class History:
 
     @cached_property
     def terms(self) -> list[TermsChange]:
-        """The most recent changes to this export's destination, oldest first."""
         rows = TermsChange.objects.select_related("from_destination", "to_destination").filter(job_id=self.job.id)
         return _newest(rows, "version")
 
@@ -141,7 +137,6 @@ class History:
 
     @cached_property
     def outbox_messages(self) -> list[OutboxMessage]:
-        """The export's outbox messages."""
         return _newest(OutboxMessage.objects.filter(job_id=self.job.id), "created_at")
 
     @cached_property
@@ -153,7 +148,6 @@ class History:
 
     @cached_property
     def request(self) -> CreationRequest | None:
-        """The request that created the export."""
         return CreationRequest.objects.filter(job_id=self.job.id).first()
 
     @property
@@ -167,22 +161,18 @@ class History:
 
     @property
     def selection(self) -> Selection | None:
-        """The additional contact filter that was requested for this export only, or None."""
         return self.request.selection if self.request else None
 
     @cached_property
     def file(self) -> AuthorizedFile | None:
-        """The current attempt's `AuthorizedFile`, or None. This record stores the row counts."""
         return AuthorizedFile.objects.filter(attempt_id=self.job.attempt_id).first() if self.job.attempt_id else None
 
     @cached_property
     def stored_file(self) -> StoredFile | None:
-        """The file of a completed download export, with its downloads."""
         return _load_stored_files([self.job]).get(self.job.id)
 
     @cached_property
     def progress(self) -> AttemptProgress | None:
-        """The progress of the current attempt."""
         return AttemptProgress.objects.filter(attempt_id=self.job.attempt_id).first() if self.job.attempt_id else None
 
     @cached_property
@@ -239,7 +229,6 @@ def _load_stored_files(jobs: Iterable[ExportJob]) -> dict[UUID, StoredFile]:
 
 
 def load_history(job: ExportJob) -> History:
-    """Return the history of one export."""
     return load_histories([job])[job.id]
 
 

@@ -48,7 +48,6 @@ class ActiveHold:
 
     @property
     def is_full(self) -> bool:
-        """Whether the cause of this hold is that the destination has reached its concurrency limit."""
         return self.cause == HoldCause.FULL
 
 
@@ -174,7 +173,6 @@ def filter_holds(holds: QuerySet[Hold], scope: TenantScope) -> QuerySet[Hold]:
 
 
 def scope_of(hold: Hold) -> Scope:
-    """Return a hold's scope: one export, one destination, one tenant or all exports."""
     if hold.job_id is not None:
         return Scope.EXPORT
     if hold.destination_id is not None:

@@ -27,8 +27,6 @@ class InvalidCursorError(ValueError):
 
 @dataclass(frozen=True, slots=True)
 class Page(Generic[RowT]):
-    """One page of rows, with the cursors of the next and previous pages if they exist."""
-
     rows: list[RowT]
     next_cursor: str | None
     previous_cursor: str | None
@@ -56,7 +54,6 @@ class Keyset:
     partitions: tuple[Q, ...] = ()
 
     def ordering(self, *, backwards: bool = False) -> tuple[str, ...]:
-        """Return the arguments for `order_by()`, reversed if `backwards` is true."""
         return tuple(f"-{name}" if self.descending != backwards else name for name in self.columns)
 
     def page(self, rows: QuerySet[ModelT], size: int, cursor: str | None = None) -> Page[ModelT]:

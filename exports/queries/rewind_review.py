@@ -191,7 +191,6 @@ class Review:
 
     @cached_property
     def partners(self) -> dict[UUID, PartnerState]:
-        """A dictionary that maps every destination's ID to its `PartnerState`."""
         scans = {scan.destination_id: scan for scan in RewindScan.objects.filter(rewind=self.rewind)}
         scanned = set(find_scanned_destinations().values_list("id", flat=True))
         destinations = Destination.objects.select_related("tenant").order_by("tenant__name", "name")
@@ -202,12 +201,10 @@ class Review:
 
     @cached_property
     def unfinished(self) -> list[ReviewItem]:
-        """All exports that have not ended, oldest first."""
         jobs = ExportJob.objects.filter(status__in=UNFINISHED).order_by("created_at", "id")
         return [ReviewItem(job.id, self.partners[job.destination_id], job.created_at, job=job) for job in jobs]
 
     def filter_unfinished(self, status: Status) -> list[ReviewItem]:
-        """Return a `ReviewItem` for each unfinished export that has the given status."""
         return [item for item in self.unfinished if item.job and item.job.status == status]
 
     @cached_property

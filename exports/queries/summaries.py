@@ -27,7 +27,6 @@ _SUMMARIES: Final = """
 
 
 def attach_summaries(jobs: Sequence[ExportJob]) -> None:
-    """Set the summary attributes of each export, in at most two queries."""
     by_id = {job.id: job for job in jobs}
     rows = execute(_SUMMARIES, {"ids": list(by_id)}, prepare=False)
     selections = Selection.objects.in_bulk({selection_id for _, _, selection_id, *_ in rows} - {None})

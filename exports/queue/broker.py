@@ -67,7 +67,6 @@ def acknowledge_or_redeliver(work: Callable[[Callable[[], None]], None], wait: C
 
 
 def open_producer() -> AbstractContextManager[Producer]:
-    """Return a context manager that borrows a producer from Celery's pool."""
     producer: AbstractContextManager[Producer] = current_app.producer_pool.acquire(block=True, timeout=5)
     return producer
 
@@ -95,7 +94,6 @@ def publish(wake_ups: Sequence[WakeUp], producer: Any) -> None:
 
 
 def send_job(job: Job) -> None:
-    """Publish a message that makes one worker run a background job."""
     with open_producer() as producer:
         current_app.send_task(job.name, queue=job.queue, producer=producer, ignore_result=True)
 
@@ -112,7 +110,6 @@ def close_connections() -> None:
 
 
 def is_broker_ready() -> bool:
-    """Return whether the broker accepts this process's credentials and responds to a ping."""
     options = {
         "socket_timeout": PING_TIMEOUT_SECONDS,
         "socket_connect_timeout": PING_TIMEOUT_SECONDS,

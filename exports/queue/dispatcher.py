@@ -65,7 +65,6 @@ def run_once(limit: int, after_tenant: UUID = NO_TENANT) -> DispatchResult:
     Database and broker errors propagate to the caller. The messages are then not marked as published.
 
     Args:
-        limit: The maximum batch size.
         after_tenant: The `last_tenant` value that the previous call returned. This batch starts with
             the next tenant.
     """

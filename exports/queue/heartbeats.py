@@ -75,7 +75,6 @@ class WorkerActivity:
         """Returns why this worker cannot take work although it is running, or an empty string."""
 
     def start(self, queues: Iterable[str], concurrency: int) -> None:
-        """Start tracking a worker that consumes `queues` with `concurrency` threads."""
         self._concurrency = concurrency
         for queue in queues:
             metrics.last_task.labels(queue).set_to_current_time()
@@ -128,11 +127,6 @@ def receive_ping() -> None:
 
 
 def record_worker_heartbeat() -> None:
-    """Record a heartbeat for this Celery worker.
-
-    Also record a heartbeat for each queue that has recently been active on this worker. If the worker
-    has recently received a ping from Celery beat, record a heartbeat for Celery beat too.
-    """
     active = worker_activity.collect()
     for queue in active - {BEAT}:
         metrics.last_task.labels(queue).set_to_current_time()
@@ -150,7 +144,6 @@ def start_web_heartbeat() -> None:
 
 
 def delete_old_heartbeats() -> int:
-    """Delete heartbeats older than RETENTION, and return how many were deleted."""
     return ProcessHeartbeat.objects.filter(seen_at__lt=ClockTimestamp() - RETENTION).delete()[0]
 
 
@@ -178,8 +171,6 @@ class ComponentStatus:
 
 @dataclass(frozen=True, slots=True)
 class ProcessStatus:
-    """A running or recently stopped process, as recorded by its heartbeat."""
-
     kind: str
     host: str
     pid: str

@@ -144,7 +144,6 @@ class Waker:
         self._changed = threading.Condition()
 
     def start(self, jobs: Sequence[Job]) -> None:
-        """Start the threads that wake the jobs of this worker's queues."""
         threading.Thread(target=self._send_when_due, name="job-timers", daemon=True).start()
         if on_demand := {job.name: job for job in jobs if job.due}:
             threading.Thread(target=self._listen, args=(on_demand,), name="job-listener", daemon=True).start()

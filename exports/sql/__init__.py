@@ -47,7 +47,6 @@ def execute(
         params: The placeholder values. They are bound on the server.
         prepare: Whether the session caches the statement and its plan. Pass False for generated SQL, and for batches
             whose best plan depends on their size.
-        using: The database alias.
 
     Returns:
         The result rows, or an empty list if the statement has no result set.
@@ -59,8 +58,6 @@ def execute(
 
 @dataclass(frozen=True, slots=True)
 class Statement:
-    """The SQL text and header metadata of a .sql file."""
-
     name: str
     text: str
     transition: str
@@ -71,12 +68,10 @@ class Statement:
 
     @property
     def parameters(self) -> frozenset[str]:
-        """The names of the statement's placeholders."""
         return frozenset(PARAMETER.findall(self.text))
 
 
 STATEMENTS: dict[str, Statement] = {}
-"""The registered SQL statements, keyed by the name of their .sql file without the extension."""
 
 
 def register(directory: Path) -> None:

@@ -48,7 +48,6 @@ class Secret:
 
 
 def encrypt(secret: Secret, keys: Sequence[str]) -> bytes:
-    """Encrypt a credential with the newest encryption key, and return the ciphertext."""
     text = secret.to_text()
     if len(text) > _MAX_SECRET_LENGTH:
         raise SecretError("The credential is too long.")
@@ -74,7 +73,6 @@ def rotate(token: bytes, keys: Sequence[str]) -> bytes:
 
 
 def new_key() -> str:
-    """Generate a key for encrypting stored credentials."""
     return Fernet.generate_key().decode()
 
 

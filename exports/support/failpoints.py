@@ -26,18 +26,15 @@ class FailpointError(ExportError):
 
 
 def failpoint(name: str) -> None:
-    """Run the action that was registered for this failpoint with `arm()`, if there is one."""
     if _armed and (action := _armed.get(name)) is not None:
         action()
 
 
 def arm(name: str, action: Callable[[], object]) -> None:
-    """Register `action` to run each time the failpoint `name` is reached, until the failpoint is disarmed."""
     _armed[name] = action
 
 
 def disarm(name: str | None = None) -> None:
-    """Disarm the named failpoint, or all failpoints if `name` is None."""
     if name is None:
         _armed.clear()
     else:
@@ -57,7 +54,6 @@ def arm_from(specification: str) -> None:
 
 
 def _on_nth(nth: int, action: Callable[[], None]) -> Callable[[], None]:
-    """Wrap `action` so that it runs only on the nth call."""
     reached = 0
 
     def count() -> None:

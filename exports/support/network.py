@@ -31,12 +31,10 @@ class AddressError(Exception):
 
 
 def is_listed(address: str, networks: Sequence[Network]) -> bool:
-    """Return whether an IP address belongs to any of the given networks."""
     return any(_parse_address(address) in network for network in networks)
 
 
 def is_allowed(address: str, allowed_networks: Sequence[Network]) -> bool:
-    """Return whether an IP address is public or belongs to one of the allowed networks."""
     return is_listed(address, allowed_networks) or _is_public(_parse_address(address))
 
 
@@ -137,7 +135,6 @@ class OutboundConnection:
 
         Args:
             addresses: IP addresses returned by `resolve()`.
-            port: The TCP port.
             tls_hostname: If given, start TLS and verify the certificate against this name.
 
         Raises:
@@ -159,7 +156,6 @@ class OutboundConnection:
         shut_down(self._socket)
 
     def close(self) -> None:
-        """Close the socket, if there is one."""
         if self._socket is not None:
             self._socket.close()
 

@@ -37,7 +37,6 @@ class Job:
     may_overlap: bool = False
 
     def load(self) -> Callable[[], object]:
-        """Import and return the job's function."""
         function: Callable[[], object] = import_string(self.function)
         return function
 

@@ -39,12 +39,10 @@ class StopSignal:
 
     @property
     def reason(self) -> StopReason | None:
-        """The reason for the stop, or None if the signal is not set."""
         return self._reason
 
     @property
     def is_set(self) -> bool:
-        """Whether the export attempt has been signaled to stop."""
         return self._set.is_set()
 
     def set(self, reason: StopReason) -> None:
@@ -60,7 +58,6 @@ class StopSignal:
             _run(callback)
 
     def wait(self, timeout_seconds: float) -> bool:
-        """Block until the signal is set or the timeout passes, and return whether it is set."""
         return self._set.wait(timeout_seconds)
 
     def on_set(self, callback: Callable[[], object]) -> Callable[[], None]:

@@ -33,7 +33,6 @@ NO_VALUE = "\N{EN DASH}"
 
 @register.filter
 def ago(at: datetime | None) -> str:
-    """Format a time relative to now, such as "5 min ago"."""
     return time_tag(at) if at else NO_VALUE
 
 
@@ -45,13 +44,11 @@ def moment(at: datetime | None) -> str:
 
 @register.filter
 def in_utc(at: datetime | None) -> str:
-    """Format a time in UTC, to the second."""
     return format_utc(at) if at else NO_VALUE
 
 
 @register.filter
 def cancellation_outcome(outcome: str) -> str:
-    """Describe the recorded outcome of a cancellation request."""
     return OUTCOMES[outcome]
 
 
@@ -81,7 +78,6 @@ def card(content: str, title: str = "", *, note: str = "", flush: bool = False) 
 
 @register.simple_block_tag
 def fact(content: str, label: str) -> str:
-    """Render one row of a `<dl class="facts">`."""
     return render_component("fact", label=label, content=content)
 
 
@@ -93,7 +89,6 @@ def badge(label: str, tone: str = "grey", mark: str = "") -> dict[str, Any]:
 
 @register.inclusion_tag("components/badge.html")
 def status_badge(status: Badge | str) -> dict[str, Any]:
-    """Render a status badge. `status` is either a `Badge` object or an export status."""
     found = status if isinstance(status, Badge) else BADGES[status]
     return badge(found.label, found.tone, found.mark)
 
@@ -126,7 +121,6 @@ def field(bound_field: forms.BoundField, *, compact: bool = False, hides_optiona
 
 @register.inclusion_tag("components/fields.html")
 def fields(form: forms.BaseForm) -> dict[str, Any]:
-    """Render every field of a form."""
     return {"form": form}
 
 
@@ -155,7 +149,6 @@ def _collect_errors(source: object) -> Iterator[tuple[str, object]]:
 
 @register.inclusion_tag("components/pagination.html", takes_context=True)
 def pagination(context: template.RequestContext, page: Page[Any]) -> dict[str, Any]:
-    """Render links to the neighbouring pages, keeping the current filters."""
     return {"page": page, "query": context.request.GET, "path": context.request.path}
 
 

@@ -120,7 +120,6 @@ class Attempt:
         return retry_idempotent(statement, deadline=self.lease.current_until)
 
     def append(self, record: Evidence) -> None:
-        """Store an evidence record about this attempt's delivery."""
         self.writes.append(encode(record))
 
     def record_intent(self, record: AboutToPublish, *, sends_contacts: bool) -> PublishingResult:
@@ -129,7 +128,6 @@ class Attempt:
         return self.writes.record_intent(encode(record), deadline_seconds, sends_contacts=sends_contacts)
 
     def append_to_original(self, record: Evidence) -> None:
-        """Store an evidence record about the delivery of the export that this one replaces."""
         original = self.read(lambda: ExportJob.objects.get(id=self.job.original_id))
         self.write_idempotent(
             lambda: ExportAttemptEvent.objects.append_evidence(
@@ -197,7 +195,6 @@ class Attempt:
         self._write_hold(lambda: end_refused_hold(self.job.destination_id, self.worker.worker_id))
 
     def wake_next(self) -> None:
-        """Send a wake-up message for the next export that is waiting on the partner's concurrency limit."""
         self._write_hold(lambda: wake_next(self.job.destination_id))
 
     def _write_hold(self, write: Callable[[], object]) -> None:

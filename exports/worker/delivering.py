@@ -23,7 +23,6 @@ def run_attempt(attempt: Attempt, claimed_at: float) -> None:
     Nothing is sent if authorization is refused.
 
     Args:
-        attempt: The export attempt that this worker has claimed.
         claimed_at: The value of `time.monotonic()` just before the worker sent the claim to the database.
     """
     attempt.worker.threads.begin_step(attempt.job.destination_id)

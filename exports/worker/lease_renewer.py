@@ -43,8 +43,6 @@ The delays between retries add up to less than two seconds.
 
 
 class RenewalFailure(StrEnum):
-    """The reason why a lease could not be renewed, as reported in metrics and logs."""
-
     NO_RESPONSE = "no_response"
     ON_DEMAND = "on_demand"
     """A database error occurred during an immediate lease renewal (`renew_now()`)."""
@@ -79,7 +77,6 @@ class HeldLease:
 
     @property
     def is_finished(self) -> bool:
-        """Whether the worker has stopped renewing this lease."""
         return self._finished
 
     def renew(self) -> WriteResult | None:
@@ -158,8 +155,6 @@ class LeaseRenewer:
         """Start renewing an export attempt's lease.
 
         Args:
-            job_id: The ID of the claimed export.
-            attempt_id: The ID of the attempt that owns the export.
             on_lost: Called if a renewal fails because the recovery job has taken over the attempt.
             claimed_at: The monotonic time just before the worker sent its claim to the database.
         """

@@ -36,7 +36,6 @@ class Drain:
 
     @property
     def is_over(self) -> bool:
-        """Whether the grace period for the worker's shutdown has ended."""
         return self._began_at is not None and time.monotonic() >= self.ends_at
 
     @property
@@ -69,7 +68,6 @@ class Drain:
             action()
 
     def wait_until_begun(self, seconds: float) -> bool:
-        """Wait up to `seconds` for the shutdown to begin, and return whether it has begun."""
         return self._begun.wait(seconds)
 
     def on_drain_timeout(self, action: Callable[[], None]) -> Callable[[], None]:
@@ -105,5 +103,4 @@ class WorkerProcess:
 
 @cache
 def get_worker_process() -> WorkerProcess:
-    """Return the `WorkerProcess` of the current process."""
     return WorkerProcess()

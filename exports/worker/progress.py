@@ -26,8 +26,6 @@ _SAVE = strip_header(Path(__file__).with_name("save_progress.sql").read_text(enc
 
 
 class Phase(StrEnum):
-    """The current phase of an export attempt: building or uploading the file."""
-
     BUILDING = "building"
     UPLOADING = "uploading"
 
@@ -66,11 +64,9 @@ class ProgressTracker:
         self._update(None, 0)
 
     def built(self, rows: int, size: int) -> None:
-        """Record how many rows and bytes have been written to the local file."""
         self._update(rows, size)
 
     def uploaded(self, size: int) -> None:
-        """Set the number of bytes that the server has confirmed."""
         self._update(None, size)
 
     def _update(self, rows: int | None, size: int) -> None:
@@ -101,15 +97,10 @@ def save_progress(snapshots: Mapping[tuple[UUID, UUID], ProgressSnapshot]) -> No
 
 
 def delete_progress(attempt_ids: Collection[UUID]) -> None:
-    """Delete the progress rows of export attempts that have ended."""
     execute("DELETE FROM attempt_progress WHERE attempt_id = ANY(%(ids)s)", {"ids": list(attempt_ids)}, prepare=False)
 
 
 def delete_stale_progress() -> int:
-    """Delete the `AttemptProgress` rows whose last update is older than MAX_AGE.
-
-    Return the number of deleted rows.
-    """
     old = AttemptProgress.objects.filter(updated_at__lt=ClockTimestamp() - MAX_AGE)
     removed, _ = old.delete()
     return removed

@@ -33,15 +33,11 @@ A worker may take a whole lease period to detect that it no longer owns an expor
 still be using the file.
 """
 MAX_REMOVALS: Final = 1_000
-"""The maximum number of spool files that one clean-up run removes."""
 MAX_ENTRIES: Final = 10_000
-"""The maximum number of spool directory entries that one clean-up run scans."""
 
 
 @dataclass(frozen=True, slots=True)
 class CleanUpResult:
-    """The number of files that a clean-up removed, failed to remove, and kept."""
-
     removed: int = 0
     failed: int = 0
     kept: int = 0
@@ -106,6 +102,5 @@ def _find_old_files(directory: int) -> dict[str, tuple[UUID, UUID]]:
 
 
 def _find_live_attempts(job_ids: Iterable[UUID]) -> set[UUID | None]:
-    """Return the current attempt IDs of the exports in `job_ids` that are `Running` or `Delivering`."""
     active = ExportJob.objects.filter(status__in=(Status.RUNNING, Status.DELIVERING))
     return set(active.filter(id__in=job_ids).values_list("attempt_id", flat=True))

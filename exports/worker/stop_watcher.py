@@ -91,7 +91,6 @@ class StopWatcher:
             self._run_step("report_progress", self._report_progress, watched)
 
     def _run_step(self, step: str, work: Callable[[_Attempts], None], watched: _Attempts) -> None:
-        """Run one step of the polling loop, logging any error."""
         try:
             work(watched)
         except Exception as error:  # noqa: BLE001 - all attempts depend on this thread

@@ -51,7 +51,6 @@ class _Helper(threading.Thread):
         return done
 
     def retire(self) -> None:
-        """Make the thread exit after its current work."""
         self._work.put(None)
 
     def run(self) -> None:

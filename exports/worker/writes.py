@@ -109,8 +109,6 @@ class AttemptWrites:
         """Authorize the delivery. Once it is authorized, the export cannot be stopped.
 
         Args:
-            file: The export file to deliver.
-            final_name: The name that the file will have on the partner's server.
             last_piece: The last piece of the bitmap that records which contacts the file contains.
             lease_until: The deadline for retrying after transient errors, as a `time.monotonic()` value.
         """
@@ -156,7 +154,6 @@ class AttemptWrites:
         return Authorization.LEASE_LAPSED
 
     def finish_stopped(self, stop_point: str) -> FinalWriteResult:
-        """Move the export from `Running` to `Stopped`, if a stop was requested."""
         return self._write_final(
             "stopped",
             Status.RUNNING,
@@ -169,7 +166,6 @@ class AttemptWrites:
     def finish_failed(
         self, reason: FailureReason, detail: str | None, explanation: str | None = None
     ) -> FinalWriteResult:
-        """Move the export from `Running` to `Failed`."""
         return self._write_final(
             "failed",
             Status.RUNNING,
@@ -341,7 +337,6 @@ class AttemptWrites:
         return result
 
     def _is_owned_in(self, status: Status) -> bool:
-        """Return whether the export has the given status and this attempt still owns the export."""
         return bool(ExportJob.objects.filter(id=self.job_id, attempt_id=self.attempt_id, status=status).exists())
 
     def _read_job(self) -> ExportJob | None:

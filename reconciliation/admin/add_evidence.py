@@ -39,8 +39,6 @@ TITLE = "Add evidence"
 
 
 class EvidenceForm(ActionForm):
-    """Base form with the fields that all kinds of delivery evidence share."""
-
     title: ClassVar[str]
     help: ClassVar[str]
 
@@ -62,25 +60,17 @@ class EvidenceForm(ActionForm):
             self.fields["attempt_id"].widget = forms.HiddenInput()
 
     def explain(self, case: AttemptCase) -> str:  # noqa: ARG002 - used by a subclass
-        """Return help text that explains what this kind of evidence can prove about a delivery."""
         return self.help
 
     def make_record(self, observed_by: str) -> UserEvidence:
-        """Build an evidence record from the validated form data.
-
-        `observed_by` identifies the user who submitted the form.
-        """
         raise NotImplementedError
 
     def get_common_values(self, observed_by: str) -> dict[str, Any]:
-        """Return the field values that all kinds of evidence share."""
         given = {name: self.cleaned_data[name] for name in ("reference", "observed_at", "note")}
         return {"observed_by": observed_by, **given}
 
 
 class StatementForm(EvidenceForm):
-    """The form for recording the partner's statement about whether the file arrived."""
-
     title = "Partner's statement"
     help = "The records already prove delivery. Record it here if the partner disagrees."
 
@@ -110,11 +100,9 @@ class StatementForm(EvidenceForm):
     field_order = ["attempt_id", "statement", "size", "sha256", "reference", "observed_at", "note"]
 
     def explain(self, case: AttemptCase) -> str:
-        """Return help text that describes the proof needed from the partner."""
         return self.help if case.proven_status is Status.COMPLETED else case.missing_proof
 
     def make_record(self, observed_by: str) -> UserEvidence:
-        """Build a `PartnerStatement` evidence record from the form's data."""
         described = {"size": self.cleaned_data["size"], "sha256": self.cleaned_data["sha256"].lower() or None}
         statement = self.cleaned_data["statement"]
         presence = {"received": statement != "missing", "lacks_control_files": statement == "incomplete"}
@@ -122,34 +110,26 @@ class StatementForm(EvidenceForm):
 
 
 class RevokedForm(EvidenceForm):
-    """The form for recording that an export attempt can no longer access the partner's server."""
-
     title = "Access revoked"
     help = "Proves that the attempt can no longer deliver its file, but not whether it already did."
 
     def make_record(self, observed_by: str) -> UserEvidence:
-        """Build an `AccessRevoked` evidence record from the form's data."""
         return AccessRevoked(**self.get_common_values(observed_by))
 
 
 class DocumentForm(EvidenceForm):
-    """The form for citing a ticket or document as evidence about a delivery."""
-
     title = "Ticket or document"
     help = "Background for the decision. It proves nothing by itself."
 
     def make_record(self, observed_by: str) -> UserEvidence:
-        """Build a `Document` evidence record from the form's data."""
         return Document(**self.get_common_values(observed_by))
 
 
 KINDS: dict[str, type[EvidenceForm]] = {"statement": StatementForm, "revoked": RevokedForm, "document": DocumentForm}
-"""Maps each value of the `kind` query parameter to a form class."""
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def evidence_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
-    """Show the form for adding evidence about a delivery, or store the submitted evidence."""
     if _is_settled(job):
         notice = Notice("grey", "The outcome of a download needs no evidence.")
         return render_export_notice(request, job, TITLE, notice, status=200)
@@ -186,7 +166,6 @@ def _add(request: HttpRequest, job: ExportJob, attempt_id: UUID, evidence: UserE
 
 
 def _find_attempts(job: ExportJob) -> list[tuple[str, str]]:
-    """Return an export's attempts as choices for a form field, newest first."""
     claimed = ExportAttemptEvent.objects.filter(job_id=job.id, kind=EventKind.CLAIMED)
     numbered = claimed.annotate(number=Window(RowNumber(), order_by="id"))
     newest = numbered.order_by("-id").values_list("attempt_id", "number")[:MAX_ATTEMPTS_SHOWN]

@@ -48,8 +48,6 @@ GROUPS = {
 
 
 class ListForm(ActionForm):
-    """The form in which a user enters the files that the partner has confirmed receiving."""
-
     answer = radio_choice(
         "What does the partner say?",
         [
@@ -135,11 +133,6 @@ class DecisionForm(ActionForm):
 
 @reauthentication_required
 def plan_reconciliation(request: HttpRequest, action: BulkAction) -> HttpResponseBase:
-    """Show the current step of the two-step form that reconciles several exports at once.
-
-    In the first step, the user enters a list of the files that the partner received. An outcome is then
-    proposed for each export, based on that list. In the second step, the user confirms these outcomes.
-    """
     if action.items.values("job__destination_id").distinct().count() > 1:
         # Partners can use the same file names, so one partner's response proves nothing about another's files.
         messages.error(request, "These exports went to different partners. Select the exports of one partner.")
@@ -202,7 +195,6 @@ def _handle_decision(request: HttpRequest, action: BulkAction) -> HttpResponseBa
 
 
 def register_bulk_action() -> None:
-    """Add the "Reconcile" bulk action to the export list, and register its background handler."""
     bulk_action.HANDLERS["reconcile"] = reconcile_item
     BULK_ACTION_TYPES["reconcile"] = BulkActionType(
         "Reconcile",

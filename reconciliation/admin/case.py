@@ -35,8 +35,6 @@ MAX_INTEGER = 2_147_483_647
 
 @dataclass(frozen=True, slots=True)
 class AttemptCase:
-    """The data for reviewing an export's current attempt: the evidence, the verdict and earlier decisions."""
-
     job: ExportJob
     evidence_count: int
     evidence: tuple[tuple[EvidenceSide, str, datetime], ...]
@@ -67,7 +65,6 @@ class AttemptCase:
 
     @property
     def conclusion(self) -> str:
-        """What the evidence proves about the delivery's outcome, with an explanation for the user."""
         if self.verdict is None:
             return "The evidence cannot be evaluated, because the attempt's contract or file is not on record."
         texts = {
@@ -158,7 +155,6 @@ def describe_consequences(
 
 
 def _describe_duplicate(other: ExportJob) -> SafeString | None:
-    """Describe what happens to a replacement export if the original is recorded as delivered."""
     texts = {
         Status.QUEUED: "is waiting. It will not be sent.",
         Status.RUNNING: "is being prepared. It will not be sent.",
@@ -175,7 +171,6 @@ class _InitialValueBoundField(forms.BoundField):
     """A bound field that always renders its initial value, even in a bound form."""
 
     def value(self) -> object:
-        """Return the field's initial value for rendering, ignoring the submitted value."""
         return self.initial
 
 

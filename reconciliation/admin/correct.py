@@ -32,7 +32,6 @@ from reconciliation.admin.case import (
 )
 
 OPPOSITE = {Status.COMPLETED: Status.FAILED, Status.FAILED: Status.COMPLETED}
-"""Maps an export's current status to its status after a correction."""
 FAILURES = {
     FailureReason.NOT_DELIVERED: "It did not arrive",
     FailureReason.ORIGINAL_DELIVERED: "Nothing was sent: the original export had arrived",
@@ -41,8 +40,6 @@ TITLE = "Correct the record"
 
 
 class CorrectForm(CaseForm):
-    """The form that corrects an outcome from `Completed` to `Failed`, or from `Failed` to `Completed`."""
-
     recorded_status = forms.ChoiceField(
         widget=forms.HiddenInput(),
         choices=[(status.value, status.value) for status in OPPOSITE],
@@ -65,22 +62,16 @@ class CorrectForm(CaseForm):
 
     @property
     def new_status(self) -> Status:
-        """The status that the export will have after its outcome is corrected."""
         return OPPOSITE[Status(self.cleaned_data["recorded_status"])]
 
     @property
     def failure(self) -> FailureReason | None:
-        """The failure reason that the user selected, or None if the corrected status is `Completed`."""
         chosen = self.cleaned_data.get("failure_reason")
         return FailureReason(chosen) if chosen else None
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def correct_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
-    """Show the form for correcting an export's outcome, or record the submitted correction.
-
-    If the outcome cannot be corrected, the page explains why.
-    """
     case = load_attempt_case(job)
     if notice := _find_obstacle(request, case):
         return render_export_notice(request, job, TITLE, notice, status=409 if request.method == "POST" else 200)

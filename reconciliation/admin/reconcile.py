@@ -54,7 +54,6 @@ class ReconcileForm(CaseForm):
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def reconcile_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
-    """Show the page for reconciling an export's unknown outcome, or record the submitted outcome."""
     case = load_attempt_case(job)
     if notice := _find_obstacle(case):
         return render_export_notice(request, job, TITLE, notice, status=409 if request.method == "POST" else 200)

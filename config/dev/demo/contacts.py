@@ -35,7 +35,6 @@ _EDGE_CASE_INTERVAL: Final = 20
 
 
 def make_contacts(tenant_slug: str, count: int) -> Iterator[dict[str, str]]:
-    """Yield `count` contacts as rows of an import file."""
     rng = random.Random(tenant_slug)  # noqa: S311 - sample data
     for number in range(1, count + 1):
         given_name = rng.choice(_GIVEN_NAMES)

@@ -28,8 +28,6 @@ class _Server:
 
 
 class MailServer(_Server, ThreadingTCPServer):
-    """An SMTP server that accepts all messages and stores them in `mails`."""
-
     def __init__(self, handler: type[StreamRequestHandler] | None = None) -> None:
         super().__init__((LOOPBACK, 0), handler or _MailHandler)
         self.mails: list[EmailMessage] = []
@@ -38,7 +36,6 @@ class MailServer(_Server, ThreadingTCPServer):
 
 class _MailHandler(StreamRequestHandler):
     def handle(self) -> None:
-        """Implement the minimal subset of SMTP that a client needs."""
         self.wfile.write(b"220 ready\r\n")
         while line := self.rfile.readline():
             match line[:4].upper():
@@ -57,8 +54,6 @@ class _MailHandler(StreamRequestHandler):
 
 
 class WebhookReceiver(_Server, ThreadingHTTPServer):
-    """An HTTP server that verifies webhook signatures and stores the payloads in `events`."""
-
     def __init__(self, handler: type[BaseHTTPRequestHandler] | None = None) -> None:
         super().__init__((LOOPBACK, 0), handler or _WebhookHandler)
         self.secret = ""
@@ -68,7 +63,6 @@ class WebhookReceiver(_Server, ThreadingHTTPServer):
 
 class _WebhookHandler(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
-        """Store the event if its signature is valid."""
         receiver = cast("WebhookReceiver", self.server)
         body = self.rfile.read(int(self.headers["Content-Length"]))
         try:

@@ -149,8 +149,6 @@ def wait_for_notifications(mail_server: MailServer, receiver: WebhookReceiver, r
 
 
 def make_plan(stack: Stack) -> dict[str, Any]:
-    """Return the input data for `manage.py seed_demo`, with addresses and passwords taken from `stack`."""
-
     def make_destination(tenant: str, name: str, stat_delay_seconds: float = 0, **more: Any) -> dict[str, Any]:
         account = stack.partner.add_account(name.split(maxsplit=1)[0].lower(), stat_delay_seconds)
         return {
@@ -239,7 +237,6 @@ def make_postal_terms(file_name: str, *countries: str) -> dict[str, Any]:
 
 
 def make_newsletter_terms() -> dict[str, Any]:
-    """Return the contract terms for the demo's newsletter partner."""
     return {
         "file_name": "mailwerk_{nnnn}.csv",
         "columns": ["email", "given_name"],
@@ -248,10 +245,6 @@ def make_newsletter_terms() -> dict[str, Any]:
 
 
 def make_ad_platform_terms() -> dict[str, Any]:
-    """Return the contract terms for the demo's advertising partner.
-
-    The partner receives encrypted delta files with custom column headers. Each file name includes a date.
-    """
     return {
         "columns": [
             {"field": "external_id", "header": "ID"},
@@ -267,7 +260,6 @@ def make_ad_platform_terms() -> dict[str, Any]:
 
 
 def seed(stack: Stack, environment: Mapping[str, str], plan: Mapping[str, Any]) -> dict[str, Any]:
-    """Create the demo's sample data and return the resulting IDs and API tokens."""
     stack.report("creating two tenants, their contacts, partners and users")
     plan_file = stack.directory.path / "demo-plan.json"
     result_file = stack.directory.path / "demo-result.json"
@@ -277,7 +269,6 @@ def seed(stack: Stack, environment: Mapping[str, str], plan: Mapping[str, Any]) 
 
 
 def start_processes(stack: Stack, environment: Mapping[str, str]) -> str:
-    """Start all application processes, wait until the console is ready, and return its URL."""
     stack.report("starting console, workers, beat and dispatcher")
     with listen_on_free_port(CONSOLE_PORTS) as listener:
         port = listener.getsockname()[1]
@@ -374,7 +365,6 @@ def find_problem(sample: Sample, row: Mapping[str, Any], directory: Path) -> str
 
 
 def format_table(*rows: Sequence[str]) -> str:
-    """Return rows in aligned columns; the first row is the header."""
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     header, *lines = ("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)
     return "\n".join([header, "  ".join("-" * width for width in widths), *lines])

@@ -109,7 +109,6 @@ def list_scenarios(request: HttpRequest) -> dict[str, Any]:
 
 @require_POST
 def start_scenario(request: HttpRequest, name: str) -> HttpResponse:
-    """Create the scenario's export and redirect to it."""
     scenario = SCENARIOS.get(name)
     if scenario is None:
         raise Http404

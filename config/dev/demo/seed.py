@@ -106,7 +106,6 @@ def seed_contacts(tenant: Tenant, count: int) -> None:
 
 
 def seed_list(spec: Mapping[str, Any], tenant: Tenant, count: int) -> None:
-    """Create a list that is missing, and put a share of the tenant's `count` contacts on it."""
     if not IdentifierList.objects.filter(tenant=tenant, name=spec["name"]).exists():
         target = create_list(tenant.id, spec["name"], ListKind(spec["kind"]), _ACTOR)
         rows = islice(make_contacts(tenant.slug, count), 0, None, _LISTED_INTERVAL)
@@ -197,7 +196,6 @@ def store_contract(destination: Destination, spec: Mapping[str, Any], latest_num
 
 
 def change_columns(destination: Destination, columns: Sequence[str]) -> None:
-    """Activate a new contract version with the given columns."""
     destination.refresh_from_db()
     versions = load_versions(destination)
     assert versions.active is not None, "the contract was seeded"  # noqa: S101
@@ -227,7 +225,6 @@ def _choose_secret(spec: Mapping[str, Any]) -> Secret:
 
 
 def make_contract(spec: Mapping[str, Any], credential_id: UUID | None) -> Contract:
-    """Build the contract of a demo partner from `spec`, the partner's entry in the sample data."""
     shared = {"columns": spec["columns"] or SAMPLE_COLUMNS, "max_running": 2} | spec.get("contract", {})
     if spec.get("kind") == TransportKind.DOWNLOAD:
         return Contract.from_flat({"kind": TransportKind.DOWNLOAD} | shared)

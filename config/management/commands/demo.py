@@ -18,7 +18,6 @@ class Command(DevCommand):
     help = __doc__ or ""
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Define the command-line arguments: the data directory and --once."""
         parser.add_argument("directory", type=Path, metavar="DIR", nargs="?", default=Path("demo-data"))
         parser.add_argument("--once", action="store_true", help="exit after the sample exports")
 

@@ -17,11 +17,9 @@ class Command(DevCommand):
     help = __doc__ or ""
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Add the `directory` argument."""
         parser.add_argument("directory", type=Path, metavar="DIR", help="the data directory; created if missing")
 
     def handle(self, *_: Any, directory: Path, **__: Any) -> None:
-        """Start the servers, migrate the database, print `ready`, and wait for a signal."""
         handle_stop_signals()
         try:
             with Stack(directory, report=self.report) as stack:

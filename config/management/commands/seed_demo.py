@@ -37,10 +37,8 @@ class Command(BaseCommand):
     requires_system_checks = ()
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Define the command-line arguments: the input and output files."""
         parser.add_argument("plan", type=Path, help="a JSON file")
         parser.add_argument("output", type=Path, help="the file for IDs and tokens; created with mode 0600")
 
     def handle(self, *_: Any, plan: Path, output: Path, **__: Any) -> None:
-        """Create the sample data and write the resulting IDs and tokens to the output file."""
         write_private(output, json.dumps(seed(json.loads(plan.read_text())), indent=1))

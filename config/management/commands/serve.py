@@ -20,7 +20,6 @@ class Command(BaseCommand):
     requires_system_checks = ()
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Define the command-line arguments: the process names."""
         parser.add_argument("names", nargs="*", metavar="PROCESS", help=f"any of: {', '.join(PROCESSES)}")
 
     def handle(self, *_: Any, names: list[str], **__: Any) -> None:

@@ -21,11 +21,9 @@ class Command(BaseCommand):
     requires_system_checks = ()
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Add the --reset-passwords option."""
         parser.add_argument("--reset-passwords", action="store_true", help="accept a changed MASTER_SECRET")
 
     def handle(self, *_: Any, reset_passwords: bool, verbosity: int, **__: Any) -> None:
-        """Set up the database, and print the setup link if no user exists yet."""
         required = {
             "DATABASE_URL": settings.ADMIN_DATABASE_URL,
             "BROKER_URL": settings.CELERY_BROKER_URL,

@@ -19,9 +19,7 @@ class Command(BaseCommand):
     requires_system_checks = ()
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Add the `process` argument."""
         parser.add_argument("process", choices=PROCESSES)
 
     def handle(self, *_: Any, process: str, **__: Any) -> None:
-        """Print the settings."""
         self.stdout.write(format_env_file(select_settings(process, resolve_variables())))

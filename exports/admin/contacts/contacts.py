@@ -30,8 +30,6 @@ LISTED_FIELDS: Final = (FieldType.EMAIL, FieldRole.COMPANY, FieldRole.CITY, Fiel
 
 
 class ContactListView(ConsoleView):
-    """The page that lists a tenant's contacts in ID order, or the contacts that match a search."""
-
     permission_required = "exports.view_contact"
     template_name = "admin/exports/contacts/list.html"
     title = "Contacts"
@@ -72,8 +70,6 @@ class ContactListView(ConsoleView):
 
 
 class ContactView(ConsoleView):
-    """Shows a contact, or what is still known about a deleted contact."""
-
     permission_required = "exports.view_contact"
     template_name = "admin/exports/contacts/contact.html"
 
@@ -108,7 +104,6 @@ class ContactView(ConsoleView):
         )
 
     def _describe(self, answer: Answer) -> tuple[Answer, str, str]:
-        """Add why the contact is left out, and the name of the contact that is sent in its place."""
         if answer.explanation is None:
             return answer, "", ""
         other = answer.explanation.sent_instead

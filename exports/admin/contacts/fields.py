@@ -29,16 +29,12 @@ from exports.states import FieldRole, FieldType
 
 
 class FieldForm(forms.Form):
-    """The form that defines a contact field."""
-
     label = forms.CharField(label="Label", max_length=100)
     key = forms.CharField(label="Key", max_length=60, help_text="The name in the API, such as opt_out.")
     type = forms.ChoiceField(label="Type", choices=[(each, each.capitalize()) for each in FieldType])
 
 
 class ExistingFieldForm(FieldForm):
-    """The form for editing a contact field."""
-
     role = forms.ChoiceField(
         choices=[("", "None"), *((each, each.label) for each in FieldRole)],
         required=False,
@@ -68,25 +64,19 @@ class ConvertibleFieldForm(ParseForm, ExistingFieldForm):
 
 
 class FieldListView(ConsoleView):
-    """The page that lists a tenant's contact fields."""
-
     permission_required = "exports.view_contactfield"
     template_name = "admin/exports/contacts/fields.html"
     title = "Fields"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the tenant's contact fields to the context."""
         return super().get_context_data(contact_fields=ContactField.objects.filter(tenant=self.tenant), **kwargs)
 
 
 class FieldFormView(ConsoleFormView):
-    """The page that adds a contact field, or edits the field identified by the URL."""
-
     permission_required = "exports.change_contactfield"
 
     @cached_property
     def field(self) -> ContactField | None:
-        """The contact field being edited, or None if a field is being added."""
         fields = tenant_scope(self.request).narrow(ContactField.objects.all())
         return get_object_or_404(fields, id=self.kwargs["pk"]) if self.kwargs else None
 
@@ -97,7 +87,6 @@ class FieldFormView(ConsoleFormView):
         return [("Fields", reverse("admin:fields"))]
 
     def get_initial(self) -> dict[str, Any]:
-        """Return the contact field's current definition as the form's initial values."""
         return forms.model_to_dict(self.field) if self.field else {}
 
     def get_form(self, _form_class: type[forms.BaseForm] | None = None) -> FieldForm:
@@ -115,7 +104,6 @@ class FieldFormView(ConsoleFormView):
         return form
 
     def form_valid(self, form: FieldForm) -> HttpResponse:
-        """Save the contact field. If the user chose another type or role, redirect to a preview of the change."""
         try:
             with transaction.atomic():
                 return self._change(self.field, form) if self.field else self._add(form)
@@ -157,8 +145,6 @@ class FieldFormView(ConsoleFormView):
 
 
 class DeleteFieldView(ConsoleFormView):
-    """Starts the deletion of an unused field. The user confirms the deletion on a preview page."""
-
     permission_required = "exports.change_contactfield"
     form_class = forms.Form
     submit_label = "Preview the deletion"
@@ -174,10 +160,6 @@ class DeleteFieldView(ConsoleFormView):
         return [("Fields", reverse("admin:fields"))]
 
     def form_valid(self, form: forms.Form) -> HttpResponse:
-        """Queue a job that previews the deletion of the contact field.
-
-        If the field is in use, show an error instead.
-        """
         try:
             record = request_deletion(self.field, actor_name(self.request.user))
         except ContactDataError as error:

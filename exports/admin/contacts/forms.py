@@ -71,7 +71,6 @@ class UploadForm(forms.Form):
     header_line = forms.IntegerField(label="Line of the header", min_value=1, required=False)
 
     def clean(self) -> None:
-        """Validate the uploaded file by reading its header and first rows."""
         if self.errors:
             return
         layout = {name: self.cleaned_data[name] or None for name in ("sheet", "encoding", "delimiter", "header_line")}
@@ -89,8 +88,6 @@ class UploadForm(forms.Form):
 
 
 class IdentifierFileForm(forms.Form):
-    """The form for a file of list entries or objections, whose columns need no mapping."""
-
     file = forms.FileField(
         help_text="CSV or XLSX, with one person in each row. Use any of the columns external_id, email and phone, "
         "or name with street and postal_code."
@@ -103,8 +100,6 @@ class IdentifierFileForm(forms.Form):
 
 
 class ParseForm(forms.Form):
-    """The form for choosing an import's date format, number format and default country."""
-
     date_order = forms.ChoiceField(
         label="Date format",
         choices=[
@@ -130,7 +125,6 @@ class ParseForm(forms.Form):
     )
 
     def get_parse_settings(self) -> dict[str, Any]:
-        """Return the chosen parsing options as keyword arguments for `ImportSettings`."""
         return {name: self.cleaned_data[name] for name in PARSE_SETTINGS}
 
 
@@ -190,7 +184,6 @@ class MappingForm(ParseForm):
         return columns
 
     def clean(self) -> None:
-        """Build and validate the import settings from the chosen column mapping."""
         if self.errors:
             return
         targets = {name: self.cleaned_data[f"column_{index}"] for index, name in enumerate(self._header)}

@@ -55,8 +55,6 @@ _MODES: Final[dict[tuple[str, str], str]] = {
 
 
 class ImportSummary:
-    """The display data for one contact import."""
-
     def __init__(self, record: ContactImport) -> None:
         self.record = record
         self.url = reverse("admin:import", args=[record.id])
@@ -74,7 +72,6 @@ class ImportSummary:
 
 
 def list_import_problems(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
-    """Yield an item for each of the latest imports that failed or need a user's input, unless it was dismissed."""
     if not request.user.has_perm("exports.view_contactimport"):
         return
     records = ContactImport.objects.filter(status__in=(ImportStatus.FAILED, *PAUSED_STATUSES), is_dismissed=False)
@@ -87,8 +84,6 @@ def list_import_problems(request: HttpRequest, scope: TenantScope) -> Iterator[A
 
 
 class ImportsMixin(ConsoleMixin):
-    """A view mixin for the import pages. It adds breadcrumbs and loads the import identified by the URL."""
-
     kwargs: dict[str, Any]
 
     def get_breadcrumbs(self) -> Breadcrumbs:
@@ -100,14 +95,11 @@ class ImportsMixin(ConsoleMixin):
 
 
 class ImportListView(ConsoleView):
-    """The page that lists database syncs and past imports."""
-
     permission_required = "exports.view_contactimport"
     template_name = "admin/exports/contacts/imports.html"
     title = "Imports"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the configured database syncs and one page of the import history to the context."""
         scope = selected_scope(self.request)
         records = scope.narrow(ContactImport.objects.select_related("tenant").defer("sample", "problems", "settings"))
         page = paginate(self.request, records, Keyset(("created_at", "id")))
@@ -130,7 +122,6 @@ class UploadView(ImportsMixin, ConsoleFormView):
         return self.name_tenant("Import contacts", "into")
 
     def form_valid(self, form: UploadForm) -> HttpResponse:
-        """Store the uploaded file and redirect to its mapping, or to its progress if a worker must read it first."""
         file = form.cleaned_data["file"]
         record = ContactImport(
             tenant=self.tenant,
@@ -163,8 +154,6 @@ def submit_identifiers(request: HttpRequest, form: IdentifierFileForm, **values:
 
 
 class UploadObjectionsView(ConsoleFormView):
-    """The page for uploading a file of objections. None is recorded until the user confirms the preview."""
-
     permission_required = "exports.add_privacyrequest"
     form_class = IdentifierFileForm
     submit_label = "Preview"
@@ -204,20 +193,16 @@ class MappingView(ImportsMixin, ConsoleFormView):
         return ImportSummary(self.record).url
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Pass the `ContactImport` record to the form, which shows its sample."""
         authorize_preview(self.request, self.record.tenant_id, str(self.record))
         return {**super().get_form_kwargs(), "record": self.record}
 
     def form_valid(self, form: MappingForm) -> HttpResponse:
-        """Queue a preview of the import with the chosen column mapping."""
         if not request_preview(self.record, form.settings):
             messages.warning(self.request, "The mapping of this import cannot be changed now.")
         return redirect("admin:import", self.record.id)
 
 
 class ImportView(ImportsMixin, ConsoleView):
-    """Shows an import's progress, preview or result."""
-
     permission_required = "exports.view_contactimport"
     template_name = "admin/exports/contacts/import.html"
 
@@ -238,7 +223,6 @@ class ImportView(ImportsMixin, ConsoleView):
         return super().get_context_data(item=item, record=record, may_decide=may_decide, **kwargs)
 
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
-        """Confirm, cancel or dismiss the import."""
         record = self.record
         require_permission(request, PERMISSIONS[record.target])
         reject_null_characters(request.POST)

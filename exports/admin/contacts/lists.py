@@ -163,8 +163,6 @@ def _submit(view: ConsoleMixin, form: IdentifierFileForm, target: IdentifierList
 
 
 class ListMixin(ConsoleMixin):
-    """Loads the list whose ID is in the URL."""
-
     kwargs: dict[str, Any]
 
     @cached_property
@@ -198,8 +196,6 @@ class ListView(ListMixin, ConsoleView):
 
 
 class ListFormView(ListMixin, ConsoleFormView):
-    """A form that changes a list and then returns to its page."""
-
     permission_required = "exports.change_identifierlist"
 
     def get_title(self) -> str:

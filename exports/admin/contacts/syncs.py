@@ -42,8 +42,6 @@ sent to a different server.
 
 
 class SyncForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type checker only
-    """The form for a database sync's server, SQL query and schedule."""
-
     engine = forms.ChoiceField(label="Server type", choices=DatabaseEngine.choices)
     host = forms.RegexField(
         r"^[A-Za-z0-9:][A-Za-z0-9._:-]*$",
@@ -90,7 +88,6 @@ class SyncForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type
             self.fields["password"].help_text = "Leave empty to keep the password, unless the server changes."
 
     def clean_ca_certificate(self) -> str:
-        """Check that the certificate can be loaded."""
         certificate: str = self.cleaned_data["ca_certificate"].replace("\r\n", "\n")
         try:
             if certificate:
@@ -127,11 +124,6 @@ class SyncForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type
 
 
 class SyncMixin(ImportsMixin):
-    """A view mixin for the database sync pages.
-
-    It sets the required permission and loads the sync identified by the URL.
-    """
-
     permission_required = "exports.change_databasesync"
 
     @cached_property
@@ -141,8 +133,6 @@ class SyncMixin(ImportsMixin):
 
 @method_decorator(sensitive_post_parameters("password"), name="dispatch")
 class SyncFormView(SyncMixin, ConsoleFormView):
-    """The page that adds or edits a database sync."""
-
     form_class = SyncForm
 
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
@@ -165,7 +155,6 @@ class SyncFormView(SyncMixin, ConsoleFormView):
         return self.sync.name if self.kwargs else self.name_tenant("Connect a database", "to")
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Set the form's `instance` to the database sync being edited, or to None for a new sync."""
         return {**super().get_form_kwargs(), "instance": self.sync if self.kwargs else None}
 
     def form_valid(self, form: SyncForm) -> HttpResponse:
@@ -185,13 +174,7 @@ class SyncFormView(SyncMixin, ConsoleFormView):
 
 
 class RunSyncView(SyncMixin, View):
-    """The view that runs a database sync on demand."""
-
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
-        """Queue one run of the database sync.
-
-        If the POST data contains `review`, the run pauses until the user has reviewed it.
-        """
         record = start_sync(self.sync, actor_name(request.user), needs_review="review" in request.POST)
         return redirect("admin:import", record.id)
 
@@ -207,7 +190,6 @@ class DeleteSyncView(SyncMixin, ConsoleFormView):
         return f"Delete {self.sync}?"
 
     def form_valid(self, _form: forms.Form) -> HttpResponse:
-        """Delete the database sync, and cancel any of its imports that have not finished."""
         with transaction.atomic():
             sync = get_object_or_404(DatabaseSync.objects.select_for_update(), id=self.sync.id)
             finish_imports(sync.imports.all(), ImportStatus.CANCELED, detail="The sync was deleted.")

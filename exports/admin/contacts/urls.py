@@ -9,7 +9,6 @@ from exports.admin.views import View
 
 
 def contact_urls(admin_view: Callable[[View], View]) -> list[URLPattern]:
-    """Return the URL patterns for the contact pages, with each view wrapped in `admin_view`."""
     edit_sync = syncs.SyncFormView.as_view()
     routes = [
         ("contacts/", contacts.ContactListView.as_view(), "exports_contact_changelist"),

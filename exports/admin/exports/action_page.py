@@ -40,11 +40,9 @@ class ExportAction:
 
     Attributes:
         name: The last segment of the action's URL.
-        label: The button's text.
         permission: The codename of the required permission, without the app label.
         view: Called with the request and the export, once the tenant and permission are checked.
         is_offered: Whether to show the button. Preconditions are checked again under the row lock.
-        is_dangerous: Whether the button is red.
         is_personal: Whether only the user who created the export sees the button.
         requires_reauthentication: Whether the user must have authenticated within the last five minutes.
         pages: Additional pages, each as (route, URL name, view). They require the same permission.
@@ -61,7 +59,6 @@ class ExportAction:
     pages: tuple[tuple[str, str, View], ...] = ()
 
     def is_allowed(self, request: HttpRequest) -> bool:
-        """Return whether the user has the action's permission."""
         return request.user.has_perm(f"exports.{self.permission}")
 
 
@@ -96,7 +93,6 @@ def find_actions(request: HttpRequest, job: ExportJob, names: Container[str] | N
 
 
 def export_urls(admin_view: Callable[[View], View]) -> list[URLPattern]:
-    """Return the URL patterns of all registered actions."""
     return [
         path(
             f"<str:job_id>/{action.name}/{route}",
@@ -129,7 +125,6 @@ def _dispatch(action: ExportAction, view: View, request: HttpRequest, job_id: st
 
 
 def export_url(job_id: UUID, page: str = "change", *args: object) -> str:
-    """Return the URL of an export's page or of one of its subpages."""
     return reverse(f"admin:exports_exportjob_{page}", args=[job_id, *args])
 
 
@@ -146,7 +141,6 @@ def format_export_title(job: ExportJob) -> str:
 
 
 def export_breadcrumbs(job: ExportJob) -> Breadcrumbs:
-    """Return the breadcrumbs of an export's subpage."""
     return [
         ("Exports", reverse("admin:exports_exportjob_changelist")),
         (format_export_title(job), export_url(job.id)),
@@ -156,7 +150,6 @@ def export_breadcrumbs(job: ExportJob) -> Breadcrumbs:
 def render_export_page(
     request: HttpRequest, job: ExportJob, template: str, title: str, *, status: int = 200, **context: Any
 ) -> TemplateResponse:
-    """Render an action page for an export, with the export's current status at the top."""
     held, _rejections = find_hold(job)
     defaults = {
         "job": job,
@@ -170,14 +163,12 @@ def render_export_page(
 def render_export_notice(
     request: HttpRequest, job: ExportJob, title: str, notice: Notice, *, status: int
 ) -> TemplateResponse:
-    """Render the page for an action on an export, with a notice instead of a form."""
     return render_export_page(request, job, "admin/exports/notice.html", title, status=status, notice=notice)
 
 
 def render_confirmation(
     request: HttpRequest, job: ExportJob, title: str, form: ActionForm, **context: Any
 ) -> TemplateResponse:
-    """Render the page on which the user confirms the values entered in a form."""
     return render_export_page(request, job, "admin/exports/check.html", title, form=form, **context)
 
 

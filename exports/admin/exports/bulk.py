@@ -51,8 +51,6 @@ MAX_SHOWN = 200
 
 
 class ReasonForm(ActionForm):
-    """The form for entering the reason for a bulk action. The reason is recorded for each export."""
-
     reason = long_text("Reason", help_text="Shown in each export's timeline.")
     proposal: ClassVar[dict[str, Any]] = {}
 
@@ -62,10 +60,6 @@ class BulkActionType:
     """An action that can be applied to many exports.
 
     Attributes:
-        label: The text of the action's button.
-        permission: A permission codename of this app.
-        title: The heading of the action's pages.
-        is_dangerous: Whether the confirmation button is red.
         make_form: Returns the confirmation form, given the posted data and the bulk action.
         plan_page: A view that replaces the default confirmation page.
     """
@@ -109,11 +103,6 @@ SUCCESSFUL_OUTCOMES = (CancellationOutcome.CANCELED_WHILE_QUEUED, DISMISSED, REP
 
 @require_POST
 def plan_view(request: HttpRequest) -> HttpResponseBase:
-    """Create a bulk action, and redirect to the page where the user confirms it.
-
-    The action applies either to the exports that the user selected, or to all exports that match the
-    filter in the POST data.
-    """
     kind = request.GET.get("kind", "")
     _check_permission(request, kind)
     chosen_by = None
@@ -146,7 +135,6 @@ def _check_permission(request: HttpRequest, kind: str) -> None:
 
 
 def bulk_url(action_id: UUID, page: str = "bulk") -> str:
-    """Return the URL of a bulk action's page."""
     return reverse(f"admin:exports_exportjob_{page}", args=[action_id])
 
 
@@ -194,7 +182,6 @@ def _get_action_or_404(request: HttpRequest, action_id: UUID) -> BulkAction:
 
 
 def render_bulk(request: HttpRequest, action: BulkAction, template: str, **context: Any) -> TemplateResponse:
-    """Render a bulk action's page with its title and breadcrumbs."""
     kind = BULK_ACTION_TYPES[action.kind]
     breadcrumbs = [("Exports", reverse("admin:exports_exportjob_changelist"))]
     return render_page(
@@ -203,10 +190,6 @@ def render_bulk(request: HttpRequest, action: BulkAction, template: str, **conte
 
 
 def _render_plan(request: HttpRequest, action: BulkAction, form: ActionForm) -> TemplateResponse:
-    """Show the confirmation page of a bulk action.
-
-    The page shows the number of selected exports for each partner and for each expected outcome.
-    """
     jobs = tenant_scope(request).narrow(ExportJob.objects.filter(id__in=action.items.values("job_id"))).order_by()
     by_partner = jobs.values_list("tenant__name", "destination__name").annotate(count=Count("id")).order_by("-count")
     by_status = jobs.annotate(stop_requested=Q(stop_request_id__isnull=False)).values_list(
@@ -287,7 +270,6 @@ def _list_results(request: HttpRequest, action: BulkAction, limit: int | None = 
 
 @require_safe
 def download_results_view(request: HttpRequest, action_id: UUID) -> HttpResponse:
-    """Return a CSV file with a bulk action's outcome for each export."""
     action = _get_action_or_404(request, action_id)
     text = io.StringIO()
     writer = csv.writer(text)
@@ -307,7 +289,6 @@ def download_results_view(request: HttpRequest, action_id: UUID) -> HttpResponse
 
 
 def describe_unfinished(request: HttpRequest) -> list[Notice]:
-    """Return a notice for each unfinished bulk action that the user started."""
     user = current_user(request)
     unfinished = BulkAction.objects.filter(user=user, confirmed_at__isnull=False, finished_at=None)
     return [

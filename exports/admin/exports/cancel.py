@@ -54,7 +54,6 @@ class CancelForm(ActionForm):
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def cancel_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
-    """Show the cancellation form, or record the cancellation request and redirect to its outcome."""
     if request.method != "POST":
         return _render_form(request, job, CancelForm(initial={"request_id": request_id_for(request, "cancel", job.id)}))
     form = CancelForm(request.POST)
@@ -100,7 +99,6 @@ def _respond(request: HttpRequest, job: ExportJob, result: CancellationResult) -
 
 @require_safe
 def outcome_view(request: HttpRequest, job: ExportJob, request_id: UUID) -> TemplateResponse:
-    """Show a cancellation request's recorded outcome and the export's current status."""
     recorded = _find_request(job, request_id)
     if recorded is None:
         raise Http404

@@ -75,7 +75,6 @@ class TermsForm(ActionForm):
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def terms_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
-    """Show and process the form that moves an export to another partner, including its confirmation step."""
     enabled = _find_partners(job)
     # A replay names the export's current partner, so a POST must accept that partner too.
     partners = enabled if request.method == "POST" else enabled.exclude(id=job.destination_id)
@@ -156,7 +155,6 @@ def _change(request: HttpRequest, job: ExportJob, form: TermsForm) -> HttpRespon
 
 
 def _render_conflict(request: HttpRequest, job: ExportJob, form: TermsForm, current: ExportJob) -> HttpResponseBase:
-    """Render a page that describes what happened to the export since the user opened the form."""
     fresh = ExportJob.objects.select_related("tenant", "destination").get(id=job.id)
     changes = TermsChange.objects.select_related("to_destination").filter(job_id=current.id, version=current.version)
     if current.version != form.cleaned_data["expected_version"] and (change := changes.first()):

@@ -63,14 +63,11 @@ CSV_COLUMNS: Final = {
 
 
 class ExportListView(ConsoleView):
-    """The page that lists exports, newest first. With the "Needs attention" filter, the order is oldest first."""
-
     permission_required = "exports.view_exportjob"
     template_name = "admin/exports/export_list.html"
     title = "Exports"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the filter, tabs, rows and bulk actions to the context."""
         request = self.request
         form = ExportFilterForm(request, request.GET)
         exports = form.get_exports_in_any_status()
@@ -149,10 +146,7 @@ def _write_csv(exports: QuerySet[ExportJob]) -> Iterator[str]:
 
 
 class ExportJobAdmin(ConsoleAdmin):
-    """Serves the export pages under the admin's standard URLs."""
-
     def get_urls(self) -> list[URLPattern]:
-        """Return the URL patterns for the export list, the bulk action pages and the pages of individual exports."""
         view = self.admin_site.admin_view
         return [
             path("", view(ExportListView.as_view()), name="exports_exportjob_changelist"),

@@ -51,7 +51,6 @@ MAX_BUTTONS = 3
 
 @require_safe
 def export_view(request: HttpRequest, job_id: str) -> TemplateResponse:
-    """Show an export's status, next action, stages, timeline and file."""
     job = get_export_or_404(request, job_id)
     history = load_history(job)
     held, rejections = find_hold(job)
@@ -132,10 +131,6 @@ def _list_remedies(
 
 
 def _describe_content(history: History) -> dict[str, Any]:
-    """Return the context of `export_content.html`, which describes the contents of an export's file.
-
-    For a queued export, the description is based on the partner's active contract.
-    """
     job = history.job
     version = job.destination.active_contract if job.status == Status.QUEUED else history.contract_version
     contract = find_contract(version.id) if version else None

@@ -13,14 +13,11 @@ from exports.models import ExportJob
 
 
 class DismissForm(ActionForm):
-    """The form for entering the reason for a dismissal, or for undoing one."""
-
     reason = long_text("Reason", help_text="Shown in the timeline.")
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def dismiss_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
-    """Serve the page that dismisses an export from "Needs attention", or restores a dismissed export."""
     undo = is_dismissed(job.id)
     form = DismissForm(posted_data(request))
     if request.method == "POST" and form.is_valid():

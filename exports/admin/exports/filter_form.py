@@ -92,12 +92,10 @@ class ExportFilterForm(DateRangeForm):
         return TABS[value][1] if value in TABS else (Status(value),)
 
     def get_exports(self) -> QuerySet[ExportJob]:
-        """Return the exports that match every filter."""
         rows = self.get_exports_in_any_status()
         return rows.filter(status__in=self.statuses) if self.statuses else rows
 
     def get_exports_in_any_status(self) -> QuerySet[ExportJob]:
-        """Return the exports that match every filter except the status."""
         if not self.is_valid():
             return visible_exports(self.scope).none()
         values = self.cleaned_data

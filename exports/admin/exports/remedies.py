@@ -36,7 +36,6 @@ def find_blocked_by_contract(jobs: Iterable[ExportJob]) -> set[UUID]:
 
 
 def link_to_contract_editor(request: HttpRequest, job: ExportJob) -> tuple[str, str] | None:
-    """Return the label and URL of the step with the contract's columns and conditions, if the user may edit it."""
     if not request.user.has_perm("exports.add_destinationcontract"):
         return None
     return "Edit contract", reverse("admin:exports_destination_contract_selection", args=[job.destination_id])

@@ -146,8 +146,6 @@ def _describe_existing(request: HttpRequest, other_id: UUID | None) -> Notice:
 
 
 class AgreementForm(ActionForm):
-    """The form for recording that a partner agrees to have a file overwritten."""
-
     ref = short_text("Reference", help_text="For example, a ticket number.")
     agreed_by = short_text("Who at the partner agreed?", help_text="Name and role.")
     agreed_at = past_time("When?")
@@ -156,10 +154,6 @@ class AgreementForm(ActionForm):
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def agreement_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
-    """Record a partner's agreement that a file may be overwritten.
-
-    On success, redirect to the form for replacing the export. The new agreement is preselected there.
-    """
     form = AgreementForm(posted_data(request))
     if form.is_valid():
         agreement = Agreement(

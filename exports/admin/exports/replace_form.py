@@ -133,7 +133,6 @@ class ReplaceForm(ActionForm):
 
 
 def build_form(data: QueryDict | None, original: History, request_id: UUID, agreement: str = "") -> ReplaceForm:
-    """Return the form for replacing a single export."""
     is_unsent = is_proven_unsent([original.job.id])
     known = {} if is_unsent else _find_known_answers(original)
     initial = {"request_id": request_id, "agreement": agreement}

@@ -203,10 +203,6 @@ class StartExportView(SelectionFormView):
 
 @require_safe
 def run_again_view(request: HttpRequest, job: ExportJob) -> HttpResponse:
-    """Redirect to the "New export" page so that the user can repeat an export.
-
-    If the export can be replaced, first let the user choose between a replacement and a new export.
-    """
     original = find_original(job.tenant_id, job.id)
     if original is None or not REPLACE.is_offered(original):
         return redirect(repeat_url(job))
@@ -225,7 +221,6 @@ def run_again_view(request: HttpRequest, job: ExportJob) -> HttpResponse:
 
 @require_POST
 def send_now_view(request: HttpRequest, job: ExportJob) -> HttpResponse:
-    """Let an export start now instead of at its scheduled start time."""
     if not send_now(job, actor_name(request.user)):
         messages.warning(request, "This export is no longer waiting for its start time.")
     return redirect(export_url(job.id))

@@ -19,8 +19,6 @@ from exports.states import HoldCause
 
 @dataclass(frozen=True, slots=True)
 class ExportRow:
-    """One row of an export list: the export, its status, and optionally a link to the suggested next action."""
-
     job: ExportJob
     name: str
     history: History

@@ -50,7 +50,6 @@ INEFFECTIVE_CANCELLATIONS: Mapping[str, str] = {
 
 
 def build_timeline(history: History) -> list[Entry]:
-    """Return everything that happened to an export, newest first."""
     entries = [*_list_decisions(history), *_list_holds(history), *_list_events(history), *_list_downloads(history)]
     # The sort is stable, so entries with the same time keep their causal order.
     return sorted(entries, key=lambda entry: entry.at)[::-1]

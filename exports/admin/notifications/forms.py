@@ -20,11 +20,6 @@ ROUTINE_KINDS: Final = (FeedKind.COMPLETED, FeedKind.CANCELED, FeedKind.STOPPED,
 
 
 class SubscriptionForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type checker only
-    """The form for a notification subscription: which events to send, and to whom.
-
-    The tenant and channel of an existing subscription cannot be changed.
-    """
-
     kinds = forms.MultipleChoiceField(
         label="Notify about",
         choices=[(kind.value, title) for kind, (title, _meaning) in TEXTS.items()],

@@ -32,7 +32,6 @@ from exports.states import FeedKind
 
 
 def find_subscriptions(request: HttpRequest) -> QuerySet[Subscription]:
-    """Return the notification subscriptions that the user may see and change."""
     own = Q(user=request.user.pk)
     allowed = own | Q(user=None) if request.user.has_perm(MANAGE_WEBHOOKS) else own
     return tenant_scope(request).narrow(Subscription.objects.filter(allowed))
@@ -53,11 +52,9 @@ class AddSubscriptionView(ConsoleFormView):
         return [("Notifications", reverse("admin:exports_subscription_changelist"))]
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Pass the request to the form, because its choices depend on the user's tenants and permissions."""
         return super().get_form_kwargs() | {"request": self.request}
 
     def form_valid(self, form: SubscriptionForm) -> HttpResponse:
-        """Save the subscription. For a webhook, redirect to the page that issues its signing secret."""
         subscribe(form.instance)
         audit(self.request, "Created notification", form.instance)
         if form.instance.channel == Channel.WEBHOOK:
@@ -66,8 +63,6 @@ class AddSubscriptionView(ConsoleFormView):
 
 
 class SubscriptionView(AddSubscriptionView):
-    """The page that edits a notification subscription and shows its recent messages."""
-
     template_name = "admin/exports/subscription.html"
 
     @cached_property
@@ -78,11 +73,9 @@ class SubscriptionView(AddSubscriptionView):
         return str(self.subscription)
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Pass the subscription to the form as its `instance`."""
         return super().get_form_kwargs() | {"instance": self.subscription}
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add recent messages, undelivered events and recent changes to the context."""
         subscription = self.subscription
         refused = subscription.refused.select_related("event").order_by("-since")[:MAX_REFUSED_EVENTS]
         return super().get_context_data(
@@ -110,14 +103,11 @@ class SubscriptionView(AddSubscriptionView):
 
 
 class BaseWebhookView(ConsoleFormView):
-    """The base class for pages on which the user confirms an action on a webhook."""
-
     permission_required = "exports.view_exportjob"
     form_class = forms.Form
 
     @cached_property
     def webhook(self) -> Subscription:
-        """The webhook whose primary key is in the page's URL."""
         return get_object_or_404(find_subscriptions(self.request), pk=self.kwargs["pk"], channel=Channel.WEBHOOK)
 
     def get_breadcrumbs(self) -> Breadcrumbs:
@@ -129,13 +119,10 @@ class BaseWebhookView(ConsoleFormView):
 
 @method_decorator(reauthentication_required, name="dispatch")
 class IssueSecretView(BaseWebhookView):
-    """The page that issues a webhook's signing secret and shows the secret once."""
-
     title = "Issue a signing secret"
     submit_label = "Issue secret"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add help text to the context. The text explains how the webhook's signing secret is used and rotated."""
         effects = (
             "The secret is shown once. The receiver uses it to verify the signature of each request.",
             f"For {SECRET_OVERLAP // timedelta(hours=1)} hours, requests are also signed with earlier secrets.",
@@ -143,7 +130,6 @@ class IssueSecretView(BaseWebhookView):
         return super().get_context_data(effects=effects, **kwargs)
 
     def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature
-        """Generate a new signing secret for the webhook, and show the secret once."""
         secret = issue_secret(self.webhook)
         audit(self.request, "Issued signing secret", self.webhook)
         return render_page(
@@ -158,8 +144,6 @@ class IssueSecretView(BaseWebhookView):
 
 
 class RedeliverView(BaseWebhookView):
-    """Resends one event to a webhook."""
-
     submit_label = "Redeliver"
     extra_context = {"effects": ["The event keeps its ID, so the receiver can detect a duplicate."]}
 
@@ -179,7 +163,6 @@ class RedeliverView(BaseWebhookView):
         return f"Redeliver event {self.event.number}: {_get_title(self.event.kind)}"
 
     def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature
-        """Queue the event for redelivery to the webhook."""
         redeliver(self.webhook, self.event)
         audit(self.request, "Redelivered event", self.webhook, f"Event {self.event.number}.")
         messages.success(self.request, "The event is queued for delivery.")
@@ -187,15 +170,12 @@ class RedeliverView(BaseWebhookView):
 
 
 class SubscriptionAdmin(ConsoleAdmin):
-    """Lists the notification subscriptions that the user may edit."""
-
     keyset = Keyset(("id",))
     fields = list_display = ("receiver", "tenant", "about", "state")
     list_select_related = ("tenant", "destination")
     empty_text = "No notifications yet. Add one to learn about problems without opening the console."
 
     def get_urls(self) -> list[URLPattern]:
-        """Return the URL patterns for adding and editing notifications, and for the webhook pages."""
         view = self.admin_site.admin_view
         return [
             path("add/", view(AddSubscriptionView.as_view()), name="exports_subscription_add"),
@@ -206,31 +186,25 @@ class SubscriptionAdmin(ConsoleAdmin):
         ]
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Subscription]:
-        """Return the notifications that the user may see. Other users' email subscriptions are excluded."""
         return find_subscriptions(request)
 
     def has_view_permission(self, request: HttpRequest, obj: Model | None = None) -> bool:  # noqa: ARG002 - the framework's signature
-        """Let any user who may view exports view the notification list."""
         return request.user.has_perm("exports.view_exportjob")
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:  # noqa: ARG002 - the base class's signature
-        """Return a link to the "Add a notification" page."""
         return [("Add a notification", reverse("admin:exports_subscription_add"))]
 
     @admin.display(description="channel")
     def receiver(self, subscription: Subscription) -> str:
-        """Return the subscription's label for the "channel" column."""
         return str(subscription)
 
     @admin.display(description="events")
     def about(self, subscription: Subscription) -> str:
-        """Show the subscription's partner, followed by a truncated list of its event types."""
         events = truncatechars(", ".join(map(_get_title, subscription.kinds)), 80)
         return f"{subscription.destination or 'All partners'}: {events}"
 
     @admin.display(description="status")
     def state(self, subscription: Subscription) -> str:
-        """Show whether the notification is enabled, disabled or failing."""
         if not subscription.is_active:
             return "Disabled"
         if subscription.failing_since is None:

@@ -24,14 +24,12 @@ def find_destination(request: HttpRequest, destination_id: UUID) -> Destination:
 
 
 def find_public_key(credential_id: UUID | None) -> str | None:
-    """Return the public key of a stored credential, if the credential has one."""
     if credential_id is None:
         return None
     return DestinationSecret.objects.filter(id=credential_id).values_list("public_key", flat=True).first()
 
 
 def destination_url(destination: Destination, page: str = "change") -> str:
-    """Return the URL of a partner's page, or of one of its subpages."""
     return reverse(f"admin:exports_destination_{page}", args=[destination.id])
 
 
@@ -40,17 +38,13 @@ def version_url(version: DestinationContract) -> str:
 
 
 def get_breadcrumbs(destination: Destination | None = None) -> Breadcrumbs:
-    """Return breadcrumbs that link to the partner list and, if a partner is given, to that partner."""
     own = [(destination.name, destination_url(destination))] if destination else []
     return [("Partners", reverse("admin:exports_destination_changelist")), *own]
 
 
 class PartnerMixin(ConsoleMixin):
-    """A view mixin that loads the partner identified by the URL parameter `destination_id`."""
-
     kwargs: dict[str, Any]
     allows_archived: ClassVar[bool] = False
-    """Whether the page can be opened for an archived partner."""
 
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
         if self.has_permission() and self.destination.archived_at and not self.allows_archived:

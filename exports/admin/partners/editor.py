@@ -53,7 +53,6 @@ class EditorMixin(PartnerMixin):
 
     @cached_property
     def draft(self) -> Draft:
-        """The user's draft for this partner."""
         return Draft(self.destination, actor_name(self.request.user), self.versions)
 
     @cached_property
@@ -63,7 +62,6 @@ class EditorMixin(PartnerMixin):
 
     @cached_property
     def problems(self) -> list[tuple[str, str]]:
-        """The problems to fix before the draft contract can be proposed, as (editor step, message) pairs."""
         steps = {
             name: step for step, form in self.step_forms.items() for name in form.list_terms(self.destination.kind)
         }
@@ -79,7 +77,6 @@ class EditorMixin(PartnerMixin):
         return problems
 
     def get_query(self, contract: ContentTerms) -> ContactQuery:
-        """Return the query for the contacts that the contract selects."""
         return ContactQuery(self.destination.tenant_id, contract, self.contact_fields)
 
     def may_count(self, contract: ContentTerms) -> bool:
@@ -89,7 +86,6 @@ class EditorMixin(PartnerMixin):
         return f"Contract with {self.destination.name}"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the draft contract and the editor's steps to the context."""
         names = list(STEPS)
         earlier = names[: names.index(self.step)]
         return super().get_context_data(
@@ -113,15 +109,12 @@ class StepView(EditorMixin, ConsoleView):
     """
 
     def get_form(self, terms: dict[str, Any], data: QueryDict | None = None, **kwargs: Any) -> StepForm:
-        """Return the form for the current step of the contract editor."""
         return self.step_forms[self.step](data, terms=terms, contact_fields=self.contact_fields, **kwargs)
 
     def get(self, *_: Any, **__: Any) -> HttpResponse:
-        """Show this step's form, filled in from the draft contract."""
         return self.render_form(self.get_form(self.draft.terms), self.draft.terms)
 
     def post(self, request: HttpRequest, **_: Any) -> HttpResponse:
-        """Show a preview, edit the rows of a formset, or save the draft, depending on the button clicked."""
         reject_null_characters(request.POST)
         form = self.get_form(self.draft.terms, request.POST)
         is_valid = form.is_valid()
@@ -193,8 +186,6 @@ class StepView(EditorMixin, ConsoleView):
 
 @method_decorator(sensitive_post_parameters(), name="dispatch")
 class ConnectionStep(StepView):
-    """Step 1 of the contract editor, which the partner's transport defines."""
-
     step = "contract"
 
     def get_template_names(self) -> list[str]:
@@ -208,8 +199,6 @@ class ConnectionStep(StepView):
 
 
 class SelectionStep(StepView):
-    """Step 2 of the contract editor, which covers the filter conditions and the file's columns."""
-
     step = "contract_selection"
     template_name = "admin/exports/partner/step_selection.html"
 
@@ -233,18 +222,11 @@ class SelectionStep(StepView):
 
 
 class FileStep(StepView):
-    """Step 3 of the contract editor, which covers the file's format and delivery."""
-
     step = "contract_file"
     template_name = "admin/exports/partner/step_file.html"
 
 
 class ProposalForm(ActionForm):
-    """The form that submits a draft contract for approval as a new version.
-
-    The hidden `fingerprint` field identifies the exact draft that the author reviewed.
-    """
-
     fingerprint = forms.CharField(widget=forms.HiddenInput)
     reason = long_text("Reason", help_text="Shown to the approver and saved with this version.", rows=2)
 
@@ -260,7 +242,6 @@ class ReviewStep(EditorMixin, ConsoleFormView):
     form_class = ProposalForm
 
     def get_initial(self) -> dict[str, Any]:
-        """Return the form's initial values, including a hash that identifies the draft being reviewed."""
         return {"fingerprint": self.draft.fingerprint, "reason": "" if self.versions.latest else "New partner."}
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
@@ -286,10 +267,6 @@ class ReviewStep(EditorMixin, ConsoleFormView):
         }
 
     def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        """Propose the draft for approval, unless the `goto` parameter names a page to redirect to.
-
-        If the draft has no changes, redirect to the contract version that it is based on.
-        """
         if (target := request.POST.get("goto", "")) in (*STEPS, "change"):
             return redirect(destination_url(self.destination, target))
         if self.versions.base and not self.draft.record.changes:  # for example, after a double click
@@ -297,7 +274,6 @@ class ReviewStep(EditorMixin, ConsoleFormView):
         return super().post(request, *args, **kwargs)
 
     def form_valid(self, form: ProposalForm) -> HttpResponse:
-        """Propose the draft contract for approval, unless the draft has changed since the user reviewed it."""
         if self.problems:
             return self.form_invalid(form)
         if form.cleaned_data["fingerprint"] == self.draft.fingerprint:
@@ -317,8 +293,6 @@ class ReviewStep(EditorMixin, ConsoleFormView):
 
 
 class DiscardDraftView(EditorMixin, View):
-    """Deletes the user's draft."""
-
     def get(self, *_: Any, **__: Any) -> HttpResponse:
         """Redirect to the partner's page without discarding the draft contract.
 
@@ -328,7 +302,6 @@ class DiscardDraftView(EditorMixin, View):
         return redirect(destination_url(self.destination))
 
     def post(self, request: HttpRequest, **_: Any) -> HttpResponse:
-        """Discard the draft contract and redirect to the partner's page."""
         self.draft.discard()
         messages.success(request, "Your draft was discarded.")
         return redirect(destination_url(self.destination))

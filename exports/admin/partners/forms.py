@@ -64,9 +64,7 @@ class StepForm(forms.Form):
     """
 
     main_terms: ClassVar[tuple[str, ...]] = ()
-    """The contract terms that are always visible in the form. The other terms are in collapsed sections."""
     custom_terms: ClassVar[tuple[str, ...]] = ()
-    """The contract terms that get no automatic form field. The subclass defines their fields."""
 
     def __init__(self, data: QueryDict | None, *, terms: dict[str, Any], contact_fields: Fields) -> None:
         super().__init__(data, initial=terms)
@@ -91,12 +89,10 @@ class StepForm(forms.Form):
 
     @classmethod
     def list_terms(cls, kind: str) -> list[str]:
-        """Return the names of the contract terms that this step of the contract editor covers."""
         return [name for group in cls.get_groups(kind) for name in group.list_terms()]
 
     @property
     def main_inputs(self) -> list[forms.BoundField]:
-        """The form fields that are shown outside the collapsed sections."""
         return [self[name] for name in self.main_terms]
 
     @property
@@ -112,14 +108,9 @@ class StepForm(forms.Form):
                 yield title, inputs, any(each.errors for each in inputs)
 
     def is_valid(self) -> bool:
-        """Return whether the form and all its formsets are valid."""
         return super().is_valid() and all(formset.is_valid() for formset in self.formsets.values())
 
     def clean(self) -> None:
-        """Copy the submitted values into `terms`, and validate the resulting contract.
-
-        Errors that belong to other steps are ignored.
-        """
         for name in self.plain_terms:
             value = self.cleaned_data.get(name, "")
             if value == "":
@@ -170,11 +161,6 @@ def get_connection_form(kind: str) -> type[ConnectionForm]:
 
 
 class SelectionStepForm(StepForm):
-    """The form for a contract's filter conditions and exported columns.
-
-    The user can define the columns by choosing a preset or pasting a header row.
-    """
-
     custom_terms = ("one_row_per",)
 
     preset = forms.ChoiceField(
@@ -205,8 +191,6 @@ class SelectionStepForm(StepForm):
 
 
 class FileForm(StepForm):
-    """The form for the export file's name, format and delivery options."""
-
     main_terms = ("file_name", "time_zone", "delimiter", "encoding", "line_end", "compression", "header")
 
     @classmethod

@@ -70,8 +70,6 @@ class AddPartnerForm(ActionForm):
 
 
 class AddPartnerView(ConsoleFormView):
-    """Creates a partner and opens the contract editor."""
-
     permission_required = ("exports.add_destination", "exports.add_destinationcontract")
     form_class = AddPartnerForm
     submit_label = "Continue"
@@ -83,11 +81,9 @@ class AddPartnerView(ConsoleFormView):
         return get_breadcrumbs()
 
     def get_initial(self) -> dict[str, Any]:
-        """Return the form's initial values, which contain a freshly generated ID for the new partner."""
         return {"destination_id": uuid.uuid4()}
 
     def form_valid(self, form: AddPartnerForm) -> HttpResponse:
-        """Create the partner, and start a draft contract for the user to edit."""
         data = form.cleaned_data
         is_repeated = self.tenant.destinations.filter(id=data["destination_id"]).exists()
         destination = create_destination(
@@ -108,16 +104,12 @@ class AddPartnerView(ConsoleFormView):
 
 
 class SettingsForm(ActionForm):
-    """The form for renaming, disabling or enabling a partner. The user must give a reason for the change."""
-
     name = forms.CharField(label="Name", max_length=MAX_NAME_LENGTH)
     state = radio_choice("State", [(ENABLED, "Enabled"), (DISABLED, "Disabled: new and queued exports are rejected")])
     reason = long_text("Reason", help_text="Saved permanently in the audit log.")
 
 
 class SettingsView(PartnerMixin, ConsoleFormView):
-    """The page that renames, disables or enables a partner. Disabling requires confirmation."""
-
     permission_required = "exports.change_destination"
     form_class = SettingsForm
     allows_archived = True  # so that its name can be freed for a new partner
@@ -135,7 +127,6 @@ class SettingsView(PartnerMixin, ConsoleFormView):
         return {"name": self.destination.name, "state": ENABLED if self.destination.is_enabled else DISABLED}
 
     def form_valid(self, form: SettingsForm) -> HttpResponse:
-        """Save the partner's settings. If the change disables the partner, show a confirmation page first."""
         data = form.cleaned_data
         step = current_step(self.request, form)
         if step is FormStep.FILL_IN:

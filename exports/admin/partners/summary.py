@@ -18,15 +18,12 @@ _SUMMARIZED: Final = {"filters", "one_row_per", "columns", "only_changes", "noti
 
 @dataclass(frozen=True)
 class Summary:
-    """An approved contract and its partner's schedules, in words."""
-
     destination: Destination
     contract: Contract
     fields: Fields
 
     @cached_property
     def schedules(self) -> list[Schedule]:
-        """The schedules that create exports."""
         return [each for each in self.destination.schedules.all() if each.next_run_at and self.destination.is_enabled]
 
     @property

@@ -62,22 +62,17 @@ def list_undecided_matches(request: HttpRequest, scope: TenantScope) -> Iterator
 
 
 class RequestListView(ConsoleView):
-    """The page that lists the privacy requests of the selected tenants, newest first."""
-
     permission_required = "exports.view_privacyrequest"
     template_name = "admin/exports/privacy/list.html"
     title = "Privacy requests"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add one page of privacy requests to the context."""
         rows = selected_scope(self.request).narrow(PrivacyRequest.objects.select_related("tenant"))
         page = paginate(self.request, rows.prefetch_related("notices", "links"), Keyset(("created_at", "id")))
         return super().get_context_data(page=page, **kwargs)
 
 
 class RequestMixin(ConsoleMixin):
-    """A view mixin that loads the privacy request identified by the URL."""
-
     kwargs: dict[str, Any]
 
     @cached_property
@@ -107,8 +102,6 @@ class DecisionForm(forms.Form):
 
 
 class RequestView(RequestMixin, ConsoleView):
-    """The page that shows the completed and pending steps of a privacy request."""
-
     permission_required = "exports.view_privacyrequest"
     template_name = "admin/exports/privacy/request.html"
 
@@ -116,10 +109,6 @@ class RequestView(RequestMixin, ConsoleView):
         return str(self.privacy_request)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the privacy request's contacts, notices and disclosure records to the context.
-
-        For an erasure, also add the partners that are still waiting for a delta file that removes the contact.
-        """
         shown = self.privacy_request
         prefetch_related_objects([shown], "links", "notices")
         is_unplanned = not (shown.planned_at or shown.lifted_at)
@@ -144,7 +133,6 @@ class RequestView(RequestMixin, ConsoleView):
         )
 
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
-        """Download the person's disclosure records, decide a match, or requeue the privacy notices that failed."""
         shown = self.privacy_request
         if "download" in request.POST:
             audit(request, "Downloaded disclosure records", shown)
@@ -172,8 +160,6 @@ class RequestView(RequestMixin, ConsoleView):
 
 
 class ReasonForm(forms.Form):
-    """The form in which a user enters a reason for acting on a privacy request."""
-
     reason = forms.CharField(
         label="Reason",
         max_length=500,
@@ -198,8 +184,6 @@ class ActionView(RequestMixin, ConsoleFormView):
 
 
 class LiftView(ActionView):
-    """The page for lifting a suppression, so that a person's data can be exported again."""
-
     title = submit_label = "Lift suppression"
     effect = (
         "The person can be imported and exported again, unless another request applies. "
@@ -207,7 +191,6 @@ class LiftView(ActionView):
     )
 
     def form_valid(self, form: ReasonForm) -> HttpResponse:
-        """End the suppression that the privacy request created."""
         requests.lift_request(self.privacy_request, actor_name(self.request.user), form.cleaned_data["reason"])
         return super().form_valid(form)
 
@@ -235,7 +218,6 @@ class EraseView(ActionView):
         return super().get_context_data(matches=rows, checked=preselect(matches), **kwargs)
 
     def form_valid(self, form: forms.Form) -> HttpResponse:
-        """Record the erasure request and redirect to its page."""
         if self.privacy_request.kind != RequestKind.OBJECTION or self.privacy_request.lifted_at:
             form.add_error(None, "Only an objection that is in force can become an erasure.")
             return self.form_invalid(form)
@@ -273,7 +255,6 @@ class DismissNoticeView(DismissView):
     )
 
     def form_valid(self, form: ReasonForm) -> HttpResponse:
-        """Dismiss this partner's unsent notices about the privacy request."""
         actor = actor_name(self.request.user)
         requests.dismiss_notices(self.privacy_request, self.destination, actor, form.cleaned_data["reason"])
         return super().form_valid(form)
@@ -290,7 +271,6 @@ class DismissRemovalView(DismissView):
     effect = "The person's key is deleted, so no later file will remove the person from this partner's list."
 
     def form_valid(self, form: ReasonForm) -> HttpResponse:
-        """Allow the erasure request to finish without waiting for this partner."""
         actor = actor_name(self.request.user)
         requests.dismiss_removal(self.privacy_request, self.destination, actor, form.cleaned_data["reason"])
         return super().form_valid(form)

@@ -85,8 +85,6 @@ class ConfirmationForm(forms.Form):
 
 
 class SearchView(ConsoleFormView):
-    """The page where a user finds and confirms the contacts that a privacy request applies to."""
-
     permission_required = "exports.view_privacyrequest"
     template_name = "admin/exports/privacy/search.html"
     form_class = SearchForm
@@ -100,7 +98,6 @@ class SearchView(ConsoleFormView):
         return super().get_context_data(tenant=self.tenant, **kwargs)
 
     def form_valid(self, form: SearchForm) -> HttpResponse:
-        """Show the contacts that match the search, or process the confirmation form if it was submitted."""
         subject = form.get_subject()
         if subject is None:
             return self.render_to_response(self.get_context_data(form=form, **self._list_candidates(form)))
@@ -138,7 +135,6 @@ class SearchView(ConsoleFormView):
         return self.render_to_response(context, status=400 if confirmation.errors else 200)
 
     def _list_candidates(self, form: SearchForm) -> dict[str, Any]:
-        """Return the context for choosing among the contacts with the entered name or postal code."""
         data = form.cleaned_data
         found = find_by_name(self.tenant.id, data["name"], data["postal_code"], MAX_CANDIDATES + 1)
         words = split_terms(data["name"])

@@ -7,7 +7,6 @@ from exports.admin.privacy import requests, search
 
 
 def get_privacy_urls(site: AdminSite) -> list[URLPattern]:
-    """Return the URL patterns of the privacy request pages. Each page requires console authentication."""
     partner = "<uuid:request_id>/partners/<uuid:destination_id>"
     pages = (
         ("", requests.RequestListView.as_view(), "privacy_requests"),

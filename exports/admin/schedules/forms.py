@@ -31,8 +31,6 @@ DAYS: Any = (
 
 
 class ScheduleForm(SelectionForm):
-    """The form for a schedule's partner, run times and contact selection."""
-
     days = forms.ChoiceField(label="Days", choices=DAYS, required=False, initial=DAYS[0][0])
     at = forms.TimeField(label="Time", required=False, widget=forms.TimeInput({"type": "time"}, format="%H:%M"))
     time_zone = forms.ChoiceField(

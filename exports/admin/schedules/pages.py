@@ -29,8 +29,6 @@ MAX_RECENT_RUNS = 20
 
 
 class AddScheduleView(SelectionFormView):
-    """Creates a schedule."""
-
     permission_required = "exports.add_schedule"
     template_name = "admin/exports/schedule.html"
     form_class = ScheduleForm
@@ -41,7 +39,6 @@ class AddScheduleView(SelectionFormView):
         return [("Schedules", reverse("admin:exports_schedule_changelist"))]
 
     def form_valid(self, form: ScheduleForm) -> HttpResponse:
-        """Save the schedule and show its upcoming runs."""
         with transaction.atomic():
             if form.selection is not None:
                 save_selection(form.selection)
@@ -54,7 +51,6 @@ class AddScheduleView(SelectionFormView):
         return redirect("admin:exports_schedule_change", schedule.id)
 
     def save(self, form: ScheduleForm) -> Schedule:
-        """Insert the new schedule."""
         return Schedule.objects.create(destination=form.cleaned_data["destination"], **form.get_values(None))
 
 
@@ -70,7 +66,6 @@ class ScheduleView(AddScheduleView):
         return get_object_or_404(in_scope, id=self.kwargs["schedule_id"])
 
     def get_permission_required(self) -> list[str]:
-        """Require `view_schedule` for GET and HEAD requests, and `change_schedule` for all others."""
         return ["exports.view_schedule" if self.request.method in {"GET", "HEAD"} else "exports.change_schedule"]
 
     def get_title(self) -> str:
@@ -84,16 +79,13 @@ class ScheduleView(AddScheduleView):
         return Destination.objects.filter(id=self.schedule.destination_id)
 
     def get_previous_selection(self) -> Selection | None:
-        """Return the schedule's contact selection, if any."""
         selection: Selection | None = self.schedule.selection
         return selection
 
     def get_initial(self) -> dict[str, Any]:
-        """Return the schedule's current settings as the form's initial values."""
         return get_initial_values(self.schedule)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the schedule's runs and change history to the context."""
         schedule = self.schedule
         first = self.schedule.next_run_at
         runs = schedule.runs.order_by("-due_at")[:MAX_RECENT_RUNS]
@@ -122,8 +114,6 @@ class ScheduleView(AddScheduleView):
 
 
 class ScheduleAdmin(ConsoleAdmin):
-    """Lists schedules with their next and last run."""
-
     keyset = Keyset(("id",))
     tenant_path = "destination__tenant_id"
     fields = list_display = ("times", "partner", "tenant_name", "contacts", "next_run", "last_run")
@@ -132,7 +122,6 @@ class ScheduleAdmin(ConsoleAdmin):
     empty_text = "No schedules yet. Add one to export to a partner automatically."
 
     def get_urls(self) -> list[URLPattern]:
-        """Return the URL patterns. Custom views replace the admin's default add and change views."""
         return [
             path("add/", self.admin_site.admin_view(AddScheduleView.as_view()), name="exports_schedule_add"),
             path(
@@ -144,14 +133,12 @@ class ScheduleAdmin(ConsoleAdmin):
         ]
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Schedule]:
-        """Annotate each schedule with the outcome of its last run."""
         runs = ScheduleRun.objects.filter(schedule=OuterRef("id")).order_by("-due_at")
         latest = Subquery(runs.values("outcome")[:1])
         schedules: QuerySet[Schedule] = super().get_queryset(request).annotate(last_outcome=latest)
         return schedules
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
-        """Return a link to the "Add a schedule" page, if the user has permission to add schedules."""
         may_add = request.user.has_perm("exports.add_schedule")
         return [("Add a schedule", reverse("admin:exports_schedule_add"))] if may_add else []
 
@@ -169,12 +156,10 @@ class ScheduleAdmin(ConsoleAdmin):
 
     @admin.display(description="contacts")
     def contacts(self, schedule: Schedule) -> str:
-        """Show which contacts the schedule exports: selected ones, or all that the contract allows."""
         return "Selected" if schedule.selection_id else "All in the contract"
 
     @admin.display(description="next run")
     def next_run(self, schedule: Schedule) -> str:
-        """Show the next due time in the schedule's time zone."""
         if schedule.next_run_at is None:
             return "Disabled"
         if not schedule.destination.is_enabled:
@@ -184,5 +169,4 @@ class ScheduleAdmin(ConsoleAdmin):
 
     @admin.display(description="last run")
     def last_run(self, schedule: Any) -> str:
-        """Show the outcome of the last run."""
         return str(RunOutcome(schedule.last_outcome).label) if schedule.last_outcome else "—"

@@ -41,14 +41,11 @@ class AuditFilterForm(DateRangeForm):
 
 
 class AuditLogView(ConsoleView):
-    """The Audit log page, which lists recorded actions, newest first."""
-
     permission_required = "exports.view_auditentry"
     template_name = "admin/exports/audit_log.html"
     title = "Audit log"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the filter form and one page of audit log entries to the context."""
         form = AuditFilterForm(self.request.GET)
         lines = []
         if form.is_valid():

@@ -44,7 +44,6 @@ def _get_outages(request: HttpRequest) -> list[health.Outage]:
 
 @per_request
 def get_stalls(request: HttpRequest) -> list[health.Stall]:
-    """Return the stalled work of the selected tenants."""
     return health.find_stalls(selected_scope(request), _get_outages(request))
 
 
@@ -75,17 +74,11 @@ def _describe(request: HttpRequest, stall: health.Stall) -> AttentionItem:
 
 
 class HealthView(ConsoleView):
-    """The Health page, which shows the state of each system component.
-
-    It also lists the processes that sent a heartbeat within the last hour.
-    """
-
     permission_required = "exports.view_exportjob"
     template_name = "admin/exports/health.html"
     title = "Health"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the component statuses, the process list and the debugging links to the context."""
         outages = {outage.component: outage for outage in _get_outages(self.request)}
         components = {component.name: component for component in _get_components(self.request)}
         return super().get_context_data(

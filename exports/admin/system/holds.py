@@ -52,8 +52,6 @@ ALL_TENANTS_REQUIRED = "This affects the exports of all tenants, so it requires 
 
 
 class HoldAdmin(ConsoleAdmin):
-    """Lists holds, newest first."""
-
     keyset = Keyset(("created_at", "id"))
     list_display = ("applies_to", "tenant_name", "cause_text", "reason", "opened", "status")
     empty_text = "No holds yet. Pauses, connection failures and safety checks appear here."
@@ -62,7 +60,6 @@ class HoldAdmin(ConsoleAdmin):
     fields = ("applies_to", "tenant_name", "cause_text", "reason", "opened", "until", "status", "end_reason")
 
     def get_urls(self) -> list[URLPattern]:
-        """Add the URLs for pausing exports, freezing all exports and ending a hold."""
         view = self.admin_site.admin_view
         own = [
             path("pause/", view(pause_view), name="exports_hold_pause"),
@@ -72,7 +69,6 @@ class HoldAdmin(ConsoleAdmin):
         return [*own, *super().get_urls()]
 
     def narrow(self, rows: QuerySet[Hold], scope: TenantScope) -> QuerySet[Hold]:
-        """Keep only the holds that are global or belong to a tenant in `scope`."""
         return filter_holds(rows, scope)
 
     def list_links(self, request: HttpRequest) -> Links:
@@ -85,7 +81,6 @@ class HoldAdmin(ConsoleAdmin):
         return [("Stop all exports", reverse("admin:exports_hold_freeze"))] if is_allowed else []
 
     def links(self, request: HttpRequest, obj: Hold) -> Links:
-        """Return a link to end the hold, if the user has permission to end it."""
         return end_links(request, [obj])
 
     @admin.display(description="applies to")
@@ -102,19 +97,16 @@ class HoldAdmin(ConsoleAdmin):
 
     @admin.display(description="since")
     def opened(self, hold: Hold) -> SafeString:
-        """Show who opened the hold and when."""
         return render_component("byline", at=hold.created_at, by=hold.created_by)
 
     @admin.display(description="status")
     def status(self, hold: Hold) -> SafeString:
-        """Show an "Active" badge for an active hold. For an ended hold, show who ended it and when."""
         if hold.ended_at is None:
             return render_component("badge", label="Active", tone="amber")
         return format_html("Ended {}", render_component("byline", at=hold.ended_at, by=hold.ended_by))
 
     @admin.display(description="reason for ending")
     def end_reason(self, hold: Hold) -> str:
-        """Return the reason that was given for ending the hold."""
         return hold.ended_reason or "—"
 
 
@@ -155,7 +147,6 @@ def end_links(request: HttpRequest, holds: Iterable[Hold]) -> Links:
 
 
 def hold_links(request: HttpRequest, tenant_id: UUID) -> Links:
-    """Return the links for pausing a tenant and for ending its holds, as far as the user may use them."""
     holds = list(Hold.objects.filter(tenant_id=tenant_id, destination=None, job_id=None, ended_at=None))
     links = end_links(request, holds)
     if request.user.has_perm("exports.add_hold") and not any(hold.cause == HoldCause.PAUSED for hold in holds):
@@ -168,8 +159,6 @@ class _HoldTarget:
     """What a new hold will apply to: one partner, one tenant or the whole installation.
 
     Attributes:
-        title: The title of the page that creates the hold.
-        url: The URL to return to afterwards.
         scope: The values of the `Hold` columns that identify the partner or tenant.
     """
 
@@ -283,14 +272,11 @@ def _count_exports(request: HttpRequest, target: _HoldTarget, status: Status) ->
 
 
 class EndForm(ActionForm):
-    """The form in which a user enters a reason for ending a hold."""
-
     reason = long_text("Reason", help_text="Saved permanently in the audit log.")
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def end_view(request: HttpRequest, hold_id: UUID) -> HttpResponseBase:
-    """Show the form for ending a hold, or end the hold."""
     require_permission(request, "exports.view_hold")
     hold = Hold.objects.select_related("tenant", "destination").filter(id=hold_id).first()
     if hold is None or not _may_view(request, hold):
@@ -336,7 +322,6 @@ def _end(request: HttpRequest, hold: Hold, form: EndForm, title: str) -> HttpRes
 
 
 def _get_target_url(hold: Hold) -> str:
-    """Return the URL of the export, partner or tenant that a hold applies to."""
     for name, key in (("exportjob", hold.job_id), ("destination", hold.destination_id), ("tenant", hold.tenant_id)):
         if key is not None:
             return reverse(f"admin:exports_{name}_change", args=[key])

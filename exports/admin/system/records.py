@@ -32,8 +32,6 @@ MAX_DETAIL_LENGTH = 65_536
 
 
 class ExportAttemptEventAdmin(ConsoleAdmin):
-    """The admin list of the events of all export attempts, newest first."""
-
     keyset = Keyset(("id",))
     tenant_path = "job__tenant_id"
     empty_text = "None of your exports is among the newest events. Search for an export's ID."
@@ -61,12 +59,10 @@ class ExportAttemptEventAdmin(ConsoleAdmin):
 
     @admin.display(description="export")
     def export(self, event: ExportAttemptEvent) -> SafeString:
-        """Link to the export."""
         return render_component("export_link", job_id=event.job_id)
 
     @admin.display(description="by")
     def by(self, event: ExportAttemptEvent) -> str:
-        """Show the worker or user that recorded this attempt event."""
         return make_printable(event.worker_id or event.observed_by or "")
 
     @admin.display(description="detail")
@@ -80,18 +76,14 @@ class ExportAttemptEventAdmin(ConsoleAdmin):
 
     @admin.display(description="detail")
     def full_detail(self, event: ExportAttemptEvent) -> SafeString:
-        """Show the event's `detail` text, up to `MAX_DETAIL_LENGTH`, with control characters escaped."""
         return render_component("raw_text", text=make_printable(format_detail(event), MAX_DETAIL_LENGTH))
 
     @admin.display(description="recorded")
     def recorded(self, event: ExportAttemptEvent) -> SafeString:
-        """Show how long ago the event was recorded."""
         return time_tag(event.recorded_at)
 
 
 class OutboxMessageAdmin(ConsoleAdmin):
-    """Lists unpublished outbox messages, or all messages of one export."""
-
     keyset = Keyset(("created_at", "message_id"))
     empty_text = "All messages are published. Search for an export's ID to see its messages."
     list_display = ("message_id", "export", "created", "published")
@@ -105,7 +97,6 @@ class OutboxMessageAdmin(ConsoleAdmin):
         queryset: QuerySet[OutboxMessage],
         search_term: str,
     ) -> tuple[QuerySet[OutboxMessage], bool]:
-        """Search outbox messages by export ID or message ID. Without a search term, list the unpublished messages."""
         if not search_term.strip():
             return queryset.filter(published_at=None), False
         searched_id = as_uuid(search_term.strip())
@@ -113,17 +104,14 @@ class OutboxMessageAdmin(ConsoleAdmin):
 
     @admin.display(description="export")
     def export(self, message: OutboxMessage) -> SafeString:
-        """Return a link to the outbox message's export."""
         return render_component("export_link", job_id=message.job_id)
 
     @admin.display(description="written")
     def created(self, message: OutboxMessage) -> SafeString:
-        """Show how long ago the outbox message was created."""
         return time_tag(message.created_at)
 
     @admin.display(description="sent to the broker")
     def published(self, message: OutboxMessage) -> SafeString | str:
-        """Show when the outbox message was published to the broker."""
         return time_tag(message.published_at) if message.published_at else "—"
 
 
@@ -138,7 +126,6 @@ class CancellationRequestListView(ConsoleView):
     title = "Cancellation requests"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add one page of cancellation requests to the context, newest first."""
         rows = selected_scope(self.request).narrow(CancellationRequest.objects.all())
         return super().get_context_data(page=paginate(self.request, rows, Keyset(("recorded_at", "id"))), **kwargs)
 
@@ -154,7 +141,6 @@ class DeliveryKeyListView(ConsoleView):
     title = "Delivery keys"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add one page of delivery keys to the context, ordered by tenant."""
         rows = selected_scope(self.request).narrow(Delivery.objects.select_related("tenant"))
         keyset = Keyset(("tenant_id", "delivery_key"), descending=False)
         return super().get_context_data(page=paginate(self.request, rows, keyset), **kwargs)

@@ -16,11 +16,6 @@ MAX_SEQUENCE_NUMBER = 999_999_999
 
 
 class Decision(TextChoices):
-    """A user's decision to send or not to send an export after a database rewind.
-
-    The decision applies to an unfinished export or to a scheduled run that was missed.
-    """
-
     SEND = "send", "Send"
     DROP = "drop", "Do not send"
 
@@ -55,7 +50,6 @@ class DecisionsForm(forms.Form):
             )
 
     def rows(self) -> list[tuple[ReviewItem, forms.BoundField]]:
-        """Return an (item, decision field) pair for each item under review."""
         return [(item, self[str(item.export_id)]) for item in self.items]
 
     def get_decisions(self) -> Iterator[tuple[ReviewItem, Decision]]:
@@ -108,13 +102,10 @@ class FinishForm(forms.Form):
             )
 
     def sequence_rows(self) -> list[tuple[NumberSequence, forms.BoundField]]:
-        """Return a `(sequence, form field)` pair for each sequence that is used to number exported files."""
         return [(sequence, self[name]) for name, sequence in self._sequences.items()]
 
     def confirmations(self) -> list[forms.BoundField]:
-        """Return all form fields except the sequence number fields."""
         return [field for field in self if field.name not in self._sequences]
 
     def get_next_numbers(self) -> list[tuple[NumberSequence, int]]:
-        """Return a (sequence, next number) pair for each file number sequence in the form."""
         return [(sequence, self.cleaned_data[name]) for name, sequence in self._sequences.items()]

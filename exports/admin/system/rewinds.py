@@ -46,18 +46,14 @@ def list_open_rewind(request: HttpRequest, _scope: TenantScope) -> Iterator[Atte
 
 
 class RewindReviewView(ConsoleView):
-    """The page for reviewing a database rewind. It handles the actions `scan`, `decide` and `finish`."""
-
     template_name = "admin/exports/rewind.html"
     title = "Database rewind"
 
     def has_permission(self) -> bool:
-        """Return whether the user may review a rewind, which requires `change_hold` and access to all tenants."""
         return may_review(self.request)
 
     @cached_property
     def review(self) -> Review | None:
-        """The pending review of a database rewind, or None if no rewind needs a review."""
         rewind = find_open_rewind()
         return Review(rewind) if rewind else None
 

@@ -140,7 +140,6 @@ def guard_user_writes(get_response: Callable[[HttpRequest], HttpResponse]) -> Ca
 
 
 def console_header(request: HttpRequest) -> dict[str, Any]:
-    """Return the template context that django-allauth's pages need to show the console's header and navigation."""
     if not request.path_info.startswith("/admin/account/"):
         return {}
     return {

@@ -40,14 +40,11 @@ def may_change(request: HttpRequest, client: Client) -> bool:
 
 
 def audit_client(request: HttpRequest, action: str, client: Client, detail: str) -> None:
-    """Record an action on an API client in the audit log, with one entry for each of the client's tenants."""
     for tenant in client.tenants.all():
         audit(request, action, client, detail, tenant_id=tenant.id)
 
 
 class ClientForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type checker only
-    """The form for an API client. It offers only the tenants and scopes that the user may grant."""
-
     class Meta:
         model = Client
         fields = ("name", "tenants", "scopes", "is_active")
@@ -89,8 +86,6 @@ class BaseClientView(ConsoleFormView):
 
 @method_decorator(reauthentication_required, name="post")
 class AddClientView(ConsoleFormView):
-    """Creates an API client, then redirects to the page that issues its first token."""
-
     permission_required = "exports.add_client"
     form_class = ClientForm
     title = "Add an API client"
@@ -99,11 +94,9 @@ class AddClientView(ConsoleFormView):
         return [("API clients", reverse("admin:exports_client_changelist"))]
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Pass the request to the form, which offers only the tenants and scopes that the user may grant."""
         return super().get_form_kwargs() | {"request": self.request}
 
     def form_valid(self, form: ClientForm) -> HttpResponse:
-        """Save the client."""
         with transaction.atomic():
             client = form.save()
             audit_client(self.request, "Created API client", client, _describe(client))
@@ -112,8 +105,6 @@ class AddClientView(ConsoleFormView):
 
 @method_decorator(reauthentication_required, name="post")
 class ClientView(BaseClientView):
-    """Shows an API client and its tokens. The user can edit the client if `may_change()` allows it."""
-
     permission_required = "exports.view_client"
     template_name = "admin/exports/client.html"
     form_class = ClientForm
@@ -134,17 +125,12 @@ class ClientView(BaseClientView):
         return super().get_form_kwargs() | {"request": self.request, "instance": self.client}
 
     def get_form(self, form_class: type[forms.BaseForm] | None = None) -> forms.BaseForm:
-        """Return the form for editing an API client.
-
-        The form warns that adding a scope or a tenant revokes the client's existing tokens.
-        """
         form: forms.BaseForm = super().get_form(form_class)
         added = "a scope or a tenant" if has_many_tenants(self.request) else "a scope"
         form.fields["scopes"].help_text = f"Adding {added} revokes the client's existing tokens."
         return form
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the API client's tokens and change history to the template context."""
         return super().get_context_data(
             client=self.client,
             may_change=may_change(self.request, self.client),
@@ -219,7 +205,6 @@ class IssueTokenView(BaseClientView):
         return super().has_permission() and may_change(self.request, self.client)
 
     def get_form(self, form_class: type[forms.BaseForm] | None = None) -> forms.BaseForm:
-        """Return the token form. It has the `may_replace` field only if the client's scopes allow replacements."""
         form: forms.BaseForm = super().get_form(form_class)
         form.initial["request_id"] = uuid.uuid4()
         if ClientScope.REPLACE not in self.client.scopes:
@@ -227,7 +212,6 @@ class IssueTokenView(BaseClientView):
         return form
 
     def form_valid(self, form: TokenForm) -> HttpResponse:
-        """Issue the API token and show it once."""
         approver = current_user(self.request) if form.cleaned_data.get("may_replace") else None
         if approver and not can_approve(approver, [tenant.id for tenant in self.client.tenants.all()]):
             form.add_error("may_replace", "You are not a replacement approver. An approver must issue this token.")
@@ -281,7 +265,6 @@ class RevokeTokenView(BaseClientView):
         return f"Revoke token {self.token}"
 
     def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature
-        """Revoke the API token by deleting it."""
         with transaction.atomic():
             self.token.delete()
             audit_client(self.request, "Revoked token", self.client, str(self.token))
@@ -290,15 +273,12 @@ class RevokeTokenView(BaseClientView):
 
 
 class ClientAdmin(ConsoleAdmin):
-    """Lists the API clients that have access to at least one of the user's tenants."""
-
     keyset = Keyset(("name",), descending=False)
     tenant_path = "tenants"
     fields = list_display = ("name", "status", "scope_list", "last_request")
     empty_text = "No API clients yet. Add one to let another system use the REST API."
 
     def get_urls(self) -> list[URLPattern]:
-        """Return the URL patterns for adding and editing API clients, and for issuing and revoking their tokens."""
         view = self.admin_site.admin_view
         revoke = view(RevokeTokenView.as_view())
         return [
@@ -310,27 +290,22 @@ class ClientAdmin(ConsoleAdmin):
         ]
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Client]:
-        """Annotate each API client with the time of its last request."""
         clients: QuerySet[Client] = super().get_queryset(request).annotate(used_at=Max("tokens__used_at"))
         return clients
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
-        """Return links to the API reference and, if the user has permission, the "Add an API client" page."""
         may_add = request.user.has_perm("exports.add_client")
         add = [("Add an API client", reverse("admin:exports_client_add"))] if may_add else []
         return [("API reference", reverse("api:docs")), *add]
 
     @admin.display(description="status")
     def status(self, client: Client) -> SafeString:
-        """Show whether the API client is active."""
         return render_active_badge(is_active=client.is_active)
 
     @admin.display(description="scopes")
     def scope_list(self, client: Client) -> str:
-        """List the client's scopes."""
         return ", ".join(client.scopes)
 
     @admin.display(description="last request")
     def last_request(self, client: Any) -> SafeString | str:
-        """Show the time of the client's most recent request with any token."""
         return "Never" if client.used_at is None else time_tag(client.used_at)

@@ -14,18 +14,13 @@ from exports.models import Tenant
 
 
 class RolesField(forms.ModelMultipleChoiceField):  # type: ignore[type-arg] # generic to the type checker only
-    """A form field that shows a checkbox and a description for each role."""
-
     widget = forms.CheckboxSelectMultiple
 
     def label_from_instance(self, obj: Group) -> str:
-        """Return the role's name and, for a built-in role, its summary."""
         return f"{obj.name}: {ROLE_SUMMARIES[obj.name]}" if obj.name in ROLE_SUMMARIES else obj.name
 
 
 class AccessForm(forms.Form):
-    """The form for editing a user's roles, tenants and owner (superuser) status."""
-
     def __init__(self, *args: Any, user: User, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         tenants = find_tenant_scope(user).narrow(Tenant.objects.all(), "id")
@@ -53,8 +48,6 @@ class AccessForm(forms.Form):
 
 
 class MemberForm(AccessForm):
-    """The form that edits an existing user's access."""
-
     def __init__(self, *args: Any, user: User, member: User, **kwargs: Any) -> None:
         super().__init__(*args, user=user, **kwargs)
         access = Access.of_user(member)
@@ -84,7 +77,6 @@ class EmailForm(forms.Form):
     email = forms.EmailField(label="Email address", max_length=254)
 
     def clean_email(self) -> str:
-        """Reject an email address that another account already uses."""
         email: str = self.cleaned_data["email"]
         if User.objects.filter(email__iexact=email).exists():
             raise ValidationError("This address already has an account. An owner can edit it on the Team page.")
@@ -92,8 +84,6 @@ class EmailForm(forms.Form):
 
 
 class InvitationForm(AccessForm, EmailForm):
-    """The form for inviting a colleague. It has fields for the colleague's email address, roles and tenants."""
-
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         if settings.HAS_MAIL_SERVER:

@@ -44,8 +44,6 @@ def _make_link(request: HttpRequest, invitation: Invitation, *, is_emailed: bool
 
 @method_decorator(reauthentication_required, name="post")
 class InviteView(ConsoleFormView):
-    """Creates an invitation."""
-
     permission_required = "exports.add_membership"
     form_class = InvitationForm
     title = "Invite a colleague"
@@ -55,11 +53,9 @@ class InviteView(ConsoleFormView):
         return [("Team", reverse("admin:team"))]
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Pass the current user to the form, which offers only the roles and tenants that this user may grant."""
         return super().get_form_kwargs() | {"user": current_user(self.request)}
 
     def form_valid(self, form: InvitationForm) -> HttpResponse:
-        """Create the invitation and show its link."""
         invitation = team.invite(current_user(self.request), form.cleaned_data["email"], form.access)
         if form.cleaned_data.get("send_email"):
             self._send(invitation)
@@ -99,13 +95,11 @@ class InvitationView(ConsoleView):
         return [("Team", reverse("admin:team"))]
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the invitation and its link to the context."""
         link = _make_link(self.request, self.invitation) if self.invitation.invited_by == self.request.user else ""
         has_account = User.objects.filter(email__iexact=self.invitation.email).exists()
         return super().get_context_data(invitation=self.invitation, link=link, has_account=has_account, **kwargs)
 
     def post(self, request: HttpRequest, **kwargs: Any) -> HttpResponse:  # noqa: ARG002 - the framework's signature
-        """Revoke the invitation."""
         team.revoke_invitation(current_user(request), self.invitation)
         messages.success(request, f"Revoked the invitation for {self.invitation.email}.")
         return redirect("admin:team")

@@ -41,14 +41,11 @@ def find_members(scope: TenantScope) -> QuerySet[User]:
 
 
 class TeamView(ConsoleView):
-    """Lists users and pending invitations."""
-
     permission_required = "exports.view_membership"
     template_name = "admin/team/list.html"
     title = "Team"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the pending invitations and one page of users to the context."""
         scope = selected_scope(self.request)
         page = paginate(self.request, find_members(scope), Keyset(("username",), descending=False))
         return super().get_context_data(page=page, invitations=find_invitations(scope), **kwargs)
@@ -75,8 +72,6 @@ class BaseMemberView(ConsoleFormView):
 
 
 class MemberView(BaseMemberView):
-    """The page of one team member. Authorized users can edit the member's access there."""
-
     permission_required = "exports.view_membership"
     template_name = "admin/team/member.html"
     form_class = MemberForm
@@ -88,19 +83,13 @@ class MemberView(BaseMemberView):
         return super().get_breadcrumbs()[:1]
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Pass the member and the current user to the form.
-
-        The form's choices are limited to what the current user may grant.
-        """
         return super().get_form_kwargs() | {"user": current_user(self.request), "member": self.member}
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the member to the context, with a flag for whether the member can be edited."""
         may_manage = team.may_manage(current_user(self.request), self.member)
         return super().get_context_data(member=self.member, may_manage=may_manage, **kwargs)
 
     def form_valid(self, form: MemberForm) -> HttpResponse:
-        """Save the changes to the team member's access."""
         is_active = form.cleaned_data["is_active"]
         try:
             team.change_access(current_user(self.request), self.member, form.access, is_active=is_active)
@@ -123,14 +112,12 @@ class RemoveMemberView(BaseMemberView):
     is_dangerous = True
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Extend the template context with a message that describes the effect of removing the member."""
         names = ", ".join(membership.tenant.name for membership in self.member.memberships.all())
         team_name = names if has_many_tenants(self.request) else "the team"
         effect = f"{self.member} is removed from {team_name}. An owner can undo this."
         return super().get_context_data(effects=[effect], **kwargs)
 
     def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature
-        """Remove the team member from each tenant that the current user can also access."""
         tenants = [membership.tenant for membership in self.member.memberships.all()]
         team.remove_from_tenants(current_user(self.request), self.member, tenants)
         messages.success(self.request, f"Removed {self.member}.")
@@ -138,27 +125,21 @@ class RemoveMemberView(BaseMemberView):
 
 
 class ChangeEmailView(BaseMemberView):
-    """Changes the address that receives a user's password reset links and notifications."""
-
     permission_required = team.RECOVER_ACCOUNTS
     form_class = EmailForm
     title = "Change email address"
     extra_context = {"effects": ["First verify that the owner of the address controls this account."]}
 
     def get_initial(self) -> dict[str, Any]:
-        """Prefill the form with the invited email address if the member's account is still unconfirmed."""
         unconfirmed = UnconfirmedAccount.objects.filter(user=self.member).first()
         return {"email": unconfirmed.invited_email} if unconfirmed else {}
 
     def form_valid(self, form: EmailForm) -> HttpResponse:
-        """Save the team member's new email address."""
         team.set_email(current_user(self.request), self.member, form.cleaned_data["email"])
         return redirect(self.get_cancel_url())
 
 
 class RecoveryForm(forms.Form):
-    """The form for choosing which of a user's credentials to reset."""
-
     credentials = forms.MultipleChoiceField(
         label="What should be reset?",
         help_text="Verify the user's identity first. They are signed out on all devices.",
@@ -183,10 +164,6 @@ class RecoverAccountView(BaseMemberView):
     is_dangerous = True
 
     def form_valid(self, form: RecoveryForm) -> HttpResponse:
-        """Reset the selected credentials and end the member's sessions.
-
-        If the password was selected, show a password reset link.
-        """
         credentials = form.cleaned_data["credentials"]
         owner = current_user(self.request)
         member = team.recover_account(owner, self.member, credentials, session_key=self.request.session.session_key)

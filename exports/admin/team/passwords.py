@@ -62,8 +62,6 @@ def _send_reset_link(form: PasswordResetForm, base_url: str) -> None:
 
 
 class NewPasswordForm(SetPasswordForm):  # type: ignore[type-arg] # generic to the type checker only
-    """The form behind a reset link."""
-
     def save(self, commit: bool = True) -> User:  # noqa: ARG002, FBT001, FBT002 - the framework's signature
         """Save only the password. Django saves the whole user, which would undo a concurrent deactivation."""
         user: User = self.user
@@ -79,7 +77,6 @@ class SetPasswordView(views.PasswordResetConfirmView):
     success_url = reverse_lazy("account_login")
 
     def form_valid(self, form: "SetPasswordForm[User]") -> HttpResponse:
-        """Save the password."""
         response = super().form_valid(form)
         messages.success(self.request, f"Your password has been changed. Sign in as {form.user}.")
         return response

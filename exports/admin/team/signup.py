@@ -25,8 +25,6 @@ from exports.models import Tenant
 
 
 class AccountForm(UserCreationForm):  # type: ignore[type-arg] # generic to the type checker only
-    """The form for a new account's username and password."""
-
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.fields["username"].help_text = "Identifies you in the audit log. It cannot be changed."
@@ -36,8 +34,6 @@ class AccountForm(UserCreationForm):  # type: ignore[type-arg] # generic to the 
 
 
 class SetupForm(AccountForm):
-    """The form that creates the first user and the first tenant."""
-
     organization = forms.CharField(
         label="Organization",
         max_length=200,
@@ -51,7 +47,6 @@ class SetupForm(AccountForm):
         fields = ("organization", "username", "email")
 
     def build_tenant(self) -> Tenant:
-        """Build an unsaved tenant from the validated form data."""
         name = self.cleaned_data["organization"]
         slug = slugify(name)[: Tenant.MAX_SLUG_LENGTH] or "main"
         return Tenant(name=name, slug=slug, allows_self_approval=self.cleaned_data["allows_self_approval"])
@@ -59,8 +54,6 @@ class SetupForm(AccountForm):
 
 @method_decorator([never_cache, sensitive_post_parameters()], name="dispatch")
 class SignupView(FormView):  # type: ignore[type-arg] # generic to the type checker only
-    """The base class for sign-up pages. It rejects invalid links and signs the new user in."""
-
     template_name = "account/create_account.html"
 
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
@@ -71,44 +64,34 @@ class SignupView(FormView):  # type: ignore[type-arg] # generic to the type chec
             return render(request, "account/invalid_link.html", status=404)
 
     def form_invalid(self, form: AccountForm) -> HttpResponse:
-        """Show the errors."""
         return self.render_to_response(self.get_context_data(form=form), status=400)
 
     def form_valid(self, form: Any) -> HttpResponse:
-        """Sign the new user in."""
         response: HttpResponse = perform_login(self.request, form.instance)
         self.request.session[SIGNED_UP_AT] = int(time.time())
         return response
 
 
 class SetupView(SignupView):
-    """The setup page, which creates the first user and the first tenant."""
-
     form_class = SetupForm
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Check the signed setup link before the form is shown or validated."""
         team.check_setup_token(self.kwargs["token"])
         return super().get_form_kwargs()
 
     def form_valid(self, form: SetupForm) -> HttpResponse:
-        """Create the first user and the first tenant."""
         team.complete_setup(self.kwargs["token"], form.save(commit=False), form.build_tenant())
         return super().form_valid(form)
 
 
 class AcceptInvitationView(SignupView):
-    """Creates the account of an invited colleague."""
-
     form_class = AccountForm
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Check the invitation link before the form is shown or validated, and set the initial username."""
         invitation = team.read_invitation_token(self.kwargs["token"]).invitation
         self.extra_context = {"invitation": invitation}
         return super().get_form_kwargs() | {"initial": {"username": invitation.email.partition("@")[0]}}
 
     def form_valid(self, form: AccountForm) -> HttpResponse:
-        """Accept the invitation."""
         team.accept_invitation(self.kwargs["token"], form.save(commit=False))
         return super().form_valid(form)

@@ -29,7 +29,6 @@ class SingleSignOnAdapter(DefaultSocialAccountAdapter):
     """
 
     def pre_social_login(self, request: HttpRequest, sociallogin: SocialLogin) -> None:
-        """Link a new OpenID Connect identity to the user with the same email address, or reject the sign-in."""
         if sociallogin.is_existing:
             return
         email = next((address.email for address in sociallogin.email_addresses if address.verified), None)

@@ -28,11 +28,6 @@ def _get_section_title(request: HttpRequest) -> str:
 
 
 def make_self_approval_field() -> forms.BooleanField:
-    """Return the "Allow self-approval" checkbox for a tenant's settings.
-
-    With self-approval, users may approve a contract that they proposed. They may also correct the outcome
-    of an export that they reconciled themselves.
-    """
     return forms.BooleanField(
         label="Allow self-approval",
         required=False,
@@ -45,8 +40,6 @@ def make_self_approval_field() -> forms.BooleanField:
 
 
 class TenantForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type checker only
-    """The form for a tenant's settings."""
-
     allows_self_approval = make_self_approval_field()
 
     class Meta:
@@ -65,13 +58,10 @@ class TenantForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the ty
 
 @method_decorator(reauthentication_required, name="post")
 class TenantFormView(ConsoleFormView):
-    """Adds a tenant or edits an existing tenant."""
-
     form_class = TenantForm
 
     @cached_property
     def instance(self) -> Tenant | None:
-        """The tenant identified by the URL, or None when adding a tenant."""
         tenants = tenant_scope(self.request).narrow(Tenant.objects.all(), "id")
         return get_object_or_404(tenants, id=self.kwargs["tenant_id"]) if self.kwargs else None
 
@@ -82,11 +72,9 @@ class TenantFormView(ConsoleFormView):
         return [(_get_section_title(self.request), reverse("admin:exports_tenant_changelist"))]
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Pass the tenant that is being edited, if any, to the form as `instance`."""
         return super().get_form_kwargs() | {"instance": self.instance}
 
     def form_valid(self, form: TenantForm) -> HttpResponse:
-        """Save the tenant. If the tenant is new, add the current user as its first member."""
         user = current_user(self.request)
         with team.lock_team():
             tenant = form.save()
@@ -97,8 +85,6 @@ class TenantFormView(ConsoleFormView):
 
 
 class TenantAdmin(ConsoleAdmin):
-    """The list of tenants and a read-only page for each."""
-
     keyset = Keyset(("slug",), descending=False)
     tenant_path = "id"
     list_display = ("name", "status", "slug", "approval")
@@ -112,7 +98,6 @@ class TenantAdmin(ConsoleAdmin):
         return super().changelist_view(request, {**(extra_context or {}), "title": _get_section_title(request)})
 
     def links(self, request: HttpRequest, obj: Tenant) -> list[tuple[str, str]]:
-        """Return the links for listing a tenant's exports, pausing or resuming the tenant, and editing it."""
         links = [
             *export_list_links(request, tenant=obj.slug),
             *hold_links(request, obj.id),
@@ -123,10 +108,8 @@ class TenantAdmin(ConsoleAdmin):
 
     @admin.display(description="status")
     def status(self, tenant: Tenant) -> SafeString:
-        """Show whether the tenant is active."""
         return render_active_badge(is_active=tenant.is_active)
 
     @admin.display(description="contract approval")
     def approval(self, tenant: Tenant) -> str:
-        """Show who may approve the tenant's contracts."""
         return "Self-approval is allowed" if tenant.allows_self_approval else "By a second administrator"

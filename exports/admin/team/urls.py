@@ -18,7 +18,6 @@ public_urls = [
 
 
 def team_urls(admin_view: Callable[[View], View]) -> list[URLPattern]:
-    """Return the URL patterns of the team and tenant pages, each wrapped in `admin_view` to require sign-in."""
     routes = (
         ("team/", members.TeamView.as_view(), "team"),
         ("team/<int:user_id>/", members.MemberView.as_view(), "team_member"),

@@ -41,6 +41,5 @@ class Preset(ContractPart):
 
 @cache
 def load_presets() -> dict[str, Preset]:
-    """Return all contract presets, keyed by file name without the `.toml` extension."""
     paths = sorted(Path(__file__).parent.glob("*.toml"))
     return {path.stem: Preset.model_validate(tomllib.loads(path.read_text(encoding="utf-8"))) for path in paths}

@@ -26,10 +26,8 @@ TRIGGER_PREFIX = "tg_"
 
 
 def list_files() -> list[Path]:
-    """Return the files of the functions, followed by those of the triggers."""
     return sorted(Path(__file__).parent.glob("*.sql"), key=lambda file: (file.stem.startswith(TRIGGER_PREFIX), file))
 
 
 def read_all() -> str:
-    """Return one script that creates all functions and triggers."""
     return "\n".join(file.read_text(encoding="utf-8") for file in list_files())

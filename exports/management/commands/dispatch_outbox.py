@@ -18,11 +18,9 @@ class Command(BaseCommand):
     requires_system_checks = ()
 
     def add_arguments(self, parser: CommandParser) -> None:
-        """Add the --once option."""
         parser.add_argument("--once", action="store_true", help="publish one batch and exit")
 
     def handle(self, *_: Any, once: bool, **__: Any) -> None:
-        """Run the dispatcher."""
         if once:
             self.stdout.write(json.dumps({"published": dispatcher.run_once(get_settings().dispatch_batch).published}))
             return

@@ -18,7 +18,6 @@ class Command(BaseCommand):
     requires_system_checks = ()
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Add the --check, --reset-passwords and --print-owner options."""
         parser.add_argument("--check", action="store_true", help="only report differences; exit 1 if there are any")
         parser.add_argument("--reset-passwords", action="store_true", help="replace an installation's passwords")
         parser.add_argument(
@@ -26,7 +25,6 @@ class Command(BaseCommand):
         )
 
     def handle(self, *_: Any, check: bool, reset_passwords: bool, print_owner: bool, verbosity: int, **__: Any) -> None:
-        """Provision or check the database, and print any differences from the expected configuration."""
         urls = {Role(f"exports_{role}"): url for role, url in settings.ROLE_DATABASE_URLS.items() if url}
         try:
             connection_urls = provisioning.ConnectionUrls(settings.ADMIN_DATABASE_URL, urls)

@@ -22,7 +22,6 @@ class Command(BaseCommand):
     requires_system_checks = ()
 
     def handle(self, *_: Any, **__: Any) -> None:
-        """Re-encrypt each credential, and exit with status 1 if any cannot be decrypted."""
         if mismatch := find_mismatch(open_driver_connection(connection)):
             raise CommandError(mismatch)
         keys = get_settings().credential_keys

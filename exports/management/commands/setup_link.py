@@ -18,7 +18,6 @@ class Command(BaseCommand):
     help = "Print a one-time link that creates the first user and tenant. The link is valid for 24 hours."
 
     def handle(self, *_: Any, **__: Any) -> None:
-        """Print the link to the first-run setup page."""
         token = make_setup_token()
         if token is None:
             self.stderr.write("This installation is already set up. Invite more users on the Team page.")

@@ -34,8 +34,6 @@ class Rule:
 
 @dataclass(frozen=True, slots=True)
 class Finding:
-    """A result of an audit rule: either an invariant violation or an informational notice."""
-
     rule: Rule
     subject: str
     message: str
@@ -57,7 +55,6 @@ def load(path: Path) -> Rule:
 RULES = sorted(
     map(load, (Path(__file__).parent / "sql").glob("*.sql")), key=lambda rule: (int(rule.invariant[1:]), rule.name)
 )
-"""All audit rules, ordered by invariant."""
 
 
 def audit(rules: Sequence[Rule] = RULES) -> Iterator[Finding]:

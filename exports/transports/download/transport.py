@@ -54,8 +54,6 @@ class _NotStoredError(ExportError):
 
 
 class DownloadDelivery:
-    """Implements `Delivery`."""
-
     def __init__(self, attempt: "Attempt", file: ExportFile) -> None:
         self._attempt = attempt
         self._file = file
@@ -118,8 +116,6 @@ class DownloadDelivery:
 
 
 class DownloadTransport(Transport):
-    """The transport of `TransportKind.DOWNLOAD`."""
-
     def start(self, attempt: "Attempt", file: ExportFile) -> DownloadDelivery:
         return DownloadDelivery(attempt, file)
 

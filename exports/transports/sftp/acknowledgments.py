@@ -54,8 +54,6 @@ If more exports are waiting, the poll takes a random sample, so that every expor
 
 @dataclass(frozen=True, slots=True)
 class AwaitedResponse:
-    """A response file (acknowledgment or rejection) that a partner may send for a delivery."""
-
     job: ExportJob
     terms: SftpTerms
     case: Case

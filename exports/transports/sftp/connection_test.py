@@ -46,7 +46,6 @@ def run_connection_test(
     Server errors are recorded in the report instead of being raised.
 
     Args:
-        terms: The terms to test.
         open_session: A function that takes terms and opens an SFTP session, or raises ConnectError.
         save: Called with the partial report after each step.
     """
@@ -77,8 +76,6 @@ def run_connection_test(
 
 
 class _TestRun:
-    """The state of one connection test: its remote files, steps and findings."""
-
     def __init__(self, terms: SftpTerms, save: SaveReport) -> None:
         self.findings: dict[str, object] = {}
         self._terms = terms
@@ -96,10 +93,6 @@ class _TestRun:
         self._change(steps=(*self._report.steps, step))
 
     def finish(self, **found: object) -> SftpReport:
-        """Return the final report of the connection test.
-
-        The keyword arguments set fields of the report: either the findings or the error that ended the test.
-        """
         self._change(**found)
         return self._report
 
@@ -267,7 +260,6 @@ def _check_connection(session: SftpSession) -> None:
 
 
 def _describe(response: ServerResponse) -> str:
-    """Describe a failed request, quoting the server's message."""
     if response.reply is Reply.NO_RESPONSE:
         return "the server did not respond."
     return f"the server responded “{response.text or f'status {response.code}'}”."

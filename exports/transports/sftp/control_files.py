@@ -34,7 +34,6 @@ def deliver_missing_files(
     Args:
         session: An SFTP session that was opened with `terms`.
         terms: Those of the attempt's contract version.
-        case: The attempt's files and evidence.
         attempt_id: The attempt's ID, which is used in temporary file names.
         record_intent: A callback that saves `AboutToPublish` evidence for each file. If a later export
             has fenced the attempt, the callback returns False and the file is not published.

@@ -28,8 +28,6 @@ if TYPE_CHECKING:
 
 
 class SftpDelivery:
-    """Implements `exports.transports.base.Delivery`."""
-
     def __init__(self, attempt: Attempt, file: ExportFile, pool: SessionPool) -> None:
         job = attempt.job
         data = ExpectedFile(attempt.final_name, file.bytes, file.sha256.hex(), file.rows)

@@ -223,7 +223,6 @@ class DeliveryConnection:
             self._pool.release(self._session)
 
     def connect(self) -> SftpSession:
-        """Return the current session, reconnecting first if it is broken."""
         if not self.session.is_broken:
             self._connected_at = time.monotonic()
             return self.session

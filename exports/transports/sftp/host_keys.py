@@ -66,12 +66,10 @@ def check_host_key(value: str) -> str:
 
 
 def decode_host_key(value: str) -> bytes:
-    """Decode a public key from the OpenSSH text format ("<type> <base64>") to bytes."""
     return base64.b64decode(value.split()[1], validate=True)
 
 
 def fingerprint(blob: bytes) -> str:
-    """Return a public key's fingerprint as ssh-keygen prints it."""
     return "SHA256:" + base64.b64encode(hashlib.sha256(blob).digest()).decode().rstrip("=")
 
 

@@ -18,7 +18,6 @@ DEADLINE_SECONDS: Final = 60.0
 
 
 def put_notice(terms: SftpTerms, folder: str, name: str, body: bytes) -> None:
-    """Publish a notice in the partner's folder for notices, by the same method as the contract's files."""
     session = open_session(terms.model_copy(update={"folder": folder}))
     try:
         session.set_deadline(DEADLINE_SECONDS)

@@ -115,10 +115,6 @@ def _poll_former_account(destination: Destination, responses: list[AwaitedRespon
 
 
 def _end_outage(session: SftpSession, terms: SftpTerms, outage: Hold) -> bool:
-    """End the given hold if the partner's server is accepting files again.
-
-    Return whether the server is accepting files.
-    """
     if not _accepts_files(session, terms):
         return False
     held = Hold.objects.filter(id=outage.id, ended_at=None)
@@ -146,7 +142,6 @@ def _accepts_files(session: SftpSession, terms: SftpTerms) -> bool:
 
 
 def _record_connection_error(destination_id: UUID, terms: SftpTerms, error: ConnectError) -> None:
-    """Store the latest connection error as the reason for a destination's `Unreachable` hold."""
     holds = Hold.objects.filter(destination_id=destination_id, cause=HoldCause.UNREACHABLE, ended_at=None)
     holds.update(
         reason=terms.add_contact(str(error)),

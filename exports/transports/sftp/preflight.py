@@ -29,7 +29,6 @@ class EarlierFile:
     harmless_at: float
 
     def remove(self, session: SftpSession) -> bool:
-        """Try to remove the file, and return whether it is gone."""
         return self.folder is not None and session.remove(self.name, self.folder).reply is Reply.ACCEPTED
 
 

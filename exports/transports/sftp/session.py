@@ -68,7 +68,6 @@ class SftpSession:
 
     @property
     def has_posix_rename(self) -> bool:
-        """Whether the server advertises an atomic rename that overwrites an existing file."""
         return POSIX_RENAME in self._channel.extensions
 
     def inspect(self, name: str, folder: str = "") -> StatResult:
@@ -91,9 +90,6 @@ class SftpSession:
         """Add a file's SHA-256 to its stat result, if the contract allows reading from the server.
 
         Args:
-            name: The file name.
-            observed: The file's stat result.
-            folder: The file's folder.
             opened: The function that `open_early()` returned for this file, if any.
         """
         if not self._terms.may_read or not observed.is_file or observed.found not in (Found.PRESENT, Found.HIDDEN):
@@ -245,7 +241,6 @@ class SftpSession:
         return wait
 
     def close_file(self, file: OpenFile) -> None:
-        """Close a file whose upload was abandoned."""
         _to_response(self._requests.begin_close(file.handle))
 
     def put(self, name: str, folder: str, source: BinaryIO, size: int, *, replace: bool = False) -> ServerResponse:
@@ -284,7 +279,6 @@ class SftpSession:
         self._deadline = time.monotonic() + seconds
 
     def close_if_overdue(self) -> None:
-        """Close the connection if its deadline has passed."""
         if time.monotonic() >= self._deadline:
             _open_sessions.discard(self)
             self._connection.close("the deadline passed")

@@ -57,7 +57,6 @@ class File:
 
 
 def list_local_files(terms: SftpTerms, files: Sequence[ExpectedFile], open_data: Callable[[], BinaryIO]) -> list[File]:
-    """Return the files of a delivery: the data file, then its control files."""
     contents = [render_control_file(each.content, files[0]) for each in terms.control_files]
     controls = [File(file, partial(io.BytesIO, content)) for file, content in zip(files[1:], contents, strict=True)]
     return [File(files[0], open_data), *controls]
@@ -82,7 +81,6 @@ class TemporaryFiles:
 
     @property
     def has_leftovers(self) -> bool:
-        """Whether temporary files may remain on the server and the contract allows removing them."""
         return bool(self._leftovers) and self._terms.may_remove
 
     @property
@@ -175,7 +173,6 @@ class TemporaryFiles:
         self._leftovers.discard(file.temporary)
 
     def remove(self, session: SftpSession) -> None:
-        """Remove the remaining temporary files, if the contract allows removal."""
         if (empty := self._take_empty_file(session)) is not None:
             session.close_file(empty)  # Close first, because some servers recreate a file on close.
         for name in sorted(self._leftovers):

@@ -47,8 +47,6 @@ ResponseName = Annotated[str, AfterValidator(_check_acknowledgment_name)]
 
 
 class Publishing(StrEnum):
-    """How an uploaded file gets its final name on the partner's server."""
-
     RENAME = "rename"
     DIRECT = "direct"
 
@@ -207,7 +205,6 @@ class PublishingTerms(Terms):
 
     @property
     def overwrites(self) -> bool:
-        """Whether the contract allows each file to overwrite the previous file of the same name."""
         return self.if_name_taken is IfNameTaken.OVERWRITE
 
     def find_conflicts(self) -> Iterator[tuple[str, str]]:
@@ -254,7 +251,6 @@ class SftpTerms(PublishingTerms, ServerTerms):
 
     @property
     def upload_folder(self) -> str:
-        """The folder for temporary files: `temporary_folder` if it is set, and otherwise the delivery folder."""
         return self.temporary_folder or self.folder
 
     def get_proof_terms(self, file_name: str) -> ProofTerms:

@@ -7,8 +7,6 @@ from exports.transports.download.console.page import DOWNLOAD
 
 
 class DownloadForm(ConnectionForm):
-    """Explains downloads. There is no server to describe."""
-
     template = "admin/exports/transports/download/step_connection.html"
     choice = "Download: one of us fetches each file and passes it on"
     export_actions = (DOWNLOAD,)

@@ -72,7 +72,6 @@ def _list_steps(transport: Transport, user: str, secret: Secret) -> Iterator[tup
 
 
 def _send_password(transport: Transport, user: str, password: str) -> Sequence[str]:
-    """Send the password, falling back to keyboard-interactive authentication."""
     required: Sequence[str]
     try:
         required = transport.auth_password(user, password, fallback=False)

@@ -74,7 +74,6 @@ class SftpChannel:
         channel.settimeout(timeout_seconds)
 
     def start(self) -> None:
-        """Negotiate the protocol version and store the server's extensions."""
         self._buffer(uint32(_HEADER_BYTES) + bytes([PacketType.INIT]) + uint32(PROTOCOL_VERSION))
         kind, reader = self._receive_packet()
         try:
@@ -88,7 +87,6 @@ class SftpChannel:
             raise self.fail("the server offers no usable version of SFTP")
 
     def request(self, handler: ResponseHandler, kind: PacketType, *fields: bytes) -> None:
-        """Send a request, and register `handler` for its response."""
         self._request_id = (self._request_id + 1) & 0xFFFFFFFF
         self._handlers[self._request_id] = handler
         length = _HEADER_BYTES + sum(map(len, fields))
@@ -100,8 +98,6 @@ class SftpChannel:
 
         Args:
             expected: The packet type of a successful response.
-            kind: The packet type of the request.
-            fields: The encoded fields of the request.
 
         Returns:
             A function that waits for the response and returns it, or raises StatusError or ConnectionLostError.
@@ -132,7 +128,6 @@ class SftpChannel:
                 self.receive_response()
 
     def receive_response(self) -> None:
-        """Wait for the next response and pass it to the handler of its request."""
         kind, reader = self._receive_packet()
         try:
             handler = self._handlers.pop(reader.uint32())
@@ -144,7 +139,6 @@ class SftpChannel:
 
     @property
     def has_response(self) -> bool:
-        """Whether at least part of a response is ready to be read."""
         return len(self._received) > 0 or self._channel.recv_ready()
 
     def fail(self, reason: str) -> ConnectionLostError:

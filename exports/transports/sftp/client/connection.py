@@ -79,7 +79,6 @@ class SftpConnection:
 
     @property
     def server_version(self) -> str:
-        """The server's SSH identification string."""
         return make_printable(self._transport.remote_version, 255)
 
     @property

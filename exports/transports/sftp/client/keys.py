@@ -41,7 +41,6 @@ class KeyType(StrEnum):
 
 
 def generate_private_key(key_type: KeyType) -> str:
-    """Return a new unencrypted private key in OpenSSH format."""
     key = (
         rsa.generate_private_key(65_537, RSA_BITS) if key_type is KeyType.RSA else ed25519.Ed25519PrivateKey.generate()
     )

@@ -73,7 +73,6 @@ class Attributes:
 
 
 def string(value: str | bytes) -> bytes:
-    """Encode a length-prefixed string field."""
     raw = value.encode("utf-8", "surrogateescape") if isinstance(value, str) else value
     return struct.pack(">I", len(raw)) + raw
 
@@ -113,7 +112,6 @@ class PacketReader:
         return int.from_bytes(self.raw(8), "big")
 
     def string(self) -> bytes:
-        """Read a string field without decoding it."""
         return self.raw(self.uint32())
 
     def rest(self) -> bytes:
@@ -124,7 +122,6 @@ class PacketReader:
         return self._offset >= len(self._data)
 
     def attributes(self) -> Attributes:
-        """Read an attribute block, and return the size and type of the file that it describes."""
         flags = self.uint32()
         size = self.uint64() if flags & _ATTR_SIZE else None
         if flags & _ATTR_OWNER:

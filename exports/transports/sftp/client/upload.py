@@ -111,7 +111,6 @@ class _Window:
         self.offset += size
 
     def finish(self) -> None:
-        """Wait until the server has responded to every write request."""
         self._receive_responses(0)
         self._progress(self._confirmed)
 

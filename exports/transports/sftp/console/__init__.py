@@ -82,7 +82,6 @@ class SftpForm(ConnectionForm):
     def __init__(self, data: QueryDict | None, **kwargs: Any) -> None:
         super().__init__(data, **kwargs)
         self.secret: Secret | None = None
-        """The SFTP credential that the user entered or generated, set during validation."""
         trusted = data.getlist("host_keys") if data else self.terms.get("host_keys", ())
         self.fields["host_keys"] = forms.MultipleChoiceField(
             label="Trusted keys",
@@ -93,7 +92,6 @@ class SftpForm(ConnectionForm):
         )
 
     def _list_offered_keys(self) -> list[str]:
-        """Return the host keys that the server presented to the editor and to the latest connection test."""
         tests = ConnectionTest.objects.filter(contract=self.draft.versions.latest).order_by("-requested_at")
         offered = (self.draft.record.offered_host_key, tests.values_list("report__offered_host_key", flat=True).first())
         return [key for key in offered if key]
