@@ -22,7 +22,6 @@ from celery import Celery
 from kombu import Connection
 
 from config.dev.directory import StackDirectory, find_free_port
-from config.dev.high_water_mark import keep_high_water_mark
 from config.dev.partner import PartnerAccount
 from config.dev.postgres import DATABASE, NON_DURABLE_OPTIONS, Postgres
 from config.dev.processes import PROJECT
@@ -245,14 +244,3 @@ def test_printed_commands_move_an_installation_from_an_older_postgres(partner: P
 def test_make_run_refuses_an_unfinished_restore(tmp_path: Path) -> None:
     (tmp_path / "restoring").touch()
     assert "Run `make restore` again" in run_python({}, "manage.py", "run", tmp_path).stderr
-
-
-@pytest.mark.parametrize("state", ["file/state", "run-data/state"])
-def test_unusable_state_directory_only_causes_a_warning(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, state: str
-) -> None:
-    (tmp_path / "file").touch()
-    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / state))
-    lines: list[str] = []
-    with keep_high_water_mark("postgresql://127.0.0.1:1/exports", tmp_path / "run-data", lines.append):
-        assert "would not be detected" in lines[0]

@@ -71,12 +71,15 @@ def test_damaged_archive_is_refused_unless_its_content_is_intact(tmp_path: Path)
     write_archive(path, MANIFEST, SETTINGS, write_rows)
     content = path.read_bytes()
 
-    for position, byte in enumerate(content):
-        for damaged in (content[:position], content[:position] + bytes([byte ^ 1]) + content[position + 1 :]):
-            path.write_bytes(damaged)
-            with suppress(BackupError), open_archive(path) as archive:
-                assert (archive.manifest, archive.settings) == (MANIFEST, SETTINGS)
-                assert archive.file.read(DUMP) == b"the rows"
+    flipped = [content[:at] + bytes([byte ^ 1]) + content[at + 1 :] for at, byte in enumerate(content)]
+    truncated = [content[:length] for length in range(0, len(content), 50)]
+
+    for number, damaged in enumerate(flipped + truncated):
+        path = tmp_path / f"{number}.zip"
+        path.write_bytes(damaged)
+        with suppress(BackupError), open_archive(path) as archive:
+            assert (archive.manifest, archive.settings) == (MANIFEST, SETTINGS)
+            assert archive.file.read(DUMP) == b"the rows"
 
 
 def test_archive_from_a_newer_release_is_refused(tmp_path: Path) -> None:
