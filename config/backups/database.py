@@ -36,6 +36,7 @@ _MIGRATIONS = "SELECT name FROM django_migrations WHERE app = 'exports' ORDER BY
 _CREDENTIAL_TABLES = """
 SELECT table_name::text FROM information_schema.columns WHERE table_schema = 'public' AND column_name = 'ciphertext'
 """
+_CREDENTIALS = sql.SQL("SELECT ciphertext FROM {} WHERE ciphertext IS NOT NULL")
 _ANY_TABLE = "SELECT FROM pg_tables WHERE schemaname = 'public' AND tableowner = 'exports_owner' LIMIT 1"
 
 # No table has the OID 0, so exports_frozen() is true from this commit on, and the first process to connect opens the
@@ -107,7 +108,7 @@ def _has_tables(connection: psycopg.Connection) -> bool:
 def _count_unreadable_credentials(connection: psycopg.Connection, keys: tuple[str, ...]) -> int:
     count = 0
     for (table,) in connection.execute(_CREDENTIAL_TABLES).fetchall():
-        for (ciphertext,) in connection.execute(sql.SQL("SELECT ciphertext FROM {}").format(sql.Identifier(table))):
+        for (ciphertext,) in connection.execute(_CREDENTIALS.format(sql.Identifier(table))):
             try:
                 rotate(ciphertext, keys)
             except SecretError:

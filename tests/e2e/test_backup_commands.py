@@ -20,13 +20,18 @@ from config.dev.postgres import NON_DURABLE_OPTIONS, Postgres, find_postgres_pro
 from config.dev.processes import PROJECT
 from config.dev.stack import Stack
 from config.env import Environment
+from exports.models import StoredFile
+from exports.models.downloads import DeletionCause
 from exports.states import Role
 from exports.support.credentials import new_key
+from tests.support.constants import ALIASES
 from tests.support.docs.pages import get_example
+from tests.support.downloads import PrintShop
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.installation import TIMEOUT_SECONDS, manage, run_python
+from tests.support.worker import LocalWorker
 
-pytestmark = [pytest.mark.processes, pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])]
+pytestmark = [pytest.mark.processes, pytest.mark.django_db(transaction=True, databases=ALIASES)]
 
 TABLES = "SELECT tablename FROM pg_tables WHERE schemaname = 'public' AND tablename <> 'database_identity'"
 FUNCTIONS = """
@@ -105,8 +110,12 @@ def compare_servers(source: dict[str, str], target: dict[str, str], directory: P
 
 
 def test_restore_brings_back_every_row_and_freezes(
-    source: dict[str, str], target: dict[str, str], tmp_path: Path
+    source: dict[str, str], target: dict[str, str], local_worker: LocalWorker, tmp_path: Path
 ) -> None:
+    shop = PrintShop.create()
+    shop.store(local_worker)
+    StoredFile.objects.filter(job=shop.store(local_worker)).delete_content(DeletionCause.EXPIRY)
+
     assert "secrets" in manage(source, "backup", tmp_path)
     (archive,) = tmp_path.glob("*.zip")
     assert "encrypted with other keys" in fail(target | {"CREDENTIAL_KEYS": new_key()}, "restore", archive)
