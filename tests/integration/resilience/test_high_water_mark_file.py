@@ -26,7 +26,8 @@ def run(stack: Stack, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Run:
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "state"))
     monkeypatch.setattr(high_water_mark, "_RECORD_EVERY_SECONDS", 0.01)
     url = stack.postgres.url(database=connection.settings_dict["NAME"])
-    record, rounds = high_water_mark._record, []
+    record = high_water_mark._record
+    rounds: list[None] = []
     monkeypatch.setattr(high_water_mark, "_record", lambda *arguments: rounds.append(record(*arguments)))
 
     def run(name: str) -> None:
