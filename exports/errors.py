@@ -54,6 +54,16 @@ class DirectWriteError(ExportError):
     """This table cannot be written with save() or delete(). Use the statement methods of its manager."""
 
 
+class NewerDataError(ExportError):
+    """Raised for stored data that this release cannot read. Work that needs it waits, and nothing is decided."""
+
+    def __init__(self, subject: str) -> None:
+        super().__init__(
+            f"This {subject} was saved by a newer release of the application. "
+            "Upgrade and restart every process, and work will continue."
+        )
+
+
 class RedactedError(Exception):
     """Stands in for an exception in the log, with its type and traceback but without its message."""
 
@@ -65,4 +75,6 @@ def redact(error: Exception) -> RedactedError:
 
 def describe_internal_error(error: Exception) -> str:
     """Return the text to record on the item of background work that raised `error`."""
+    if isinstance(error, NewerDataError):
+        return str(error)
     return INTERNAL_ERROR.format(type(error).__name__)

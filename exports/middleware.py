@@ -1,10 +1,14 @@
-"""Middleware for the Content Security Policy and the monitoring endpoints."""
+"""Middleware for the Content Security Policy, the monitoring endpoints and data of a newer release."""
 
 from collections.abc import Callable
 from typing import Final
 
 from django.http import HttpRequest, HttpResponse
+from django.shortcuts import render
 from django.urls import Resolver404, resolve
+from django.utils.deprecation import MiddlewareMixin
+
+from exports.errors import NewerDataError
 
 GetResponse = Callable[[HttpRequest], HttpResponse]
 
@@ -46,3 +50,12 @@ def serve_monitoring_early(get_response: GetResponse) -> GetResponse:
         return response
 
     return middleware
+
+
+class ExplainNewerData(MiddlewareMixin):
+    """Answers with an explanation, instead of a server error, if a page needs data of a newer release."""
+
+    def process_exception(self, request: HttpRequest, exception: Exception) -> HttpResponse | None:
+        if isinstance(exception, NewerDataError):
+            return render(request, "newer_data.html", {"problem": exception}, status=409)
+        return None

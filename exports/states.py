@@ -350,9 +350,11 @@ class HoldCause(StrEnum):
 
     The export waits until the partner has downloaded and removed that file.
     """
+    NEWER_DATA = "NewerData"
+    """A process needed data that a newer release saved. The hold expires unless that happens again."""
 
 
-AUTOMATIC_HOLDS = frozenset({HoldCause.FULL, HoldCause.UNREACHABLE, HoldCause.REFUSED})
+AUTOMATIC_HOLDS = frozenset({HoldCause.FULL, HoldCause.UNREACHABLE, HoldCause.REFUSED, HoldCause.NEWER_DATA})
 """The causes of partner holds that are created and released automatically.
 
 A partner has at most one active hold for each of these causes.

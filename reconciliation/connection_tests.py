@@ -26,7 +26,7 @@ def run_connection_tests(destination_id: UUID) -> None:
 def _test_connection(test: ConnectionTest) -> ConnectionReport:
     contract = find_contract(test.contract_id)
     if contract is None:
-        return ConnectionReport(problem="This version of the contract cannot be read. Save it again.")
+        return ConnectionReport(problem="This version of the contract is damaged, or comes from a newer release.")
     if load_versions(test.contract.destination).redirects_credential(test.contract.terms):
         return ConnectionReport(problem="The stored credential belongs to another server. Enter it again.")
     try:

@@ -90,7 +90,7 @@ def _search_under(contract: Contract | None, scan: RewindScan) -> tuple[set[str]
         A set of file names and an error message. The message is empty if the search was complete.
     """
     if contract is None:
-        return set(), "The contract is no longer valid."
+        return set(), "The contract is damaged, or comes from a newer release."
     names, error = get_transport(contract).scan(_predict_names(scan, contract))
     return _filter_unrecorded(names, scan, contract), error
 

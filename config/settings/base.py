@@ -62,6 +62,7 @@ MIDDLEWARE = [
     # Adds the request ID to every log record.
     "django_structlog.middlewares.RequestMiddleware",
     "allauth.account.middleware.AccountMiddleware",
+    "exports.middleware.ExplainNewerData",
 ]
 
 ROOT_URLCONF = "config.urls"

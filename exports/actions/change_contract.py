@@ -17,7 +17,7 @@ from exports.actions.change_destination import lock_unarchived
 from exports.conf import get_settings
 from exports.contracts.columns import derive_columns
 from exports.contracts.contract import Contract
-from exports.contracts.versions import Versions, find_contract, get_decision, load_versions
+from exports.contracts.versions import Versions, get_decision, load_versions, read_contract
 from exports.files.baseline import apply_contract_change, list_choices
 from exports.models import ConnectionTest, ContractDecision, Destination, DestinationContract, DestinationSecret, Hold
 from exports.models.base import ClockTimestamp
@@ -205,7 +205,7 @@ def list_baseline_choices(versions: Versions) -> tuple[BaselineChoice, ...]:
     old, new = _load_change(versions)
     if new is None or versions.active is None:
         return ()
-    # If the active version no longer validates, its key column is unknown, so treat the change as enabling deltas.
+    # If the active version is damaged, its key column is unknown, so treat the change as enabling deltas.
     return list_choices(old or new.model_copy(update={"only_changes": False}), new)
 
 
@@ -217,8 +217,8 @@ def _carry_over_baseline(versions: Versions, choice: BaselineChoice | None) -> N
 
 def _load_change(versions: Versions) -> tuple[Contract | None, Contract | None]:
     """Return the terms of the active contract version and the terms of the latest version."""
-    old = find_contract(versions.active.id) if versions.active else None
-    return old, find_contract(versions.all[0].id)
+    old = read_contract(versions.active.id) if versions.active else None
+    return old, read_contract(versions.all[0].id)
 
 
 def is_tested(version: DestinationContract) -> bool:
@@ -232,7 +232,7 @@ def has_overwrite_risk(version: DestinationContract) -> bool:
 
     This is no risk under a contract that overwrites files by agreement.
     """
-    contract = find_contract(version.id)
+    contract = read_contract(version.id)
     if contract is not None and contract.proof.overwrites:
         return False
     reports = ConnectionTest.objects.filter(contract=version, finished_at__isnull=False).values_list(
@@ -247,7 +247,7 @@ def _overlaps(version: DestinationContract, *, has_access: bool) -> bool:
 
     Approvals for the same account wait until this transaction ends, so that they cannot overlook each other.
     """
-    contract = find_contract(version.id)
+    contract = read_contract(version.id)
     if contract is None:
         return False
     lock = {"account": f"approval {contract.connection.account}"}

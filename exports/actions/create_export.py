@@ -181,8 +181,7 @@ def get_cancellation_window(destination: Destination, *, from_console: bool = Fa
     """
     name = "console_cancellation_seconds" if from_console else "cancellation_seconds"
     version = destination.active_contract or destination.contracts.order_by("version").last()
-    terms = version.terms if version else {}
-    return int(terms.get(name, Contract.model_fields[name].default))
+    return int(getattr(version, name, Contract.model_fields[name].default))
 
 
 def validate_start_time(not_before: datetime) -> None:

@@ -260,6 +260,8 @@ def _describe_hold_end(held: ActiveHold) -> str:
             return "It starts once the new host key has been reviewed and approved."
         case HoldCause.UNREACHABLE | HoldCause.REFUSED:
             return "The connection is retried automatically, and the export starts once the server accepts files."
+        case HoldCause.NEWER_DATA:
+            return "It starts a few minutes after the upgrade."
         case _ if held.until:
             return format_html("It starts when the hold ends, at {} at the earliest.", moment_tag(held.until))
         case _:
@@ -355,6 +357,7 @@ HOLD_CAUSES: Mapping[HoldCause, str] = {
     HoldCause.UNREACHABLE: "Connection failed",
     HoldCause.REFUSED: "Upload refused",
     HoldCause.UNCOLLECTED: "Previous file not collected",
+    HoldCause.NEWER_DATA: "Upgrade needed",
     HoldCause.GUARD: "Safety check",
     HoldCause.DELAYED: "Delayed start",
 }

@@ -14,6 +14,8 @@ from rest_framework import exceptions, status
 from rest_framework.response import Response
 from rest_framework.views import exception_handler
 
+from exports.errors import NewerDataError
+
 logger = logging.getLogger(__name__)
 
 RETRY_AFTER_SECONDS = 5
@@ -63,6 +65,8 @@ def handle(error: Exception, context: dict[str, Any]) -> Response | None:
     if isinstance(error, (OperationalError, InterfaceError)):
         logger.warning("database_unavailable", extra={"error": type(error).__name__})
         return error_response(503, "Unavailable", UNAVAILABLE, retry_after=RETRY_AFTER_SECONDS)
+    if isinstance(error, NewerDataError):
+        return error_response(409, "NewerData", str(error))
     response = exception_handler(error, context)
     if response is None:
         return None

@@ -78,7 +78,8 @@ def rename_field(field: ContactField, key: str) -> None:
         _remap_columns(field, key)
         # A pending change would apply to whichever field takes over the old key.
         changes = ContactImport.objects.filter(tenant_id=field.tenant_id, source=ImportSource.FIELD)
-        finish_imports(changes.filter(settings__columns__has_key=field.key), ImportStatus.FAILED, detail=_OUTDATED)
+        outdated = [each.id for each in changes.only("settings") if field.key in each.settings.get("columns", {})]
+        finish_imports(changes.filter(id__in=outdated), ImportStatus.FAILED, detail=_OUTDATED)
         field.key = key
         field.save(update_fields=["key"])
 
@@ -190,11 +191,11 @@ def _update_conditions(field: ContactField, changes: dict[str, Any]) -> None:
         return rewrite_stored(stored, lambda condition: changes if condition.field == field.key else {})
 
     for selection in _find_selections(field):
-        selection.conditions = update(selection.conditions)
+        selection.rules["conditions"] = update(selection.conditions)
         if selection.one_row_per and "field" in changes:
             rule = selection.one_row_per.items()
-            selection.one_row_per = {name: changes["field"] if key == field.key else key for name, key in rule}
-        selection.save(update_fields=["conditions", "one_row_per"])
+            selection.rules["one_row_per"] = {name: changes["field"] if key == field.key else key for name, key in rule}
+        selection.save(update_fields=["rules"])
     drafts = ContractDraft.objects.filter(destination__tenant_id=field.tenant_id)
     for draft in drafts.select_for_update(of=["self"]):
         if "filters" in draft.changes:
@@ -218,11 +219,9 @@ def _remap_columns(field: ContactField, key: str) -> None:
 
     If `key` is empty, later imports will ignore the columns that were mapped to this field.
     """
-    imports = ContactImport.objects.filter(
-        tenant_id=field.tenant_id, target=ImportTarget.CONTACTS, settings__has_key="columns"
-    )
+    imports = ContactImport.objects.filter(tenant_id=field.tenant_id, target=ImportTarget.CONTACTS)
     for record in imports.exclude(source=ImportSource.FIELD).only("settings"):
-        columns = record.settings["columns"]
+        columns = record.settings.get("columns", {})
         if changes := {name: key for name in columns if columns[name] == field.key}:
             columns.update(changes)
             record.save(update_fields=["settings"])

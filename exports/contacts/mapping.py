@@ -116,7 +116,7 @@ def find_guessed_columns(record: ContactImport, settings: ImportSettings) -> dic
 
     `settings` are the resolved ones. The first import of a source has no mapping to change, so it guesses freely.
     """
-    stored = _get_earlier_imports(record).values_list("settings", flat=True)[:MAX_EARLIER_IMPORTS]
+    stored = [each.settings for each in _get_earlier_imports(record).only("settings")[:MAX_EARLIER_IMPORTS]]
     if record.needs_review or not (earlier := list(map(ImportSettings.model_validate, stored))):
         return {}
     given = ImportSettings.model_validate(record.settings)
@@ -250,7 +250,7 @@ def _get_earlier_imports(record: ContactImport) -> QuerySet[ContactImport]:
 
 def _find_earlier_settings(record: ContactImport, header: Sequence[str]) -> ImportSettings:
     """Compare `header` with the columns of recent imports, and return the settings of the best match."""
-    stored = _get_earlier_imports(record).values_list("settings", flat=True)[:MAX_EARLIER_IMPORTS]
+    stored = [each.settings for each in _get_earlier_imports(record).only("settings")[:MAX_EARLIER_IMPORTS]]
     candidates = [each for each in map(ImportSettings.model_validate, stored) if each.id_column in header]
     return max(candidates, key=lambda each: len({*each.columns, each.id_column} & set(header)), default=AUTOMATIC)
 

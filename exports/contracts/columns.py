@@ -33,4 +33,6 @@ def derive_columns(contract: Contract) -> dict[str, Any]:
         "may_reject": proof.may_reject,
         "acknowledgment_completes": proof.acknowledgment_completes,
         "keep_days": contract.keep_days,
+        "cancellation_seconds": contract.cancellation_seconds,
+        "console_cancellation_seconds": contract.console_cancellation_seconds,
     }

@@ -19,8 +19,10 @@ from exports.contracts.connection import get_terms_class
 from exports.contracts.contract import ContentTerms, Contract, flatten, get_term, list_groups, list_problems
 from exports.contracts.file_format import FileTerms
 from exports.contracts.selection import SelectionTerms
-from exports.contracts.versions import Versions
+from exports.contracts.versions import Versions, read_contract
+from exports.errors import NewerDataError
 from exports.models import ContractDraft, Destination
+from exports.stored_formats import DRAFT
 
 
 def get_defaults(kind: str) -> dict[str, Any]:
@@ -41,6 +43,8 @@ class Draft:
     A draft stores only the edited terms, which are applied on top of the proposed or active contract
     version. Submitting an old draft therefore does not revert changes that other users made in the
     meantime.
+
+    Raises NewerDataError if the draft or the version on which it is based comes from a newer release.
     """
 
     def __init__(self, destination: Destination, author: str, versions: Versions) -> None:
@@ -49,7 +53,11 @@ class Draft:
         self.versions = versions
         self._defaults = get_defaults(destination.kind)
         self._base: dict[str, Any] = self._defaults | flatten(versions.base.terms if versions.base else {})
+        if versions.base:
+            read_contract(versions.base.id)  # An edit would drop the options of a newer release.
         stored = ContractDraft.objects.filter(**self._key).first()
+        if stored and stored.changes.keys() - {*self._defaults, "kind"}:
+            raise NewerDataError(DRAFT.name)
         self.record = stored or ContractDraft(**self._key, base_version=versions.latest_number)
         if not (stored or versions.base) and versions.latest and versions.latest.created_by == author:
             # The author of a declined first version corrects it instead of starting over.

@@ -7,26 +7,33 @@ from itertools import takewhile
 from typing import Any
 from uuid import UUID
 
-from pydantic import ValidationError
-
 from exports.contracts.connection import get_terms_class
 from exports.contracts.contract import Contract, flatten
+from exports.contracts.stored import restore_contract
+from exports.errors import NewerDataError
 from exports.models import ContractDecision, Destination, DestinationContract
 from exports.states import Approval
 
 
 @lru_cache(maxsize=1_024)
-def find_contract(version_id: UUID | None) -> Contract | None:
-    """Return the terms of a contract version, or None if the version is missing or no longer valid.
+def read_contract(version_id: UUID | None) -> Contract | None:
+    """Return the terms of a contract version, or None if the version is missing or damaged.
 
-    The result is cached, because versions are immutable.
+    The result is cached, because versions are immutable. Raise NewerDataError for a version of a newer release.
     """
     if version_id is None:
         return None
     try:
-        version = DestinationContract.objects.get(id=version_id)
-        return Contract.model_validate(version.terms)
-    except (ValidationError, DestinationContract.DoesNotExist):
+        return restore_contract(DestinationContract.objects.get(id=version_id).terms)
+    except (ValueError, DestinationContract.DoesNotExist):
+        return None
+
+
+def find_contract(version_id: UUID | None) -> Contract | None:
+    """Like `read_contract()`, but return None for a version of a newer release. Use this only if nothing is decided."""
+    try:
+        return read_contract(version_id)
+    except NewerDataError:
         return None
 
 

@@ -102,8 +102,8 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
             " name column_values"
         ),
         # Only erasures and changes to fields update a selection.
-        "selections": insert("id tenant_id conditions numbers one_row_per unknown_count erased_count")
-        | update("conditions numbers one_row_per erased_count"),
+        "selections": insert("id tenant_id rules numbers unknown_count erased_count")
+        | update("rules numbers erased_count"),
         "terms_changes": insert("job_id version from_destination_id to_destination_id changed_by reason"),
         "export_rejections": READ,
         "authorized_files": READ,
@@ -134,6 +134,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
             "id destination_id version terms reason created_by created_at account location place credential_id"
             " is_sequential has_reusable_name has_numbered_name is_encrypted cell_fields key_field key_format"
             " sends_removals response_hours may_reject acknowledgment_completes keep_days"
+            " cancellation_seconds console_cancellation_seconds"
         ),
         "contract_decisions": insert(
             "contract_id decision proposed_by decided_by is_self_approved baseline reason decided_at"

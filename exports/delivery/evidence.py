@@ -5,13 +5,17 @@ responses. Each record is stored as JSON in a `DeliveryEvidence` event. Adding a
 export's status. The outcome is derived from all the records together.
 """
 
+from collections.abc import Iterable
 from datetime import datetime
 from enum import StrEnum
 from typing import Annotated, Final, Literal
 from uuid import UUID
 
 from pydantic import BaseModel, BeforeValidator, ConfigDict, Field, TypeAdapter, ValidationError
+from pydantic_core import to_json
 
+from exports.errors import NewerDataError
+from exports.stored_formats import EVIDENCE
 from exports.support.printable import make_printable
 
 MAX_DETAIL_LENGTH: Final = 65_536
@@ -287,6 +291,7 @@ class Unreadable(EvidenceRecord):
 
     kind: Literal["unreadable"] = "unreadable"
     text: Text = ""
+    is_newer: bool = False
 
 
 Evidence = (
@@ -307,18 +312,28 @@ Evidence = (
 )
 """Any evidence record. With this union, the type checker can verify that a `match` covers every type."""
 
+_DOCUMENT: Final = TypeAdapter(dict[str, object])
 _READER: Final[TypeAdapter[Evidence]] = TypeAdapter(Annotated[Evidence, Field(discriminator="kind")])
 
 
 def encode(record: Evidence) -> str:
     """Serialize an evidence record as JSON."""
-    return record.model_dump_json(exclude_none=True)
+    return to_json(EVIDENCE.stamp(record.model_dump(mode="json", exclude_none=True))).decode()
 
 
 def decode(detail: str | None) -> Evidence:
-    """Parse a stored evidence record. Invalid input is returned as `Unreadable`."""
+    """Parse a stored evidence record. Invalid input, and a record of a newer release, is returned as `Unreadable`."""
     text = detail or ""
     try:
-        return _READER.validate_json(text if len(text) <= MAX_DETAIL_LENGTH else "")
+        stored = _DOCUMENT.validate_json(text if len(text) <= MAX_DETAIL_LENGTH else "")
+        return _READER.validate_python(EVIDENCE.upgrade(stored))
+    except NewerDataError:
+        return Unreadable(text=text, is_newer=True)
     except ValidationError:
         return Unreadable(text=text)
+
+
+def require_known(records: Iterable[Evidence]) -> None:
+    """Raise NewerDataError if a record comes from a newer release, which may draw another conclusion from it."""
+    if any(isinstance(record, Unreadable) and record.is_newer for record in records):
+        raise NewerDataError(EVIDENCE.name)

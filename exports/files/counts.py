@@ -28,7 +28,7 @@ class StepKind(StrEnum):
 class Exclusion(BaseModel):
     """The number of contacts that one step left out, of those that passed all earlier steps."""
 
-    model_config = ConfigDict(frozen=True, extra="forbid")
+    model_config = ConfigDict(frozen=True)
 
     step: StepKind
     label: str
@@ -38,7 +38,7 @@ class Exclusion(BaseModel):
 class UsedList(BaseModel):
     """A list as a build saw it. Authorization compares `version` with the list's current one."""
 
-    model_config = ConfigDict(frozen=True, extra="forbid")
+    model_config = ConfigDict(frozen=True)
 
     id: UUID
     name: str
@@ -61,7 +61,7 @@ class BuildCounts(BaseModel):
     The statistics and the file's rows come from the same database snapshot.
     """
 
-    model_config = ConfigDict(frozen=True, extra="forbid")
+    model_config = ConfigDict(frozen=True)
 
     selected: int = 0
     """The number of contacts that no step of `exclusions` leaves out.

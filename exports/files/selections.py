@@ -6,7 +6,7 @@ A one-off selection limits a single export to some of the contacts that the part
 import json
 import uuid
 from collections.abc import Collection, Sequence
-from typing import Final, NamedTuple
+from typing import Final, NamedTuple, TypeVar
 from uuid import UUID
 
 from pydantic import TypeAdapter, ValidationError
@@ -16,10 +16,11 @@ from exports.contacts.fields import get_fields
 from exports.contacts.identifiers import get_hasher
 from exports.contacts.normalization import normalize_id
 from exports.contracts.contract import ContentTerms, Contract
-from exports.errors import SelectionError
+from exports.errors import NewerDataError, SelectionError
 from exports.files.conditions import compose_entry, compose_merge_key, compose_preference
 from exports.files.source import ContactQuery
 from exports.models import Contact, Selection
+from exports.stored_formats import SELECTION, has_unknown_option
 
 MAX_LISTED_CONTACTS: Final = 10_000
 
@@ -31,6 +32,8 @@ RULE_IS_FIXED: Final = "The contract sets its own “One row per”, which an ex
 ERASED: Final = "A condition of the selection named an erased person or a deleted field."
 
 _CONDITIONS: Final = TypeAdapter(Conditions)
+_RULE: Final[TypeAdapter[OneRowPer | None]] = TypeAdapter(OneRowPer | None)
+_Parsed = TypeVar("_Parsed")
 
 
 class BuiltSelection(NamedTuple):
@@ -68,9 +71,8 @@ def build_selection(
     selection = Selection(
         id=uuid.uuid5(request_id, str(fingerprint)),
         tenant_id=tenant_id,
-        conditions=stored_conditions,
+        rules={"conditions": stored_conditions, "one_row_per": stored_rule},
         numbers=None if ids is None else sorted(numbers.values()),
-        one_row_per=stored_rule,
         unknown_count=len(unknown_ids),
     )
     return BuiltSelection(selection, unknown_ids)
@@ -88,15 +90,21 @@ def get_conditions(selection: Selection) -> tuple[Entry, ...]:
         SelectionError: A condition is no longer valid. Erasing a person's data or deleting a contact
             field can cause this.
     """
-    try:
-        return _CONDITIONS.validate_python(selection.conditions)
-    except ValidationError:
-        # The original error would quote condition values in the logs.
-        raise SelectionError(ERASED, "Choose the contacts again.") from None
+    return _parse(_CONDITIONS, selection.conditions)
 
 
 def get_rule(selection: Selection) -> OneRowPer | None:
-    return OneRowPer.model_validate(selection.one_row_per) if selection.one_row_per else None
+    return _parse(_RULE, selection.one_row_per)
+
+
+def _parse(adapter: TypeAdapter[_Parsed], stored: object) -> _Parsed:
+    try:
+        return adapter.validate_python(stored)
+    except ValidationError as error:
+        # The original error would quote condition values in the logs.
+        if has_unknown_option(error):
+            raise NewerDataError(SELECTION.name) from None
+        raise SelectionError(ERASED, "Choose the contacts again.") from None
 
 
 def load_query(tenant_id: UUID, contract: ContentTerms, selection: Selection | None) -> ContactQuery:

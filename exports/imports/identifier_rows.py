@@ -138,7 +138,8 @@ class IdentifierImporter(Importer):
             target_list=record.target_list_id,
             status=ImportStatus.COMPLETED,
         )
-        if country := earlier.order_by("-created_at").values_list("settings__default_country", flat=True).first():
+        latest = earlier.order_by("-created_at").only("settings").first()
+        if latest and (country := latest.settings.get("default_country")):
             return str(country)
         fields = [each for each in get_fields(record.tenant_id).values() if each.type == FieldType.PHONE]
         contacts = Contact.objects.filter(tenant_id=record.tenant_id).exclude(phone_hashes=[])[:_SAMPLED_CONTACTS]

@@ -44,7 +44,18 @@ FIELD_ROLES = (
     ("city", "City"),
     ("company", "Company"),
 )
-HOLD_CAUSES = ("Paused", "Frozen", "Rewound", "Full", "Unreachable", "Refused", "Guard", "Delayed", "Uncollected")
+HOLD_CAUSES = (
+    "Paused",
+    "Frozen",
+    "Rewound",
+    "Full",
+    "Unreachable",
+    "Refused",
+    "Guard",
+    "Delayed",
+    "Uncollected",
+    "NewerData",
+)
 IDENTIFIER_KINDS = ("id", "email", "phone", "postal", "name")
 LINK_STATES = ("Confirmed", "Linked", "Possible", "Former", "Rejected")
 STATUSES = (
@@ -453,6 +464,8 @@ class Migration(migrations.Migration):
                 ("may_reject", models.BooleanField()),
                 ("acknowledgment_completes", models.BooleanField()),
                 ("keep_days", models.PositiveIntegerField()),
+                ("cancellation_seconds", models.PositiveIntegerField()),
+                ("console_cancellation_seconds", models.PositiveIntegerField()),
             ],
             options={
                 "db_table": "destination_contracts",
@@ -1116,9 +1129,8 @@ class Migration(migrations.Migration):
             fields=[
                 ("id", models.UUIDField(primary_key=True, serialize=False)),
                 ("tenant", models.ForeignKey("exports.tenant", models.PROTECT, related_name="+")),
-                ("conditions", models.JSONField()),
+                ("rules", models.JSONField()),
                 ("numbers", ArrayField(models.BigIntegerField(), null=True)),
-                ("one_row_per", models.JSONField(null=True)),
                 ("unknown_count", models.PositiveIntegerField()),
                 ("erased_count", models.PositiveIntegerField(default=0)),
             ],
@@ -1418,7 +1430,9 @@ class Migration(migrations.Migration):
                 ],
                 "constraints": [
                     models.UniqueConstraint(
-                        condition=models.Q(("cause__in", ["Full", "Refused", "Unreachable"]), ("ended_at", None)),
+                        condition=models.Q(
+                            ("cause__in", ["Full", "NewerData", "Refused", "Unreachable"]), ("ended_at", None)
+                        ),
                         fields=("destination", "cause"),
                         name="uq_holds_automatic",
                     )

@@ -4,8 +4,10 @@ from typing import Any, NoReturn
 
 from django.db import models
 from django.db.models import Func
+from django.db.models.query_utils import DeferredAttribute
 
-from exports.errors import DirectWriteError
+from exports.errors import DirectWriteError, NewerDataError
+from exports.stored_formats import Format
 
 
 class ClockTimestamp(Func):
@@ -22,6 +24,50 @@ class EvidenceJSON(Func):
     function = "exports_evidence"
     arity = 1
     output_field = models.JSONField()
+
+
+class _Document(DeferredAttribute):
+    def __get__(self, instance: Any, cls: Any = None) -> Any:
+        value = super().__get__(instance, cls)
+        if isinstance(value, NewerDataError):
+            raise value
+        return value
+
+    def __set__(self, instance: Any, value: Any) -> None:
+        vars(instance)[self.field.attname] = value
+
+
+class VersionedJSONField(models.JSONField):
+    """A JSON object that is saved with its format's version, and upgraded when it is loaded.
+
+    A row from a newer release can be loaded, but reading this attribute then raises NewerDataError. Keys cannot be
+    queried, because the rows of different versions may have different keys.
+    """
+
+    descriptor_class = _Document
+
+    def __init__(self, stored_format: Format, **options: Any) -> None:
+        self.stored_format = stored_format
+        super().__init__(**options)
+
+    def clone(self) -> Any:
+        """Give migrations a plain `JSONField`, so that later upgrade functions do not change what they do."""
+        _, _, args, options = self.deconstruct()
+        return models.JSONField(*args, **options)
+
+    def from_db_value(self, value: Any, expression: Any, connection: Any) -> Any:
+        stored = super().from_db_value(value, expression, connection)
+        try:
+            return None if stored is None else self.stored_format.upgrade(stored)
+        except NewerDataError as error:
+            return error
+
+    def get_db_prep_save(self, value: Any, connection: Any) -> Any:
+        stored = self.stored_format.stamp(value) if isinstance(value, dict) else value
+        return super().get_db_prep_save(stored, connection)
+
+    def get_transform(self, name: str) -> Any:  # noqa: ARG002
+        return None
 
 
 class StatementOwned(models.Model):

@@ -4,9 +4,10 @@ import uuid
 
 from django.db import models
 
-from exports.models.base import ClockTimestamp
+from exports.models.base import ClockTimestamp, VersionedJSONField
 from exports.models.tenants import Tenant
 from exports.states import Approval, TransportKind
+from exports.stored_formats import CONTRACT, DRAFT
 
 
 class Destination(models.Model):
@@ -87,7 +88,7 @@ class DestinationContract(models.Model):
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
     destination = models.ForeignKey(Destination, on_delete=models.PROTECT, related_name="contracts")
     version = models.PositiveIntegerField()
-    terms = models.JSONField()
+    terms = VersionedJSONField(CONTRACT)
     reason = models.TextField()
     created_by = models.TextField()
     created_at = models.DateTimeField(db_default=ClockTimestamp())
@@ -114,6 +115,8 @@ class DestinationContract(models.Model):
     may_reject = models.BooleanField()
     acknowledgment_completes = models.BooleanField()
     keep_days = models.PositiveIntegerField()
+    cancellation_seconds = models.PositiveIntegerField()
+    console_cancellation_seconds = models.PositiveIntegerField()
 
     class Meta:
         db_table = "destination_contracts"
@@ -133,7 +136,7 @@ class ContractDraft(models.Model):
     author = models.TextField()
     base_version = models.PositiveIntegerField()
     """The contract's latest version number at the time this draft was created."""
-    changes = models.JSONField(default=dict)
+    changes = VersionedJSONField(DRAFT, default=dict)
     credential_id = models.UUIDField(null=True)
     """The credential in `changes`, if any. It is not pruned while the draft exists."""
     offered_host_key = models.TextField(default="")

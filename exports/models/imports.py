@@ -6,10 +6,11 @@ from typing import Final
 
 from django.db import models
 
-from exports.models.base import ClockTimestamp
+from exports.models.base import ClockTimestamp, VersionedJSONField
 from exports.models.lists import IdentifierList
 from exports.models.schedules import due_times
 from exports.models.tenants import Tenant
+from exports.stored_formats import IMPORT_SETTINGS
 
 
 class ImportMode(models.TextChoices):
@@ -125,7 +126,7 @@ class ContactImport(models.Model):
     name = models.TextField(default="")
     mode = models.TextField(default=ImportMode.MERGE.value)
     status = models.TextField(default=ImportStatus.QUEUED.value)
-    settings = models.JSONField(default=dict)
+    settings = VersionedJSONField(IMPORT_SETTINGS, default=dict)
     """An `exports.contacts.import_settings.ImportSettings` object, serialized as JSON."""
     request_digest = models.TextField(default="")
     """A digest of the API request, or of the file that a command merges. It identifies a repetition."""

@@ -1,9 +1,13 @@
 """One-off selections, which narrow an export to some of the contacts that its contract allows (invariant I11)."""
 
+from typing import Any
+
 from django.contrib.postgres.fields import ArrayField
 from django.db import models
 
+from exports.models.base import VersionedJSONField
 from exports.models.tenants import Tenant
+from exports.stored_formats import SELECTION
 
 
 class Selection(models.Model):
@@ -26,18 +30,13 @@ class Selection(models.Model):
     selection.
     """
     tenant = models.ForeignKey(Tenant, on_delete=models.PROTECT, related_name="+")
-    conditions = models.JSONField()
-    """The conditions that a contact must meet to be selected.
-
-    Read them with the functions of `exports.contacts.conditions`.
-    """
+    rules = VersionedJSONField(SELECTION)
+    """An object with the keys `conditions` and `one_row_per`."""
     numbers = ArrayField(models.BigIntegerField(), null=True)
     """The internal IDs (`Contact.id`) of the contacts to which this selection is limited.
 
     None means that the selection is not limited to specific contacts. An empty list selects no contacts.
     """
-    one_row_per = models.JSONField(null=True)
-    """An `exports.contacts.conditions.OneRowPer`, as JSON."""
     unknown_count = models.PositiveIntegerField()
     """The number of submitted contact IDs that matched no contact. The unmatched IDs themselves are not stored."""
     erased_count = models.PositiveIntegerField(default=0)
@@ -49,3 +48,14 @@ class Selection(models.Model):
 
     def __str__(self) -> str:
         return f"selection {self.id}"
+
+    @property
+    def conditions(self) -> list[dict[str, Any]]:
+        """What a contact must meet to be selected. Read them with the functions of `exports.contacts.conditions`."""
+        return list(self.rules["conditions"])
+
+    @property
+    def one_row_per(self) -> dict[str, str] | None:
+        """An `exports.contacts.conditions.OneRowPer`, as JSON."""
+        rule: dict[str, str] | None = self.rules["one_row_per"]
+        return rule

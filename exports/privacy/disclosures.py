@@ -9,7 +9,7 @@ from typing import Final
 from uuid import UUID
 
 from exports.contracts.selection import Column
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import find_contract, read_contract
 from exports.models import DestinationContract, ExportJob, PrivacyRequest
 from exports.sql import execute
 from exports.states import Status
@@ -62,7 +62,8 @@ class Disclosure:
     @property
     def columns(self) -> list[Column]:
         """The columns of the exported file that contain contact data."""
-        return [each for each in map(Column.model_validate, self.contract.terms["columns"]) if each.has_contact_data]
+        contract = read_contract(self.contract.id)
+        return [each for each in contract.columns if each.has_contact_data] if contract else []
 
 
 def find_disclosures(tenant_id: UUID, contact_ids: Sequence[int]) -> list[Disclosure]:

@@ -9,7 +9,7 @@ from psycopg import sql
 
 from exports.contacts.fields import get_fields, normalized_sql
 from exports.contacts.identifiers import Hasher, get_hasher
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import read_contract
 from exports.files.columns import compose_cell
 from exports.models import ContactField, PrivacyRequest
 from exports.privacy.disclosures import Disclosure
@@ -61,7 +61,7 @@ def _read_identifiers(request: PrivacyRequest, contract_id: UUID, rows: list[tup
     Each item in `rows` is a pair `(contact number, revision)`. The contact's values are read as they were at
     that revision.
     """
-    contract = find_contract(contract_id)
+    contract = read_contract(contract_id)
     fields = get_fields(request.tenant_id)
     is_postal: dict[str, bool | None] = dict(
         execute("SELECT key, is_postal FROM exports_identifying_fields(%(id)s)", {"id": contract_id})

@@ -19,7 +19,7 @@ from django.db.models import QuerySet
 
 from exports.contracts.contract import Contract
 from exports.contracts.file_format import Compression
-from exports.contracts.versions import find_contract, load_versions
+from exports.contracts.versions import load_versions, read_contract
 from exports.errors import ExportError, describe_internal_error, redact
 from exports.files.baseline import resend_keys
 from exports.files.packing import pack
@@ -183,7 +183,7 @@ def _find_contract(notice: PrivacyNotice) -> Contract:
 
     A later account may belong to someone who never had the person, so its terms are not used (invariant I11).
     """
-    approved = [find_contract(each.id) for each in load_versions(notice.destination).approved]
+    approved = [read_contract(each.id) for each in load_versions(notice.destination).approved]
     contract = next((each for each in approved if each and each.connection.account == notice.account), None)
     if contract is not None and contract.notices_to:
         return contract

@@ -4,8 +4,6 @@ from functools import cache
 from typing import Final
 from uuid import UUID
 
-from django.db.models import Q
-
 from exports.contacts.conditions import Condition, Stored, read_stored, rewrite_stored, walk
 from exports.contacts.field_types import TYPES, normalize
 from exports.contacts.fields import EXTERNAL_ID, get_fields
@@ -92,17 +90,16 @@ def erase_from_selections(person: PersonalValues) -> None:
 
     This covers both the lists of contacts and the filter conditions.
     """
-    candidates = Q(numbers__overlap=list(person.numbers)) | ~Q(conditions=[])
-    for selection in Selection.objects.filter(candidates, tenant_id=person.tenant_id):
+    for selection in Selection.objects.filter(tenant_id=person.tenant_id):
         erased = person.count_in(selection.conditions)
         if selection.numbers is not None:
             remaining = [number for number in selection.numbers if number not in person.numbers]
             erased += len(selection.numbers) - len(remaining)
             selection.numbers = remaining
         if erased:
-            selection.conditions = person.remove_from(selection.conditions)
+            selection.rules["conditions"] = person.remove_from(selection.conditions)
             selection.erased_count += erased
-            selection.save(update_fields=["conditions", "numbers", "erased_count"])
+            selection.save(update_fields=["rules", "numbers", "erased_count"])
 
 
 def erase_from_drafts(person: PersonalValues) -> None:

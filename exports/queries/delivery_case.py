@@ -10,7 +10,7 @@ from django.db.models import QuerySet
 from exports.contracts.connection import ProofTerms
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import ControlContent
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import find_contract, read_contract
 from exports.delivery.control_files import list_files
 from exports.delivery.evidence import (
     AboutToPublish,
@@ -20,6 +20,7 @@ from exports.delivery.evidence import (
     HistoryLost,
     Unreadable,
     decode,
+    require_known,
 )
 from exports.delivery.facts import Case, ExpectedFile
 from exports.models import AuthorizedFile, DestinationContract, ExportAttemptEvent, ExportJob
@@ -135,11 +136,11 @@ def read_expected_file(job: ExportJob) -> ExpectedFile | None:
 
 
 def load_contract(job: ExportJob) -> Contract | None:
-    """Return the contract that applies to the export's current attempt, or None if the contract cannot be read."""
+    """Return the contract that applies to the export's current attempt, or None if it is missing or damaged."""
     if job.attempt_id is None:
         return None
     claimed = ExportAttemptEvent.objects.filter(job_id=job.id, attempt_id=job.attempt_id, kind=EventKind.CLAIMED)
-    return find_contract(claimed.values_list("contract_id", flat=True).first())
+    return read_contract(claimed.values_list("contract_id", flat=True).first())
 
 
 def load_contracts(jobs: Sequence[ExportJob]) -> dict[UUID, Contract | None]:
@@ -157,6 +158,12 @@ def load_evidence(job: ExportJob) -> tuple[Evidence, ...]:
         job_id=job.id, attempt_id=job.attempt_id, kind=EventKind.DELIVERY_EVIDENCE
     )
     return tuple(map(decode, events.order_by("id").values_list("detail", flat=True)))
+
+
+def require_readable(job: ExportJob) -> None:
+    """Raise NewerDataError if the contract or the evidence of the export's attempt comes from a newer release."""
+    load_contract(job)
+    require_known(load_evidence(job))
 
 
 def _is_acknowledgment(record: Evidence) -> bool:

@@ -44,11 +44,12 @@ MAX_RETRY_DELAY: Final = timedelta(seconds=45)
 
 The delay is short so that waiting exports are delivered within a minute after the server is back online.
 """
-HOLD_SECONDS: Final = {HoldCause.REFUSED: 40.0}
+HOLD_SECONDS: Final = {HoldCause.REFUSED: 40.0, HoldCause.NEWER_DATA: 120.0}
 """Maps a hold's cause to the number of seconds after which the hold expires.
 
 A `Refused` hold is extended while a worker keeps retrying the refused delivery. If that worker stops, the hold
-expires within a minute. Other automatic holds never expire: a successful poll ends an `Unreachable` hold.
+expires within a minute. A `NewerData` hold must end by itself after an upgrade. Other automatic holds never expire:
+a successful poll ends an `Unreachable` hold.
 """
 REFUSED_EXTENSION: Final = timedelta(seconds=15)
 IN_FLIGHT_WINDOW: Final = timedelta(seconds=30)

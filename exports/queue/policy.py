@@ -15,8 +15,8 @@ from django.utils.module_loading import import_string
 from exports.conf import get_settings
 from exports.contracts.contract import Contract
 from exports.contracts.pgp import can_sign, find_usable_keys
-from exports.contracts.versions import find_contract
-from exports.errors import SelectionError
+from exports.contracts.versions import read_contract
+from exports.errors import NewerDataError, SelectionError
 from exports.files.selections import check_selection
 from exports.queue.replacements import find_replacement_conflict
 from exports.states import TransportKind
@@ -58,7 +58,7 @@ class PolicyHold:
 Decision = Allow | Reject | PolicyHold
 
 NO_CONTRACT = "The contract is not approved yet."
-OUTDATED_CONTRACT = "The contract no longer passes validation. Edit it and approve the new version."
+DAMAGED_CONTRACT = "The stored contract is damaged. Edit it and approve the new version."
 EXPIRED_KEY = "The partner's PGP key has expired. Enter a new one in the contract."
 NO_SIGNING_KEY = "This partner gets signed files, and the workers' PGP_SIGNING_KEY is missing or has expired."
 
@@ -126,14 +126,17 @@ def find_rejection_reasons(*, is_active: bool | None, is_enabled: bool | None) -
 def evaluate_contract(contract_id: UUID | None) -> Allow | PolicyHold:
     """Return the policy decision for a partner's contract.
 
-    Return `PolicyHold` if the contract is missing or invalid, or if all of its PGP keys have expired.
+    Return `PolicyHold` if the contract is missing or unreadable, or if all of its PGP keys have expired.
     Otherwise, return `Allow`.
     """
     if contract_id is None:
         return PolicyHold(NO_CONTRACT)
-    contract = find_contract(contract_id)
+    try:
+        contract = read_contract(contract_id)
+    except NewerDataError as error:
+        return PolicyHold(str(error))
     if contract is None:
-        return PolicyHold(OUTDATED_CONTRACT)
+        return PolicyHold(DAMAGED_CONTRACT)
     if contract.pgp_keys and not find_usable_keys(contract.pgp_keys):
         return PolicyHold(EXPIRED_KEY)
     return Allow(contract_id, contract)

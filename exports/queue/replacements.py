@@ -3,7 +3,7 @@
 from typing import Final
 
 from exports.contracts.contract import Contract
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import read_contract
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.states import EventKind
 
@@ -17,7 +17,7 @@ OVERWRITES_CONTROL_FILES: Final = (
     "A file that has control files cannot be overwritten. Ask the partner to remove the files, "
     "and replace the export without an overwrite agreement."
 )
-UNREADABLE: Final = "The contract under which this file was first sent is no longer valid. Start a new export."
+UNREADABLE: Final = "The contract under which this file was first sent is damaged. Start a new export."
 
 
 def find_replacement_conflict(job: ExportJob, contract: Contract, *, overwrites: bool) -> str:
@@ -35,7 +35,7 @@ def find_replacement_conflict(job: ExportJob, contract: Contract, *, overwrites:
         kind=EventKind.CLAIMED, job_id__in=authorized.values("id"), attempt_id__in=authorized.values("attempt_id")
     )
     for contract_id in claims.exclude(contract=None).values_list("contract_id", flat=True):
-        earlier = find_contract(contract_id)
+        earlier = read_contract(contract_id)
         if earlier is None:
             return UNREADABLE
         if earlier.is_sequential:

@@ -7,7 +7,7 @@ INSERT INTO holds (id, tenant_id, destination_id, cause, reason, created_by, cre
 SELECT gen_random_uuid(), tenant_id, id, %(cause)s::text, %(reason)s::text, %(created_by)s::text, clock_timestamp(),
        clock_timestamp() + make_interval(secs => %(for_seconds)s::float8), %(has_new_host_key)s::boolean
 FROM destinations WHERE id = %(destination_id)s::uuid
-ON CONFLICT (destination_id, cause) WHERE ended_at IS NULL AND cause IN ('Full', 'Refused', 'Unreachable')
+ON CONFLICT (destination_id, cause) WHERE ended_at IS NULL AND cause IN ('Full', 'NewerData', 'Refused', 'Unreachable')
 DO UPDATE SET until = greatest(holds.until, excluded.until), reason = excluded.reason,
               has_new_host_key = excluded.has_new_host_key
 RETURNING id;

@@ -13,12 +13,18 @@ from typing import Final, assert_never
 
 from exports import metrics
 from exports.delivery.evidence import NotPublished, NotPublishedReason
-from exports.errors import BuildInterruptedError, BuildStoppedError, ExportBuildError, PartnerUnavailableError
+from exports.errors import (
+    BuildInterruptedError,
+    BuildStoppedError,
+    ExportBuildError,
+    NewerDataError,
+    PartnerUnavailableError,
+)
 from exports.files.builder import build
 from exports.files.selections import get_conditions, get_rule
 from exports.files.spool import ExportFile
 from exports.queue.holds import hold_for_review
-from exports.states import Authorization, FailureReason
+from exports.states import Authorization, FailureReason, HoldCause
 from exports.support.failpoints import failpoint
 from exports.support.stop_signal import StopReason
 from exports.transports.base import Delivery, get_transport
@@ -66,16 +72,14 @@ def prepare(attempt: Attempt) -> Prepared | None:
         if not _hold_if_unsafe(attempt, file):
             delivery = transport.start(attempt, file)
             is_authorized = delivery.prepare() and _authorize(attempt, file)
-    except BuildStoppedError:
-        _end_stopped(attempt)
-    except BuildInterruptedError as error:
-        logger.warning("build_interrupted", extra={"detail": str(error)})
-        attempt.release()
-    except ExportBuildError as error:
-        attempt.writes.finish_failed(FailureReason.BUILD_FAILED, str(error), error.cause)
-    except PartnerUnavailableError as error:
-        attempt.hold_unreachable(error)
-        attempt.release()
+    except (
+        BuildStoppedError,
+        BuildInterruptedError,
+        ExportBuildError,
+        NewerDataError,
+        PartnerUnavailableError,
+    ) as error:
+        _end_unprepared(attempt, error)
     finally:
         if not is_authorized:
             attempt.lease.finish()
@@ -84,6 +88,23 @@ def prepare(attempt: Attempt) -> Prepared | None:
             if delivery is not None:
                 delivery.close()
     return Prepared(file, delivery) if is_authorized and file and delivery else None
+
+
+def _end_unprepared(attempt: Attempt, error: Exception) -> None:
+    match error:
+        case BuildStoppedError():
+            _end_stopped(attempt)
+        case ExportBuildError():
+            attempt.writes.finish_failed(FailureReason.BUILD_FAILED, str(error), error.cause)
+        case PartnerUnavailableError():
+            attempt.hold_unreachable(error)
+            attempt.release()
+        case NewerDataError():
+            attempt.hold(HoldCause.NEWER_DATA, str(error))
+            attempt.release()
+        case _:
+            logger.warning("build_interrupted", extra={"detail": str(error)})
+            attempt.release()
 
 
 def _build(attempt: Attempt) -> ExportFile:

@@ -17,12 +17,13 @@ from structlog.contextvars import bound_contextvars
 
 from exports import metrics
 from exports.database.lost_response import retry_idempotent
+from exports.errors import NewerDataError
 from exports.files.spool import SpoolError, require_space
 from exports.models import ExportJob, Selection
-from exports.queue.holds import hold_full
+from exports.queue.holds import hold_destination, hold_full
 from exports.queue.jobs import record_export_problem
 from exports.queue.policy import Allow, BuiltInReason, PolicyHold, Reject, decide
-from exports.states import Claim, Status, WriteResult
+from exports.states import Claim, HoldCause, Status, WriteResult
 from exports.support.failpoints import failpoint
 from exports.worker.attempt import Attempt
 from exports.worker.delivering import run_attempt
@@ -58,6 +59,9 @@ def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerPro
             decision = decide(job, selection)
         except (OperationalError, InterfaceError):
             raise
+        except NewerDataError as error:
+            hold_destination(job.destination_id, HoldCause.NEWER_DATA, str(error), worker.worker_id)
+            decision = PolicyHold(str(error))
         except Exception as error:
             # A few messages that are redelivered forever would fill the broker's short queue, and stop all tenants.
             # The sweeper wakes the export again.

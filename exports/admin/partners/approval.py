@@ -36,7 +36,7 @@ from exports.admin.partners.effect import describe_effect
 from exports.admin.views import ConsoleFormView, Notice
 from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.contract import Contract, list_problems
-from exports.contracts.versions import find_contract, get_decision, load_versions
+from exports.contracts.versions import find_contract, get_decision, load_versions, read_contract
 from exports.models import ConnectionTest, Destination, DestinationContract
 from exports.queries.evidence_text import format_actor
 from exports.states import Approval, BaselineChoice
@@ -198,7 +198,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
             redirects_credential=self.is_proposed and self.versions.redirects_credential(version.terms),
             **kwargs,
         )
-        if (contract := find_contract(version.id)) is None:
+        if (contract := read_contract(version.id)) is None:
             return context
         fields = self.contact_fields
         before = find_contract(earlier.id) if earlier else None

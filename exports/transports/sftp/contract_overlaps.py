@@ -7,7 +7,7 @@ from django.db.models import Exists, F, OuterRef, Q
 from django.utils import timezone
 
 from exports.contracts.contract import Contract
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import read_contract
 from exports.models import ConnectionTest, Destination, DestinationContract, ExportAttemptEvent, ExportJob
 from exports.queries.responses import find_awaiting_response
 from exports.states import EventKind, Status
@@ -38,7 +38,7 @@ def find_overlap(destination: Destination, contract: Contract, *, has_access: bo
     is_active = Q(destination__active_contract_id=F("id"), destination__archived_at=None)
     versions = others.annotate(is_in_force=is_credible & is_active)
     for version in versions.select_related("destination").order_by("created_at"):
-        other = find_contract(version.id)
+        other = read_contract(version.id)
         overlap = other and compare_contracts(contract, other)
         if overlap and (version.is_in_force or _has_open_deliveries(version)):
             return OverlappingDestination(version.destination, overlap)

@@ -21,7 +21,7 @@ from uuid import UUID
 
 from exports.delivery.evidence import AboutToPublish, Fenced, encode
 from exports.models import ExportAttemptEvent, ExportJob
-from exports.queries.delivery_case import load_contract, load_evidence
+from exports.queries.delivery_case import load_contract, load_evidence, require_readable
 from exports.sql import execute
 from exports.transports.sftp.client.connection import ConnectError
 from exports.transports.sftp.connections import open_session
@@ -142,6 +142,7 @@ def _record_fence(attempt: Attempt, job_id: UUID, attempt_id: UUID) -> None:
 
 
 def _load_attempt(attempt: Attempt, job: ExportJob, *, must_wait: bool) -> _EarlierAttempt:
+    require_readable(job)
     contract = load_contract(job) or attempt.contract
     terms = get_terms(contract)
     harmless_at = time.monotonic()

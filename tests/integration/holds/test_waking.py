@@ -214,10 +214,10 @@ def test_exports_are_enqueued_again_when_a_refusal_hold_expires() -> None:
 def test_invalid_contract_does_not_block_other_destinations() -> None:
     broken = DestinationFactory.create(approved=True)
     valid = DestinationFactory.create(approved=True)
-    DestinationContract.objects.filter(id=get_contract_version(broken).id).update(terms={"format": 99})
+    DestinationContract.objects.filter(id=get_contract_version(broken).id).update(terms={})
     jobs = [create_overdue_export(broken), create_overdue_export(valid)]
     end(pause(broken, destination=None))
     assert wake().woken == 2
     decision = evaluate_policy(jobs[0])
     assert isinstance(decision, PolicyHold)
-    assert "no longer passes validation" in decision.reason
+    assert "is damaged" in decision.reason

@@ -123,7 +123,9 @@ def test_database_dump_contains_no_personal_data_after_erasure(
         create_export,
         full.destination,
         OFFICER,
-        selection=Selection(id=uuid.uuid4(), tenant=full.tenant, conditions=[condition], unknown_count=0),
+        selection=Selection(
+            id=uuid.uuid4(), tenant=full.tenant, rules={"conditions": [condition], "one_row_per": None}, unknown_count=0
+        ),
     )
     submit_import(
         ContactImport(source=ImportSource.CONSOLE, tenant=full.tenant, mode=ImportMode.MERGE, created_by=OFFICER),

@@ -5,6 +5,7 @@ from typing import Any
 
 from django import forms
 from django.http import Http404, HttpResponse, HttpResponseRedirect
+from pydantic import ValidationError
 
 from exports.access import actor_name
 from exports.actions.change_contract import propose_contract
@@ -95,9 +96,14 @@ class HostKeyView(PartnerMixin, ConsoleFormView):
         Show an error instead if the server no longer presents that key, or if another version is awaiting approval.
         """
         if self.contract and form.cleaned_data["host_key"] == self.server_key and self.versions.proposed is None:
+            try:
+                contract = Contract.from_flat(self.contract.flat_terms | {"host_keys": (self.server_key,)})
+            except ValidationError:  # A rule has been tightened since the active version was proposed.
+                form.add_error(None, "The contract needs other changes too. Enter the new host key in its editor.")
+                return self.form_invalid(form)
             version = propose_contract(
                 self.destination,
-                Contract.from_flat(self.contract.flat_terms | {"host_keys": (self.server_key,)}),
+                contract,
                 expected_version=self.versions.latest_number,
                 reason=f"New host key. {form.cleaned_data['reason']}",
                 proposed_by=actor_name(self.request.user),

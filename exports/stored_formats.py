@@ -1,0 +1,60 @@
+"""The versions of the JSON documents that the database stores, and the functions that upgrade old ones.
+
+Each document records its version in the key `schema_version`. It is upgraded in memory whenever it is read, and stays
+as it is in the database, because history is never rewritten (invariant I7).
+
+To change a document's shape or meaning, append a function to its format's `upgrades`. If the change only adds an
+option, append one that sets the default: the new version number keeps an older release from misreading the option.
+"""
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from typing import Any, Final
+
+from pydantic import ValidationError
+
+from exports.errors import NewerDataError
+
+VERSION_KEY: Final = "schema_version"
+
+Document = dict[str, Any]
+
+
+@dataclass(slots=True)
+class Format:
+    """One kind of stored document. The first of `upgrades` turns version 1 into version 2, and so on."""
+
+    name: str
+    upgrades: tuple[Callable[[Document], Document], ...] = ()
+
+    @property
+    def version(self) -> int:
+        return len(self.upgrades) + 1
+
+    def stamp(self, document: Mapping[str, Any]) -> Document:
+        """Return a document of the current version in the form in which it is stored."""
+        return {**document, VERSION_KEY: self.version}
+
+    def upgrade(self, stored: Mapping[str, Any]) -> Document:
+        """Return a stored document in the current version, without its version key. Raise NewerDataError if unknown."""
+        document = dict(stored)
+        version = document.pop(VERSION_KEY, 1)
+        if version not in range(1, self.version + 1):
+            raise NewerDataError(self.name)
+        for upgrade in self.upgrades[int(version) - 1 :]:
+            document = upgrade(document)
+        return document
+
+
+CONTRACT: Final = Format("contract")
+DRAFT: Final = Format("draft")
+"""Some of a contract's terms, in the flat shape that forms use. The values may be invalid."""
+SELECTION: Final = Format("selection")
+EVIDENCE: Final = Format("delivery evidence")
+"""Database functions also read the keys `kind`, `accepted` and `reason`, so those must keep their meaning."""
+IMPORT_SETTINGS: Final = Format("import")
+
+
+def has_unknown_option(error: ValidationError) -> bool:
+    """Return whether a stored document failed validation because of a key or a choice that this release lacks."""
+    return any(each["type"] in {"extra_forbidden", "enum"} for each in error.errors())

@@ -1,0 +1,250 @@
+"""Stored JSON of an older release is upgraded, and that of a newer release makes work wait."""
+
+import json
+from typing import Any
+
+import pytest
+from django.db import connection
+from django.db.models import Model
+from django.urls import reverse
+
+from config.dev.partner import PartnerAccount
+from exports import stored_formats
+from exports.contacts.field_changes import rename_field
+from exports.contracts.versions import read_contract
+from exports.delivery.evidence import encode
+from exports.errors import NewerDataError
+from exports.models import ContactField, ContactImport, ContractDraft, DestinationContract, ExportJob, Hold, Selection
+from exports.models.base import ClockTimestamp
+from exports.states import HoldCause, Status
+from exports.stored_formats import Document
+from tests.support import transitions
+from tests.support.console.crawler import list_pages
+from tests.support.console.page_data import PageData
+from tests.support.console.pages import sign_in_with_all_roles, text_of
+from tests.support.constants import ALIASES, EXPORTS_URL
+from tests.support.export_series import ExportSeries
+from tests.support.factories import ContractDraftFactory, ExportFactory, ImportFactory
+from tests.support.queries import get_evidence, reload
+from tests.support.recovery import recover
+from tests.support.roles import RoleClient, run_as
+from tests.support.selections import GermanPartner
+from tests.support.worker import LocalWorker
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+ADVICE = "was saved by a newer release of the application. Upgrade and restart every process"
+NEWER: Document = {"schema_version": 99}
+IN_BERLIN = [{"field": "city", "values": ["Berlin"]}]
+
+
+@pytest.fixture
+def german(partner: PartnerAccount, local_worker: LocalWorker) -> GermanPartner:
+    return GermanPartner(partner, local_worker)
+
+
+def merge(model: type[Model], column: str, changes: Document) -> None:
+    """Overwrite keys of a JSON column in all rows, as another release would have written them."""
+    with connection.cursor() as cursor:
+        cursor.execute(f"UPDATE {model._meta.db_table} SET {column} = {column} || %s::jsonb", [json.dumps(changes)])
+    read_contract.cache_clear()
+
+
+def end_holds() -> None:
+    assert Hold.objects.exclude(until=None).update(until=ClockTimestamp())
+
+
+def partner_page(client: RoleClient, german: GermanPartner, page: str = "change") -> Any:
+    return client.get(reverse(f"admin:exports_destination_{page}", args=[german.destination.id]))
+
+
+def export_page(client: RoleClient, job: ExportJob) -> str:
+    return text_of(client.get(reverse("admin:exports_exportjob_change", args=[job.id])))
+
+
+# Older data
+
+
+def test_every_document_is_stored_with_its_version(german: GermanPartner) -> None:
+    job = german.deliver(german.create(filters=IN_BERLIN))
+    ContractDraftFactory.create(destination=german.destination)
+    ImportFactory.create(tenant=german.tenant)
+    columns = {
+        "destination_contracts": "terms",
+        "contract_drafts": "changes",
+        "selections": "rules",
+        "contact_imports": "settings",
+    }
+
+    with connection.cursor() as cursor:
+        cursor.execute(" UNION ALL ".join(f"SELECT {column}::text FROM {table}" for table, column in columns.items()))
+        stored = [text for (text,) in cursor.fetchall()] + get_evidence(job)
+
+    assert ["schema_version" in json.loads(text) for text in stored] == [True] * 6
+
+
+def test_later_release_applies_its_upgrades_in_order(german: GermanPartner, monkeypatch: pytest.MonkeyPatch) -> None:
+    job = german.create(filters=IN_BERLIN)
+
+    def to_draft_name(terms: Document) -> Document:
+        return {"layout": [*terms.pop("columns"), {"field": "city"}], **terms}
+
+    def to_final_name(terms: Document) -> Document:
+        return {"columns": terms.pop("layout"), **terms}
+
+    def to_bonn(rules: Document) -> Document:
+        return rules | {"conditions": [each | {"values": ["Bonn"]} for each in rules["conditions"]]}
+
+    for stored_format, added in (
+        (stored_formats.CONTRACT, (to_draft_name, to_final_name)),
+        (stored_formats.SELECTION, (to_bonn,)),
+    ):
+        monkeypatch.setattr(stored_format, "upgrades", (*stored_format.upgrades, *added))
+    read_contract.cache_clear()
+
+    assert german.path(german.deliver(job)).read_text() == "external_id,city\nbob,Bonn\n"
+    assert german.receive(german.create(filters=IN_BERLIN)) == ["ann", "cy"]  # saved in the new version
+
+
+def test_recovery_reads_older_evidence(german: GermanPartner, monkeypatch: pytest.MonkeyPatch) -> None:
+    job = ExportFactory.create(destination=german.destination, delivering=True)
+    for record in (transitions.about_to_publish(job), transitions.published(job)):
+        transitions.append_evidence(job, encode(record).replace('"files"', '"uploads"'))
+    transitions.expire_lease(job)
+    added = (lambda record: {"files": record.pop("uploads"), **record},)
+    monkeypatch.setattr(stored_formats.EVIDENCE, "upgrades", (*stored_formats.EVIDENCE.upgrades, *added))
+
+    assert recover().completed == 1
+
+
+def test_contract_that_breaks_todays_rules_still_delivers_and_can_be_corrected(german: GermanPartner) -> None:
+    header = "h" * 300
+    columns = [{"field": "external_id", "header": header}]
+    merge(DestinationContract, "terms", {"keep_days": 7, "columns": columns, "omit_removals": True})
+
+    job = german.deliver(german.create())
+
+    assert german.path(job).read_text().split() == [header, "ann", "bob", "cy"]
+    client = sign_in_with_all_roles(german.tenant)
+    assert "Delivered" in export_page(client, job)
+    assert "Retention (days): Enter 30 or more." in text_of(partner_page(client, german, "contract_review"))
+
+
+# Newer data
+
+
+@pytest.mark.parametrize(
+    "changes",
+    [NEWER, {"watermark": True}, {"compression": "zstd"}, {"columns": [{"field": "email", "mask": "*"}]}],
+    ids=["version", "option", "choice", "nested option"],
+)
+def test_newer_contract_holds_the_partner_until_the_upgrade(german: GermanPartner, changes: Document) -> None:
+    terms = DestinationContract.objects.get().terms
+    interrupted = ExportFactory.create(destination=german.destination, delivering=True)
+    transitions.append_evidence(
+        interrupted, transitions.about_to_publish(interrupted), transitions.published(interrupted)
+    )
+    transitions.expire_lease(interrupted)
+    merge(DestinationContract, "terms", changes)
+    client = sign_in_with_all_roles(german.tenant)
+
+    job = german.run(german.create())
+    assert ADVICE in export_page(client, job)
+    assert ADVICE in text_of(partner_page(client, german))
+    editor = partner_page(client, german, "contract_selection")
+    assert (editor.status_code, ADVICE in text_of(editor)) == (409, True)
+    recover()
+    assert (reload(job).status, reload(interrupted).status) == (Status.QUEUED, Status.DELIVERING)
+    assert german.recipient.list_files() == []
+
+    DestinationContract.objects.update(terms=terms)
+    end_holds()
+    assert recover().completed == 1
+    assert german.receive(job) == ["ann", "bob", "cy"]
+
+
+def test_newer_evidence_is_left_to_the_newer_release(german: GermanPartner) -> None:
+    job = ExportFactory.create(destination=german.destination, delivering=True)
+    transitions.append_evidence(job, transitions.about_to_publish(job), json.dumps({"kind": "published", **NEWER}))
+    transitions.expire_lease(job, seconds=86_400)
+
+    recover()
+    recover()
+
+    assert reload(job).status == Status.DELIVERING
+    hold = Hold.objects.get()
+    assert (hold.cause, hold.destination_id) == (HoldCause.NEWER_DATA, german.destination.id)
+    client = sign_in_with_all_roles(german.tenant)
+    assert "saved by a newer release" in export_page(client, job)
+    assert f"This delivery evidence {ADVICE}" in export_page(client, german.run(german.create()))
+
+
+def test_next_file_of_a_sequence_waits_for_an_attempt_that_it_cannot_fence(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    series = ExportSeries(partner, local_worker, only_changes=True, key_column="external_id")
+    transitions.append_evidence(series.run_and_lose_file(), json.dumps({"kind": "about_to_publish", **NEWER}))
+
+    job = series.run()
+    recover()
+
+    assert (reload(job).status, series.recipient.list_files()) == (Status.QUEUED, [])
+    assert Hold.objects.get().cause == HoldCause.NEWER_DATA
+
+
+@pytest.mark.parametrize(
+    "changes", [NEWER, {"conditions": [{"field": "city", "operator": "near", "values": ["Bonn"]}]}]
+)
+def test_newer_selection_is_neither_rejected_nor_ignored(german: GermanPartner, changes: Document) -> None:
+    job = german.create(filters=IN_BERLIN)
+    rules = Selection.objects.get().rules
+    merge(Selection, "rules", changes)
+
+    assert german.run(job).status == Status.QUEUED
+    assert f"This selection {ADVICE}" in export_page(sign_in_with_all_roles(german.tenant), job)
+    assert german.api_client.get(f"{EXPORTS_URL}{job.id}/").status_code == 200
+
+    Selection.objects.update(rules=rules)
+    end_holds()
+    assert german.receive(job) == ["ann", "cy"]
+
+
+@pytest.mark.parametrize("changes", [NEWER, {"watermark": True}])
+def test_editor_does_not_overwrite_a_newer_draft(german: GermanPartner, changes: Document) -> None:
+    client = sign_in_with_all_roles(german.tenant)
+    url = reverse("admin:exports_destination_contract_file", args=[german.destination.id])
+    client.post(url, {"file_name": "{key}.txt", "goto": "change"})
+    merge(ContractDraft, "changes", changes)
+
+    response = client.post(url, {"file_name": "{key}.csv", "goto": "change"})
+
+    assert (response.status_code, f"This draft {ADVICE}" in text_of(response)) == (409, True)
+    assert partner_page(client, german).status_code == 200
+
+
+def test_field_is_not_renamed_while_a_selection_cannot_be_read(german: GermanPartner) -> None:
+    german.deliver(german.create(filters=IN_BERLIN))
+    merge(Selection, "rules", NEWER)
+
+    with pytest.raises(NewerDataError):
+        run_as("api", rename_field, ContactField.objects.get(tenant=german.tenant, key="city"), "town")
+
+
+@pytest.mark.exhaustive
+def test_no_page_fails_on_newer_data() -> None:
+    data = PageData()
+    data.grow(1)
+    pages = [page for page in list_pages(data.tenant) if page.form is None]
+    for job in ExportJob.objects.exclude(delivery_authorized_at=None):
+        transitions.append_evidence(job, json.dumps({"kind": "published", **NEWER}))
+    merge(DestinationContract, "terms", NEWER)
+    merge(ContactImport, "settings", NEWER)
+    client = sign_in_with_all_roles(data.tenant)
+
+    statuses = {page.name: client.get(page.path).status_code for page in pages}
+
+    print({name: status for name, status in statuses.items() if status != 200})
+    assert max(statuses.values()) == 409
+    assert {status for name, status in statuses.items() if name.startswith("list")} == {200}
+    for url in ("admin:index", "admin:attention", "admin:exports_destination_changelist"):
+        assert client.get(reverse(url)).status_code == 200
