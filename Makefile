@@ -1,7 +1,7 @@
 # Every target works in a fresh clone with Python 3.11 to 3.14 and access to a package index.
 # Recipes use `exec` so that Python receives signals directly.
 
-.PHONY: help install run backup restore demo test test-all test-unit test-image coverage mutants soak bench docs pictures lint lock clean
+.PHONY: help install run backup restore demo test test-all test-unit test-image coverage mutants soak bench docs pictures release-data lint lock clean
 .DEFAULT_GOAL := help
 
 PYTHON := .venv/bin/python
@@ -28,6 +28,7 @@ help:
 	@echo "make bench         Run the benchmarks (PART=... selects parts, ARGS=--help lists options)"
 	@echo "make docs          Build the documentation in site/"
 	@echo "make pictures      Regenerate the README's screenshots (needs Chromium)"
+	@echo "make release-data  Pin the migrations, and keep a sample database for upgrade tests"
 	@echo "make lint          Check formatting, style, types, imports, migrations and deployment settings"
 	@echo "make install       Create or update .venv (BASE_PYTHON=... selects the interpreter)"
 	@echo "make lock          Pin requirements/*.in with hashes (ARGS=--upgrade updates the pins)"
@@ -94,6 +95,9 @@ docs: .venv/.has-test
 
 pictures: .venv/.has-test
 	@exec $(PYTHON) -m tests.support.browser.screenshots
+
+release-data: .venv/.has-test
+	@EXPORT_TEST_RECORD_RELEASE=1 exec $(PYTHON) -m pytest -m exhaustive tests/integration/releases/test_upgrades.py
 
 lint: .venv/.has-test
 	@exec $(PYTHON) -m config.dev.lint

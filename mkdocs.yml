@@ -42,6 +42,7 @@ nav:
   - Reference:
       - settings.md
       - commands.md
+      - compatibility.md
       - statuses.md
       - metrics.md
       - glossary.md

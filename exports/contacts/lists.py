@@ -24,6 +24,7 @@ from exports.models import (
     ImportStatus,
     ListEntry,
     Schedule,
+    Selection,
 )
 from exports.sql import execute
 from exports.states import ListKind, Status
@@ -110,7 +111,8 @@ def _require_unused(target: IdentifierList) -> None:
     statuses = (Status.QUEUED, Status.RUNNING, Status.DELIVERING)
     unfinished = ExportJob.objects.filter(tenant_id=target.tenant_id, status__in=statuses)
     requests = CreationRequest.objects.filter(job_id__in=unfinished.values("id"), selection__isnull=False)
-    if any(_is_tested(target, stored) for stored in requests.values_list("selection__conditions", flat=True)):
+    selections = Selection.objects.filter(id__in=requests.values("selection_id")).defer("numbers")
+    if any(_is_tested(target, each.conditions) for each in selections):
         raise ContactDataError("The list is used by an unfinished export. Wait for it or cancel it.")
 
 

@@ -40,6 +40,7 @@ from exports.models import AuditEntry, AuthorizedFile, ConnectionTest, Destinati
 from exports.queries.evidence_text import format_actor
 from exports.queries.exports import visible_exports
 from exports.queries.keyset import Keyset
+from exports.queue.policy import evaluate_contract
 from exports.states import Approval, HoldCause, Status, TransportKind
 
 MAX_RECENT: Final = 5
@@ -108,6 +109,8 @@ class PartnerView(PartnerMixin, ConsoleView):
             context["test"] = ConnectionTest.objects.filter(contract=versions.active).order_by("-requested_at").first()
             context["pgp_expiry"] = None if is_archived else find_expiry(contract.pgp_keys)
             context["public_key"] = find_public_key(contract.connection.credential)
+        elif versions.active:
+            context["unreadable"] = evaluate_contract(versions.active.id)
         return context
 
     def _may(self, permission: str) -> bool:

@@ -3,9 +3,13 @@
 Only the retention database role can delete them. Deleting them does not cause an audit to fail.
 """
 
+from datetime import timedelta
+
 import pytest
 from django.db import DatabaseError, connections
+from django.db.models import F
 
+from exports.delivery.evidence import Acknowledged, Binding, CleanedUp
 from exports.models import ExportAttemptEvent, ExportedContacts, ExportJob
 from exports.operations.pruning import remove_expired
 from exports.queries.evidence_text import describe_evidence
@@ -17,6 +21,7 @@ from tests.support.constants import ALIASES
 from tests.support.factories import DestinationFactory, ExportedContactsFactory, ExportFactory
 from tests.support.queries import get_attempt_id
 from tests.support.roles import run_as
+from tests.support.transitions import append_evidence
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=[*ALIASES, "retention"])
 
@@ -63,6 +68,20 @@ def test_records_are_kept_for_the_retention_period_in_the_contract() -> None:
     assert {get_retained(job) == (True, {True}) for job in (recent, long_lived, unreconciled)} == {True}
     records = load_history(expired).evidence.values()
     assert set(map(describe_evidence, records)) == {"Deleted after the retention period."}
+
+
+def test_audit_accepts_the_evidence_that_retention_keeps() -> None:
+    job = ExportFactory.create(destination__terms={"keep_days": 30}, completed=True)
+    append_evidence(job, CleanedUp(), Acknowledged(binding=Binding.KEY, accepted=False))
+    backdate(job, 40)
+    ExportAttemptEvent.objects.filter(kind=EventKind.DELIVERY_EVIDENCE).update(
+        recorded_at=F("recorded_at") - timedelta(days=40)
+    )
+    assert "retention_overdue" in str(find_violations())
+
+    run_as("retention", remove_expired)
+
+    assert "retention_overdue" not in str(find_violations())
 
 
 def test_audit_passes_after_expired_evidence_is_deleted() -> None:

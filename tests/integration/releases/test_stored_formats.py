@@ -1,7 +1,9 @@
 """Stored JSON of an older release is upgraded, and that of a newer release makes work wait."""
 
 import json
+import re
 from typing import Any
+from uuid import uuid4
 
 import pytest
 from django.db import connection
@@ -21,8 +23,8 @@ from exports.stored_formats import Document
 from tests.support import transitions
 from tests.support.console.crawler import list_pages
 from tests.support.console.page_data import PageData
-from tests.support.console.pages import sign_in_with_all_roles, text_of
-from tests.support.constants import ALIASES, EXPORTS_URL
+from tests.support.console.pages import fields_of, sign_in_with_all_roles, text_of
+from tests.support.constants import ALIASES
 from tests.support.export_series import ExportSeries
 from tests.support.factories import ContractDraftFactory, ExportFactory, ImportFactory
 from tests.support.queries import get_evidence, reload
@@ -35,7 +37,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 ADVICE = "was saved by a newer release of the application. Upgrade and restart every process"
 NEWER: Document = {"schema_version": 99}
-IN_BERLIN = [{"field": "city", "values": ["Berlin"]}]
+IN_BERLIN = {"conditions": [{"field": "city", "operator": "is", "values": ["Berlin"]}]}
 
 
 @pytest.fixture
@@ -66,7 +68,7 @@ def export_page(client: RoleClient, job: ExportJob) -> str:
 
 
 def test_every_document_is_stored_with_its_version(german: GermanPartner) -> None:
-    job = german.deliver(german.create(filters=IN_BERLIN))
+    job = german.deliver(german.create(selection=IN_BERLIN))
     ContractDraftFactory.create(destination=german.destination)
     ImportFactory.create(tenant=german.tenant)
     columns = {
@@ -84,7 +86,7 @@ def test_every_document_is_stored_with_its_version(german: GermanPartner) -> Non
 
 
 def test_later_release_applies_its_upgrades_in_order(german: GermanPartner, monkeypatch: pytest.MonkeyPatch) -> None:
-    job = german.create(filters=IN_BERLIN)
+    job = german.create(selection=IN_BERLIN)
 
     def to_draft_name(terms: Document) -> Document:
         return {"layout": [*terms.pop("columns"), {"field": "city"}], **terms}
@@ -103,7 +105,7 @@ def test_later_release_applies_its_upgrades_in_order(german: GermanPartner, monk
     read_contract.cache_clear()
 
     assert german.path(german.deliver(job)).read_text() == "external_id,city\nbob,Bonn\n"
-    assert german.receive(german.create(filters=IN_BERLIN)) == ["ann", "cy"]  # saved in the new version
+    assert german.receive(german.create(selection=IN_BERLIN)) == ["ann", "cy"]  # saved in the new version
 
 
 def test_recovery_reads_older_evidence(german: GermanPartner, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -133,6 +135,7 @@ def test_contract_that_breaks_todays_rules_still_delivers_and_can_be_corrected(g
 # Newer data
 
 
+@pytest.mark.representative("version", "nested option")
 @pytest.mark.parametrize(
     "changes",
     [NEWER, {"watermark": True}, {"compression": "zstd"}, {"columns": [{"field": "email", "mask": "*"}]}],
@@ -196,13 +199,12 @@ def test_next_file_of_a_sequence_waits_for_an_attempt_that_it_cannot_fence(
     "changes", [NEWER, {"conditions": [{"field": "city", "operator": "near", "values": ["Bonn"]}]}]
 )
 def test_newer_selection_is_neither_rejected_nor_ignored(german: GermanPartner, changes: Document) -> None:
-    job = german.create(filters=IN_BERLIN)
+    job = german.create(selection=IN_BERLIN)
     rules = Selection.objects.get().rules
     merge(Selection, "rules", changes)
 
     assert german.run(job).status == Status.QUEUED
     assert f"This selection {ADVICE}" in export_page(sign_in_with_all_roles(german.tenant), job)
-    assert german.api_client.get(f"{EXPORTS_URL}{job.id}/").status_code == 200
 
     Selection.objects.update(rules=rules)
     end_holds()
@@ -213,17 +215,29 @@ def test_newer_selection_is_neither_rejected_nor_ignored(german: GermanPartner, 
 def test_editor_does_not_overwrite_a_newer_draft(german: GermanPartner, changes: Document) -> None:
     client = sign_in_with_all_roles(german.tenant)
     url = reverse("admin:exports_destination_contract_file", args=[german.destination.id])
-    client.post(url, {"file_name": "{key}.txt", "goto": "change"})
+    form = fields_of(client.get(url)) | {"goto": "change"}
+    client.post(url, form | {"file_name": "{key}.txt"})
     merge(ContractDraft, "changes", changes)
 
-    response = client.post(url, {"file_name": "{key}.csv", "goto": "change"})
+    response = client.post(url, form)
 
     assert (response.status_code, f"This draft {ADVICE}" in text_of(response)) == (409, True)
     assert partner_page(client, german).status_code == 200
 
 
+def test_api_explains_a_newer_selection_and_still_cancels(german: GermanPartner) -> None:
+    job = german.create(selection=IN_BERLIN)
+    merge(Selection, "rules", NEWER)
+
+    response = german.api_client.get(f"{job.id}/")
+    german.api_client.post({"request_id": str(uuid4())}, f"{job.id}/cancellation-requests/")
+
+    assert (response.status_code, response.json()["code"]) == (409, "NewerData")
+    assert reload(job).status == Status.CANCELED
+
+
 def test_field_is_not_renamed_while_a_selection_cannot_be_read(german: GermanPartner) -> None:
-    german.deliver(german.create(filters=IN_BERLIN))
+    german.deliver(german.create(selection=IN_BERLIN))
     merge(Selection, "rules", NEWER)
 
     with pytest.raises(NewerDataError):
@@ -234,7 +248,7 @@ def test_field_is_not_renamed_while_a_selection_cannot_be_read(german: GermanPar
 def test_no_page_fails_on_newer_data() -> None:
     data = PageData()
     data.grow(1)
-    pages = [page for page in list_pages(data.tenant) if page.form is None]
+    pages = [page for page in list_pages(data.tenant) if re.search(r"[0-9a-f-]{36}/|/contacts/|/privacy", page.path)]
     for job in ExportJob.objects.exclude(delivery_authorized_at=None):
         transitions.append_evidence(job, json.dumps({"kind": "published", **NEWER}))
     merge(DestinationContract, "terms", NEWER)
@@ -243,8 +257,11 @@ def test_no_page_fails_on_newer_data() -> None:
 
     statuses = {page.name: client.get(page.path).status_code for page in pages}
 
-    print({name: status for name, status in statuses.items() if status != 200})
     assert max(statuses.values()) == 409
-    assert {status for name, status in statuses.items() if name.startswith("list")} == {200}
-    for url in ("admin:index", "admin:attention", "admin:exports_destination_changelist"):
+    for url in (
+        "admin:index",
+        "admin:attention",
+        "admin:exports_destination_changelist",
+        "admin:exports_exportjob_changelist",
+    ):
         assert client.get(reverse(url)).status_code == 200

@@ -6,5 +6,6 @@ JOIN destination_contracts c ON c.id = e.contract_id
 JOIN export_jobs j ON j.id = e.job_id
 JOIN export_attempt_events s ON s.job_id = e.job_id AND s.attempt_id = e.attempt_id AND s.kind = 'DeliveryEvidence'
 WHERE e.kind = 'Claimed' AND j.status NOT IN ('Queued', 'Running', 'Delivering', 'OutcomeUnknown')
-  AND NOT exports_is_rejection(s.detail) AND s.recorded_at < clock_timestamp() - interval '3 days'
+  AND NOT exports_is_rejection(s.detail) AND NOT exports_evidence(s.detail) @> '{"kind": "cleaned_up"}'
+  AND s.recorded_at < clock_timestamp() - interval '3 days'
   AND e.recorded_at < clock_timestamp() - make_interval(days => c.keep_days + 3);

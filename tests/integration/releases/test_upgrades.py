@@ -1,0 +1,161 @@
+"""The database of every release can be upgraded to this version."""
+
+import os
+import re
+import shutil
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import pytest
+from django.contrib.auth.models import User
+from django.db import connection
+from django.urls import reverse
+
+from config.dev.partner import PartnerAccount
+from config.dev.processes import PROJECT
+from config.dev.stack import Stack
+from exports import __version__
+from exports.contacts.import_settings import ImportSettings
+from exports.contracts.columns import derive_columns
+from exports.contracts.drafts import Draft, find_problems
+from exports.contracts.versions import load_versions, read_contract
+from exports.delivery.evidence import Unreadable, decode
+from exports.models import (
+    ContactImport,
+    ContractDraft,
+    DestinationContract,
+    ExportAttemptEvent,
+    ExportJob,
+    Hold,
+    Tenant,
+)
+from exports.states import EventKind, Status
+from tests.support.audit import find_violations
+from tests.support.console.pages import sign_in_with_all_roles, signed_in
+from tests.support.constants import ALIASES
+from tests.support.database.scratch import manage
+from tests.support.downloads import file_url, read_body
+from tests.support.recovery import recover
+from tests.support.releases import dumps
+from tests.support.releases.sample import create_sample
+from tests.support.worker import LocalWorker
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+RELEASED = re.findall(r"^## (\S+) - \d{4}-\d\d-\d\d$", (PROJECT / "CHANGELOG.md").read_text(), re.MULTILINE)
+
+EXPECTED_FILES = [
+    "external_id,email\nann,ann@example.org\n",  # the queued export of those in Berlin
+    "external_id,email\nann,ann@example.org\nbob,robert@example.org\n",  # the export that was interrupted
+    "external_id,email,change\nbob,robert@example.org,changed\n",  # the queued delta
+]
+EXPECTED_DOWNLOAD = (
+    b"external_id,email\nann,ann@example.org\nbob,bob@example.org\ncy,cy@example.org\ndee,dee@example.org\n"
+)
+
+SCHEMA = """
+SELECT table_name || '.' || column_name, concat_ws(' ', udt_name, is_nullable, column_default)
+FROM information_schema.columns WHERE table_schema = 'public'
+UNION ALL SELECT conname, pg_get_constraintdef(oid, true) FROM pg_constraint WHERE connamespace = 'public'::regnamespace
+UNION ALL SELECT indexname, indexdef FROM pg_indexes WHERE schemaname = 'public'
+UNION ALL SELECT proname, pg_get_functiondef(oid) FROM pg_proc WHERE pronamespace = 'public'::regnamespace
+UNION ALL SELECT tgname, pg_get_triggerdef(oid) FROM pg_trigger WHERE NOT tgisinternal
+UNION ALL SELECT policyname, concat_ws(' ', tablename, cmd, qual, with_check) FROM pg_policies
+"""
+HISTORY = """
+SELECT id::text, concat_ws(' ', status, delivery_key, expected_file_name, expected_file_sha256) FROM export_jobs
+UNION ALL SELECT id::text, concat_ws(' ', job_id, attempt_id, kind, contract_id, detail, outcome)
+FROM export_attempt_events
+UNION ALL SELECT id::text, concat_ws(' ', job_id, outcome, requested_by) FROM cancellation_requests
+UNION ALL SELECT attempt_id::text, concat_ws(' ', part, md5(members)) FROM exported_contacts
+"""
+
+
+def fetch(query: str) -> set[tuple[str, str]]:
+    with connection.cursor() as cursor:
+        cursor.execute(query)
+        return set(cursor.fetchall())
+
+
+def describe_schema() -> set[tuple[str, str]]:
+    """Return the definitions without casts and parentheses, which PostgreSQL rearranges when it restores a dump."""
+    return {(name, re.sub(r"::(character varying|\w+)(\[\])?|[()]", "", text)) for name, text in fetch(SCHEMA)}
+
+
+@pytest.fixture(autouse=True)
+def _use_the_key_of_the_dumps(settings: Any) -> None:
+    settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(dumps.CREDENTIAL_KEY,))
+
+
+def check_upgrade(admin_url: str, account: PartnerAccount, dump: Path) -> None:
+    new_installation = describe_schema()
+    with dumps.restore_dump(admin_url, account, dump) as database:
+        history = fetch(HISTORY)
+        assert set(ExportJob.objects.values_list("status", flat=True)) == set(Status)
+
+        manage(database, "setup", PUBLIC_URL="http://localhost")
+
+        assert describe_schema() ^ new_installation == set()
+        assert history - fetch(HISTORY) == set()
+        assert find_violations() == []
+        _check_documents()
+        _check_pages()
+
+        recover()
+        worker = LocalWorker()  # The threads of an earlier one would be connected to the test database.
+        for job in ExportJob.objects.exclude(destination__name="Archive"):
+            worker.run(job)  # Only the queued exports may react to their wake-ups.
+        worker.end()
+        assert list(Hold.objects.filter(ended_at=None).values_list("reason")) == []
+        assert sorted(file.read_text() for file in account.directory.iterdir()) == EXPECTED_FILES
+        stored, queued = ExportJob.objects.filter(destination__name="Shop").order_by("created_at")
+        assert queued.status == Status.COMPLETED
+        download = signed_in(User.objects.get(username="olga")).post(file_url(stored))
+        assert read_body(download) == EXPECTED_DOWNLOAD
+        assert not ExportJob.objects.filter(status__in=(Status.RUNNING, Status.DELIVERING))
+        assert find_violations() == []
+
+
+def _check_documents() -> None:
+    for version in DestinationContract.objects.all():
+        contract = read_contract(version.id)
+        assert contract is not None
+        columns = derive_columns(contract)
+        del columns["terms"]
+        assert {name: getattr(version, name) for name in columns} == columns
+    draft = ContractDraft.objects.get()
+    terms = Draft(draft.destination, draft.author, load_versions(draft.destination)).terms
+    assert (find_problems(terms), terms["delimiter"]) == ([], ";")
+    evidence = ExportAttemptEvent.objects.filter(kind=EventKind.DELIVERY_EVIDENCE)
+    assert [each.detail for each in evidence if isinstance(decode(each.detail), Unreadable)] == []
+    for record in ContactImport.objects.all():
+        ImportSettings.model_validate(record.settings)
+
+
+def _check_pages() -> None:
+    client = sign_in_with_all_roles(Tenant.objects.get())
+    for job in ExportJob.objects.order_by("status", "created_at").distinct("status"):
+        assert client.get(reverse("admin:exports_exportjob_change", args=[job.id])).status_code == 200
+
+
+@pytest.mark.exhaustive
+def test_database_of_this_version_can_be_recorded(
+    stack: Stack, admin_url: str, local_worker: LocalWorker, tmp_path: Path
+) -> None:
+    """`make release-data` runs this test, and keeps the dump."""
+    account = dumps.add_account(stack)
+    create_sample(account, local_worker)
+    dump = tmp_path / f"{__version__}.sql"
+    dumps.write_dump(admin_url, account, dump)
+    for file in account.directory.iterdir():
+        file.unlink()
+
+    check_upgrade(admin_url, account, dump)
+
+    if os.environ.get("EXPORT_TEST_RECORD_RELEASE"):
+        assert __version__ not in RELEASED, "This version is released. Set the next one in exports/__init__.py."
+        assert not RELEASED or dumps.find_changed_migrations() == []
+        dumps.RELEASES.mkdir(exist_ok=True)
+        shutil.copy(dump, dumps.RELEASES)
+        dumps.CHECKSUMS.write_text("\n".join(dumps.list_checksums()) + "\n")
