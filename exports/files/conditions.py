@@ -4,6 +4,7 @@ Comparisons use a field's normalized value, which is NULL if the stored value is
 with NULL never matches, so bad data excludes a contact instead of including it.
 """
 
+import re
 from collections.abc import Mapping
 from datetime import date, datetime, timedelta
 from typing import Final
@@ -148,6 +149,11 @@ def _parse_operand(text: str, operator: Operator, field: ContactField, today: da
         if not text.isdecimal() or int(text) > MAX_DAYS:
             raise SelectionError(f"{field.label}: enter a number of days from 0 to {MAX_DAYS}.")
         return (today - timedelta(days=int(text))).isoformat()
+    if operator is Operator.CONTAINS and field.type == FieldType.PHONE:
+        digits = re.sub(r"[\s()./-]", "", text)
+        if not re.fullmatch(r"\+?[1-9][0-9]*", digits):
+            raise SelectionError(f"{field.label}: enter digits of the international form, such as +49 30 for 030.")
+        return digits
     # A line break as the separator keeps one tag whole, even if it contains a comma.
     options = ParseOptions(tag_separator="\n", currency=field.currency)
     operand = normalize(FieldType.TEXT if operator is Operator.CONTAINS else field.type, text, options)

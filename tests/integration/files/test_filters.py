@@ -65,6 +65,7 @@ def test_each_filter_operator_selects_the_expected_contacts(tenant: Tenant) -> N
         where("email", "contains", "@EXAMPLE."): "b",
         where("email", "contains", "n/a"): "",
         where("phone", "is", "+49 (30) 123 45 67"): "a",
+        where("phone", "contains", "+49 (30)"): "a",
         where("birthday", "before", "2001-12-31"): "a",
         where("birthday", "after", "1984-02-29"): "b",
         where("score", "greater", "9"): "b",
@@ -127,6 +128,7 @@ def test_selection_fails_if_a_filter_is_invalid_for_its_field(tenant: Tenant) ->
         (where("country", "is_not", "Atlantis"), "enter a valid country"),
         (where("birthday", "after", "05.06.07"), "such as 2027-01-31"),
         (where("birthday", "within_days", "-1"), "number of days"),
+        (where("phone", "contains", "030"), "international form"),
         (where("city", "greater", "5"), "has the type text"),
         (where("shoe_size", "empty"), "no field shoe_size"),
     ):
