@@ -19,7 +19,6 @@ def test_client_token_is_shown_once_and_can_be_revoked(open_tab: Callable[..., B
     page = ann.open("/admin/exports/client/")
     page.get_by_role("link", name="Add an API client").click()
     page.get_by_label("Name", exact=True).fill("crm")
-    page.get_by_label(tenant.name).check()
     page.get_by_label("create exports").check()
     page.get_by_role("button", name="Save", exact=True).click()
     page.get_by_role("button", name="Issue token").click()

@@ -61,7 +61,7 @@ def test_user_can_reconcile_exports_from_an_uploaded_list(
     page.get_by_label("Reference").fill("ticket 7")
     rita.check_accessibility("bulk-reconciliation")
     page.get_by_role("button", name="Preview the outcomes").click()
-    page.get_by_text("Not listed by the partner: 1").wait_for()
+    page.get_by_text("Not listed by the partner · 1 export").wait_for()
     rita.check_accessibility("bulk-reconciliation-proved")
     page.get_by_label("Reason").fill("the outage of Monday")
     page.get_by_label("Mark the listed exports as delivered").check()
