@@ -26,6 +26,7 @@ from tests.support.browser.installation import (
 )
 from tests.support.browser.tab import BrowserTab
 from tests.support.installation import manage
+from tests.support.totp import generate_totp_code
 
 pytestmark = [pytest.mark.processes, pytest.mark.soak]
 
@@ -110,7 +111,7 @@ def test_charity_downloads_a_file_for_its_print_shop(
         page = tab.page
         actions = ActionCounter(page)
         tab.open(re.findall(r"http://\S+/setup/\S+", service.read_output())[0])
-        create_first_user(page)
+        secret = create_first_user(page)
         tab.open("/")
         import_contacts(page, write_csv([CRM_HEADER, *donors]), id_column="URN")
 
@@ -122,6 +123,9 @@ def test_charity_downloads_a_file_for_its_print_shop(
             start_export(page)
             tab.check_accessibility("ready")
             page.get_by_role("link", name="Download", exact=True).click()
+            page.get_by_role("textbox", name="Code").fill(generate_totp_code(secret))
+            press(page, "Confirm")
+            page.get_by_role("heading", name="Before you download").wait_for()
             tab.check_accessibility("file-page")
             assert download(page) == ("letters.csv", write_letters(donors))
         file_page = page.url

@@ -56,7 +56,8 @@ def navigate(page: Page, section: str, link: str) -> None:
     page.get_by_role("link", name=link).first.click()
 
 
-def create_first_user(page: Page) -> None:
+def create_first_user(page: Page) -> str:
+    """Fill in the setup page, add an authenticator, and return its secret."""
     page.get_by_label("Organization").fill("Acme")
     page.get_by_label("Username").fill("ann")
     page.get_by_label("Email address").fill("ann@example.org")
@@ -66,9 +67,11 @@ def create_first_user(page: Page) -> None:
     press(page, "Create account")
 
     page.get_by_role("link", name="Activate").click()
-    page.get_by_role("textbox", name="Code").fill(generate_totp_code(page.locator("code.id").inner_text()))
+    secret = page.locator("code.id").inner_text()
+    page.get_by_role("textbox", name="Code").fill(generate_totp_code(secret))
     press(page, "Add authenticator")
     page.get_by_role("heading", name="Recovery Codes").wait_for()
+    return secret
 
 
 def import_contacts(page: Page, content: str, id_column: str = "") -> None:
