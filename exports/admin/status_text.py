@@ -158,7 +158,9 @@ def _describe_completed(history: History) -> StatusText:
         return StatusText(DOWNLOADED, "Downloaded.", describe_proof(history))
     recipient = format_actor(history.job.created_by)
     offer = (
-        "" if file.ended_by else format_html("Only {} can fetch it, until {}.", recipient, moment_tag(file.expires_at))
+        ""
+        if file.ended_by
+        else format_html("The file is kept for {} until {}.", recipient, moment_tag(file.expires_at))
     )
     match list(file.downloads.all()):
         case [] if file.ended_by:

@@ -52,7 +52,7 @@ class Compression(StrEnum):
 class FileTerms(Terms):
     file_name: Annotated[str, AfterValidator(checks.check_file_name)] = "contacts-{key}.csv"
     """Placeholders: {key} (delivery key), {nnn} (sequence number), {yyyy} {yy} {mm} {dd} (date), {hh} {mi} {ss} (time)
-    and {unix}. A name without {key} or a number is reusable, so files are sent one at a time.
+    and {unix}. A name without {key} or a number is reusable, so a server gets such files one at a time.
     """
     time_zone: Annotated[str, AfterValidator(checks.check_time_zone)] = "UTC"
     """The time zone of the file's date and time, such as Europe/Berlin."""

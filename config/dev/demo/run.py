@@ -332,7 +332,9 @@ def run_download(stack: Stack, address: str, password: str, token: str) -> Seque
     export_page, _ = post("/admin/demo/download/")
     if not export_page.endswith("/change/"):
         return title, "", "no file was stored", "", "NOT AS INTENDED"
-    _, content = post(urljoin(export_page, "../file/"))
+    page, content = post(urljoin(export_page, "../file/"))
+    if "reauthenticate" in page:
+        _, content = post(page, password=password)
     row = call_api(address, token, f"{export_page.split('/')[-3]}/")
     verdict = "as intended" if hashlib.sha256(content).hexdigest() == row["expected_file_sha256"] else "NOT AS INTENDED"
     return title, row["status"], f"{len(content):,} bytes downloaded", f"{time.monotonic() - started_at:.1f}", verdict

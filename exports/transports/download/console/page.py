@@ -68,7 +68,7 @@ def _render_refusal(request: HttpRequest, job: ExportJob, access: Access) -> Htt
         return render_busy(request, "The database is busy. Try again.", export_url(job.id), seconds=1)
     status, reason = _REFUSALS[access]
     links = (("Run again", repeat_url(job)),) if access in _NEEDS_NEW_FILE else ()
-    notice = Notice("amber", reason, links=links)
+    notice = Notice("amber", "The file cannot be downloaded.", (reason,), links)
     return render_export_notice(request, job, TITLE, notice, status=status if request.method == "POST" else 200)
 
 
