@@ -264,6 +264,7 @@ class FieldRole(StrEnum):
     STREET = "street"
     POSTAL_CODE = "postal_code"
     CITY = "city"
+    REGION = "region"
     COMPANY = "company"
 
     @property

@@ -9,7 +9,7 @@ from exports.contacts.values import MAX_HEADER_LENGTH
 
 _ALIASES: Final[dict[str, str]] = {
     "external_id": "external_id id contact_id customer_id crm_id record_id record_id_contact customer_number euid"
-    " kundennummer kundennr kdnr",
+    " urn kundennummer kundennr kdnr",
     "email": "email e_mail mail email_address e_mail_address e_mail_1_value primary_email email_work email_home"
     " email_other e_mail_2_address e_mail_2_value e_mail_adresse correo correo_electronico courriel",
     "given_name": "given_name first_name forename fname vorname prenom",

@@ -176,8 +176,8 @@ class SelectionTerms(Terms):
     """Hold an export if it selects less than half or more than twice as many contacts as the last delivery."""
     max_contacts: int | None = Field(None, ge=1, title="Maximum contacts in a file")
     """An export with more contacts than this is held for review. Leave empty for no limit."""
-    max_removed_percent: int = Field(20, ge=0, le=100, title="Maximum removals in a delta (%)")
-    """Hold a delta for review if it removes more than this share of the partner's list. 100 turns the check off."""
+    max_removed_percent: int = Field(20, ge=0, le=100, title="Maximum removals in a file (%)")
+    """Hold an export for review if it removes more than this share of the partner's list. 100 turns the check off."""
     max_invalid_percent: int = Field(10, ge=0, le=100, title="Maximum invalid values in a column (%)")
     """Hold an export for review if the share of invalid values exceeds this limit. 100 turns the check off."""
     max_import_age_hours: int | None = Field(None, ge=1, title="Maximum age of the last import (hours)")
@@ -234,9 +234,9 @@ class SelectionTerms(Terms):
         if self.only_changes:
             yield from self._find_delta_conflicts()
         elif self.key_column:
-            yield "key_column", "Only deltas have a key column. Leave it empty, or send only changes."
+            yield "key_column", "A key column needs “Send only changes”."
         elif self.omit_removals:
-            yield "omit_removals", "Only deltas have removals. Clear this option, or send only changes."
+            yield "omit_removals", "This option needs “Send only changes”."
 
     def _find_list_conflicts(self) -> Iterator[tuple[str, str]]:
         for condition in find_list_conditions(self.filters):

@@ -169,7 +169,7 @@ def _get_file(job: ExportJob) -> AuthorizedFile:
         raise ContactDataError("This export has no recipients, because its file was not downloaded.")
     file = AuthorizedFile.objects.get(attempt_id=str(job.attempt_id))
     if file.counts.get("added") is not None:
-        raise ContactDataError("A delta contains only the contacts that changed. Choose a full export.")
+        raise ContactDataError("That export sent only changes. Choose a full export.")
     if file.rows and not list_contact_numbers(job, start=0, limit=1):
         raise ContactDataError("The export’s list of contacts was deleted after its retention period.")  # noqa: RUF001
     return file

@@ -42,6 +42,7 @@ FIELD_ROLES = (
     ("street", "Street"),
     ("postal_code", "Postal code"),
     ("city", "City"),
+    ("region", "Region"),
     ("company", "Company"),
 )
 HOLD_CAUSES = (

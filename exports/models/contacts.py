@@ -28,7 +28,7 @@ DEFAULT_FIELDS: Final = (
     ("street", "Street", FieldType.TEXT, FieldRole.STREET),
     ("postal_code", "Postal code", FieldType.TEXT, FieldRole.POSTAL_CODE),
     ("city", "City", FieldType.TEXT, FieldRole.CITY),
-    ("region", "State or region", FieldType.TEXT, ""),
+    ("region", "State or region", FieldType.TEXT, FieldRole.REGION),
     ("birthday", "Birthday", FieldType.DATE, ""),
 )
 

@@ -89,7 +89,7 @@ class DecisionForm(ActionForm):
             self.fields["baseline"] = radio_choice(
                 "The partner's list",
                 [(choice, _BASELINE_LABELS[choice]) for choice in choices],
-                help_text="This version changes what deltas build on. Check with the partner before you approve it.",
+                help_text="The partner gets only changes. Check with it before you approve this version.",
                 required=self.data.get("do") != "decline",
                 error_messages={"required": "Confirm what happens to the partner's list."},
             )

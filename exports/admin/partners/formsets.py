@@ -1,21 +1,24 @@
 """The formsets for a contract's columns and control files."""
 
 import csv
+import re
+from collections.abc import Mapping
 from typing import Any, Final
 
 from django import forms
 
 from exports.admin.contract_text import FORMAT_LABELS, describe_choice
 from exports.admin.rows import Row, RowForm, RowFormSet, TypedSelect, make_formset
+from exports.contacts.aliases import simplify
 from exports.contacts.field_types import TYPES
-from exports.contacts.fields import EXTERNAL_ID
+from exports.contacts.fields import EXTERNAL_ID, get_roles
 from exports.contacts.mapping import find_id_column, match_headers
 from exports.contracts.delivery import MAX_CONTROL_FILES, ControlContent, ControlFile
 from exports.contracts.file_format import Delimiter
 from exports.contracts.selection import MAX_COLUMNS, MAX_JOINED_FIELDS, MAX_LINES, Column
 from exports.files.columns import get_column_fields
 from exports.files.conditions import Fields
-from exports.states import ColumnFormat, FieldType
+from exports.states import ColumnFormat, FieldRole, FieldType
 
 _WITHOUT_FIELD: Final = {
     f":{each}": each for each in (ColumnFormat.CONSTANT, ColumnFormat.PER_EXPORT, ColumnFormat.CHANGE)
@@ -35,6 +38,9 @@ _SEPARATORS: Final = {
     "/": "with a slash",
     "": "directly",
 }
+_FULL_NAME_HEADERS: Final = {"name", "fullname", "addressee"}
+_CAMPAIGN_HEADERS: Final = {"campaign", "campaigncode", "appealcode", "sourcecode", "mailingcode"}
+_ADDRESS_LINE: Final = re.compile(r"(address|addr|street)(line)?\d")
 
 
 class ColumnForm(RowForm):
@@ -144,12 +150,31 @@ ControlFileFormSet = make_formset(ControlFileForm, MAX_CONTROL_FILES)
 def parse_header_row(line: str, fields: Fields) -> dict[str, Any]:
     """Parse a pasted CSV header row, and return `columns` and `delimiter` for a contract.
 
-    Each header becomes a column. If no contact field matches the header, the column's `field` is empty.
+    Each header becomes a column. If nothing matches the header, the column's `field` is empty.
     """
     delimiter = max(Delimiter, key=line.count)
     headers = [header.strip() for header in next(csv.reader(line.splitlines(), delimiter=delimiter))]
     keys = match_headers(headers, fields, {})
     if id_column := find_id_column(headers):
         keys.setdefault(id_column, EXTERNAL_ID)
-    columns = [{"field": keys.get(header, ""), "header": header} for header in headers]
+    roles = {role: field.key for role, field in get_roles(fields).items()}
+    columns: list[Row] = [{"field": keys.get(header, ""), "header": header} for header in headers]
+    for column in columns:
+        if not column["field"]:
+            column.update(_guess_content(simplify(column["header"]), roles))
+    _split_street(columns, roles.get(FieldRole.STREET))
     return {"columns": columns, "delimiter": delimiter}
+
+
+def _guess_content(header: str, roles: Mapping[FieldRole, str]) -> Row:
+    if header in _FULL_NAME_HEADERS and roles.keys() >= {FieldRole.GIVEN_NAME, FieldRole.FAMILY_NAME}:
+        return {"field": roles[FieldRole.GIVEN_NAME], "joined_with": [roles[FieldRole.FAMILY_NAME]]}
+    return {"format": ColumnFormat.PER_EXPORT} if header in _CAMPAIGN_HEADERS else {}
+
+
+def _split_street(columns: list[Row], street: str | None) -> None:
+    """Fill "Address 1", "Address 2" and so on with the street's lines, unless they have fields of their own."""
+    lines = [column for column in columns if _ADDRESS_LINE.fullmatch(simplify(column["header"]))]
+    if street and 1 < len(lines) <= MAX_LINES and all(column["field"] in {"", street} for column in lines):
+        for number, column in enumerate(sorted(lines, key=lambda each: each["header"]), start=1):
+            column.update(field=street, line=number)

@@ -37,7 +37,7 @@ class ResendView(PartnerMixin, ConsoleFormView):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Explain the effect of resending all contacts."""
         effects = (
-            "The next delta contains every selected contact and repeats earlier removals.",
+            "The next file contains every selected contact and repeats earlier removals.",
             "Nothing is sent until you or a schedule start an export.",
         )
         return super().get_context_data(effects=effects, **kwargs)
@@ -46,7 +46,7 @@ class ResendView(PartnerMixin, ConsoleFormView):
         """Make the partner's next delta file include all contacts, and record the action in the audit log."""
         contract = find_contract(self.destination.active_contract_id)
         if contract is None or not contract.only_changes:
-            form.add_error(None, "This partner does not receive deltas, so every export contains all contacts.")
+            form.add_error(None, "Every export to this partner already contains all contacts.")
             return self.form_invalid(form)
         with transaction.atomic():
             resend_all(self.destination.id)

@@ -14,7 +14,7 @@ from decimal import Decimal
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Browser, Locator, Page, expect
+from playwright.sync_api import Browser, Page, expect
 
 from config.dev.directory import find_free_port
 from tests.support.browser.contract_editor import set_up_partner
@@ -130,25 +130,18 @@ def add_partner(
 def add_print_shop(tab: BrowserTab, partner: TestPartner) -> None:
     page = tab.page
 
-    def get_column(index: int) -> Locator:
-        return page.locator(f"#columns-{index}")
-
     def shape_columns() -> None:
-        for index, header in enumerate(APPEAL_HEADER):
-            get_column(index).get_by_label("Header in the file").fill(header)
-        press(page, "Join a field to column 2")
-        get_column(1).get_by_label("Joined with").select_option(label="Family name")
-        for line in (1, 2):
-            get_column(line + 1).get_by_label("Format").select_option(label=f"Line {line}")
-            get_column(line + 1).get_by_label("Maximum length").fill("35")
-        page.get_by_text("Changes and safety checks").click()
+        page.get_by_text("Paste the partner's header row").click()
+        page.get_by_label("The partner's header row").fill(",".join(APPEAL_HEADER))
+        press(page, "Replace columns")
+        for header in ("Address 1", "Address 2"):
+            page.locator(f"#columns-{APPEAL_HEADER.index(header)}").get_by_label("Maximum length").fill("35")
         page.get_by_label("If values exceed a maximum length").select_option(label="Cut them")
         expect(page.locator("#preview")).to_contain_text(",".join(APPEAL_HEADER))
         expect(page.locator("#preview")).to_contain_text(re.compile("Marsh|Okafor|Lindqvist|Nair"))
         tab.check_accessibility("contract-columns")
 
-    columns = ["ID", "Given name", "Street", "Street", "Postal code", "Entered for each export"]
-    add_partner(page, partner, "Postkontor", columns, shape_columns)
+    add_partner(page, partner, "Postkontor", [], shape_columns)
 
 
 def select_appeal(page: Page) -> None:

@@ -293,6 +293,20 @@ def test_contract_editor_prefills_columns_from_a_header_row_or_preset(
     assert (contract.columns[0].format, contract.delimiter, len(contract.filters)) == ("sha256", ",", 1)
 
 
+def test_pasted_header_row_of_a_mailing_needs_no_further_input(destination: Destination) -> None:
+    activate(destination)
+    ContactFactory.create(
+        tenant=destination.tenant, external_id="7", given_name="Ada", family_name="Marsh", street="Flat 2\n9 High St"
+    )
+    owner = signed_in(UserFactory.create(is_superuser=True))
+
+    submit_form(owner, url(destination, "selection"), header_row="URN,Full name,Address 1,Address 2,Campaign")
+
+    page = owner.get(url(destination, "selection"))
+    assert "7,Ada Marsh,Flat 2,9 High St," in text_of(page)
+    assert fields_of(page)["columns-4-field"] == ":per_export"
+
+
 @pytest.mark.exhaustive
 def test_sending_only_changes_adds_a_change_marker_unless_removals_are_omitted(
     ann: RoleClient, destination: Destination

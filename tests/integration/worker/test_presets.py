@@ -23,6 +23,7 @@ GOLDEN = Path(__file__).with_name("presets")
 def test_each_preset_produces_its_expected_file(local_worker: LocalWorker, partner: PartnerAccount, name: str) -> None:
     tenant = TenantFactory.create()
     rename_field(get_fields(tenant.id)["family_name"], "surname")
+    rename_field(get_fields(tenant.id)["region"], "county")
     terms = load_presets()[name].get_terms(get_fields(tenant.id))
     recipient = RecipientFactory.create(tenant=tenant, account=partner, terms=terms)
     ContactFactory.create(
