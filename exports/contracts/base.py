@@ -1,14 +1,16 @@
 """Base classes and value types shared by a contract's connection, selection, file and delivery terms."""
 
-from collections.abc import Callable, Iterator
+import re
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
-from typing import Annotated, Any, Self
+from typing import Annotated, Any, Final, Self
 
 from pydantic import AfterValidator, BaseModel, ConfigDict, Field, model_validator
 from pydantic.fields import FieldInfo
 from pydantic_core import PydanticCustomError
 
 from exports.contracts import checks
+from exports.states import TransportKind
 from exports.support.printable import check_line
 
 Folder = Annotated[str, AfterValidator(checks.check_folder)]
@@ -48,3 +50,30 @@ class ShownAs:
     """In a term's `Annotated` type: the function that turns the value, or each of several values, into text."""
 
     describe: Callable[[Any], str]
+
+
+@dataclass(frozen=True, slots=True)
+class Applies:
+    """In a term's `Annotated` type: a condition on earlier terms, without which the term has no meaning.
+
+    It holds if the text of any of `terms` contains `pattern`, or, if `is_negated`, of none. A cleared checkbox has no
+    text. options.js evaluates the same conditions, so the pattern must mean the same in JavaScript.
+    """
+
+    terms: tuple[str, ...]
+    pattern: str
+    is_negated: bool = False
+
+    @classmethod
+    def when(cls, *terms: str, pattern: str = r"\S") -> Self:
+        return cls(terms, pattern)
+
+    @classmethod
+    def unless(cls, *terms: str, pattern: str = r"\S") -> Self:
+        return cls(terms, pattern, is_negated=True)
+
+    def holds(self, values: Mapping[str, Any]) -> bool:
+        return any(re.search(self.pattern, str(values.get(name) or "")) for name in self.terms) != self.is_negated
+
+
+UNLESS_DOWNLOADED: Final = Applies.unless("kind", pattern=TransportKind.DOWNLOAD)

@@ -6,13 +6,13 @@ Code outside a transport's package sees only the base class, so the type checker
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from importlib import import_module
-from typing import TYPE_CHECKING, ClassVar
+from typing import TYPE_CHECKING, Annotated, ClassVar
 from uuid import UUID
 
 from pydantic import Field
 from pydantic.fields import FieldInfo
 
-from exports.contracts.base import Line, Terms
+from exports.contracts.base import UNLESS_DOWNLOADED, Line, Terms
 from exports.contracts.delivery import ControlFile
 from exports.states import TransportKind
 
@@ -54,7 +54,9 @@ class ConnectionTerms(Terms):
     kind: TransportKind
     contact: Line = Field("", title="Contact at the partner")
     """Shown to operators when a problem needs the partner's help."""
-    deadline_seconds: int = Field(3_600, ge=10, le=86_400, title="Delivery deadline (seconds)")
+    deadline_seconds: Annotated[int, UNLESS_DOWNLOADED] = Field(
+        3_600, ge=10, le=86_400, title="Delivery deadline (seconds)"
+    )
     """How long a delivery may take, including reconnections."""
 
     @classmethod

@@ -7,7 +7,7 @@ from typing import Annotated, Final
 from pydantic import AfterValidator, Field
 
 from exports.contracts import checks
-from exports.contracts.base import ContractPart, Line, Terms
+from exports.contracts.base import UNLESS_DOWNLOADED, Applies, ContractPart, Line, Terms
 
 MAX_CONTROL_FILES: Final = 5
 
@@ -61,15 +61,19 @@ class ControlFile(ContractPart):
 class DeliveryTerms(Terms):
     console_cancellation_seconds: int = Field(60, ge=0, le=86_400, title="Cancellation window in the console (seconds)")
     """How long an export created in the console waits before it starts, so that a mistake can be cancelled."""
-    cancellation_seconds: int = Field(0, ge=0, le=86_400, title="Cancellation window for API and schedules (seconds)")
+    cancellation_seconds: Annotated[int, UNLESS_DOWNLOADED] = Field(
+        0, ge=0, le=86_400, title="Cancellation window for API and schedules (seconds)"
+    )
     """How long an export created by an API client or a schedule waits before it starts."""
 
-    max_running: int = Field(4, ge=1, le=1_000, title="Concurrent exports")
-    """The maximum number of simultaneous exports to this partner. Many servers limit connections."""
+    max_running: Annotated[int, Applies.unless("only_changes")] = Field(4, ge=1, le=1_000, title="Concurrent exports")
+    """The maximum number of simultaneous exports to this partner. Files with a reusable name go one at a time."""
 
     keep_days: int = Field(1_095, ge=30, le=36_500, title="Retention (days)")
     """How long to keep a file's delivery evidence and the record of which contacts the file contained."""
-    notices_to: Annotated[Line, AfterValidator(checks.check_notices_to)] = Field("", title="Privacy notices")
+    notices_to: Annotated[Line, AfterValidator(checks.check_notices_to)] = Field(
+        "", title="Address for privacy notices"
+    )
     """Where to report objections and erasures (GDPR, Article 19): an email address, an https:// webhook URL, or a
     folder on the partner's server, such as /privacy.
     """

@@ -10,11 +10,12 @@ from contextlib import suppress
 from functools import cache, partial
 from typing import Any, get_origin
 
+from django.utils import timezone
 from pydantic import TypeAdapter, ValidationError
 from pydantic.fields import FieldInfo
 from pydantic_core import to_jsonable_python
 
-from exports.contracts.base import Terms
+from exports.contracts.base import Applies, Terms
 from exports.contracts.connection import get_terms_class
 from exports.contracts.contract import ContentTerms, Contract, flatten, get_term, list_groups, list_problems
 from exports.contracts.file_format import FileTerms
@@ -37,6 +38,21 @@ def _get_default(info: FieldInfo) -> object:
     return to_jsonable_python(info.default)
 
 
+def list_conditions(name: str) -> list[Applies]:
+    """Return the conditions that must all hold for a term to apply."""
+    return [each for each in get_term(name).metadata if isinstance(each, Applies)]
+
+
+def find_inapplicable(terms: Mapping[str, Any]) -> set[str]:
+    """Return the names of the terms that have no meaning, given the others. `terms` is flat, and may be invalid."""
+    defaults = get_defaults(terms["kind"])
+    applicable = defaults | dict(terms)
+    for name in defaults:
+        if not all(condition.holds(applicable) for condition in list_conditions(name)):
+            del applicable[name]
+    return set(defaults) - set(applicable)
+
+
 class Draft:
     """The edits that one user has made to a destination's contract. Values may be incomplete or invalid.
 
@@ -51,7 +67,7 @@ class Draft:
         self._key: dict[str, Any] = {"destination": destination, "author": author}
         self.destination = destination
         self.versions = versions
-        self._defaults = get_defaults(destination.kind)
+        self._defaults = get_defaults(destination.kind) | {"time_zone": timezone.get_current_timezone_name()}
         self._base: dict[str, Any] = self._defaults | flatten(versions.base.terms if versions.base else {})
         if versions.base:
             read_contract(versions.base.id)  # An edit would drop the options of a newer release.

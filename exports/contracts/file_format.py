@@ -1,13 +1,14 @@
 """Contract terms that define a file's name, CSV dialect and packaging."""
 
+import re
 from collections.abc import Iterator
 from enum import StrEnum
-from typing import Annotated
+from typing import Annotated, Final
 
 from pydantic import AfterValidator, Field
 
 from exports.contracts import checks
-from exports.contracts.base import Line, Terms
+from exports.contracts.base import Applies, Line, Terms
 from exports.contracts.pgp import check_keys
 from exports.contracts.records import check_record
 
@@ -49,6 +50,22 @@ class Compression(StrEnum):
     ZIP = "zip"
 
 
+_EXTENSIONS: Final[dict[str, str]] = {Compression.GZIP: ".gz", Compression.ZIP: ".zip"}
+_PACKED_NAME: Final = re.compile(r"(.*?)(\.gz|\.zip|)(\.pgp|\.gpg|\.asc|)", re.IGNORECASE | re.DOTALL)
+
+
+def match_extension(file_name: str, *, compression: str, is_encrypted: bool) -> str:
+    """Return a file name pattern whose extensions say how the file is packed, such as `x.csv.gz.pgp`.
+
+    A name with an unknown extension or none, such as `FEED.DAT`, is taken to be required by the partner.
+    """
+    stem, packed, encrypted = _PACKED_NAME.fullmatch(file_name).groups()  # type: ignore[union-attr] # always matches
+    if not (packed or encrypted or stem.lower().endswith((".csv", ".tsv", ".txt"))):
+        return file_name
+    wanted = _EXTENSIONS.get(compression, "")
+    return stem + (packed if packed.lower() == wanted else wanted) + ((encrypted or ".pgp") if is_encrypted else "")
+
+
 class FileTerms(Terms):
     file_name: Annotated[str, AfterValidator(checks.check_file_name)] = "contacts-{key}.csv"
     """Placeholders: {key} (delivery key), {nnn} (sequence number), {yyyy} {yy} {mm} {dd} (date), {hh} {mi} {ss} (time)
@@ -65,9 +82,13 @@ class FileTerms(Terms):
     """Windows programs usually expect CRLF."""
     header: bool = Field(default=True, title="Header row")
     """Write the column names above the data."""
-    quote_all: bool = Field(default=False, title="Quote every value")
+    spreadsheet_safe: bool = Field(default=False, title="Safe for spreadsheets")
+    """Quote every value, and put an apostrophe before those that a spreadsheet would run as formulas."""
+    quote_all: Annotated[bool, Applies.unless("spreadsheet_safe")] = Field(default=False, title="Quote every value")
     """Put quotes around every value. By default, values are quoted only where necessary."""
-    unquoted_header: bool = Field(default=False, title="Do not quote the header row")
+    unquoted_header: Annotated[bool, Applies.when("header"), Applies.when("quote_all", "spreadsheet_safe")] = Field(
+        default=False, title="Do not quote the header row"
+    )
     """Leave the column names unquoted, even if every value is quoted."""
     line_breaks: LineBreaks = Field(LineBreaks.KEEP, title="Line breaks in values")
     """Replace line breaks inside values if the partner reads the file line by line."""
@@ -75,14 +96,12 @@ class FileTerms(Terms):
     """An extra first line, such as HDR|{yyyy}{mm}{dd}. It may also contain {name}, {rows} and {tab}."""
     trailer_record: Record = ""
     """An extra last line, such as TRL|{rows}. {rows} counts data rows; {rows:9} pads the count with zeros."""
-    spreadsheet_safe: bool = Field(default=False, title="Safe for spreadsheets")
-    """Put an apostrophe before values that a spreadsheet would run as formulas."""
 
     compression: Compression = Compression.NONE
-    """Give the file name the matching extension, such as .csv.gz or .zip."""
+    """Adds .gz or .zip to the file name."""
     pgp_keys: Annotated[str, AfterValidator(check_keys)] = Field("", title="The partner's PGP keys")
-    """Files are encrypted to these public keys. Verify the fingerprint with the partner."""
-    signed: bool = Field(default=False, title="Sign with our key")
+    """Paste a public key to encrypt files and add .pgp to their name. Verify its fingerprint with the partner."""
+    signed: Annotated[bool, Applies.when("pgp_keys")] = Field(default=False, title="Sign with our key")
     """Sign encrypted files, so that the partner can verify their origin."""
 
     @property

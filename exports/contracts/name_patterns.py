@@ -13,6 +13,7 @@ from itertools import product
 from typing import Final
 
 PLACEHOLDER: Final = re.compile(r"\{(key|yyyy|yy|mm|dd|hh|mi|ss|unix|n{1,9})\}")
+UNIQUE_PART: Final = r"\{(key|n{1,9})\}"
 
 _TIME_FORMATS: Final = {"yyyy": "%Y", "yy": "%y", "mm": "%m", "dd": "%d", "hh": "%H", "mi": "%M", "ss": "%S"}
 
@@ -41,7 +42,7 @@ def is_numbered(pattern: str) -> bool:
 
 def is_unique(pattern: str) -> bool:
     """Return whether the pattern produces a different file name for each delivery key."""
-    return "{key}" in pattern or is_numbered(pattern)
+    return re.search(UNIQUE_PART, pattern) is not None
 
 
 def depends_only_on_key(pattern: str) -> bool:

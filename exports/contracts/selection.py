@@ -7,12 +7,12 @@ tenant's contact fields and field types.
 import re
 from collections.abc import Iterator, Mapping
 from enum import StrEnum
-from typing import Any, Final, Self
+from typing import Annotated, Any, Final, Self
 
 from pydantic import Field, model_validator
 
 from exports.contacts.conditions import Conditions, Group, OneRowPer, find_list_conditions
-from exports.contracts.base import ContractPart, Line, Terms
+from exports.contracts.base import UNLESS_DOWNLOADED, Applies, ContractPart, Line, Terms
 from exports.states import ColumnFormat, Operator
 
 MAX_COLUMNS: Final = 200
@@ -161,13 +161,15 @@ class SelectionTerms(Terms):
     """The columns of the file, in order. No other field is ever sent."""
     too_long: TooLong = Field(TooLong.HOLD_THE_EXPORT, title="If values exceed a maximum length")
     """Releasing a held export cuts them too."""
-    only_changes: bool = Field(default=False, title="Send only changes")
+    only_changes: Annotated[bool, UNLESS_DOWNLOADED] = Field(default=False, title="Send only changes")
     """Send only contacts that were added, changed or removed since the last delivery. This adds a change marker
     column, unless there is one.
     """
-    key_column: Line = ""
+    key_column: Annotated[Line, Applies.when("only_changes")] = ""
     """The column by which the partner identifies a contact."""
-    omit_removals: bool = Field(default=False, title="Do not tell the partner about removals")
+    omit_removals: Annotated[bool, Applies.when("only_changes")] = Field(
+        default=False, title="Do not tell the partner about removals"
+    )
     """The file then has no change marker, and the partner keeps contacts that are no longer selected."""
 
     send_empty: bool = Field(default=False, title="Send empty files")
@@ -176,7 +178,9 @@ class SelectionTerms(Terms):
     """Hold an export if it selects less than half or more than twice as many contacts as the last delivery."""
     max_contacts: int | None = Field(None, ge=1, title="Maximum contacts in a file")
     """An export with more contacts than this is held for review. Leave empty for no limit."""
-    max_removed_percent: int = Field(20, ge=0, le=100, title="Maximum removals in a file (%)")
+    max_removed_percent: Annotated[int, Applies.when("only_changes")] = Field(
+        20, ge=0, le=100, title="Maximum removals in a file (%)"
+    )
     """Hold an export for review if it removes more than this share of the partner's list. 100 turns the check off."""
     max_invalid_percent: int = Field(10, ge=0, le=100, title="Maximum invalid values in a column (%)")
     """Hold an export for review if the share of invalid values exceeds this limit. 100 turns the check off."""

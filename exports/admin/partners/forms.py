@@ -3,7 +3,9 @@
 Their fields, labels, help texts and validation come from the Pydantic models in `exports.contracts`.
 """
 
+import json
 from collections.abc import Callable, Iterator
+from dataclasses import astuple, dataclass
 from enum import StrEnum
 from importlib import import_module
 from typing import TYPE_CHECKING, Any, ClassVar, Final
@@ -14,13 +16,14 @@ from django.http import HttpRequest, HttpResponseBase, QueryDict
 from exports.admin.conditions import ContractConditionFormSet, make_rule_inputs, read_rule
 from exports.admin.contract_text import describe_choice, get_label
 from exports.admin.partners.formsets import ColumnFormSet, ControlFileFormSet
+from exports.admin.rows import RowFormSet
 from exports.contracts.base import Terms
 from exports.contracts.checks import list_time_zones
 from exports.contracts.connection import get_terms_class
 from exports.contracts.contract import get_term
 from exports.contracts.delivery import DeliveryTerms
-from exports.contracts.drafts import Draft, find_problems
-from exports.contracts.file_format import FileTerms
+from exports.contracts.drafts import Draft, find_inapplicable, find_problems, get_defaults, list_conditions
+from exports.contracts.file_format import FileTerms, match_extension
 from exports.contracts.pgp import find_usable_keys
 from exports.contracts.presets import load_presets
 from exports.contracts.selection import SelectionTerms, add_default_marker
@@ -56,6 +59,20 @@ def make_input(name: str) -> forms.Field:
     return forms.CharField(widget=forms.TextInput if info.annotation is str else forms.NumberInput, **options)
 
 
+@dataclass(frozen=True)
+class Section:
+    """A collapsible part of a step. `changed` counts the inputs that do not have their default."""
+
+    title: str
+    inputs: list[forms.BoundField]
+    control_files: RowFormSet | None
+    changed: int
+
+    @property
+    def is_open(self) -> bool:
+        return any(each.errors for each in self.inputs) or bool(self.control_files and self.control_files.forms)
+
+
 class StepForm(forms.Form):
     """The base form for one step of the contract editor.
 
@@ -78,6 +95,19 @@ class StepForm(forms.Form):
         }
         self.plain_terms = [name for name in self.term_names if name not in (*self.formsets, *self.custom_terms)]
         self.fields.update({name: make_input(name) for name in self.plain_terms})
+        self._hide_inapplicable()
+
+    def _hide_inapplicable(self) -> None:
+        """Hide the inputs that do not apply, and tell options.js how to follow changes to this step's inputs."""
+        for name in self.plain_terms:
+            conditions = list_conditions(name)
+            own = [each for each in conditions if set(each.terms) <= set(self.plain_terms)]
+            if own and all(each.holds(self.terms) for each in conditions if each not in own):
+                self.fields[name].widget.attrs["data-applies"] = json.dumps([astuple(each) for each in own])
+        shown = self.terms | {name: self[name].value() for name in self.plain_terms}
+        self.inapplicable = find_inapplicable({name: value for name, value in shown.items() if value not in (None, "")})
+        for name in self.inapplicable.intersection(self.plain_terms):
+            self.fields[name].is_inapplicable = True  # type: ignore[attr-defined] # read by the field template
 
     @classmethod
     def get_groups(cls, kind: str) -> dict[type[Terms], str]:
@@ -96,24 +126,29 @@ class StepForm(forms.Form):
         return [self[name] for name in self.main_terms]
 
     @property
-    def sections(self) -> Iterator[tuple[str, list[forms.BoundField], bool]]:
-        """The form's collapsible sections, as `(title, fields, has_errors)` tuples.
-
-        A section is expanded if it has errors.
-        """
-        collapsed = set(self.plain_terms) - set(self.main_terms)
+    def sections(self) -> Iterator[Section]:
+        defaults = get_defaults(self.terms["kind"])
         for group, title in self.groups.items():
-            inputs = [self[name] for name in group.list_terms() if name in collapsed]
+            names = [name for name in group.list_terms() if name not in self.main_terms]
+            inputs = [self[name] for name in names if name in self.plain_terms]
+            control_files = self.formsets["control_files"] if "control_files" in names else None
+            applicable = [each for each in inputs if each.name not in self.inapplicable]
+            changed = sum(str(each.value()) not in {"", "None", str(defaults[each.name])} for each in applicable)
             if inputs:
-                yield title, inputs, any(each.errors for each in inputs)
+                yield Section(title, inputs, control_files, changed)
 
     def is_valid(self) -> bool:
         return super().is_valid() and all(formset.is_valid() for formset in self.formsets.values())
 
     def clean(self) -> None:
+        """Copy the submitted values into `terms`, and validate the resulting contract.
+
+        A term that does not apply is reset, so that a leftover value cannot take effect unseen. Errors that belong to
+        other steps are ignored.
+        """
         for name in self.plain_terms:
             value = self.cleaned_data.get(name, "")
-            if value == "":
+            if value == "" or name in self.inapplicable:
                 self.terms.pop(name, None)
             else:
                 self.terms[name] = value.replace("\r\n", "\n") if isinstance(value, str) else value
@@ -161,6 +196,7 @@ def get_connection_form(kind: str) -> type[ConnectionForm]:
 
 
 class SelectionStepForm(StepForm):
+    main_terms = ("only_changes", "key_column", "omit_removals", "too_long")
     custom_terms = ("one_row_per",)
 
     preset = forms.ChoiceField(
@@ -177,12 +213,13 @@ class SelectionStepForm(StepForm):
             if row["field"].value() in kwargs["contact_fields"]
         ]
         choices = {title: title for title in (*titles, self["key_column"].value()) if title}
-        self.fields["key_column"].widget = forms.Select(choices={"": "Choose a column"} | choices)
+        key_column = self.fields["key_column"]
+        key_column.widget = forms.Select(key_column.widget.attrs, choices={"": "Choose a column"} | choices)
         self.fields.update(make_rule_inputs(kwargs["contact_fields"], self.terms.get("one_row_per")))
 
     @classmethod
     def get_groups(cls, kind: str) -> dict[type[Terms], str]:  # noqa: ARG003
-        return {SelectionTerms: "Changes and safety checks"}
+        return {SelectionTerms: "Safety checks"}
 
     def clean(self) -> None:
         self.terms["one_row_per"] = read_rule(self)
@@ -191,22 +228,32 @@ class SelectionStepForm(StepForm):
 
 
 class FileForm(StepForm):
-    main_terms = ("file_name", "time_zone", "delimiter", "encoding", "line_end", "compression", "header")
+    file_terms = ("file_name", "time_zone", "delimiter", "encoding", "line_end", "compression", "header")
+    main_terms = (*file_terms, "pgp_keys", "signed", "notices_to", "keep_days")
+
+    @property
+    def main_inputs(self) -> list[forms.BoundField]:
+        return [self[name] for name in self.file_terms]
 
     @classmethod
     def get_groups(cls, kind: str) -> dict[type[Terms], str]:
         return {
-            FileTerms: "Quoting, header and trailer records, encryption",
+            FileTerms: "Quoting and extra lines",
             **dict.fromkeys(get_terms_class(kind).list_groups()[1:], "Publishing and acknowledgments"),
-            DeliveryTerms: "Limits and privacy",
+            DeliveryTerms: "Cancellation and limits",
         }
 
     def clean(self) -> None:
-        """Validate the form, and reject expired PGP keys.
+        """Make the file name follow compression and encryption, and reject expired PGP keys.
 
         The contract model does not check expiry, because a stored contract must still load after its key expires.
         """
-        super().clean()
         keys = self.cleaned_data.get("pgp_keys")
-        if keys and not find_usable_keys(keys):
+        self.cleaned_data["file_name"] = match_extension(
+            self.cleaned_data.get("file_name") or get_term("file_name").default,
+            compression=self.cleaned_data.get("compression", ""),
+            is_encrypted=bool(keys),
+        )
+        super().clean()
+        if keys and "pgp_keys" not in self.errors and not find_usable_keys(keys):
             self.add_error("pgp_keys", "The PGP key has expired. Ask the partner for its current encryption key.")

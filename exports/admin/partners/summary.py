@@ -9,6 +9,7 @@ from exports.admin.contract_text import describe_condition, describe_content, de
 from exports.admin.formats import counted
 from exports.contacts.conditions import find_list_conditions
 from exports.contracts.contract import Contract
+from exports.contracts.drafts import find_inapplicable
 from exports.contracts.file_format import Compression
 from exports.files.conditions import Fields
 from exports.models import Destination, IdentifierList, Schedule
@@ -83,7 +84,8 @@ class Summary:
 
     @property
     def settings(self) -> Iterator[tuple[str, list[str]]]:
-        """The label and lines of each term that the other properties do not cover."""
+        """The label and lines of each term that applies, and that the other properties do not cover."""
+        omitted = _SUMMARIZED | find_inapplicable(self.contract.flat_terms)
         for name, value in self.contract.shown_terms.items():
-            if name not in _SUMMARIZED:
+            if name not in omitted:
                 yield get_label(name), describe_term(name, value, self.fields)

@@ -64,23 +64,6 @@
         show(input("prefer"), input("merge_by").value !== "");
     }
 
-    function adaptChanges({ only_changes: onlyChanges, key_column: key, omit_removals: omitRemovals }) {
-        for (const input of [key, omitRemovals]) show(input, onlyChanges.checked);
-        const titles = [...document.querySelectorAll('[data-row="column"]')].flatMap((row) => {
-            const [field, header] = ["field", "header"].map((name) => row.querySelector(`[name$="-${name}"]`).value);
-            return field && !field.startsWith(":") ? [header.trim() || field] : [];
-        });
-        const chosen = key.value;
-        key.replaceChildren(key.options[0], ...titles.map((title) => new Option(title, title)));
-        key.value = titles.includes(chosen) ? chosen : "";
-    }
-
-    const contractForm = document.querySelector('[name="only_changes"]')?.form;
-    if (contractForm) {
-        contractForm.addEventListener("input", ({ target }) => target.name === "key_column" || adaptChanges(contractForm.elements));
-        adaptChanges(contractForm.elements);
-    }
-
     for (const row of document.querySelectorAll("[data-row]")) {
         const input = (name) => row.querySelector(`[name$="-${name}"], [name="${name}"]`);
         const adapt = { condition: adaptCondition, column: adaptColumn, rule: adaptRule }[row.dataset.row];

@@ -10,7 +10,7 @@ from uuid import UUID
 from pydantic import AfterValidator, BeforeValidator, Field
 
 from exports.contracts import checks, name_patterns
-from exports.contracts.base import Folder, Line, ShownAs, Terms
+from exports.contracts.base import Applies, Folder, Line, ShownAs, Terms
 from exports.contracts.connection import ConnectionTerms, ProofTerms
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import MAX_CONTROL_FILES, ControlFile, expand_name
@@ -119,7 +119,7 @@ class ServerTerms(ConnectionTerms):
     """The folder in which the partner expects the files."""
     test_writes_files: bool = Field(default=True, title="The connection test uploads files")
     """Clear this if the partner processes every upload and has no test folder. The test then only authenticates."""
-    test_folder: Folder = ""
+    test_folder: Annotated[Folder, Applies.when("test_writes_files")] = ""
     """The folder for the connection test's files. Leave empty to use the delivery folder."""
     timeout_seconds: int = Field(60, ge=1, le=600, title="Response timeout (seconds)")
     """How long to wait for one response from the server."""
@@ -159,7 +159,7 @@ class PublishingTerms(Terms):
 
     publishing: Publishing = Publishing.RENAME
     """Write directly if the server cannot rename files, or if the partner collects each file when its upload ends."""
-    temporary_folder: Folder = ""
+    temporary_folder: Annotated[Folder, Applies.when("publishing", pattern=Publishing.RENAME)] = ""
     """A folder for incomplete uploads, on the same file system. Leave empty to use the delivery folder."""
     temporary_name: Annotated[str, AfterValidator(_check_temporary_name)] = ".{name}.part"
     """The name of an incomplete upload. The partner must ignore such names."""
@@ -177,20 +177,28 @@ class PublishingTerms(Terms):
     """The partner agrees that no other file can have the same name and size."""
     control_files: tuple[ControlFile, ...] = Field((), max_length=MAX_CONTROL_FILES)
     """Small files that are published after the data file, in this order."""
-    if_name_taken: IfNameTaken = Field(IfNameTaken.WAIT, title="If a reusable name is taken")
+    if_name_taken: Annotated[IfNameTaken, Applies.unless("file_name", pattern=name_patterns.UNIQUE_PART)] = Field(
+        IfNameTaken.WAIT, title="If a reusable name is taken"
+    )
     """Whether to wait until the partner collects the previous file of the same name, or to overwrite that file."""
-    overwrite_agreement: Line = ""
+    overwrite_agreement: Annotated[Line, Applies.when("if_name_taken", pattern=IfNameTaken.OVERWRITE)] = ""
     """Who at the partner agreed that files may be overwritten, and where that is recorded."""
 
     acknowledgment_name: ResponseName = Field("", title="Acknowledgment file")
     """The file with which the partner confirms receipt, such as done/{name}, or {stem}.ok to drop the extension."""
-    acknowledged_by: AcknowledgedBy = Field(AcknowledgedBy.APPEARS, title="Acknowledged when that file")
+    acknowledged_by: Annotated[AcknowledgedBy, Applies.when("acknowledgment_name")] = Field(
+        AcknowledgedBy.APPEARS, title="Acknowledged when that file"
+    )
     """Whether the acknowledgment file appears or disappears on receipt."""
     rejection_name: ResponseName = Field("", title="Rejection file")
     """The file with which the partner rejects a delivery, such as {name}_rejected."""
-    acknowledgment_hours: int = Field(24, ge=1, le=720, title="Acknowledgment deadline (hours)")
+    acknowledgment_hours: Annotated[int, Applies.when("acknowledgment_name", "rejection_name")] = Field(
+        24, ge=1, le=720, title="Acknowledgment deadline (hours)"
+    )
     """How long the partner may take to acknowledge a file."""
-    acknowledgment_completes: bool = Field(default=False, title="Acknowledgments reconcile unknown outcomes")
+    acknowledgment_completes: Annotated[bool, Applies.when("acknowledgment_name")] = Field(
+        default=False, title="Acknowledgments reconcile unknown outcomes"
+    )
     """An acknowledgment automatically completes an export whose outcome is unknown."""
 
     @property
@@ -285,7 +293,7 @@ class SftpTerms(PublishingTerms, ServerTerms):
     def find_contract_conflicts(self, contract: Contract) -> Iterator[tuple[str, str]]:
         has_reusable_name = contract.proof.has_reusable_name
         if self.overwrites and contract.only_changes:
-            yield "if_name_taken", "Overwriting an uncollected delta would lose its changes. Choose to wait."
+            yield "if_name_taken", "Overwriting an uncollected file would lose its changes. Choose to wait."
         elif self.overwrites and not has_reusable_name:
             yield "if_name_taken", "A name with {key} or a sequence number is never overwritten. Choose to wait."
         if has_reusable_name and not self.can_check_files:
@@ -294,7 +302,7 @@ class SftpTerms(PublishingTerms, ServerTerms):
                 "A reusable name needs a check for the previous file. Allow one, or add {nnn} to the name.",
             )
         if has_reusable_name and contract.only_changes and self.rejection_name:
-            yield "rejection_name", "A rejection must identify one delta. Add {nnn} or {key} to the file name."
+            yield "rejection_name", "A rejection must identify one file. Add {nnn} or {key} to the file name."
         yield from self._find_related_name_conflicts(contract.file_name)
 
     def _find_related_name_conflicts(self, file_name: str) -> Iterator[tuple[str, str]]:

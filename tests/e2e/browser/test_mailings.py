@@ -234,7 +234,6 @@ def send_deltas(tab: BrowserTab, actions: ActionCounter, partner: TestPartner, d
     page = tab.page
 
     def send_only_changes() -> None:
-        page.get_by_text("Changes and safety checks").click()
         page.get_by_label("Send only changes").check()
         page.get_by_label("Key column").select_option("external_id")
 

@@ -8,6 +8,8 @@ from typing import Any
 
 import pytest
 from django.contrib.auth.models import Group
+from playwright.sync_api import expect
+from pysequoia import Tsk
 
 from config.dev.partner import PartnerAccount
 from exports.models import ContractDraft, Destination, ExportJob, Tenant
@@ -100,7 +102,6 @@ def test_key_column_appears_with_changes_and_follows_the_headers(
 ) -> None:
     ann = open_tab(UserFactory.create(tenants=[approved_destination.tenant], role=ADMINISTRATORS))
     page = ann.open(f"{PARTNERS}{approved_destination.id}/contract/selection/")
-    page.get_by_text("Changes and safety checks").click()
     assert page.get_by_label("Key column").is_hidden()
 
     page.locator("#columns-0").get_by_label("Header in the file").fill("URN")
@@ -111,3 +112,28 @@ def test_key_column_appears_with_changes_and_follows_the_headers(
 
     changes = ContractDraft.objects.get().changes
     assert (changes["key_column"], changes["columns"][-1]["format"]) == ("URN", "change")
+
+
+def test_file_step_shows_options_while_they_apply_and_drops_the_others(
+    open_tab: Callable[..., BrowserTab], approved_destination: Destination
+) -> None:
+    ann = open_tab(UserFactory.create(tenants=[approved_destination.tenant], role=ADMINISTRATORS))
+    page = ann.open(f"{PARTNERS}{approved_destination.id}/contract/file/")
+    page.get_by_text("Publishing and acknowledgments").click()
+    agreement = page.get_by_label("Overwrite agreement")
+    expect(page.get_by_label("Sign with our key")).to_be_hidden()
+
+    page.get_by_label("File name").fill("people.csv")
+    expect(agreement).to_be_hidden()
+    page.get_by_label("If a reusable name is taken").select_option("overwrite")
+    agreement.fill("Ticket 7")
+    page.get_by_label("File name").fill("people_{nnn}.csv")
+    expect(agreement).to_be_hidden()
+    page.get_by_label("PGP keys").fill(str(Tsk.generate("files@partner.example").extract_certificate()))
+    expect(page.get_by_label("Sign with our key")).to_be_visible()
+    expect(page.locator("#preview")).to_contain_text("people_001.csv.pgp")
+    ann.check_accessibility("contract-file")
+    with page.expect_navigation():
+        page.get_by_role("button", name="Continue").click()
+
+    assert set(ContractDraft.objects.get().changes) == {"file_name", "pgp_keys"}

@@ -11,6 +11,7 @@ import pytest
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from django.contrib.auth.models import Permission, User
+from pysequoia import Tsk
 
 from exports.actions.change_contract import store_credential
 from exports.conf import get_settings
@@ -471,6 +472,57 @@ def test_host_key_can_be_pasted_in_the_rfc_4716_format(ann: RoleClient, destinat
     assert submit_form(ann, url(destination), pasted_host_keys=pasted).status_code == 302
 
     assert OTHER_KEY in fields_of(ann.get(url(destination)))["host_keys"]
+
+
+def test_file_name_follows_compression_and_encryption(ann: RoleClient, destination: Destination) -> None:
+    activate(destination)
+    key = str(Tsk.generate("files@partner.example").extract_certificate())
+    step = url(destination, "file")
+
+    for changes, expected in (
+        ({"pgp_keys": key}, "contacts-{key}.csv.pgp"),
+        ({"compression": "gzip"}, "contacts-{key}.csv.gz.pgp"),
+        ({"file_name": "A{nn}.CSV.GZ.GPG"}, "A{nn}.CSV.GZ.GPG"),
+        ({"compression": "zip", "pgp_keys": ""}, "A{nn}.CSV.zip"),
+        ({"file_name": "FEED{nn}.DAT"}, "FEED{nn}.DAT"),
+    ):
+        assert submit_form(ann, step, **changes).status_code == 302
+        assert fields_of(ann.get(step))["file_name"] == expected
+
+
+def test_option_is_hidden_and_reset_when_it_does_not_apply(ann: RoleClient, destination: Destination) -> None:
+    activate(destination, acknowledgment_name="{name}.ok", acknowledgment_completes=True, acknowledgment_hours=48)
+    step = url(destination, "file")
+    assert not ann.get(step).context["form"].inapplicable & {"acknowledgment_completes", "acknowledgment_hours"}
+    assert re.findall(r"(\w+) · (\d+) changed", text_of(ann.get(step))) == [("acknowledgments", "3")]
+
+    assert submit_form(ann, step, acknowledgment_name="", signed="on", overwrite_agreement="x").status_code == 302
+
+    assert re.search(r'hidden>\s*<label for="id_acknowledgment_hours"', ann.get(step).text)
+    assert ContractDraft.objects.get().changes == {
+        "acknowledgment_name": "",
+        "acknowledgment_completes": False,
+        "acknowledgment_hours": 24,
+    }
+
+
+def test_download_partner_is_not_offered_changes_or_schedules(ann: RoleClient, tenant: Tenant) -> None:
+    submit_form(ann, "/admin/exports/destination/add-partner/", name="Print shop", kind="download")
+
+    form = ann.get(url(Destination.objects.get(tenant=tenant), "selection")).context["form"]
+
+    assert form.inapplicable >= {"only_changes", "key_column", "cancellation_seconds"}
+
+
+def test_only_a_first_contract_takes_the_time_zone_of_its_author(ann: RoleClient, destination: Destination) -> None:
+    ann.cookies["timezone"] = "Europe/London"
+    assert fields_of(ann.get(url(destination, "file")))["time_zone"] == "Europe/London"
+    submit_form(ann, url(destination, "file"), time_zone="UTC")
+    assert fields_of(ann.get(url(destination, "file")))["time_zone"] == "UTC"
+
+    ann.post(url(destination, "discard"))
+    activate(destination)
+    assert fields_of(ann.get(url(destination, "file")))["time_zone"] == "UTC"
 
 
 @pytest.mark.exhaustive
