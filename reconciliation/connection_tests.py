@@ -42,7 +42,6 @@ def _save_report(test: ConnectionTest, report: ConnectionReport) -> None:
 
 
 def end_interrupted_tests() -> None:
-    """Mark interrupted connection tests as failed, so that users can run them again."""
     cutoff = ClockTimestamp() - timedelta(seconds=2 * MAX_TEST_SECONDS)
     report = ConnectionReport(problem="The test was interrupted. Start it again.").model_dump(mode="json")
     interrupted = ConnectionTest.objects.filter(finished_at=None, started_at__lt=cutoff)

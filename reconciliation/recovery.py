@@ -115,8 +115,6 @@ def find_expired_attempts() -> list[ExportJob]:
 
 
 class _Takeover(TypedDict):
-    """The parameters shared by the SQL statements that recover an export after its lease has expired."""
-
     job_id: UUID
     expired_attempt_id: UUID
     recovery_run_id: str

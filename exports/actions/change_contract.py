@@ -142,10 +142,6 @@ def decide_contract(
     Args:
         version: The latest version of the partner's contract. If it is approved, all later export attempts
             use it.
-        decision: Whether the version is approved or declined.
-        decided_by: The actor recorded in the history.
-        reason: The explanation saved with the decision.
-        allow_same_user: Whether an author of the version may approve it.
         baseline: What to do with the delta baseline. If `list_baseline_choices()` returns any choices,
             approval requires one of them.
         allow_untested: Whether approval is possible without a successful connection test.
@@ -216,7 +212,6 @@ def _carry_over_baseline(versions: Versions, choice: BaselineChoice | None) -> N
 
 
 def _load_change(versions: Versions) -> tuple[Contract | None, Contract | None]:
-    """Return the terms of the active contract version and the terms of the latest version."""
     old = read_contract(versions.active.id) if versions.active else None
     return old, read_contract(versions.all[0].id)
 

@@ -56,8 +56,6 @@ class ColumnValuesError(ExportError):
 
 @dataclass(frozen=True, slots=True)
 class Created:
-    """Returned when the request created a new export."""
-
     job: ExportJob
 
 
@@ -88,8 +86,6 @@ CreationResult = Created | Repeated | IdReused | ResultUnknown
 
 @dataclass(frozen=True, slots=True)
 class _Request:
-    """The parameters of a request to create an export."""
-
     job_id: UUID
     tenant_id: UUID
     destination_id: UUID

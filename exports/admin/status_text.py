@@ -85,12 +85,10 @@ class StatusText:
 
     @property
     def text(self) -> SafeString:
-        """The full status message, which consists of `headline` followed by `detail`."""
         return format_html("{} {}", self.headline, self.detail)
 
 
 def describe_status(history: History, held: ActiveHold | None = None) -> StatusText:
-    """Describe an export's status. If the export is on hold, pass the hold as `held`."""
     status = Status(history.job.status)
     badge = BADGES[history.job.status]
     match status:
@@ -296,7 +294,6 @@ CANCEL_PROMPTS: Mapping[CancellationOutcome, tuple[str, str]] = {
         "Record my request",
     ),
 }
-"""Maps each predicted outcome of a cancellation to a confirmation message and a button label."""
 
 OUTCOMES: Mapping[str, str] = {
     CancellationOutcome.CANCELED_WHILE_QUEUED: "Cancelled while waiting",
@@ -306,7 +303,6 @@ OUTCOMES: Mapping[str, str] = {
     CancellationOutcome.ALREADY_ENDED: "Had already ended",
     CancellationOutcome.TOO_LATE: "Too late to stop",
 }
-"""Short descriptions of recorded outcomes, for lists."""
 
 BUSY = "The export is busy and nothing was changed. Try again."
 BUSY_UNKNOWN = "The database did not respond. Try again: your request counts once, and you will see what was recorded."
@@ -376,7 +372,6 @@ If a cause is not listed, users cannot end the hold directly.
 
 
 def label_hold(hold: Hold | ActiveHold) -> str:
-    """Return a short label for a hold's cause."""
     if hold.has_new_host_key:
         return "Host key changed"
     return HOLD_CAUSES[HoldCause(hold.cause)] if hold.cause else "On hold"

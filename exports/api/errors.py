@@ -86,14 +86,12 @@ def handle(error: Exception, context: dict[str, Any]) -> Response | None:
 
 @csrf_exempt  # it changes nothing, and API clients have no CSRF token
 def not_found(request: HttpRequest, **_: Any) -> JsonResponse:
-    """Return a JSON 404 for an unknown path."""
     if request.path.startswith("/api/") and not request.path.endswith("/"):
         return _as_json(404, "NotFound", MISSING_SLASH)
     return _as_json(404, "NotFound", NOT_FOUND)
 
 
 def server_error(request: HttpRequest) -> JsonResponse:  # noqa: ARG001 - a view's signature
-    """Return a JSON 500 for an unhandled exception."""
     return _as_json(500, "ServerError", SERVER_ERROR)
 
 

@@ -42,7 +42,6 @@ _OUTDATED: Final = "The field has been renamed or deleted since this change was 
 
 
 def find_partners_using(field: ContactField) -> list[str]:
-    """Return the names of the partners that have any contract version that uses `field`."""
     versions = DestinationContract.objects.filter(destination__tenant_id=field.tenant_id)
     return sorted({each.destination.name for each in versions.select_related("destination") if _is_used(field, each)})
 

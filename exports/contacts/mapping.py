@@ -151,7 +151,6 @@ def with_new_fields(settings: ImportSettings, types: Mapping[str, FieldType], ta
     """Return a copy of `settings` that maps the given columns to new contact fields.
 
     Args:
-        settings: The import settings to copy.
         types: A mapping from each column's name to the type of its new field.
         taken: The keys of the existing fields. The new fields do not reuse these keys.
     """
@@ -169,7 +168,6 @@ def with_new_fields(settings: ImportSettings, types: Mapping[str, FieldType], ta
 
 
 def suggest_types(header: Sequence[str], sample: Sequence[Sequence[str]]) -> dict[str, FieldType]:
-    """Return a dictionary that maps each column name to the column's most likely field type."""
     empty = {"", *NULL_MARKERS}
     return {
         name: _suggest_type(name, [row[index] for row in sample if row[index] not in empty])
@@ -334,7 +332,6 @@ def _get_meaning(field: ContactField, fields: Mapping[str, ContactField]) -> str
 
 
 def find_id_column(header: Sequence[str]) -> str | None:
-    """Return the column that most likely holds the external ID, if there is one."""
     return next(iter(_find_aliases(EXTERNAL_ID, header)), None)
 
 

@@ -46,7 +46,6 @@ class Versions:
 
     @property
     def latest(self) -> DestinationContract | None:
-        """The most recent version, whether approved, declined or undecided."""
         return self.all[0] if self.all else None
 
     @property
@@ -56,7 +55,6 @@ class Versions:
 
     @property
     def proposed(self) -> DestinationContract | None:
-        """The contract version that awaits approval, if any."""
         return self.latest if self.latest and self._is_undecided(self.latest) else None
 
     @property
@@ -77,7 +75,6 @@ class Versions:
 
     @property
     def approved(self) -> list[DestinationContract]:
-        """The active contract version and all previously active versions, newest first."""
         return [
             version
             for version in self.all
@@ -117,7 +114,6 @@ class Versions:
 
 
 def load_versions(destination: Destination) -> Versions:
-    """Load all versions of a destination's contract, and each version's approval decision, in one query."""
     rows = DestinationContract.objects.filter(destination_id=destination.id)
     versions = tuple(rows.select_related("decision").order_by("-version"))
     active = next((each for each in versions if each.id == destination.active_contract_id), None)
@@ -125,5 +121,4 @@ def load_versions(destination: Destination) -> Versions:
 
 
 def get_decision(version: DestinationContract) -> ContractDecision | None:
-    """Return the approval decision for a version, or None if the version is undecided."""
     return getattr(version, "decision", None)

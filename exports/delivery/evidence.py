@@ -50,8 +50,6 @@ class Reply(StrEnum):
 
 
 class NotPublishedReason(StrEnum):
-    """The reason why an export attempt ended without publishing its file."""
-
     NAME_TAKEN = "name_taken"
     ORIGINAL_DELIVERED = "original_delivered"
     NO_CONNECTION = "no_connection"
@@ -97,8 +95,6 @@ class StatResult(EvidenceRecord):
 
 
 class ServerResponse(EvidenceRecord):
-    """The server's response to a request, with its status code and message."""
-
     reply: Reply
     code: int | None = None
     text: Text = ""
@@ -109,7 +105,6 @@ class FileToPublish(EvidenceRecord):
 
     Attributes:
         temporary: The file's temporary name, or an empty string if the file is written directly.
-        final: The file's final name.
         before: The result of checking whether the final name was already in use.
     """
 
@@ -167,8 +162,6 @@ class Published(EvidenceRecord):
 
 
 class NotPublished(EvidenceRecord):
-    """An evidence record stating that the attempt ended before it published any file."""
-
     kind: Literal["not_published"] = "not_published"
     reason: NotPublishedReason
     text: Text = ""
@@ -317,7 +310,6 @@ _READER: Final[TypeAdapter[Evidence]] = TypeAdapter(Annotated[Evidence, Field(di
 
 
 def encode(record: Evidence) -> str:
-    """Serialize an evidence record as JSON."""
     return to_json(EVIDENCE.stamp(record.model_dump(mode="json", exclude_none=True))).decode()
 
 

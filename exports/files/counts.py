@@ -119,7 +119,6 @@ class BuildCounts(BaseModel):
 
     @property
     def waterfall(self) -> list[WaterfallLine]:
-        """The lines that lead from all contacts to the rows in the file."""
         remaining = self.selected + sum(each.count for each in self.exclusions)
         lines = [WaterfallLine(StepKind.ALL_CONTACTS, "All contacts", None, remaining)]
         for step, label, change in self._list_changes():

@@ -37,8 +37,6 @@ _Parsed = TypeVar("_Parsed")
 
 
 class BuiltSelection(NamedTuple):
-    """An unsaved `Selection`, together with the requested IDs that match no contact."""
-
     selection: Selection
     unknown_ids: list[str]
 
@@ -53,10 +51,8 @@ def build_selection(
     """Build an unsaved `Selection`, resolving any external IDs to the tenant's current contacts.
 
     Args:
-        tenant_id: The tenant whose contacts are selected.
         request_id: Used to derive the selection's ID, so that a retry with the same content gets the
             same ID.
-        conditions: Conditions that apply in addition to the contract's filter.
         external_ids: The CRM IDs of the contacts to export, in any order. If None, contacts are not
             filtered by ID.
         one_row_per: A rule for merging contacts, for a contract that has none.
@@ -108,7 +104,6 @@ def _parse(adapter: TypeAdapter[_Parsed], stored: object) -> _Parsed:
 
 
 def load_query(tenant_id: UUID, contract: ContentTerms, selection: Selection | None) -> ContactQuery:
-    """Return the query for the contacts that a contract and an optional one-off selection select."""
     if selection is None:
         return ContactQuery.load(tenant_id, contract)
     return ContactQuery.load(tenant_id, contract, get_conditions(selection), selection.numbers, get_rule(selection))

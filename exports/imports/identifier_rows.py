@@ -181,7 +181,6 @@ def _guess_columns(table: Table, parts: Collection[str]) -> dict[str, str]:
 
 
 def _holds(part: str, cells: Sequence[str]) -> bool:
-    """Return whether most of a column's values look like email addresses, or like phone numbers."""
     values = list(filter(None, cells))
     return 2 * sum(bool(find_emails(text)) if part == "email" else _is_phone(text) for text in values) > len(values)
 

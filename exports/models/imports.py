@@ -21,8 +21,6 @@ class ImportMode(models.TextChoices):
 
 
 class ImportSource(models.TextChoices):
-    """The origin of an import, such as the console, the API or a database sync."""
-
     CONSOLE = "console", "Upload"
     API = "api", "REST API"
     COMMAND = "command", "Command line"
@@ -31,8 +29,6 @@ class ImportSource(models.TextChoices):
 
 
 class ImportTarget(models.TextChoices):
-    """What an import changes."""
-
     CONTACTS = "contacts"
     LIST = "list"
     OBJECTIONS = "objections"
@@ -55,8 +51,6 @@ PAUSED_STATUSES: Final = (ImportStatus.MAPPING, ImportStatus.WAITING)
 
 
 class DatabaseEngine(models.TextChoices):
-    """The kinds of database server from which contacts can be imported."""
-
     POSTGRESQL = "postgresql", "PostgreSQL"
     MYSQL = "mysql", "MySQL or MariaDB"
 
@@ -84,7 +78,6 @@ class DatabaseSync(models.Model):
     database = models.CharField(max_length=128)
     username = models.CharField(max_length=128)
     ciphertext = models.BinaryField()
-    """The encrypted password."""
     tls_mode = models.TextField()
     ca_certificate = models.TextField(blank=True)
     query = models.TextField()

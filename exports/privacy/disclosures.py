@@ -39,7 +39,6 @@ class Disclosure:
 
     export: ExportJob
     contract: DestinationContract
-    """The contract version that was used to build the file."""
     revision: int
     """The revision number of the tenant's contact data at the time the export file was built."""
     contact_ids: list[int]
@@ -61,7 +60,6 @@ class Disclosure:
 
     @property
     def columns(self) -> list[Column]:
-        """The columns of the exported file that contain contact data."""
         contract = read_contract(self.contract.id)
         return [each for each in contract.columns if each.has_contact_data] if contract else []
 

@@ -89,11 +89,6 @@ def find_same_name_exports(job: ExportJob, location: str) -> QuerySet[ExportJob]
 
 
 def build_case(job: ExportJob, terms: ProofTerms, file: ExpectedFile, evidence: tuple[Evidence, ...] = ()) -> Case:
-    """Build a `Case` that contains the facts needed to determine whether `file` was delivered.
-
-    If `job` is a replacement, the `Case` also includes the original export's file and whether the partner
-    acknowledged that file.
-    """
     if file.rows is None and any(control.content is ControlContent.ROW_COUNT for control in terms.control_files):
         file = replace(file, rows=AuthorizedFile.objects.get(pk=str(job.attempt_id)).rows)
     original = None
@@ -144,14 +139,12 @@ def load_contract(job: ExportJob) -> Contract | None:
 
 
 def load_contracts(jobs: Sequence[ExportJob]) -> dict[UUID, Contract | None]:
-    """Map each export's ID to the result of `load_contract()`, in one query."""
     claims = ExportAttemptEvent.objects.filter(job_id__in=[job.id for job in jobs], kind=EventKind.CLAIMED)
     versions = dict(claims.values_list("attempt_id", "contract_id"))
     return {job.id: find_contract(versions.get(job.get_attempt_id())) for job in jobs}
 
 
 def load_evidence(job: ExportJob) -> tuple[Evidence, ...]:
-    """Return the delivery evidence of the export's current attempt, oldest first."""
     if job.attempt_id is None:
         return ()
     events = ExportAttemptEvent.objects.filter(
@@ -167,5 +160,4 @@ def require_readable(job: ExportJob) -> None:
 
 
 def _is_acknowledgment(record: Evidence) -> bool:
-    """Return whether an evidence record is the partner's confirmation that it received this attempt's file."""
     return isinstance(record, Acknowledged) and record.accepted and record.binding is Binding.ATTEMPT

@@ -39,7 +39,6 @@ def format_size(size: int | None) -> str:
 
 
 def describe_evidence(record: evidence.Evidence) -> str:  # noqa: C901, PLR0912 - one branch per kind of evidence
-    """Return a short description of a delivery evidence record."""
     match record:
         case evidence.AboutToPublish(for_download=True):
             return "No privacy request excluded a contact when the file was stored."
@@ -168,7 +167,6 @@ def _describe_exhaustion(job: ExportJob, history: History) -> str:
 
 
 def summarize_failure(history: History) -> str:
-    """Describe why an export failed or why its outcome is unknown, without suggesting a next step."""
     job = history.job
     transition = history.last_transition
     if job.status == Status.OUTCOME_UNKNOWN:
@@ -193,10 +191,6 @@ def describe_contradiction(history: History) -> str:
 
 
 def _find_cause(history: History) -> str:
-    """Return a message that explains why a delivery failed or why its outcome is unknown.
-
-    The message is based on the current attempt's evidence, and may quote the server's error.
-    """
     records = [history.evidence[event.id] for event in history.attempt_events if event.id in history.evidence]
     was_recovered = any(event.kind == EventKind.RESOLVED_BY_RECOVERY for event in history.attempt_events)
     if was_recovered and not any(isinstance(record, evidence.Published | evidence.NotPublished) for record in records):
@@ -217,7 +211,6 @@ def _find_cause(history: History) -> str:
 
 
 def describe_proof(history: History) -> str:
-    """Describe the evidence that an export's file was delivered."""
     transition = history.last_transition
     if transition is None:
         return ""
@@ -229,7 +222,6 @@ def describe_proof(history: History) -> str:
 
 
 def is_user_decision(event: ExportAttemptEvent) -> bool:
-    """Return whether `event` records that a user reconciled or corrected an export's outcome."""
     return event.kind in {EventKind.RECONCILED, EventKind.CORRECTED} and (event.observed_by or "").startswith("user:")
 
 
@@ -239,7 +231,6 @@ def get_decision_reference(event: ExportAttemptEvent) -> str:
 
 
 def format_detail(event: ExportAttemptEvent) -> str:
-    """Return an event's stored `detail`, followed by what qualifies a user's decision."""
     detail = event.detail or ""
     remarks = " ".join(filter(None, (_describe_basis(event), event.justification)))
     return f"{detail} ({remarks})" if remarks else detail
@@ -266,7 +257,6 @@ class EvidenceSide(StrEnum):
 
 
 def classify_evidence(record: evidence.Evidence, expected: ExpectedFile | None) -> EvidenceSide:
-    """Return whether an evidence record suggests that the file arrived, that it did not, or neither."""
     match record:
         case evidence.Published(files=(data, *_others)):
             if data.response.reply is evidence.Reply.ACCEPTED:

@@ -63,7 +63,6 @@ MAX_BATCH_SIZE: Final = 500
 The exports of such a destination cannot start, so no concurrency limit applies.
 """
 MAX_HOLDS_PER_RUN: Final = 200
-"""The maximum number of ended holds whose exports one run wakes."""
 WATCH_INTERVAL: Final = timedelta(seconds=1)
 """How often the job runs while a `Full` or `Refused` hold is open. These holds depend on running attempts."""
 MAINTENANCE: Final = "the maintenance worker"
@@ -83,7 +82,6 @@ IS_EXPORT_HELD: Final = _is_held("id", "version", "destination_id", "tenant_id",
 
 
 def is_destination_held(ignore: Iterable[HoldCause]) -> Func:
-    """Return a query filter that matches destinations on hold. Holds with a cause in `ignore` do not count."""
     return _is_held(Value(None), Value(None), "id", "tenant_id", ignore=ignore)
 
 
@@ -106,7 +104,6 @@ def hold_destination(
 
 
 def plan_retry(outage: Hold, now: datetime, max_delay: timedelta = MAX_RETRY_DELAY) -> None:
-    """Set when the server of an `Unreachable` hold is polled next."""
     delay = get_retry_delay((now - outage.created_at) / 4, MIN_RETRY_DELAY, max_delay)
     Hold.objects.filter(id=outage.id).update(retry_at=ClockTimestamp() + delay)
 

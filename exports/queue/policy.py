@@ -31,16 +31,12 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Allow:
-    """A policy decision that lets the export start under the given version of the destination's contract."""
-
     contract_id: UUID
     contract: Contract
 
 
 @dataclass(frozen=True, slots=True)
 class Reject:
-    """A policy decision that rejects the export permanently. The reasons are stored with the export."""
-
     reasons: tuple[str, ...]
 
 
@@ -91,10 +87,6 @@ class BuiltInPolicy:
     """
 
     def evaluate(self, job: ExportJob) -> Decision:
-        """Decide whether to reject, hold or allow the export.
-
-        The export is rejected if it has a permanent problem, and held if it has a temporary problem.
-        """
         if reasons := tuple(
             find_rejection_reasons(is_active=job.tenant_is_active, is_enabled=job.destination_is_enabled)
         ):
@@ -175,10 +167,8 @@ def _find_conflict(job: ExportJob, selection: Selection | None, contract: Contra
 
 
 def _has_recipient(job: ExportJob) -> bool:
-    """Return whether a user started the export for its present partner."""
     return job.created_by.startswith("user:") and job.replaces_job_id is None and job.version == 1
 
 
 def get_policy() -> Policy:
-    """Return an instance of the class named by EXPORT_POLICY."""
     return cast("Policy", import_string(get_settings().policy)())

@@ -133,7 +133,6 @@ def _build(attempt: Attempt) -> ExportFile:
 
 
 def _hold_if_unsafe(attempt: Attempt, file: ExportFile) -> bool:
-    """Put the export on hold if a safety check fails. Return whether it was put on hold."""
     findings = attempt.read(lambda: find_unaccepted_findings(attempt.job, attempt.contract, file))
     if not findings:
         return False

@@ -39,10 +39,8 @@ def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerPro
     The message contains only an export ID. The export's database row determines what the worker does.
 
     Args:
-        job_id: The export ID from the message.
         acknowledge: A callback that acknowledges the message. It is called once the export is claimed or
             needs no work. If it is never called, the broker redelivers the message.
-        worker: The current worker process.
     """
     if worker.drain.has_begun:
         return

@@ -44,11 +44,9 @@ from exports.queue.policy import evaluate_contract
 from exports.states import Approval, HoldCause, Status, TransportKind
 
 MAX_RECENT: Final = 5
-"""The maximum number of exports, and of audit log entries, shown on a partner's page."""
 
 
 def get_state(destination: Destination, *, is_held: bool) -> dict[str, str]:
-    """Return the label and color (`tone`) of a partner's status badge."""
     if not destination.is_enabled:
         return {"label": "Archived" if destination.archived_at else "Disabled", "tone": "grey"}
     if destination.active_contract_id is None:
@@ -68,8 +66,6 @@ def _find_completion_times(destination: Destination | OuterRef) -> QuerySet[Any]
 
 
 class PartnerView(PartnerMixin, ConsoleView):
-    """The page that says who a partner gets, what, when and how, and shows its recent exports."""
-
     permission_required = "exports.view_destination"
     template_name = "admin/exports/partner/partner.html"
     allows_archived = True
@@ -234,8 +230,6 @@ class DestinationAdmin(ConsoleAdmin):
 
 
 class DestinationContractAdmin(ConsoleAdmin):
-    """The admin list of all contract versions, newest first."""
-
     keyset = Keyset(("created_at", "id"))
     tenant_path = "destination__tenant_id"
     list_title = "Contract versions"
@@ -243,7 +237,6 @@ class DestinationContractAdmin(ConsoleAdmin):
     list_select_related = ("destination", "decision")
 
     def get_urls(self) -> list[URLPattern]:
-        """Return the URL patterns, with `VersionView` in place of the admin's change form."""
         view = self.admin_site.admin_view(VersionView.as_view())
         return [
             path("<uuid:contract_id>/change/", view, name="exports_destinationcontract_change"),

@@ -21,8 +21,6 @@ from exports.transports.sftp.terms import SftpTerms, get_terms
 
 
 class HostKeyForm(forms.Form):
-    """The form for accepting a new SSH host key. It records which key the user saw and how the key was verified."""
-
     host_key = forms.CharField(widget=forms.HiddenInput)
     reason = forms.CharField(
         label="How did you verify the fingerprint?",
@@ -47,7 +45,6 @@ class HostKeyView(PartnerMixin, ConsoleFormView):
 
     @cached_property
     def contract(self) -> Contract | None:
-        """The partner's active contract, if any."""
         if self.destination.kind != TransportKind.SFTP:
             raise Http404
         return find_contract(self.destination.active_contract_id)
@@ -75,10 +72,6 @@ class HostKeyView(PartnerMixin, ConsoleFormView):
         return {"host_key": self.server_key}
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the fingerprints of the approved host keys and of the server's current key to the context.
-
-        Also add any connection error and any contract version that is awaiting approval.
-        """
         host_keys = self.terms.host_keys if self.terms else ()
         return super().get_context_data(
             terms=self.terms,
@@ -91,10 +84,6 @@ class HostKeyView(PartnerMixin, ConsoleFormView):
         )
 
     def form_valid(self, form: HostKeyForm) -> HttpResponse:
-        """Propose a contract version with the partner's new SSH host key.
-
-        Show an error instead if the server no longer presents that key, or if another version is awaiting approval.
-        """
         if self.contract and form.cleaned_data["host_key"] == self.server_key and self.versions.proposed is None:
             try:
                 contract = Contract.from_flat(self.contract.flat_terms | {"host_keys": (self.server_key,)})
