@@ -21,8 +21,6 @@ def derive_delivery_key(job_id: UUID) -> str:
 
 
 class Status(StrEnum):
-    """The status of an export, as stored in `export_jobs.status`."""
-
     QUEUED = "Queued"
     RUNNING = "Running"
     DELIVERING = "Delivering"
@@ -173,8 +171,6 @@ class WriteResult(StrEnum):
 
 
 class Claim(StrEnum):
-    """The result of claiming an export."""
-
     CLAIMED = "Claimed"
     FULL = "Full"
     """The destination has reached its concurrency limit."""
@@ -283,8 +279,6 @@ class IdentifierKind(StrEnum):
 
 
 class ListKind(StrEnum):
-    """The kind of identifier that a list holds."""
-
     PHONE = "phone"
     EMAIL = "email"
     POSTAL = "postal"
@@ -322,8 +316,6 @@ class LinkState(StrEnum):
 
 
 class HoldCause(StrEnum):
-    """The reason why exports are on hold."""
-
     PAUSED = "Paused"
     """A user paused the destination or the tenant, so its exports must wait."""
     FROZEN = "Frozen"
@@ -363,8 +355,6 @@ A partner has at most one active hold for each of these causes.
 
 
 class Approval(StrEnum):
-    """An approver's decision on a proposed contract version."""
-
     CONFIRMED = "Confirmed"
     DECLINED = "Declined"
 
@@ -414,8 +404,6 @@ class FeedKind(StrEnum):
 
 
 class Operator(StrEnum):
-    """The comparison that a filter condition applies to a contact field."""
-
     IS = "is"
     IS_NOT = "is_not"
     ONE_OF = "one_of"

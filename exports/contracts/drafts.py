@@ -27,7 +27,6 @@ from exports.stored_formats import DRAFT
 
 
 def get_defaults(kind: str) -> dict[str, Any]:
-    """Return the terms of a blank contract of a `TransportKind`, as flat JSON."""
     terms = {name: info for group in list_groups(kind) for name, info in group.list_terms().items()}
     return {name: _get_default(info) for name, info in terms.items()}
 
@@ -86,7 +85,6 @@ class Draft:
 
     @property
     def is_outdated(self) -> bool:
-        """Whether a new contract version was proposed after the draft was started."""
         return bool(self.record.base_version != self.versions.latest_number)
 
     @property
@@ -112,7 +110,6 @@ class Draft:
         )
 
     def discard(self) -> None:
-        """Delete the draft, if it was ever saved."""
         ContractDraft.objects.filter(**self._key).delete()
 
 

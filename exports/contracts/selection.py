@@ -68,17 +68,14 @@ class Column(ContractPart):
 
     @property
     def field_keys(self) -> tuple[str, ...]:
-        """The fields that the column discloses."""
         return (self.field, *self.joined_with) if self.has_contact_data else ()
 
     @property
     def title(self) -> str:
-        """The column's name in the header row."""
         return self.header or self.field
 
     @property
     def has_contact_data(self) -> bool:
-        """Whether the column contains contact data, rather than given text or a change marker."""
         return self.format not in _WITHOUT_FIELD
 
     @property
@@ -151,8 +148,6 @@ def add_default_marker(terms: Mapping[str, Any]) -> dict[str, Any]:
 
 
 class SelectionTerms(Terms):
-    """The contract terms that select contacts and columns, and that configure the safety checks."""
-
     filters: Conditions = Field((), title="Conditions")
     """Only contacts that match all conditions are sent. In a group, one matching condition is enough."""
     one_row_per: OneRowPer | None = None
@@ -194,7 +189,6 @@ class SelectionTerms(Terms):
 
     @property
     def per_export_headers(self) -> list[str]:
-        """The headers of the columns whose text is entered for each export."""
         return [column.header for column in self.columns if column.format is ColumnFormat.PER_EXPORT]
 
     def find_value_conflict(self, column_values: Mapping[str, str]) -> str:
@@ -225,7 +219,6 @@ class SelectionTerms(Terms):
         return [column.title for column in self.columns].index(self.key_column)
 
     def find_conflicts(self) -> Iterator[tuple[str, str]]:
-        """Yield `(term name, error message)` for each contract term that conflicts with another term."""
         yield from super().find_conflicts()
         if not any(column.has_contact_data for column in self.columns):
             yield "columns", "Add at least one column with a contact field."

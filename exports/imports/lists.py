@@ -58,8 +58,6 @@ _UNUSABLE_ROWS: Final = {
 
 
 class ListImporter(Importer):
-    """Adds entries to a list, or replaces them. A subclass provides their hashes."""
-
     rows_read = 0
 
     @abstractmethod

@@ -49,7 +49,6 @@ class ContactStore(models.Model):
     revision = models.BigIntegerField(db_default=0)
     """A counter that increases whenever contacts change. It identifies the snapshot that a file was built from."""
     imported_at = models.DateTimeField(null=True)
-    """When the last import completed."""
 
     class Meta:
         db_table = "contact_stores"
@@ -63,8 +62,6 @@ MAX_TITLE_LENGTH = 100
 
 
 class ContactField(models.Model):
-    """A typed attribute of a tenant's contacts."""
-
     tenant = models.ForeignKey(Tenant, on_delete=models.PROTECT, related_name="contact_fields", db_index=False)
     key = models.CharField(max_length=60)
     label = models.CharField(max_length=100)
@@ -96,7 +93,6 @@ class ContactField(models.Model):
 
 @receiver(post_save, sender=Tenant)
 def create_default_fields(*, instance: Tenant, created: bool, using: str, **_: Any) -> None:
-    """Give a new tenant the default fields."""
     if created:
         ContactField.objects.using(using).bulk_create(
             ContactField(tenant=instance, key=key, label=label, type=field_type, role=role, position=position)
@@ -120,10 +116,7 @@ class LookupHashes(models.Func):
 
 
 class LiveContactManager(models.Manager["Contact"]):
-    """Selects the contacts that have not been deleted."""
-
     def get_queryset(self) -> models.QuerySet["Contact"]:
-        """Exclude deleted contacts (tombstones)."""
         return super().get_queryset().filter(external_id__isnull=False)
 
 
@@ -199,7 +192,6 @@ class Contact(models.Model):
         return {field.key: self.get_original(field) or "" for field in fields}
 
     def get_name(self, fields: Iterable[ContactField]) -> str:
-        """Return the given and family name, or an empty string. `fields` are the tenant's fields."""
         parts = {field.role: self.get_original(field) for field in fields}
         return " ".join(filter(None, (parts.get(FieldRole.GIVEN_NAME), parts.get(FieldRole.FAMILY_NAME))))
 

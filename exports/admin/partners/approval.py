@@ -43,7 +43,6 @@ from exports.states import Approval, BaselineChoice
 from exports.transports.base import get_transport, get_transport_class
 
 REFRESH_SECONDS: Final = 2
-"""How often the browser reloads the page during a connection test."""
 MAX_TEST_START_DELAY: Final = timedelta(seconds=30)
 """How soon a connection test is expected to start.
 
@@ -116,28 +115,23 @@ class VersionView(PartnerMixin, ConsoleFormView):
 
     @cached_property
     def destination(self) -> Destination:
-        """The partner to which the contract version belongs."""
         return self.version.destination
 
     @cached_property
     def test(self) -> ConnectionTest | None:
-        """The latest connection test of this contract version, or None if there is none."""
         return self.version.connection_tests.order_by("-requested_at").first()
 
     @cached_property
     def report(self) -> ConnectionReport:
-        """The report of the latest connection test. The report may be incomplete."""
         report_class = get_transport_class(self.destination.kind).report_class
         return report_class.model_validate(self.test.report if self.test and self.test.report else {})
 
     @property
     def is_proposed(self) -> bool:
-        """Whether the contract version is waiting to be approved or declined."""
         return self.versions.proposed == self.version
 
     @property
     def is_testing(self) -> bool:
-        """Whether a connection test is waiting or running."""
         return self.test is not None and self.test.finished_at is None
 
     @cached_property
@@ -186,7 +180,6 @@ class VersionView(PartnerMixin, ConsoleFormView):
         return f"Contract with {self.destination.name}, version {self.version.version}"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Extend the context with the version's status and its differences from the previous approved version."""
         version = self.version
         earlier = next((each for each in self.versions.approved if each.version < version.version), None)
         context = super().get_context_data(
@@ -217,14 +210,12 @@ class VersionView(PartnerMixin, ConsoleFormView):
         return context
 
     def get(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        """Show the contract version's page, which reloads automatically while a connection test is running."""
         response = super().get(request, *args, **kwargs)
         if self.is_testing:
             response["Refresh"] = str(REFRESH_SECONDS)
         return response
 
     def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        """Check the user's permission, then perform the action named in the `do` parameter."""
         version = self.version
         match request.POST.get("do"):
             case "test":
@@ -241,7 +232,6 @@ class VersionView(PartnerMixin, ConsoleFormView):
         raise BadRequest("Unknown action.")
 
     def form_valid(self, form: DecisionForm) -> HttpResponse:
-        """Record that the contract version was approved or declined."""
         approves = self.request.POST["do"] == "approve"
         baseline = form.cleaned_data.get("baseline")
         result = decide_contract(
@@ -264,7 +254,6 @@ class VersionView(PartnerMixin, ConsoleFormView):
         return self.render_to_response(self.get_context_data(form=form, notice=notice), status=409)
 
     def _adapt_to_server(self) -> HttpResponse:
-        """Propose a new contract version that includes the changes suggested by the connection test."""
         version = self.version
         contract = find_contract(version.id)
         if contract is not None and self.is_proposed:

@@ -44,8 +44,6 @@ _ADDRESS_LINE: Final = re.compile(r"(address|addr|street)(line)?\d")
 
 
 class ColumnForm(RowForm):
-    """The form for one column of the export file."""
-
     model = Column
     prefix_name = "columns"
     main_inputs = ("field", "header", "value")
@@ -113,7 +111,6 @@ class ColumnForm(RowForm):
         return row
 
     def check_record(self, record: Column) -> None:
-        """Check that the column's format is valid for the contact field's type."""
         get_column_fields(record, self.contact_fields)
 
 

@@ -16,8 +16,6 @@ from exports.files.baseline import resend_all
 
 
 class ResendForm(ActionForm):
-    """The form in which a user enters a reason for resending all contacts."""
-
     reason = long_text("Reason", help_text="Saved permanently in the audit log.")
 
 
@@ -35,7 +33,6 @@ class ResendView(PartnerMixin, ConsoleFormView):
         return f"Resend all contacts to {self.destination.name}"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Explain the effect of resending all contacts."""
         effects = (
             "The next file contains every selected contact and repeats earlier removals.",
             "Nothing is sent until you or a schedule start an export.",
@@ -43,7 +40,6 @@ class ResendView(PartnerMixin, ConsoleFormView):
         return super().get_context_data(effects=effects, **kwargs)
 
     def form_valid(self, form: ResendForm) -> HttpResponse:
-        """Make the partner's next delta file include all contacts, and record the action in the audit log."""
         contract = find_contract(self.destination.active_contract_id)
         if contract is None or not contract.only_changes:
             form.add_error(None, "Every export to this partner already contains all contacts.")
