@@ -23,7 +23,7 @@ from redis.exceptions import RedisError
 from config import startup
 from exports.compat.celery_connections import PERSISTENT_CONNECTION_SETTINGS
 from exports.compat.kombu_redis import get_redis_client
-from exports.conf import get_settings
+from exports.conf import QUEUES, QUEUES_BY_ROLE, get_settings
 from exports.support.periodic import Job
 
 MAX_QUEUE_LENGTH = 100
@@ -32,9 +32,6 @@ MAX_QUEUE_LENGTH = 100
 More tasks would only duplicate those already in the queue.
 """
 
-QUEUES = {"worker": ("exports", "maintenance"), "acknowledger": ("acknowledgments",), "api": ("bulk", "imports")}
-"""Maps each database role to the default queues for Celery workers that use that role."""
-ALL_QUEUES = sum(QUEUES.values(), ())
 TASK_MODULES = {"worker": "exports.tasks", "acknowledger": "reconciliation.tasks"}
 """Maps each database role to the module that defines its Celery tasks other than background jobs.
 
@@ -83,7 +80,7 @@ def configure() -> dict[str, Any]:
             "unacked_restore_interval": 5,
             "unacked_restore_throttle": 1,
         },
-        "task_queues": [Queue(name) for name in QUEUES.get(settings.EXPORT_ROLE, ALL_QUEUES)],
+        "task_queues": [Queue(name) for name in QUEUES_BY_ROLE.get(settings.EXPORT_ROLE, QUEUES)],
         "task_default_queue": "maintenance",
         "task_routes": {"exports.run_export": {"queue": "exports"}},
         "task_ignore_result": True,
@@ -107,7 +104,7 @@ def _make_beat_schedule() -> dict[str, dict[str, Any]]:
     jobs = {
         job.name: _make_beat_entry(job.name, job.queue, job.seconds) for job in settings.BACKGROUND_JOBS if job.queue
     }
-    return jobs | {f"{PING}_{queue}": _make_beat_entry(PING, queue, ping_seconds) for queue in ALL_QUEUES}
+    return jobs | {f"{PING}_{queue}": _make_beat_entry(PING, queue, ping_seconds) for queue in QUEUES}
 
 
 def _make_beat_entry(task: str, queue: str, seconds: float) -> dict[str, Any]:

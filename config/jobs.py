@@ -1,6 +1,6 @@
 """The list of all background jobs. See `exports.queue.jobs` for how they run."""
 
-from exports.conf import ExportSettings
+from exports.conf import RETENTION_EVERY_SECONDS, ExportSettings
 from exports.support.periodic import Job
 
 
@@ -70,5 +70,5 @@ def get_jobs(settings: ExportSettings) -> list[Job]:
             may_overlap=True,
         ),
         # No Celery worker has the database role that may delete history.
-        Job("retention", "exports.operations.pruning.apply_retention", None, 86_400),
+        Job("retention", "exports.operations.pruning.apply_retention", None, RETENTION_EVERY_SECONDS),
     ]

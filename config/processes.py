@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from django.core.exceptions import ImproperlyConfigured
 
 from config.env import URL_VARIABLE, VARIABLES, read_environment, read_variable
-from exports.conf import IMPORT_THREADS
+from exports.conf import IMPORT_THREADS, RETENTION_EVERY_SECONDS
 
 EXIT_MISCONFIGURED = 3
 """The exit status for an error that a restart cannot fix.
@@ -91,7 +91,7 @@ PROCESSES = {
         "manage remove_expired",
         roles=("retention",),
         secrets=(),
-        every_seconds=86_400,
+        every_seconds=RETENTION_EVERY_SECONDS,
     ),
     "beat": ProcessType(
         "Queues recovery, the sweeper and the other background jobs at regular intervals.",

@@ -17,6 +17,15 @@ from pydantic import Field, NonNegativeInt, PositiveFloat, PositiveInt
 MIN_RENEWALS_PER_LEASE = 3
 """The minimum number of renewal intervals per lease. A lease must survive two failed renewals in a row."""
 IMPORT_THREADS = 3
+RETENTION_EVERY_SECONDS = 86_400
+
+QUEUES_BY_ROLE = {
+    "worker": ("exports", "maintenance"),
+    "acknowledger": ("acknowledgments",),
+    "api": ("bulk", "imports"),
+}
+"""Maps each database role to the default queues for Celery workers that use that role."""
+QUEUES = tuple(queue for queues in QUEUES_BY_ROLE.values() for queue in queues)
 
 
 @dataclass(frozen=True, slots=True)

@@ -18,6 +18,7 @@ from django.db.models.functions import Coalesce, Greatest, Now
 from django.utils import timezone
 
 from exports.access import TenantScope
+from exports.conf import QUEUES, RETENTION_EVERY_SECONDS
 from exports.errors import INTERNAL_ERROR
 from exports.imports.background import describe_wait
 from exports.models import (
@@ -45,13 +46,13 @@ from exports.queries.attention import STALLED_AFTER, find_stuck_uploads, find_wa
 from exports.queries.exports import visible_exports
 from exports.queries.rewinds import find_open_rewind
 from exports.queue.broker import is_broker_ready
-from exports.queue.heartbeats import BEAT, MAX_PROCESS_AGE_SECONDS, QUEUES, ComponentStatus, read_heartbeats
+from exports.queue.heartbeats import BEAT, MAX_PROCESS_AGE_SECONDS, ComponentStatus, read_heartbeats
 from exports.queue.jobs import find_export_problem
 from exports.states import TERMINAL, HoldCause, Status
 
 MAX_STALLS: Final = 25
-MAX_RETENTION_AGE_SECONDS: Final = 25 * 3600.0
-"""Retention runs once a day, and a run may take an hour."""
+MAX_RETENTION_AGE_SECONDS: Final = RETENTION_EVERY_SECONDS + 3600.0
+"""A run may take an hour."""
 
 OUTAGES: Final = {
     "broker": ("Message broker", "The message broker is unreachable. No background work starts."),

@@ -22,7 +22,7 @@ from django.utils import timezone
 
 from exports import metrics
 from exports.compat.connection_params import get_role_name
-from exports.conf import get_settings
+from exports.conf import QUEUES, get_settings
 from exports.models import ProcessHeartbeat
 from exports.models.base import ClockTimestamp
 from exports.support.periodic import PeriodicThread
@@ -39,7 +39,6 @@ RETENTION = timedelta(hours=1)
 """How long the heartbeat row of a stopped process is kept for incident analysis."""
 
 BEAT = "beat"
-QUEUES = ("exports", "maintenance", "acknowledgments", "bulk", "imports")
 MAX_AGE_SECONDS = {
     "worker": MAX_PROCESS_AGE_SECONDS,
     "dispatcher": MAX_PROCESS_AGE_SECONDS,

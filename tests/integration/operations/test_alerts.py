@@ -12,9 +12,10 @@ import pytest
 from prometheus_client import Counter
 
 from exports import metrics
+from exports.conf import QUEUES
 from exports.models import ExportJob, OutboxMessage
 from exports.models.base import ClockTimestamp
-from exports.queue.heartbeats import BEAT, QUEUES
+from exports.queue.heartbeats import BEAT
 from exports.queue.holds import hold_destination
 from exports.states import FailureReason, HoldCause, Status
 from exports.worker.lease_renewer import RenewalFailure

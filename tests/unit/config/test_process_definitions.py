@@ -6,9 +6,9 @@ from collections import Counter
 from django.conf import settings
 from django.utils.module_loading import import_string
 
-from config.celery import PING, QUEUES, app
+from config.celery import PING, app
 from config.processes import PROCESSES
-from exports.queue import heartbeats
+from exports.conf import QUEUES, QUEUES_BY_ROLE
 from tests.support.installation import run_python
 
 
@@ -18,7 +18,7 @@ def test_every_queue_has_a_consumer_with_the_right_database_role() -> None:
         for process in PROCESSES.values()
         for queue in re.findall(r"-Q (\w+)", process.arguments)
     }
-    assert consumed >= {(role, queue) for role, queues in QUEUES.items() for queue in queues}
+    assert consumed >= {(role, queue) for role, queues in QUEUES_BY_ROLE.items() for queue in queues}
     assert {entry["options"]["queue"] for entry in app.conf.beat_schedule.values()} <= {queue for _, queue in consumed}
 
 
@@ -38,7 +38,7 @@ def test_every_job_refers_to_existing_functions() -> None:
 
 def test_every_monitored_queue_is_pinged() -> None:
     pinged = {entry["options"]["queue"] for entry in app.conf.beat_schedule.values() if entry["task"] == PING}
-    assert pinged >= set(heartbeats.QUEUES)
+    assert pinged >= set(QUEUES)
 
 
 def test_no_job_has_to_wait_for_a_thread() -> None:
