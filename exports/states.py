@@ -93,6 +93,7 @@ class Role(StrEnum):
     RETENTION = "exports_retention"
 
 
+UNFINISHED = (Status.QUEUED, Status.RUNNING, Status.DELIVERING)
 TERMINAL = frozenset(
     {
         Status.CANCELED,

@@ -19,13 +19,12 @@ from exports.leases import claim_next
 from exports.models import ExportJob, RewindScan
 from exports.models.base import ClockTimestamp
 from exports.queries.rewind_review import (
-    UNFINISHED,
     find_scanned_destinations,
     list_missed_runs,
     list_possible_versions,
 )
 from exports.queries.rewinds import find_open_rewind
-from exports.states import Status, derive_delivery_key
+from exports.states import UNFINISHED, Status, derive_delivery_key
 from exports.transports.base import get_transport
 
 LEASE = timedelta(minutes=3)

@@ -16,10 +16,9 @@ from django.utils import timezone
 from exports.access import TenantScope
 from exports.admin.access import selected_scope
 from exports.admin.attention import count_items, list_items, refresh_item_count
-from exports.admin.exports.filter_form import IN_PROGRESS
 from exports.contacts.search import count_contacts
 from exports.models import AuthorizedFile, ContactStore, Destination, ExportJob, Schedule
-from exports.states import Status
+from exports.states import UNFINISHED, Status
 
 MAX_ITEMS: Final = 6
 MAX_PARTNERS: Final = 25
@@ -56,7 +55,7 @@ def overview_context(request: HttpRequest) -> dict[str, Any]:
         "attention_count": refresh_item_count(request),
         "has_more_items": count_items(request) > MAX_ITEMS,
         "delivered": delivered.filter(created_at__gte=timezone.now() - timedelta(days=1)).count(),
-        "in_progress": exports.filter(status__in=IN_PROGRESS).count(),
+        "in_progress": exports.filter(status__in=UNFINISHED).count(),
         "contacts": contacts,
         "imported_at": max((store.imported_at for store in stores if store.imported_at), default=None),
         "partners": partners[:MAX_PARTNERS],

@@ -27,7 +27,7 @@ from exports.models import (
     Selection,
 )
 from exports.sql import execute
-from exports.states import ListKind, Status
+from exports.states import UNFINISHED, ListKind
 
 MAX_AGE_DAYS: Final = 3_650
 
@@ -108,8 +108,7 @@ def _require_unused(target: IdentifierList) -> None:
         raise ContactDataError(f"The list is used by contracts with: {partners}. Change them first.")
     if find_schedules(target):
         raise ContactDataError("The list is used by a schedule. Change its conditions first.")
-    statuses = (Status.QUEUED, Status.RUNNING, Status.DELIVERING)
-    unfinished = ExportJob.objects.filter(tenant_id=target.tenant_id, status__in=statuses)
+    unfinished = ExportJob.objects.filter(tenant_id=target.tenant_id, status__in=UNFINISHED)
     requests = CreationRequest.objects.filter(job_id__in=unfinished.values("id"), selection__isnull=False)
     selections = Selection.objects.filter(id__in=requests.values("selection_id")).defer("numbers")
     if any(_is_tested(target, each.conditions) for each in selections):

@@ -27,9 +27,8 @@ from exports.models import (
     RewindScan,
     Schedule,
 )
-from exports.states import EventKind, Status, derive_delivery_key
+from exports.states import UNFINISHED, EventKind, Status, derive_delivery_key
 
-UNFINISHED = (Status.QUEUED, Status.RUNNING, Status.DELIVERING)
 MAX_LOST_DAYS = 14
 """The number of recent days to review after a rewind.
 

@@ -18,12 +18,11 @@ from exports.admin.status_text import BADGES
 from exports.models import Destination, ExportJob, Tenant
 from exports.queries.attention import find_undecided_exports
 from exports.queries.exports import any_of, match_creators, search_exports, visible_exports
-from exports.states import Status
+from exports.states import UNFINISHED, Status
 
-IN_PROGRESS: Final = (Status.QUEUED, Status.RUNNING, Status.DELIVERING)
 TABS: Final[Mapping[str, tuple[str, tuple[Status, ...]]]] = {
     "": ("All", ()),
-    "in_progress": ("In progress", IN_PROGRESS),
+    "in_progress": ("In progress", UNFINISHED),
     Status.OUTCOME_UNKNOWN: ("Outcome unknown", (Status.OUTCOME_UNKNOWN,)),
     "failed": ("Failed", (Status.FAILED, Status.REJECTED)),
     Status.COMPLETED: ("Completed", (Status.COMPLETED,)),
