@@ -6,15 +6,12 @@ The attempt can still lose its lease. If the lease is lost before publishing beg
 aborted. If it is lost later, the delivery continues.
 """
 
-import logging
 from contextlib import ExitStack
 
 from exports import metrics
 from exports.worker.attempt import Attempt
 from exports.worker.preparing import prepare
 from exports.worker.progress import Phase
-
-logger = logging.getLogger(__name__)
 
 
 def run_attempt(attempt: Attempt, claimed_at: float) -> None:

@@ -116,5 +116,5 @@ class ExportFilterForm(DateRangeForm):
             field: Any = self.fields[name]
             if value:
                 text = dict(field.choices)[value] if type(field) is forms.ChoiceField else value  # type: ignore[arg-type] # the choices have no option groups
-                described[name] = [str(field.label), str(text)]
+                described[name] = [field.label, str(text)]
         return described

@@ -58,7 +58,7 @@ def download_disclosures(tenant_id: UUID, disclosures: Sequence[Disclosure]) -> 
         export = each.export
         columns = ", ".join(column.title for column in each.columns)
         sent_at = f"{export.delivery_authorized_at:%Y-%m-%d %H:%M}"
-        rows.append((sent_at, export.destination.name, str(_get_badge(each)[0]), columns))
+        rows.append((sent_at, export.destination.name, _get_badge(each)[0], columns))
     for gap in find_disclosure_gaps(tenant_id):
         period = f"{gap.start:%Y-%m-%d %H:%M} - {gap.end:%Y-%m-%d %H:%M}"
         rows.append((period, "Unknown", "Records of this period may be incomplete", "Unknown"))

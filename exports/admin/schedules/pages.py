@@ -169,4 +169,4 @@ class ScheduleAdmin(ConsoleAdmin):
 
     @admin.display(description="last run")
     def last_run(self, schedule: Any) -> str:
-        return str(RunOutcome(schedule.last_outcome).label) if schedule.last_outcome else "—"
+        return RunOutcome(schedule.last_outcome).label if schedule.last_outcome else "—"

@@ -16,34 +16,16 @@ from uuid import UUID
 
 from django.db.models import Q, QuerySet
 
-from exports.delivery.evidence import (
-    AboutToPublish,
-    Acknowledged,
-    Binding,
-    Found,
-    Published,
-    Reply,
-    StatResult,
-    encode,
-)
+from exports.delivery.evidence import AboutToPublish, Acknowledged, Binding, Found, Published, Reply, StatResult, encode
 from exports.delivery.facts import Case
 from exports.models import ExportAttemptEvent, ExportJob
-from exports.queries.delivery_case import (
-    find_same_name_exports,
-    load_cases,
-    load_contracts,
-    read_expected_file,
-)
+from exports.queries.delivery_case import find_same_name_exports, load_cases, load_contracts, read_expected_file
 from exports.queries.responses import COLLECTOR, find_awaiting_response, has_response
 from exports.states import Status
 from exports.support.failpoints import failpoint
 from exports.transports.sftp.responses import read_hashes
 from exports.transports.sftp.session import SftpSession
-from exports.transports.sftp.terms import (
-    ResponseFile,
-    SftpTerms,
-    get_terms,
-)
+from exports.transports.sftp.terms import ResponseFile, SftpTerms, get_terms
 
 MAX_EXPORTS_PER_POLL: Final = 500
 """The maximum number of exports that one poll checks for acknowledgments.

@@ -5,14 +5,7 @@ from collections.abc import Callable, Iterator
 from functools import partial
 from uuid import UUID
 
-from exports.delivery.evidence import (
-    AboutToPublish,
-    FileToPublish,
-    Found,
-    PublishedFile,
-    Reply,
-    ServerResponse,
-)
+from exports.delivery.evidence import AboutToPublish, FileToPublish, Found, PublishedFile, Reply, ServerResponse
 from exports.delivery.facts import Case
 from exports.delivery.proof_rules import find_missing_files
 from exports.transports.sftp.session import SftpSession

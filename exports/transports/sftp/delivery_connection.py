@@ -15,9 +15,7 @@ from exports.support.stop_signal import StopSignal
 from exports.transports.sftp.client.connection import ConnectError
 from exports.transports.sftp.connections import SessionPool
 from exports.transports.sftp.session import SftpSession
-from exports.transports.sftp.terms import (
-    SftpTerms,
-)
+from exports.transports.sftp.terms import SftpTerms
 
 BACKOFF_SECONDS: Final = (0.0, 1.0, 2.0, 5.0, 10.0, 20.0, 30.0)
 """The successive delays between retries of a delivery step. The last value applies to all further retries."""

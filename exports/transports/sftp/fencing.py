@@ -26,10 +26,7 @@ from exports.sql import execute
 from exports.transports.sftp.client.connection import ConnectError
 from exports.transports.sftp.connections import open_session
 from exports.transports.sftp.preflight import EarlierFile
-from exports.transports.sftp.terms import (
-    SftpTerms,
-    get_terms,
-)
+from exports.transports.sftp.terms import SftpTerms, get_terms
 
 if TYPE_CHECKING:
     from exports.worker.attempt import Attempt

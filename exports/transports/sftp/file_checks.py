@@ -13,9 +13,7 @@ from exports.states import Status
 from exports.support.failpoints import failpoint
 from exports.transports.sftp.connections import open_session
 from exports.transports.sftp.control_files import deliver_missing_files
-from exports.transports.sftp.terms import (
-    SftpTerms,
-)
+from exports.transports.sftp.terms import SftpTerms
 
 
 def check_files(terms: SftpTerms, jobs: Sequence[ExportJob], observed_by: str) -> None:

@@ -4,14 +4,7 @@ import time
 from collections.abc import Callable, Sequence
 from typing import Final
 
-from exports.delivery.evidence import (
-    Found,
-    Interrupted,
-    PublishedFile,
-    Reply,
-    ServerResponse,
-    StatResult,
-)
+from exports.delivery.evidence import Found, Interrupted, PublishedFile, Reply, ServerResponse, StatResult
 from exports.support.failpoints import failpoint
 from exports.transports.sftp.client.packets import PERMISSION_DENIED, UNSUPPORTED
 from exports.transports.sftp.client.upload import Progress

@@ -1,6 +1,7 @@
 """Uploads privacy notices to a partner's server."""
 
 import io
+from contextlib import closing
 from typing import Final
 from uuid import uuid4
 
@@ -9,17 +10,13 @@ from exports.errors import PartnerUnavailableError
 from exports.transports.sftp.connections import open_session
 from exports.transports.sftp.session import SftpSession
 from exports.transports.sftp.temporary_files import make_temporary_name
-from exports.transports.sftp.terms import (
-    Publishing,
-    SftpTerms,
-)
+from exports.transports.sftp.terms import Publishing, SftpTerms
 
 DEADLINE_SECONDS: Final = 60.0
 
 
 def put_notice(terms: SftpTerms, folder: str, name: str, body: bytes) -> None:
-    session = open_session(terms.model_copy(update={"folder": folder}))
-    try:
+    with closing(open_session(terms.model_copy(update={"folder": folder}))) as session:
         session.set_deadline(DEADLINE_SECONDS)
         if terms.publishing is Publishing.DIRECT:
             response = session.put(name, "", io.BytesIO(body), len(body), replace=True)
@@ -27,8 +24,6 @@ def put_notice(terms: SftpTerms, folder: str, name: str, body: bytes) -> None:
             response = _upload_and_rename(session, terms, name, body)
         if response.reply is not Reply.ACCEPTED:
             raise PartnerUnavailableError(f"The partner's server did not accept the file: {response.text}")
-    finally:
-        session.close()
 
 
 def _upload_and_rename(session: SftpSession, terms: SftpTerms, name: str, body: bytes) -> ServerResponse:

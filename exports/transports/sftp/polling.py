@@ -29,11 +29,7 @@ from exports.transports.sftp.client.connection import ConnectError, ConnectFailu
 from exports.transports.sftp.connections import open_session
 from exports.transports.sftp.orphaned_files import remove_orphaned_files
 from exports.transports.sftp.session import SftpSession
-from exports.transports.sftp.terms import (
-    Publishing,
-    SftpTerms,
-    get_terms,
-)
+from exports.transports.sftp.terms import Publishing, SftpTerms, get_terms
 from exports.transports.sftp.uncollected import release_waiting_exports
 
 logger = logging.getLogger(__name__)

@@ -4,11 +4,7 @@ import time
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
-from exports.delivery.evidence import (
-    Found,
-    Reply,
-    StatResult,
-)
+from exports.delivery.evidence import Found, Reply, StatResult
 from exports.errors import BuildStoppedError, PartnerUnavailableError
 from exports.support.stop_signal import StopSignal
 from exports.transports.sftp.session import SftpSession

@@ -64,15 +64,8 @@ from exports.transports.sftp.preflight import EarlierFile, remove_earlier_files,
 from exports.transports.sftp.responses import find_earlier_acknowledgment
 from exports.transports.sftp.reused_names import find_existing_responses
 from exports.transports.sftp.session import SftpSession
-from exports.transports.sftp.temporary_files import (
-    CollectedOnCloseError,
-    File,
-    TemporaryFiles,
-    list_local_files,
-)
-from exports.transports.sftp.terms import (
-    Publishing,
-)
+from exports.transports.sftp.temporary_files import CollectedOnCloseError, File, TemporaryFiles, list_local_files
+from exports.transports.sftp.terms import Publishing
 
 MAX_PREPARE_TRIES: Final = 5
 """The maximum number of SFTP connections that an export attempt may open while preparing a delivery.

@@ -8,10 +8,7 @@ from exports.contracts.name_patterns import convert_name
 from exports.delivery.evidence import Found
 from exports.transports.sftp.client.connection import ConnectError
 from exports.transports.sftp.connections import open_session
-from exports.transports.sftp.terms import (
-    ExistenceCheck,
-    SftpTerms,
-)
+from exports.transports.sftp.terms import ExistenceCheck, SftpTerms
 
 MAX_SCAN_SECONDS: Final = 60.0
 
