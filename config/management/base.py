@@ -9,7 +9,7 @@ from django.core.management.base import BaseCommand, CommandError
 from exports.errors import ExportError
 
 
-class DevCommand(BaseCommand):
+class StandaloneCommand(BaseCommand):
     requires_system_checks = ()
 
     def report(self, line: str) -> None:
@@ -17,7 +17,7 @@ class DevCommand(BaseCommand):
         self.stdout.flush()
 
 
-class ArchiveCommand(DevCommand):
+class ArchiveCommand(StandaloneCommand):
     """A command that writes or reads a backup. It cleans up after a stop signal, and prints no tracebacks."""
 
     def execute(self, *args: Any, **options: Any) -> Any:

@@ -9,10 +9,10 @@ from django.core.management.base import CommandError
 
 from config.dev.demo.run import run_demo
 from config.dev.processes import DevstackError, ShutdownRequestedError, handle_stop_signals
-from config.management.base import DevCommand
+from config.management.base import StandaloneCommand
 
 
-class Command(DevCommand):
+class Command(StandaloneCommand):
     """Start a demo installation with sample data, run sample exports, and serve until SIGINT or SIGTERM."""
 
     help = __doc__ or ""

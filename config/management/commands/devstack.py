@@ -8,10 +8,10 @@ from django.core.management.base import CommandError
 
 from config.dev.processes import DevstackError, ShutdownRequestedError, handle_stop_signals
 from config.dev.stack import Stack
-from config.management.base import DevCommand
+from config.management.base import StandaloneCommand
 
 
-class Command(DevCommand):
+class Command(StandaloneCommand):
     """Run embedded PostgreSQL, Redis and SFTP servers until SIGINT or SIGTERM, and write their settings to DIR/env."""
 
     help = __doc__ or ""

@@ -9,10 +9,10 @@ from django.core.management.base import CommandError
 
 from config.dev.installation import run_installation
 from config.dev.processes import DevstackError, ShutdownRequestedError, handle_stop_signals
-from config.management.base import DevCommand
+from config.management.base import StandaloneCommand
 
 
-class Command(DevCommand):
+class Command(StandaloneCommand):
     """Run the application with embedded PostgreSQL and Redis servers, until SIGINT or SIGTERM.
 
     The data is kept between runs.
