@@ -65,7 +65,8 @@ def run_queued_imports() -> None:
 
 
 def describe_wait(record: ContactImport) -> str:
-    if _find_ahead(record.tenant_id, record.created_at).exists():
+    # A worker may have claimed the record since it was read.
+    if _find_ahead(record.tenant_id, record.created_at).exclude(id=record.id).exists():
         return "An earlier import must finish first."
     running = ContactImport.objects.filter(status=ImportStatus.RUNNING, lease_expires_at__gt=ClockTimestamp())
     busy = running.exclude(source=ImportSource.COMMAND, size=None).count()  # the command is its own process

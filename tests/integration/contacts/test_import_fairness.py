@@ -89,6 +89,13 @@ def test_short_import_is_not_stuck_behind_long_ones(monkeypatch: pytest.MonkeyPa
     assert "Time in the queue" in read_page(short)
 
 
+def test_import_that_starts_while_its_page_is_read_does_not_wait_for_itself(tenant: Tenant) -> None:
+    record = queue(tenant, "id\n1\n")
+    assert background._claim(may_be_long=True) == record
+
+    assert "earlier import" not in background.describe_wait(record)
+
+
 def test_import_gives_way_while_its_file_is_unpacked(tenant: Tenant, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(background, "MAX_SHORT_SECONDS", 0)
     monkeypatch.setattr(background, "_long_slots", threading.BoundedSemaphore(0))
