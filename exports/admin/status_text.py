@@ -155,14 +155,18 @@ def _describe_completed(history: History) -> StatusText:
     if (file := history.stored_file) is None:  # It was reconciled after a rewind.
         return StatusText(DOWNLOADED, "Downloaded.", describe_proof(history))
     recipient = format_actor(history.job.created_by)
+    is_archived = history.job.destination.archived_at is not None
     offer = (
         ""
-        if file.ended_by
+        if file.ended_by or is_archived
         else format_html("The file is kept for {} until {}.", recipient, moment_tag(file.expires_at))
     )
     match list(file.downloads.all()):
         case [] if file.ended_by:
             headline = f"{file.ended_by.label}, never downloaded"
+            return StatusText(NEVER_DOWNLOADED, f"{headline}.", "Nothing was disclosed.", headline)
+        case [] if is_archived:
+            headline = "Partner archived, never downloaded"
             return StatusText(NEVER_DOWNLOADED, f"{headline}.", "Nothing was disclosed.", headline)
         case []:
             return StatusText(READY, "Ready to download.", offer, offer)

@@ -74,6 +74,6 @@ class DeliveryTerms(Terms):
     notices_to: Annotated[Line, AfterValidator(checks.check_notices_to)] = Field(
         "", title="Address for privacy notices"
     )
-    """Where to report objections and erasures (GDPR, Article 19): an email address, an https:// webhook URL, or a
-    folder on the partner's server, such as /privacy.
+    """Where to report objections and erasures (GDPR, Article 19): an email address, an https:// webhook URL or, if
+    the partner has an SFTP server, a folder such as /privacy.
     """

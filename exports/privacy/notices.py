@@ -188,7 +188,8 @@ def _find_contract(notice: PrivacyNotice) -> Contract:
     if contract is not None and contract.notices_to:
         return contract
     if contract is not None and contract is approved[0]:
-        raise NoticeError("The contract has no address for notices. Add one, or contact the partner.")
+        remedy = "Contact the partner." if notice.destination.archived_at else "Add one, or contact the partner."
+        raise NoticeError(f"The contract has no address for notices. {remedy}")
     raise NoticeError(f"The former account {notice.account} had no address for notices. Contact the partner.")
 
 

@@ -9,7 +9,7 @@ from django import forms
 from django.conf import settings
 from django.contrib import messages
 from django.core.mail import EmailMessage
-from django.db.models import Max, Min
+from django.db.models import Exists, Max, Min, OuterRef, QuerySet
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.template.loader import render_to_string
@@ -23,7 +23,7 @@ from exports.admin.forms import ActionForm, long_text
 from exports.admin.partners.base import PartnerMixin, destination_url
 from exports.admin.views import ConsoleFormView, Notice
 from exports.contracts.versions import find_contract
-from exports.models import Destination, ExportJob
+from exports.models import Destination, ExportJob, StoredFile
 from exports.queries.responses import find_awaiting_response
 from exports.states import Status
 
@@ -37,9 +37,14 @@ UNFINISHED: Final = Notice(
 )
 
 
+def _find_possibly_received(destination: Destination) -> QuerySet[ExportJob]:
+    """Return the authorized exports, except files that nobody downloaded. Even a failed one can leave a file behind."""
+    authorized = ExportJob.objects.filter(destination=destination, delivery_authorized_at__isnull=False)
+    return authorized.exclude(Exists(StoredFile.objects.filter(job=OuterRef("id"), downloads=None)))
+
+
 def may_hold_data(destination: Destination) -> bool:
-    """Return whether any delivery was authorized. Even a failed one can leave a file behind."""
-    return ExportJob.objects.filter(destination=destination, delivery_authorized_at__isnull=False).exists()
+    return _find_possibly_received(destination).exists()
 
 
 class ArchiveForm(ActionForm):
@@ -67,6 +72,9 @@ class ArchiveView(PartnerMixin, ConsoleFormView):
             yield f"Cancels {counted(count, 'export')}."
         if count := find_delivering(destination).count():
             yield f"Cannot cancel {counted(count, 'export')} in delivery. Until then, the partner is only disabled."
+        stored = StoredFile.objects.with_content().filter(job__destination=destination, expires_at__gt=timezone.now())
+        if count := stored.count():
+            yield f"{counted(count, 'stored file')} can no longer be downloaded."
         if self.versions.proposed or destination.drafts.exists():
             yield "Discards contract changes that are not approved."
         if destination.secrets.exists():
@@ -111,8 +119,8 @@ class DeletionRequestView(PartnerMixin, ConsoleFormView):
     @cached_property
     def letter(self) -> str:
         """The text of the request. It names no contact, so it may go to any address."""
-        authorized = ExportJob.objects.filter(destination=self.destination)
-        period = authorized.aggregate(first=Min("delivery_authorized_at"), last=Max("delivery_authorized_at"))
+        received = _find_possibly_received(self.destination)
+        period = received.aggregate(first=Min("delivery_authorized_at"), last=Max("delivery_authorized_at"))
         context = period | {"destination": self.destination}
         return render_to_string("admin/exports/partner/deletion_request.txt", context).strip()
 

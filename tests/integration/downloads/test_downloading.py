@@ -21,7 +21,15 @@ from exports.states import FailureReason, Status
 from exports.support.credentials import new_key
 from exports.transports.download import transport
 from tests.support import transitions
-from tests.support.console.pages import EXPORTS, fields_of, sign_in_as, signed_in, submit_form, text_of
+from tests.support.console.pages import (
+    EXPORTS,
+    fields_of,
+    sign_in_as,
+    sign_in_with_all_roles,
+    signed_in,
+    submit_form,
+    text_of,
+)
 from tests.support.constants import EXPORTS_URL
 from tests.support.downloads import CONTENT, PrintShop, expire, file_url, read_body
 from tests.support.factories import (
@@ -259,6 +267,29 @@ def test_storing_that_a_rewind_interrupted_may_have_been_downloaded(shop: PrintS
     recover()
 
     assert reload(job).status == Status.OUTCOME_UNKNOWN
+
+
+@pytest.mark.parametrize("is_downloaded", [False, True])
+def test_archiving_ends_downloads(shop: PrintShop, local_worker: LocalWorker, *, is_downloaded: bool) -> None:
+    job = shop.store(local_worker)
+    if is_downloaded:
+        shop.download(job)
+    owner = sign_in_with_all_roles(job.tenant)
+    url = f"/admin/exports/destination/{job.destination_id}/archive/"
+    assert "1 stored file can no longer be downloaded." in text_of(owner.get(url))
+
+    response = owner.post(url, {"reason": "Another printer."})
+
+    assert response["Location"].endswith("/deletion-request/" if is_downloaded else "/change/")
+    assert shop.download(job) is None
+    page = shop.client.get(f"{EXPORTS}{job.id}/change/")
+    assert file_url(job) not in page.content.decode()
+    assert "Ready to download" not in text_of(page)
+    assert "is kept for" not in text_of(page)
+    suppress(job.tenant, external_id="000001")
+    process_requests()
+    tasks = text_of(owner.get("/admin/attention/"))
+    assert ("no address for notices. Contact the partner." in tasks) == is_downloaded
 
 
 def test_file_over_the_limit_fails_with_advice(

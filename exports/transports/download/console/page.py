@@ -73,7 +73,7 @@ def _render_refusal(request: HttpRequest, job: ExportJob, access: Access) -> Htt
 
 
 def _is_offered(job: ExportJob) -> bool:
-    if not (job.status == Status.COMPLETED and job.destination.is_download):
+    if job.status != Status.COMPLETED or not job.destination.is_download or job.destination.archived_at:
         return False
     file = StoredFile.objects.filter(job_id=job.id).first()
     return file is not None and file.ended_by is None
