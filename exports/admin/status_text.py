@@ -66,6 +66,7 @@ SERVER_PROBLEM = Badge("◑", "amber", "Sending")
 DISPUTED = Badge("!", "amber", "Disputed")
 STORED = Badge("●", "green", "Stored for download")
 READY = Badge("↓", "blue", "Ready to download")
+OBJECTED_TO = Badge("⊘", "amber", "Cannot be downloaded")
 DOWNLOADED = Badge("●", "green", "Downloaded")
 POSSIBLY_DOWNLOADED = Badge("?", "amber", "Possibly downloaded")
 NEVER_DOWNLOADED = Badge("⊘", "grey", "Never downloaded")
@@ -168,6 +169,9 @@ def _describe_completed(history: History) -> StatusText:
         case [] if is_archived:
             headline = "Partner archived, never downloaded"
             return StatusText(NEVER_DOWNLOADED, f"{headline}.", "Nothing was disclosed.", headline)
+        case [] if history.is_objected_to:
+            detail = "Someone in this file has objected since it was built."
+            return StatusText(OBJECTED_TO, "Cannot be downloaded.", f"{detail} Run the export again.", detail)
         case []:
             return StatusText(READY, "Ready to download.", offer, offer)
         case [Download(is_presumed=True)]:

@@ -27,6 +27,7 @@ from exports.models import (
     StoredFile,
     TermsChange,
 )
+from exports.sql import execute
 from exports.states import EventKind, Status
 
 _JobRecord = TypeVar("_JobRecord", ExportAttemptEvent, CancellationRequest, ExportRejection)
@@ -170,6 +171,13 @@ class History:
     @cached_property
     def stored_file(self) -> StoredFile | None:
         return _load_stored_files([self.job]).get(self.job.id)
+
+    @cached_property
+    def is_objected_to(self) -> bool:
+        """Whether a privacy request now excludes a contact in the authorized file."""
+        ids = {"tenant": self.job.tenant_id, "attempt": self.job.attempt_id}
+        ((is_excluded,),) = execute("SELECT * FROM exports_is_objected_to(%(tenant)s, %(attempt)s)", ids)
+        return bool(is_excluded)
 
     @cached_property
     def progress(self) -> AttemptProgress | None:

@@ -97,7 +97,7 @@ def _list_offers(
         actions.pop("again", None)
     if "replace" in actions and (is_blocked or history.replacement is not None or find_refusal(job)):
         del actions["replace"]
-    if download := actions.pop("file", None):
+    if (download := actions.pop("file", None)) and not history.is_objected_to:
         yield download.label, export_url(job.id, download.name), "primary"
     receipt = [("Receipt", export_url(job.id, "receipt"), "")] if job.delivery_authorized_at else []
     is_settled = job.status == Status.COMPLETED and state.badge is not DISPUTED

@@ -176,6 +176,16 @@ def test_refused_download_says_why_and_records_nothing(shop: PrintShop, local_wo
     assert not Download.objects.exists()
 
 
+def test_file_with_an_objector_is_not_shown_as_ready(shop: PrintShop, local_worker: LocalWorker) -> None:
+    job = shop.store(local_worker)
+    suppress(job.tenant, external_id="000002")
+
+    page = shop.read_page(job)
+
+    assert "Cannot be downloaded. Someone in this file has objected" in page
+    assert "Ready to download" not in page
+
+
 def test_download_resumes_when_its_obstacles_are_gone(shop: PrintShop, local_worker: LocalWorker) -> None:
     job = shop.store(local_worker)
     ContactFactory.create(tenant=job.tenant, external_id="later")
