@@ -15,7 +15,6 @@ from exports.contacts.conditions import (
     Entry,
     Group,
     OneRowPer,
-    find_list_conditions,
     walk,
 )
 from exports.contacts.field_types import TYPES
@@ -152,8 +151,8 @@ def describe_explanation(explanation: Explanation, contact: Contact) -> str:
         original = contact.get_original(field)
         invalid = " (invalid)" if original and not contact.get_normalized(field) else ""
         values.append(f"{field.label} is “{original}”{invalid}." if original else f"{field.label} is empty.")
-    if find_list_conditions([step.entry]):
-        values.append("An invalid or incomplete value also fails a condition on a list.")
+    if explanation.is_unverifiable:
+        values.append("The contact has an invalid or incomplete value, which cannot be compared with the list.")
     source = "contract" if step.kind is StepKind.CONTRACT_CONDITION else "export"
     condition = describe_condition(step.entry, get_fields(contact.tenant_id))
     return " ".join([f"The {source} requires “{condition}”.", *values])

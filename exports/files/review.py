@@ -8,10 +8,11 @@ from zoneinfo import ZoneInfo
 
 from psycopg import sql
 
-from exports.contacts.conditions import walk
+from exports.contacts.conditions import find_list_conditions, walk
 from exports.files import deltas
 from exports.files.conditions import compose_merge_key
 from exports.files.counts import BuildCounts, StepKind
+from exports.files.list_conditions import compose_is_invalid
 from exports.files.preview import EXAMPLE_KEY, MAX_LISTED_CONTACTS
 from exports.files.source import ContactQuery, ContactReference, Step, read_statistics
 from exports.models import Contact, ContactField
@@ -74,11 +75,13 @@ class Explanation:
         step: The first step that leaves the contact out.
         sent_instead: The contact that is sent in its place, if they share an address or a key.
         tested: The fields of the step's conditions.
+        is_unverifiable: Whether an invalid value keeps the contact from being compared with one of the step's lists.
     """
 
     step: Step
     sent_instead: Contact | None = None
     tested: tuple[ContactField, ...] = ()
+    is_unverifiable: bool = False
 
 
 def explain(query: ContactQuery, contact: Contact) -> Explanation | None:
@@ -93,10 +96,17 @@ def explain(query: ContactQuery, contact: Contact) -> Explanation | None:
         if index is not None:
             step = query.steps[index]
             keys = dict.fromkeys(each.field for each in walk([step.entry] if step.entry else []))
-            return Explanation(
-                step, _find_contact(winner), tuple(query.fields[key] for key in keys if key in query.fields)
-            )
+            tested = tuple(query.fields[key] for key in keys if key in query.fields)
+            return Explanation(step, _find_contact(winner), tested, _is_unverifiable(query, step, contact))
     return _explain_key(query, contact) if query.contract.only_changes else None
+
+
+def _is_unverifiable(query: ContactQuery, step: Step, contact: Contact) -> bool:
+    select = sql.SQL("SELECT true FROM contacts contact WHERE id = {} AND {}")
+    return any(
+        execute(select.format(contact.id, compose_is_invalid(each, query.fields)).as_string(), prepare=False)
+        for each in find_list_conditions([step.entry] if step.entry else [])
+    )
 
 
 def _explain_key(query: ContactQuery, contact: Contact) -> Explanation | None:

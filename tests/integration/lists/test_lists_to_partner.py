@@ -5,6 +5,7 @@ from typing import Any
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
+from django.urls import reverse
 from django.utils import timezone
 from pydantic import ValidationError
 
@@ -13,7 +14,7 @@ from exports.contacts.store import save_contacts
 from exports.models import AuthorizedFile, ContactImport, IdentifierList, PrivacyNotice
 from exports.states import Status
 from exports.support import failpoints
-from tests.support.console.pages import sign_in_as, submit_form
+from tests.support.console.pages import sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text, run_imports
 from tests.support.contracts import make_contract
@@ -70,6 +71,10 @@ def test_any_number_lists_a_contact_and_invalid_values_fail_closed(centre: CallC
     assert counts["unmatched_invalid"] == 2
     assert [(each["name"], each["version"]) for each in counts["lists"]] == [("Register", 1), ("Returned", 1)]
     assert [each["step_label"] for each in centre.explain("m0")] == ["On Register"]
+    manager = sign_in_as("Contact managers", centre.tenant)
+    for key, is_invalid in (("m0", False), ("bob", True)):
+        url = reverse("admin:exports_contact_change", args=[centre.tenant.contacts.get(external_id=key).id])
+        assert ("cannot be compared with the list" in text_of(manager.get(url))) is is_invalid
 
 
 @pytest.mark.parametrize("filters", [[on("Register")], [{"any_of": [not_on("Register"), GERMAN]}]])
