@@ -1,4 +1,4 @@
-"""Create all tables. Until the first release, edit this migration instead of adding another.
+"""Create the tables of release 1.0.0.
 
 The five tables of the export protocol are defined in SQL, because Django cannot express their composite
 foreign keys. The matching Django models are declared in `state_operations`. Indexes whose names start
@@ -14,7 +14,7 @@ from django.contrib.postgres.indexes import GinIndex
 from django.contrib.postgres.search import SearchVectorField
 from django.db import migrations, models
 
-from exports.models.base import ClockTimestamp, unconstrained_foreign_key
+from exports.models.base import ClockTimestamp
 from exports.models.contacts import LookupHashes
 
 NOW = ClockTimestamp()
@@ -70,6 +70,10 @@ STATUSES = (
     "Completed",
     "OutcomeUnknown",
 )
+
+
+def unconstrained_foreign_key(to: str, **options: object) -> models.ForeignKey:
+    return models.ForeignKey(to, models.DO_NOTHING, db_constraint=False, db_index=False, related_name="+", **options)
 
 
 def choices_of(values: Iterable[str]) -> list[tuple[str, str]]:

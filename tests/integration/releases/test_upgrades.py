@@ -1,4 +1,4 @@
-"""The database of every release can be upgraded to this version."""
+"""The database of every release can be upgraded to this version, and its migrations never change."""
 
 import os
 import re
@@ -155,7 +155,16 @@ def test_database_of_this_version_can_be_recorded(
 
     if os.environ.get("EXPORT_TEST_RECORD_RELEASE"):
         assert __version__ not in RELEASED, "This version is released. Set the next one in exports/__init__.py."
-        assert not RELEASED or dumps.find_changed_migrations() == []
+        assert not dumps.CHECKSUMS.exists() or dumps.find_changed_migrations() == []
         dumps.RELEASES.mkdir(exist_ok=True)
         shutil.copy(dump, dumps.RELEASES)
         dumps.CHECKSUMS.write_text("\n".join(dumps.list_checksums()) + "\n")
+
+
+@pytest.mark.parametrize("version", RELEASED)
+def test_released_database_is_upgraded_audited_and_delivers(stack: Stack, admin_url: str, version: str) -> None:
+    check_upgrade(admin_url, dumps.add_account(stack), dumps.RELEASES / f"{version}.sql")
+
+
+def test_released_migrations_are_unchanged() -> None:
+    assert dumps.find_changed_migrations() == [], "Installations have applied these. Restore them, and add a migration."

@@ -1,10 +1,11 @@
 """Create the functions, triggers and row security policies that enforce the protocol (invariants I2, I5, I10)."""
 
+from pathlib import Path
+
 from django.db import migrations
 
-from exports.database import functions
-
-FUNCTIONS = functions.read_all()
+# A copy of exports/database/functions/ in release 1.0.0.
+FUNCTIONS = Path(__file__).with_suffix(".sql").read_text(encoding="utf-8")
 
 # The evidence that the console checks for contradictions.
 LATE_EVIDENCE = """
