@@ -9,6 +9,8 @@ from uuid import UUID
 from exports.contacts.fields import ContactDataError
 from exports.contacts.identifiers import find_emails, get_hasher
 from exports.contacts.lifecycle import supersede_imports
+from exports.contacts.links import MAX_LOCK_WAIT_SECONDS
+from exports.contacts.locks import lock_links, wait_for_lock
 from exports.contacts.tables import Table
 from exports.imports.identifier_rows import IDENTIFYING_PARTS, IdentifierImporter, Row, describe_invalid_phone
 from exports.imports.report import Report, Risk
@@ -55,6 +57,8 @@ class ObjectionImporter(IdentifierImporter):
 
     def on_completed(self, report: Report) -> None:
         record = self.record
+        # Like any request, the file commits either before a download's checks or after its record.
+        wait_for_lock(lock_links, record.tenant_id, MAX_LOCK_WAIT_SECONDS)
         detail = f"New requests: {report.counts['added']:,}."
         AuditEntry.objects.record(record.created_by, "Imported objections", record, detail)
         supersede_imports(record)

@@ -7,6 +7,7 @@ control removes the guard, and shows that the same race then fails.
 from collections.abc import Callable, Iterator
 from concurrent.futures import Future
 from contextlib import AbstractContextManager, ExitStack, closing, contextmanager, nullcontext
+from io import BytesIO
 from typing import Any
 from unittest.mock import patch
 
@@ -16,7 +17,18 @@ from django.contrib.auth.models import User
 from django.db import connection, transaction
 
 from exports.contacts.locks import lock_links
-from exports.models import Download, ExportJob, Membership, PrivacyNotice, RequestKind, StoredFile, StoredFileChunk
+from exports.imports.runner import import_file
+from exports.models import (
+    Download,
+    ExportJob,
+    ImportMode,
+    ImportTarget,
+    Membership,
+    PrivacyNotice,
+    RequestKind,
+    StoredFile,
+    StoredFileChunk,
+)
 from exports.models.base import ClockTimestamp
 from exports.states import FailureReason, Status
 from exports.transports.download import downloading, transport
@@ -107,6 +119,26 @@ def test_request_waits_for_a_download_that_has_passed_its_checks(
     process_requests()
     assert PrivacyNotice.objects.get().export_ids == [job.id]
     assert leaks or find_violations() == []
+
+
+@pytest.mark.representative("guarded")
+@guarded_or(lambda: patch("exports.imports.objections.lock_links"))
+def test_file_of_objections_waits_for_a_download_that_has_passed_its_checks(
+    local_worker: LocalWorker, mutation: Mutation, *, leaks: bool
+) -> None:
+    shop = PrintShop.create()
+    job = shop.store(local_worker)
+    options: dict[str, Any] = {"created_by": "user:pia", "target": ImportTarget.OBJECTIONS, "mode": ImportMode.MERGE}
+    with mutation(), stop_downloads_after_their_checks():
+        download = local_worker.call(lambda: shop.download(job), "api")
+        wait_until_blocked(download)
+        file = local_worker.call(lambda: import_file(job.tenant_id, BytesIO(b"external_id\n000001"), **options), "api")
+        wait_until_blocked(file, sessions=2)
+        was_file_first = file.done()
+
+    assert download.result(WAIT_TIMEOUT_SECONDS) == CONTENT
+    assert file.result(WAIT_TIMEOUT_SECONDS).added == 1
+    assert was_file_first == leaks
 
 
 @pytest.mark.representative("guarded-Objection")
