@@ -10,6 +10,7 @@ from django.db import transaction
 
 from exports.actions.request_cancellation import CancellationInput, Recorded, request_cancellation
 from exports.actions.run_schedules import record_run
+from exports.contracts.versions import read_contract
 from exports.errors import ExportError
 from exports.files.baseline import reset_baseline
 from exports.files.names import advance_sequence
@@ -93,6 +94,7 @@ def finish_review(
     Raises:
         ReviewError: The review is incomplete, already finished, or superseded by a later restore or
             failover.
+        NewerDataError: A partner's contract comes from a newer release.
     """
     with transaction.atomic():
         freeze = Hold.objects.filter(id=rewind.hold_id, ended_at=None)
@@ -101,6 +103,8 @@ def finish_review(
         review = Review(rewind)
         if blockers := list(find_blockers(review)):
             raise ReviewError(" ".join(blockers))
+        for partner in review.partners.values():
+            read_contract(partner.destination.active_contract_id)  # Raises, or its numbers and deltas would be skipped.
         for sequence, number in next_numbers:
             advance_sequence(sequence.destination.id, sequence.contract, sequence.day, number)
         for destination in review.delta_destinations:

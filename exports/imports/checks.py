@@ -17,7 +17,7 @@ from psycopg import sql
 from exports.contacts.conditions import walk
 from exports.contacts.fields import get_fields, normalized_sql
 from exports.contacts.store import BATCH_SIZE, Saved
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import read_contract
 from exports.files.conditions import compose_entry
 from exports.imports.report import ColumnReport, Report, Risk
 from exports.models import Contact, ContactField, Destination
@@ -99,7 +99,7 @@ class Checks:
         for partner, version_id in Destination.objects.filter(tenant_id=tenant_id, archived_at=None).values_list(
             "name", "active_contract"
         ):
-            if contract := version_id and find_contract(version_id):
+            if contract := read_contract(version_id):
                 for condition in walk(contract.filters):
                     if watch := self._watches.get(condition.field):
                         predicate = compose_entry(condition, fields, contract.time_zone)

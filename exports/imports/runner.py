@@ -25,7 +25,7 @@ from exports.contacts.locks import MAX_IMPORT_WAIT_SECONDS, is_lock_timeout, loc
 from exports.contacts.sync import download
 from exports.contacts.tables import Table
 from exports.contacts.uploads import open_upload, store_excerpt, store_upload
-from exports.errors import redact
+from exports.errors import NewerDataError, redact
 from exports.imports.contacts import ContactImporter, FieldImporter
 from exports.imports.importer import Importer
 from exports.imports.lists import ListFileImporter, RecipientImporter
@@ -203,6 +203,8 @@ def _describe_failure(record: ContactImport, error: Exception) -> str:
         return str(error)
     if is_lock_timeout(error):
         return "The contacts stayed locked by another operation. Try again later."
+    if isinstance(error, NewerDataError):
+        return "The import needs data that a newer release saved. Upgrade and restart every process, and try again."
     if isinstance(error, SecretError):
         return "A stored secret cannot be decrypted. Check CREDENTIAL_KEYS."
     kind = type(error.__cause__ or error).__name__

@@ -16,6 +16,7 @@ from exports.states import Status
 
 _FILES: Final = """
 SELECT f.job_id, claim.contract_id, f.revision, array_agg(contact.id), exports_never_left(j),
+       EXISTS (SELECT FROM downloads WHERE file_id = j.id AND is_presumed),
        bool_or(j.status = 'Failed') AND NOT EXISTS (
            SELECT FROM exports_history(f.job_id, f.attempt_id)
            WHERE kind IN ('Finished', 'ResolvedByRecovery') AND outcome = 'Completed'
@@ -46,17 +47,13 @@ class Disclosure:
     """Whether the export failed, and its temporary file is not known to have been removed from the partner's server."""
     is_not_downloaded: bool
     """Whether the export is a download that nobody has fetched."""
+    is_download_presumed: bool
+    """Whether it counts as downloaded only because a database rewind may have lost the record."""
 
     @property
     def may_have_arrived(self) -> bool:
         """Whether the partner may have the data. False if it was not downloaded, or failed and left nothing behind."""
         return not self.is_not_downloaded and (self.export.status != Status.FAILED or self.is_left_behind)
-
-    @property
-    def account(self) -> str:
-        """The account to which the file was sent, or an empty string if the contract can no longer be read."""
-        contract = find_contract(self.contract.id)
-        return contract.connection.account if contract else ""
 
     @property
     def columns(self) -> list[Column]:
@@ -81,8 +78,9 @@ def find_disclosures(tenant_id: UUID, contact_ids: Sequence[int]) -> list[Disclo
             contacts,
             is_left_behind=lacks_clean_up and _may_leave_files(contract_id),
             is_not_downloaded=never_left,
+            is_download_presumed=is_presumed,
         )
-        for job_id, contract_id, revision, contacts, never_left, lacks_clean_up in files
+        for job_id, contract_id, revision, contacts, never_left, is_presumed, lacks_clean_up in files
     ]
 
 

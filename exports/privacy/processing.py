@@ -119,7 +119,7 @@ def _plan_notices(request: PrivacyRequest) -> bool:
     for each in find_confirmed_disclosures(request):
         numbers = [number for number in each.contact_ids if (each.export.id, number) not in covered]
         if numbers and each.may_have_arrived:
-            uncovered[each.export.destination_id, each.account].append(replace(each, contact_ids=numbers))
+            uncovered[each.export.destination_id, each.contract.account].append(replace(each, contact_ids=numbers))
     for destination_id in _find_possible_recipients(request) - {destination_id for destination_id, _ in uncovered}:
         uncovered[destination_id, ""] = []
     ended = {

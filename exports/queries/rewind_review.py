@@ -250,7 +250,7 @@ class Review:
 
     def _find_sequences(self, partner: PartnerState) -> Iterator[NumberSequence]:
         contract = partner.contract
-        if contract is None or not is_numbered(contract.file_name):
+        if contract is None or partner.destination.archived_at or not is_numbered(contract.file_name):
             return
         is_daily = has_full_date(contract.file_name)
         days = {timezone.localdate(timezone=ZoneInfo(contract.time_zone))}

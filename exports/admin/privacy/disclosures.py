@@ -29,6 +29,8 @@ BADGES: Final[dict[str, tuple[str, str]]] = {
 def _get_badge(disclosure: Disclosure) -> tuple[str, str]:
     if disclosure.is_not_downloaded:
         return "Not downloaded", "grey"
+    if disclosure.is_download_presumed:
+        return "Possibly downloaded", "amber"
     if disclosure.export.destination.is_download and disclosure.export.status == Status.COMPLETED:
         return "Downloaded", "green"
     return ("Temporary file left behind", "amber") if disclosure.is_left_behind else BADGES[disclosure.export.status]

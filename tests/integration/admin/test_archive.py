@@ -11,7 +11,7 @@ from config.service_urls import mail_options
 from exports.actions import archive_destination, run_schedules
 from exports.actions.change_contract import ApprovalResult, store_credential
 from exports.actions.request_cancellation import request_cancellation
-from exports.contacts.lists import find_contracts
+from exports.contacts.lists import delete_list, find_contracts
 from exports.errors import ArchivedError
 from exports.models import (
     AuditEntry,
@@ -32,6 +32,7 @@ from tests.support import transitions
 from tests.support.console.pages import EXPORTS, fields_of, sign_in_with_all_roles, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.contracts import approve, make_contract, propose
+from tests.support.downloads import PrintShop
 from tests.support.factories import (
     ApiTestClientFactory,
     ContractDraftFactory,
@@ -47,6 +48,7 @@ from tests.support.factories import (
 from tests.support.lists import not_on
 from tests.support.privacy import deliver, deliver_unknown, erase, process_requests
 from tests.support.queries import reload
+from tests.support.rewinds import REVIEW_URL, rewind_database
 from tests.support.roles import RoleClient, role, run_as
 from tests.support.worker import LocalWorker, paused_at
 
@@ -230,3 +232,46 @@ def test_notice_that_needed_the_credential_becomes_a_task(partner: PartnerAccoun
     process_requests()
 
     assert "archived, so the notice cannot be uploaded. Contact the partner." in request.notices.get().problem
+
+
+@pytest.mark.parametrize("is_downloaded", [True, False])
+def test_deletion_request_needs_a_download(local_worker: LocalWorker, *, is_downloaded: bool) -> None:
+    shop = PrintShop.create()
+    first, waiting = shop.store(local_worker), shop.store(local_worker)
+    if is_downloaded:
+        shop.download(first)
+
+    response = archive(shop.destination)
+
+    assert response["Location"] == get_url(shop.destination, "deletion-request" if is_downloaded else "change")
+    assert shop.download(waiting) is None
+
+
+def test_rewind_review_asks_for_no_number_of_an_archived_partner(destination: Destination) -> None:
+    approve(propose(destination, contract=make_contract(file_name="c_{nnn}.csv")))
+    archive(destination)
+    rewind_database()
+
+    page = sign_in_with_all_roles(destination.tenant).get(REVIEW_URL)
+
+    assert not any(destination.id.hex in name.replace("-", "") for name in fields_of(page, "finish-form"))
+
+
+def test_pages_of_an_archived_partner_survive_the_deletion_of_its_list(destination: Destination) -> None:
+    register = ListFactory.create(tenant=destination.tenant, name="Register")
+    version = propose(destination, contract=make_contract(filters=[not_on("Register")]))
+    approve(version)
+    schedule = ScheduleFactory.create(destination=destination)
+    job = ExportFactory.create(destination=destination)
+    archive(destination)
+    run_as("api", delete_list, register, "user:ann")
+    web_client = sign_in_with_all_roles(destination.tenant)
+
+    for url in (
+        get_url(destination, "change"),
+        f"/admin/exports/destinationcontract/{version.id}/change/",
+        f"/admin/exports/schedule/{schedule.id}/change/",
+        f"{EXPORTS}{job.id}/change/",
+        "/admin/attention/",
+    ):
+        assert web_client.get(url).status_code == 200

@@ -267,6 +267,8 @@ def test_rewind_deletes_all_files_and_counts_recent_ones_as_downloaded(
     assert "Possibly downloaded" in shop.read_page(recent)
     process_requests()
     assert request.notices.get().export_ids == [recent.id]
+    contact = old.tenant.contacts.get(external_id="000001")
+    assert "Possibly downloaded" in text_of(shop.client.get(f"/admin/contacts/{contact.id}/"))
 
 
 def test_storing_that_a_rewind_interrupted_may_have_been_downloaded(shop: PrintShop) -> None:

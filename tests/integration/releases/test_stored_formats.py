@@ -2,6 +2,7 @@
 
 import json
 import re
+from io import BytesIO
 from typing import Any
 from uuid import uuid4
 
@@ -16,20 +17,36 @@ from exports.contacts.field_changes import rename_field
 from exports.contracts.versions import read_contract
 from exports.delivery.evidence import encode
 from exports.errors import NewerDataError
-from exports.models import ContactField, ContactImport, ContractDraft, DestinationContract, ExportJob, Hold, Selection
+from exports.imports.runner import import_file
+from exports.models import (
+    ContactField,
+    ContactImport,
+    ContractDraft,
+    DestinationContract,
+    ExportJob,
+    Hold,
+    ImportMode,
+    ImportStatus,
+    Selection,
+)
 from exports.models.base import ClockTimestamp
+from exports.privacy import processing
+from exports.queries.rewinds import find_open_rewind
 from exports.states import HoldCause, Status
 from exports.stored_formats import Document
+from reconciliation.polling import poll_due_destinations
 from tests.support import transitions
 from tests.support.console.crawler import list_pages
 from tests.support.console.page_data import PageData
 from tests.support.console.pages import fields_of, sign_in_with_all_roles, text_of
 from tests.support.constants import ALIASES
 from tests.support.export_series import ExportSeries
-from tests.support.factories import ContractDraftFactory, ExportFactory, ImportFactory
+from tests.support.factories import ContractDraftFactory, ExportFactory, ImportFactory, RecipientFactory
+from tests.support.privacy import collect_notices, deliver, suppress
 from tests.support.queries import get_evidence, reload
 from tests.support.recovery import recover
-from tests.support.roles import RoleClient, run_as
+from tests.support.rewinds import finish_review, rewind_database
+from tests.support.roles import RoleClient, role, run_as
 from tests.support.selections import GermanPartner
 from tests.support.worker import LocalWorker
 
@@ -242,6 +259,42 @@ def test_field_is_not_renamed_while_a_selection_cannot_be_read(german: GermanPar
 
     with pytest.raises(NewerDataError):
         run_as("api", rename_field, ContactField.objects.get(tenant=german.tenant, key="city"), "town")
+
+
+def test_notice_waits_for_a_newer_contract(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+    recipient = RecipientFactory.create(account=partner, terms={"notices_to": "/privacy"})
+    deliver(recipient, local_worker)
+    terms = DestinationContract.objects.get().terms
+    merge(DestinationContract, "terms", NEWER)
+    request = suppress(recipient.tenant, external_id="000003")
+    run_as("worker", processing.run)
+    assert ADVICE in request.notices.get().problem
+
+    DestinationContract.objects.update(terms=terms)
+    request.notices.update(due_at=ClockTimestamp())
+
+    assert len(collect_notices(recipient)) == 1
+
+
+def test_import_is_not_checked_without_a_newer_contract(german: GermanPartner) -> None:
+    merge(DestinationContract, "terms", NEWER)
+    file = BytesIO(b"external_id,country\ndee,DE\n")
+
+    with role("api"):
+        record = import_file(german.tenant.id, file, name="crm.csv", mode=ImportMode.MERGE, created_by="user:ann")
+
+    assert (record.status, "newer release" in record.detail) == (ImportStatus.FAILED, True)
+
+
+def test_review_does_not_skip_the_baseline_of_a_newer_contract(german: GermanPartner) -> None:
+    rewind = rewind_database()
+    run_as("acknowledger", poll_due_destinations)
+    merge(DestinationContract, "terms", NEWER)
+
+    response = finish_review(sign_in_with_all_roles(german.tenant))
+
+    assert (response.status_code, ADVICE in text_of(response)) == (409, True)
+    assert find_open_rewind() == rewind
 
 
 @pytest.mark.exhaustive
