@@ -27,14 +27,15 @@ FROM (SELECT external_id, id, row_hash, has_invalid FROM contacts
 
 
 def hash_rows(records: Iterable[str], seed: int) -> list[int]:
-    """Return an unsigned 64-bit hash of each record. `seed` must be secret, because XXH3 is not cryptographic."""
-    return [xxh3_64_intdigest(record.encode("utf-8", "surrogatepass"), seed) for record in records]
+    """Return an unsigned 60-bit hash of each record. `seed` must be secret, because XXH3 is not cryptographic."""
+    # CPython stores an integer of up to 60 bits in 32 bytes instead of 48.
+    return [xxh3_64_intdigest(record.encode("utf-8", "surrogatepass"), seed) >> 4 for record in records]
 
 
 class RowHashes:
     """The hashes of the rows that a tenant's contacts were imported from, or only the contacts with `external_ids`.
 
-    They take about 120 bytes of memory per contact, but only until the file has been scanned.
+    They take about 105 bytes of memory per contact, but only until the file has been scanned.
 
     Attributes:
         numbers: The live contacts that were loaded, with or without a hash.
