@@ -136,6 +136,9 @@ def build(
         uses_lists = bool(find_list_conditions([*contract.filters, *conditions]))
         is_merged = bool(contract.one_row_per or one_row_per)
         settings = SETTINGS | (LARGE_MEMORY if is_merged or uses_lists else {})
+        if uses_lists and not is_merged and numbers is None:
+            # The planner assumes that a list removes most contacts, and would sort the rest on disk.
+            settings["enable_sort"] = "off"
         if contract.only_changes:
             query = ContactQuery.load(tenant_id, contract, conditions, numbers, one_row_per)
             statements = _compose_delta_build(query, job_id, attempt_id)
