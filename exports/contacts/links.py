@@ -259,6 +259,7 @@ class Linker:
             written = (each for before, after in changed if after.id_hash not in erased for each in (before, after))
             known &= {each for stored in written if stored for each in list_identifiers(stored)}
         self._touched |= known
+        self._note_revivals([after.id_hash for before, after in changed if not before and after.id_hash not in erased])
         return erased
 
     def note_deletions(self, deleted: Iterable[Identifiers]) -> None:
@@ -286,6 +287,12 @@ class Linker:
                     person.learn(id_hash, identifiers)
             StoredDirectory(self._tenant_id).link(people.values(), self._is_new)
             save_people(people, stored)
+
+    def _note_revivals(self, id_hashes: list[int]) -> None:
+        """Note the identifiers of the deleted contacts whose IDs return. A match through one of them may end."""
+        if id_hashes:
+            rows = _query(_FIND_RECORDS, tenant_id=self._tenant_id, numbers=[], ids=id_hashes)
+            self.note_deletions(Identifiers(*hashes) for _number, _former, _revision, _is_live, *hashes in rows)
 
     def _is_new(self, record: Record) -> bool:
         return record.number > self._last_number or record.id_hash in self._created

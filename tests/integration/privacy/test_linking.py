@@ -380,6 +380,16 @@ def test_chain_of_referrals_ends_after_twenty_links(crm: Crm) -> None:
     assert "no more contacts are linked" in text_of(crm.sign_in().get(f"{PAGES}{request['id']}/"))
 
 
+def test_possible_match_ends_when_its_deleted_id_returns_with_other_values(crm: Crm) -> None:
+    crm.upload(f"A,{PAT}", "S,Sam,Lee,p@example.org", "D,Di,Day")
+    crm.object(external_id="A")
+    crm.upload(f"A,{PAT}", "D,Di,Day")
+
+    crm.upload(f"A,{PAT}", "S,Nia,New,n@example.org", "D,Di,Day")
+
+    assert crm.send() == {"S", "D"}
+
+
 def test_objection_that_races_an_import_neither_waits_nor_misses_a_contact(crm: Crm) -> None:
     crm.upload(f"A,{PAT}")
     tenant_id = crm.recipient.tenant.id
