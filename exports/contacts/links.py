@@ -18,7 +18,7 @@ from django.db import transaction
 from django.db.models import Max
 
 from exports.contacts.identifiers import Identifiers, get_store
-from exports.contacts.locks import lock_links, share_store, try_sharing_store, wait_for_lock
+from exports.contacts.locks import MAX_LOCK_WAIT_SECONDS, lock_links, share_store, try_sharing_store, wait_for_lock
 from exports.contacts.matching import (
     ENTERED,
     MIN_SHARING_NAMES,
@@ -39,7 +39,6 @@ ItemT = TypeVar("ItemT")
 
 BATCH_SIZE: Final = 1_000
 """The number of requests that are loaded, linked and saved together."""
-MAX_LOCK_WAIT_SECONDS: Final = 20
 
 _FIND_HOLDERS: Final = """
 SELECT * FROM exports_find_holders(%(hashes)b::bigint[], %(entered)b::boolean[], %(min_names)s)

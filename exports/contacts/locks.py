@@ -17,6 +17,8 @@ from psycopg.errors import LockNotAvailable
 from exports.sql import execute
 
 _STORE: Final = "exports.contacts:{}"
+MAX_LOCK_WAIT_SECONDS: Final = 20
+"""Ample for an aborted import, which releases its locks after its current batch, normally within two seconds."""
 MAX_IMPORT_WAIT_SECONDS: Final = 3_600
 
 
@@ -35,7 +37,7 @@ def lock_store(tenant_id: UUID) -> None:
 
 def share_store(tenant_id: UUID) -> None:
     """Keep writers away from a tenant's contacts."""
-    execute("SELECT pg_advisory_xact_lock_shared(hashtextextended(%(name)s, 0))", {"name": _STORE.format(tenant_id)})
+    _share(_STORE.format(tenant_id))
 
 
 def try_sharing_store(tenant_id: UUID) -> bool:
@@ -52,7 +54,7 @@ def lock_links(tenant_id: UUID) -> None:
 
 def share_links(tenant_id: UUID) -> None:
     """Wait for the privacy requests that are being recorded, and keep new ones waiting."""
-    execute("SELECT pg_advisory_xact_lock_shared(hashtextextended(%(name)s, 0))", {"name": name_links_lock(tenant_id)})
+    _share(name_links_lock(tenant_id))
 
 
 def name_links_lock(tenant_id: UUID) -> str:
@@ -89,3 +91,7 @@ def is_lock_timeout(error: Exception) -> bool:
 
 def _lock(name: str) -> None:
     execute("SELECT pg_advisory_xact_lock(hashtextextended(%(name)s, 0))", {"name": name})
+
+
+def _share(name: str) -> None:
+    execute("SELECT pg_advisory_xact_lock_shared(hashtextextended(%(name)s, 0))", {"name": name})

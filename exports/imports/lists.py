@@ -163,7 +163,7 @@ def import_recipients(
 def _get_file(job: ExportJob) -> AuthorizedFile:
     if job.status != Status.COMPLETED:
         raise ContactDataError("Only a completed export has recipients.")
-    if StoredFile.objects.filter(job_id=job.id, downloads=None).exists():
+    if StoredFile.objects.never_downloaded().filter(job_id=job.id).exists():
         raise ContactDataError("This export has no recipients, because its file was not downloaded.")
     file = AuthorizedFile.objects.get(attempt_id=str(job.attempt_id))
     if file.counts.get("added") is not None:

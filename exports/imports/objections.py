@@ -9,8 +9,7 @@ from uuid import UUID
 from exports.contacts.fields import ContactDataError
 from exports.contacts.identifiers import find_emails, get_hasher
 from exports.contacts.lifecycle import supersede_imports
-from exports.contacts.links import MAX_LOCK_WAIT_SECONDS
-from exports.contacts.locks import lock_links, wait_for_lock
+from exports.contacts.locks import MAX_LOCK_WAIT_SECONDS, lock_links, wait_for_lock
 from exports.contacts.tables import Table
 from exports.imports.identifier_rows import IDENTIFYING_PARTS, IdentifierImporter, Row, describe_invalid_phone
 from exports.imports.report import Report, Risk

@@ -22,6 +22,9 @@ class StoredFileQuerySet(models.QuerySet["StoredFile"]):
     def with_content(self) -> Self:
         return self.filter(deleted_at=None)
 
+    def never_downloaded(self) -> Self:
+        return self.filter(downloads=None)
+
     def delete_content(self, cause: DeletionCause) -> None:
         """Delete the content and the keys of these files. Their records stay."""
         if job_ids := list(self.with_content().values_list("job_id", flat=True)):

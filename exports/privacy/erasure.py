@@ -6,13 +6,12 @@ files have been sent, because both must identify the person to partners.
 
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import Final
 from uuid import UUID
 
 from django.db import transaction
 
 from exports.contacts.lifecycle import fail_open_imports
-from exports.contacts.locks import lock_store, wait_for_lock
+from exports.contacts.locks import MAX_LOCK_WAIT_SECONDS, lock_store, wait_for_lock
 from exports.contacts.store import delete_contacts
 from exports.models import DeletionCause, Destination, PrivacyRequest, RequestKind, StoredFile
 from exports.privacy.selections import (
@@ -22,13 +21,6 @@ from exports.privacy.selections import (
     find_mentioning_contracts,
 )
 from exports.sql import execute
-
-MAX_LOCK_WAIT_SECONDS: Final = 20
-"""The maximum time that an erasure waits to lock the contact store.
-
-A running import may hold the lock, so the erasure first aborts any imports. An aborted import
-releases the lock after its current batch, normally within two seconds.
-"""
 
 
 @contextmanager

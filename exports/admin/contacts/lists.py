@@ -107,7 +107,7 @@ class RecipientsForm(ModeForm):
     def __init__(self, target: IdentifierList, **kwargs: Any) -> None:
         super().__init__(**kwargs)
         completed = ExportJob.objects.filter(tenant_id=target.tenant_id, status=Status.COMPLETED)
-        completed = completed.exclude(Exists(StoredFile.objects.filter(job=OuterRef("id"), downloads=None)))
+        completed = completed.exclude(Exists(StoredFile.objects.never_downloaded().filter(job=OuterRef("id"))))
         jobs = list(completed.order_by("-created_at", "-id").prefetch_related("destination")[:MAX_OFFERED_EXPORTS])
         files = AuthorizedFile.objects.filter(attempt_id__in=[job.attempt_id for job in jobs], counts__added=None)
         rows = dict(files.values_list("job_id", "rows"))

@@ -40,7 +40,7 @@ UNFINISHED: Final = Notice(
 def _find_possibly_received(destination: Destination) -> QuerySet[ExportJob]:
     """Return the authorized exports, except files that nobody downloaded. Even a failed one can leave a file behind."""
     authorized = ExportJob.objects.filter(destination=destination, delivery_authorized_at__isnull=False)
-    return authorized.exclude(Exists(StoredFile.objects.filter(job=OuterRef("id"), downloads=None)))
+    return authorized.exclude(Exists(StoredFile.objects.never_downloaded().filter(job=OuterRef("id"))))
 
 
 def may_hold_data(destination: Destination) -> bool:
