@@ -75,8 +75,6 @@ class BuildCounts(BaseModel):
 
     None if the export has no one-off selection of contacts.
     """
-    suppressed: int = 0
-    """The number of contacts that match the filters but are suppressed by a privacy request."""
     unmatched_invalid: int = 0
     """The number of contacts that the filters exclude only because of an invalid value."""
     invalid: dict[str, int] = {}

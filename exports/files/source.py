@@ -58,7 +58,6 @@ SELECT jsonb_strip_nulls(jsonb_build_object(
     'selected', {selected},
     'exclusions', jsonb_build_array({exclusions}),
     'before_narrowing', {before_narrowing},
-    'suppressed', count(*) FILTER (WHERE step = {privacy_step}),
     'unmatched_invalid', count(*) FILTER (WHERE is_unmatched_invalid),
     'invalid', {invalid},
     'blanked', {blanked},
@@ -249,7 +248,6 @@ class ContactQuery:
                 exclusion.format(step.kind.value, step.label, index) for index, step in enumerate(self.steps)
             ),
             before_narrowing=in_contract.format(len(self.contract.filters)) if self.is_narrowed else sql.NULL,
-            privacy_step=[step.kind for step in self.steps].index(StepKind.PRIVACY_REQUESTS),
             lists=compose_versions(self.list_conditions, self.fields),
             invalid=_count_keys(sent, "invalid"),
             blanked=_count_keys(sent, "blanked"),

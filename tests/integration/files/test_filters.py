@@ -171,4 +171,4 @@ def test_suppressed_count_excludes_contacts_that_are_filtered_out(tenant: Tenant
 
     counts = build_file(tenant, filters=[where("country", "is", "DE", include_empty=True)]).counts
 
-    assert (counts.selected, counts.suppressed, counts.unmatched_invalid) == (1, 1, 0)
+    assert (counts.selected, counts.exclusions[-1].count, counts.unmatched_invalid) == (1, 1, 0)
