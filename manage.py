@@ -47,7 +47,6 @@ CHECKED_COMMANDS = {
     "changepassword",
     *(command for command, role in ROLE_OF_COMMAND.items() if role != "owner"),
 }
-"""Commands that run the startup checks."""
 
 
 def load_application(command: str) -> None:

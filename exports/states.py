@@ -70,8 +70,6 @@ class FailureReason(StrEnum):
 
 
 class CancellationOutcome(StrEnum):
-    """The outcome of a cancellation request, stored with the request (invariant I9)."""
-
     CANCELED_WHILE_QUEUED = "CanceledWhileQueued"
     STOP_REQUESTED = "StopRequested"
     STOP_ALREADY_REQUESTED = "StopAlreadyRequested"

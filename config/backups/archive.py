@@ -33,7 +33,6 @@ class Manifest(BaseModel):
     """What a restore must know before it touches anything. Later releases may add fields."""
 
     release: str
-    """The version of the application that wrote the archive."""
     created_at: AwareDatetime
     """The database's time just before the dump began."""
     postgres_version: int

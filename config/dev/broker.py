@@ -25,7 +25,6 @@ A pair is listed only if the wheel uses a different name.
 
 
 def find_valkey_server() -> Path:
-    """Return the path of the Valkey executable for this platform."""
     system = platform.system().lower()
     machine = platform.machine().lower()
     directory = f"{system}-{_ARCHITECTURE_ALIASES.get((system, machine), machine)}"

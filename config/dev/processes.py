@@ -175,7 +175,6 @@ class Processes:
         self.stop(names & SERVERS)
 
     def raise_if_exited(self) -> None:
-        """Raise DevstackError if a process has exited unexpectedly."""
         for name, process in self._started.items():
             if not process.is_running():
                 raise DevstackError(f"{name} exited unexpectedly: {process.read_last_lines()}")

@@ -87,7 +87,6 @@ class Stack:
         )
 
     def manage(self, environment: Mapping[str, str], *command: str) -> str:
-        """Run a manage.py command in the given environment and return its output."""
         return self.processes.run(command[0], [sys.executable, "manage.py", *command], environment=environment)
 
     def provision(self, environment: Mapping[str, str]) -> None:

@@ -32,7 +32,6 @@ from exports.support.ids import derive_id
 logger = logging.getLogger(__name__)
 
 MAX_EXPORTS = 5_000
-"""The maximum number of exports in one bulk action."""
 BUSY = "Busy"
 """The outcome of a bulk action item if its export stayed locked or the database did not respond.
 

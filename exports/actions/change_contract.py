@@ -117,7 +117,6 @@ class ApprovalResult(Enum):
     BASELINE_NOT_CHOSEN = auto()
     """The approver did not make a valid choice between keeping and resetting the delta baseline."""
     NOT_TESTED = auto()
-    """The contract version has not passed a connection test."""
     OVERWRITE_RISK_NOT_ACCEPTED = auto()
     """The server cannot refuse a name that is taken, and the approver has not accepted that."""
     OVERLAPS = auto()

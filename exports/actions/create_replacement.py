@@ -214,8 +214,6 @@ def list_objections(original: ExportJob, answers: Answers) -> tuple[str, ...]:
 
 @dataclass(frozen=True, slots=True)
 class _PlannedReplacement:
-    """A replacement request, together with the original export and the ID of the new export."""
-
     request: ReplacementRequest
     original: ExportJob
     job_id: UUID

@@ -121,7 +121,6 @@ def covers_all_tenants(request: HttpRequest) -> bool:
 
 
 def require_permission(request: HttpRequest, permission: str) -> None:
-    """Raise PermissionDenied unless the user has the permission."""
     if not request.user.has_perm(permission):
         raise PermissionDenied
 

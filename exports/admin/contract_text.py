@@ -185,7 +185,6 @@ def describe_content(column: Column, fields: Fields) -> str:
 
 
 def describe_term(name: str, value: Any, fields: Fields) -> list[str]:
-    """Return the validated value of a contract term as lines of text."""
     if value in (None, "", ()):
         return ["None: all contacts are sent" if name == "filters" else "None"]
     if isinstance(value, tuple):

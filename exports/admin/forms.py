@@ -91,7 +91,6 @@ def posted_data(request: HttpRequest) -> QueryDict | None:
 
 
 def current_step(request: HttpRequest, form: ActionForm) -> FormStep:
-    """Return the form's current step: `FILL_IN`, `REVIEW` or `EXECUTE`."""
     if request.method != "POST" or CHANGE in request.POST or not form.is_valid():
         return FormStep.FILL_IN
     return FormStep.EXECUTE if CONFIRMED in request.POST else FormStep.REVIEW

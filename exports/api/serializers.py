@@ -62,8 +62,6 @@ class AwareDateTimeField(serializers.DateTimeField):
 
 
 class ReasonField(serializers.CharField):
-    """A serializer field for an optional reason, which is saved in the export's history."""
-
     def __init__(self, **options: Any) -> None:
         options = {
             "required": False,

@@ -21,5 +21,4 @@ def get_connection_params(connection: BaseDatabaseWrapper) -> dict[str, Any]:
 
 
 def get_role_name(connection: BaseDatabaseWrapper) -> str:
-    """Return the database role name from a connection's settings. No connection is opened."""
     return str(get_connection_params(connection).get("user", ""))

@@ -22,6 +22,5 @@ def get_driver_connection(connection: BaseDatabaseWrapper) -> psycopg.Connection
 
 
 def open_driver_connection(connection: BaseDatabaseWrapper) -> psycopg.Connection:
-    """Return the current psycopg connection, connecting first if there is none."""
     connection.ensure_connection()
     return cast("psycopg.Connection", get_driver_connection(connection))

@@ -55,5 +55,4 @@ PERSONAL_HEADERS: Final = frozenset(
 
 
 def count_known_headers(cells: Iterable[str], known: frozenset[str] = KNOWN_HEADERS) -> int:
-    """Return the number of different known column names among the cells."""
     return len(known.intersection(simplify(cell[:MAX_HEADER_LENGTH]) for cell in cells))

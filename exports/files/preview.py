@@ -18,7 +18,6 @@ from exports.states import FieldRole, FieldType
 
 MAX_ROWS: Final = 3
 MAX_LISTED_CONTACTS: Final = 10
-"""The maximum number of contacts that a preview lists for each problem."""
 EXAMPLE_KEY: Final = "…"
 
 _SAMPLE_VALUES: Final[dict[str, str]] = {

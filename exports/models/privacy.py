@@ -192,7 +192,6 @@ class PrivacyNotice(models.Model):
 
     @property
     def status(self) -> str:
-        """The status of this privacy notice: `Pending`, `NeedsAttention`, `Sent` or `Dismissed`."""
         if self.closed_at is None:
             return "NeedsAttention" if self.problem else "Pending"
         return "Sent" if self.sent_to else "Dismissed"

@@ -39,7 +39,6 @@ def any_of(column: str, ids: Iterable[UUID] | Iterable[int]) -> Func:
 
 
 def visible_exports(scope: TenantScope) -> QuerySet[ExportJob]:
-    """Return the exports of the tenants in `scope`. Load each export's tenant and destination too."""
     return scope.narrow(ExportJob.objects.select_related("tenant", "destination"))
 
 
@@ -78,7 +77,6 @@ def search_exports(rows: QuerySet[ExportJob], text: str, scope: TenantScope) -> 
 
 
 def filter_by_delivery_key(rows: QuerySet[ExportJob], key: str, scope: TenantScope) -> QuerySet[ExportJob]:
-    """Return the exports that have the given delivery key, including replacements."""
     ids = _find_originals({key}, scope)
     return rows.filter(id__in=ids | _find_replacements(ids))
 

@@ -82,7 +82,6 @@ class History:
 
     @property
     def since(self) -> datetime:
-        """The time at which the export entered its current status."""
         if self.job.status == Status.REJECTED and self.rejections:
             return self.rejections[-1].recorded_at
         if self.job.status == Status.CANCELED and self.cancellation is not None:

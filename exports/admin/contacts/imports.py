@@ -140,7 +140,6 @@ class UploadView(ImportsMixin, ConsoleFormView):
 
 
 def submit_identifiers(request: HttpRequest, form: IdentifierFileForm, **values: Any) -> ContactImport:
-    """Queue the import of a validated form's file. `values` are those of the `ContactImport`."""
     file = form.cleaned_data["file"]
     record = ContactImport(
         source=ImportSource.CONSOLE,

@@ -129,7 +129,6 @@ def export_url(job_id: UUID, page: str = "change", *args: object) -> str:
 
 
 def repeat_url(job: ExportJob) -> str:
-    """Return the URL of the "New export" page, prefilled with this export's partner and selection."""
     return f"{reverse('admin:exports_exportjob_start')}?destination={job.destination_id}&again={job.id}"
 
 

@@ -176,10 +176,6 @@ class StepView(EditorMixin, ConsoleView):
         return context
 
     def render_form(self, form: StepForm, terms: dict[str, Any], status: int = 200) -> HttpResponse:
-        """Render this step of the contract editor, with a preview of the export file.
-
-        The preview is computed lazily from `terms`.
-        """
         live = SimpleLazyObject(lambda: self.get_preview(terms))
         return self.render_to_response(self.get_context_data(form=form, live=live), status=status)
 

@@ -165,7 +165,6 @@ class DestinationAdmin(ConsoleAdmin):
         return PartnerChangeList
 
     def get_urls(self) -> list[URLPattern]:
-        """Replace the admin's default URLs with those of the partner list and the partner pages."""
         pages = (
             ("", self.changelist_view, "changelist"),
             ("add-partner/", AddPartnerView.as_view(), "new"),

@@ -52,7 +52,6 @@ def get_disclosure_context(tenant_id: UUID, disclosures: Sequence[Disclosure]) -
 
 
 def download_disclosures(tenant_id: UUID, disclosures: Sequence[Disclosure]) -> HttpResponse:
-    """Return disclosure records as a CSV attachment."""
     response = HttpResponse(content_type="text/csv; charset=utf-8")
     response["Content-Disposition"] = 'attachment; filename="disclosures.csv"'
     rows = [("Time (UTC)", "Recipient", "Delivery", "Data")]

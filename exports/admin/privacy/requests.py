@@ -200,8 +200,6 @@ class EraseForm(forms.Form):
 
 
 class EraseView(ActionView):
-    """The page that turns a privacy objection into an erasure request."""
-
     permission_required = "exports.add_privacyrequest"
     template_name = "admin/exports/privacy/erase.html"
     form_class = EraseForm
@@ -247,8 +245,6 @@ class DismissView(ActionView):
 
 
 class DismissNoticeView(DismissView):
-    """The page for dismissing a privacy notice. A dismissed notice is never sent to the partner."""
-
     submit_label = "Dismiss notice"
     effect = (
         "The notice will not be sent. Inform the partner first: after an erasure, we can no longer name the person."

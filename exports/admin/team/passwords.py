@@ -70,8 +70,6 @@ class NewPasswordForm(SetPasswordForm):  # type: ignore[type-arg] # generic to t
 
 
 class SetPasswordView(views.PasswordResetConfirmView):
-    """Sets a new password. Changing the password ends the user's sessions."""
-
     form_class = NewPasswordForm
     template_name = "account/set_password.html"
     success_url = reverse_lazy("account_login")

@@ -40,8 +40,6 @@ class Access(StrEnum):
 
 
 class DownloadRefusedError(ExportError):
-    """The file may not be downloaded."""
-
     def __init__(self, access: Access) -> None:
         super().__init__()
         self.access = access

@@ -97,8 +97,6 @@ class ResponseFile:
 
 
 class ServerTerms(ConnectionTerms):
-    """The server, account and folder to which files are sent."""
-
     method = "over SFTP"
     server_terms = ("host", "port", "user", "host_keys")
 

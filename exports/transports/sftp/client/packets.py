@@ -90,8 +90,6 @@ NO_ATTRIBUTES: Final = uint32(0)
 
 
 class PacketReader:
-    """Reads the fields of one packet in order."""
-
     def __init__(self, data: bytes) -> None:
         self._data: Final = data
         self._offset = 0

@@ -53,7 +53,6 @@ A higher limit was no faster at a round-trip time of 20 ms.
 """
 
 PROGRESS_BYTES: Final = 1024 * 1024
-"""The number of bytes between progress reports."""
 
 
 def begin_write(
