@@ -85,7 +85,7 @@ GUARDS = [
     ("queue.jobs", "not local_lock.acquire(blocking=False)", "not (local_lock := threading.Lock()).acquire()", _JOBS),
     ("queue.jobs", "WHERE process_id = job.running_in", "WHERE false", _JOBS),
     ("queue.jobs", "AND seen_at >", "AND 'infinity' >", _JOBS),
-    ("queue.holds", "{HoldCause.REFUSED: 40.0}", "{HoldCause.REFUSED: 40.0, HoldCause.UNREACHABLE: 15.0}", _POLLING),
+    ("queue.holds", "{HoldCause.REFUSED: 40.0,", "{HoldCause.UNREACHABLE: 15.0, HoldCause.REFUSED: 40.0,", _POLLING),
     ("queue.holds", "holds.filter(is_disabled, ", "holds.filter(", _POLLING),
     (
         "queue.holds",
