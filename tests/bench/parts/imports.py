@@ -91,7 +91,7 @@ def _measure_daily_job(bench: Bench, tenant: Tenant, worker: Executor) -> Iterat
     """Benchmark the daily routine of importing and exporting contacts.
 
     The routine is repeated for several rounds, alternating between two CRM files. It is compared with a
-    plain script that delivers the same data. The script is slow, so it runs only once.
+    plain script that delivers the same data. Both anchors run in each round, because a machine's speed drifts.
     """
     imports = []
     jobs = []
@@ -104,16 +104,15 @@ def _measure_daily_job(bench: Bench, tenant: Tenant, worker: Executor) -> Iterat
             upload_seconds = measure_seconds(upload, tenant, file)
             import_seconds = worker.submit(time_import).result()
             assert ContactImport.objects.latest("created_at").changed == bench.sizes.contacts // 100
-            jobs.append(upload_seconds + import_seconds + measure_seconds(deliver, destination))
+            job_seconds = upload_seconds + import_seconds + measure_seconds(deliver, destination)
             imports.append((import_seconds, _time_copy(bench, file)))
-        script_seconds = measure_seconds(deliver_with_script, file, script_output, partner)
+            jobs.append((measure_seconds(deliver_with_script, file, script_output, partner), job_seconds))
     with script_output.open("rb") as content:
         digest = hashlib.file_digest(content, "sha256").digest()
     script_output.unlink()
     assert ExportJob.objects.latest("created_at").expected_file_sha256 == digest, "The script's file differs."
     yield compare("daily full import, 1% changed", "times COPY", imports, at_most=MAX_RATIO_TO_COPY)
-    rounds = [(script_seconds, seconds) for seconds in jobs]
-    yield compare("upload, import and export", "of the script's speed", rounds, at_least=MIN_SPEEDUP_OVER_SCRIPT)
+    yield compare("upload, import and export", "of the script's speed", jobs, at_least=MIN_SPEEDUP_OVER_SCRIPT)
 
 
 def _time_copy(bench: Bench, path: Path) -> float:
