@@ -68,16 +68,9 @@ class Table:
             tag_columns: The columns to which continuation rows add their values.
         """
         marker = settings.null_marker
-        # Whoever chose to have no marker saw only the sample.
-        is_settled = marker is not None and bool(marker or find_null_marker(self.sample))
         for batch in self._read_data(settings, log, tag_columns):
             if marker:
                 batch.records[:] = [_clear(marker, record) if marker in record else record for record in batch.records]
-            elif not is_settled and (seen := find_null_marker([batch.records])):
-                is_settled = True
-                self.notes.append(
-                    f"Cells that contain {seen} were read as text. If they are empty, set the null marker."
-                )
             if batch.records:
                 yield batch
 

@@ -8,8 +8,8 @@ longer than reading the file, and contacts are locked only briefly.
 import pickle
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
-from itertools import chain, compress, islice
-from operator import itemgetter, not_
+from itertools import chain, islice
+from operator import itemgetter
 from typing import IO, Final, NamedTuple
 from uuid import UUID
 
@@ -31,7 +31,7 @@ from exports.contacts.store import (
     Stored,
     is_valid_id,
 )
-from exports.contacts.tables import Table
+from exports.contacts.tables import Table, find_null_marker
 from exports.contacts.values import describe_unreadable, is_readable
 from exports.imports.checks import Checks
 from exports.imports.report import ColumnReport, Report
@@ -86,10 +86,15 @@ class Pipeline:
         self._percent = 0
         self._total = 0  # the number of contacts that were live before the scan
         self._existing = BitMap64()  # those contacts, if the import is full
+        self._stored_hashes: Sequence[int] = ()  # their hashes at that time
         self._imported = BitMap64()  # the contacts that are saved or known to be unchanged
         self._unreadable = BitMap64()  # the contacts whose rows have a readable ID and an unreadable value
 
         settings = report.settings
+        # Whoever chose to have no marker saw only the sample.
+        self._is_marker_settled = settings.null_marker is not None and bool(
+            settings.null_marker or find_null_marker(table.sample)
+        )
         fields = get_fields(tenant_id)
         # Not in the file's order, on which the choice between two addresses must not depend.
         headers = settings.sort_columns(name for name in table.header if settings.columns.get(name))
@@ -128,12 +133,13 @@ class Pipeline:
         first = list(islice(batches, _FEW_BATCHES))
         needs_all = self._is_full or len(first) == _FEW_BATCHES
         stored = RowHashes(self._tenant_id, None if needs_all else self._list_ids(first), self.report_progress)
-        self._total, self._existing = stored.total, stored.numbers
         # Changed rows are collected across batches: each write statement has a fixed cost, and usually few rows change.
         pending: list[_Row] = []
         pending_size = 0
         for batch in chain(first, batches):
-            for row in self._find_changed(batch, stored):
+            changed = self._find_changed(batch, stored)
+            self._note_null_marker(changed)
+            for row in changed:
                 pending.append(row)
                 pending_size += len(row[2])
                 if len(pending) == BATCH_SIZE or pending_size > MAX_BATCH_BYTES:
@@ -144,6 +150,10 @@ class Pipeline:
             self._percent = self._table.get_percent() * _SCAN_PERCENT // 100
             self.report_progress()
         pickle.dump(pending, spool)
+        self._total = stored.total
+        self._existing = BitMap64(stored.numbers)
+        self._stored_hashes = stored.hashes
+        self._imported = stored.find_matched()
 
     def apply(self, spool: IO[bytes], writer: ContactWriter) -> None:
         """Save the rows that `scan()` wrote to `spool`, delete what a full import lacks, and run the checks.
@@ -181,25 +191,25 @@ class Pipeline:
         if self._ignores_columns:  # such as the time of the export, which would make every row look changed
             texts = map(SEPARATOR.join, map(self._get_cells, batch.list_rows()))
         hashes = hash_rows(texts, self._seed)
-        numbers = stored.find(hashes)
-        known = BitMap64(list(filter(None, numbers)))
-        unchanged = known - self._imported
-        if len(unchanged) + numbers.count(0) < len(numbers) or unchanged.intersect(stored.invalid):
-            self._inspect_known(zip(numbers, batch.lines, strict=True), stored)
-        self._imported |= known
-        self._report.counts["unchanged"] += len(unchanged)
-        return list(compress(zip(batch.lines, hashes, batch.records, strict=True), map(not_, numbers)))
+        matches = stored.match(hashes)
+        if any(matches):
+            self._count_stored_invalid(
+                {number: line for number, line in zip(matches, batch.lines, strict=True) if number}
+            )
+        changed = [
+            (batch.lines[index], hashes[index], batch.records[index])
+            for index, match in enumerate(matches)
+            if match is None
+        ]
+        self._report.counts["unchanged"] += len(matches) - len(changed)
+        return changed
 
-    def _inspect_known(self, rows: Iterable[tuple[int, int]], stored: RowHashes) -> None:
-        """Report the duplicates and invalid values among rows with known hashes, given as (contact number, line)."""
-        lines: dict[int, int] = {}
-        for number, line in rows:
-            if number in lines or number in self._imported:
-                self._skip_duplicate(line, is_identical=True)
-            elif number:
-                lines[number] = line
-        if invalid := {number: line for number, line in lines.items() if number in stored.invalid}:
-            self._count_stored_invalid(invalid)
+    def _note_null_marker(self, rows: list[_Row]) -> None:
+        if not self._is_marker_settled and (seen := find_null_marker([[record for _, _, record in rows]])):
+            self._is_marker_settled = True
+            self._table.notes.append(
+                f"Cells that contain {seen} were read as text. If they are empty, set the null marker."
+            )
 
     def _count_stored_invalid(self, lines: dict[int, int]) -> None:
         """Count the invalid values in unchanged rows. `lines` maps contact numbers to line numbers."""
@@ -234,8 +244,13 @@ class Pipeline:
         self._unreadable.update(stored[each].number for each in unreadable if each in stored)
         for external_id, contact in stored.items():
             if contact.number in self._imported and (change := changes.pop(external_id, None)):
-                self._skip_duplicate(lines.pop(external_id), is_identical=change.row_hash == contact.row_hash)
+                self._skip_duplicate(lines.pop(external_id), is_identical=self._is_same_row(change, contact))
         return lines, changes, stored
+
+    def _is_same_row(self, change: Change, contact: Stored) -> bool:
+        if contact.row_hash is None:  # another process has changed the contact since the scan
+            return int.from_bytes(change.row_hash or b"") in self._stored_hashes
+        return change.row_hash == contact.row_hash
 
     def _read_id(self, cell: str) -> str | None:
         text = normalize_email(cell.partition(_VALUE_SEPARATOR)[0]) if self._id_is_email else cell.strip()

@@ -1,7 +1,9 @@
 """Recognizes unchanged rows by their hashes, without parsing them and without a query per batch."""
 
-from collections.abc import Callable, Iterable
-from itertools import repeat
+from array import array
+from collections.abc import Callable, Iterable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from itertools import compress, repeat
 from struct import unpack
 from typing import Final
 from uuid import UUID
@@ -17,13 +19,16 @@ _PAGE_SIZE: Final = 20_000
 
 # The unique index includes these columns, so this is an index-only scan.
 _READ_PAGE: Final = """
-SELECT max(external_id), count(*), string_agg(coalesce(row_hash, int8send(0)) || int8send(id), ''),
-       json_agg(id) FILTER (WHERE has_invalid)
+SELECT max(external_id), count(*), string_agg(coalesce(row_hash, int8send(0)), ''), string_agg(int8send(id), ''),
+       string_agg(row_hash || int8send(id), '') FILTER (WHERE has_invalid)
 FROM (SELECT external_id, id, row_hash, has_invalid FROM contacts
       WHERE tenant_id = %(tenant_id)s AND external_id > %(after)s
         AND (%(ids)s::text[] IS NULL OR external_id = ANY (%(ids)s::text[]))
       ORDER BY external_id LIMIT %(limit)s) AS page
 """
+
+_Page = list[bytes]
+"""Packed integers: hashes, contact numbers, and a (hash, number) pair for each contact with an invalid value."""
 
 
 def hash_rows(records: Iterable[str], seed: int) -> list[int]:
@@ -35,32 +40,47 @@ def hash_rows(records: Iterable[str], seed: int) -> list[int]:
 class RowHashes:
     """The hashes of the rows that a tenant's contacts were imported from, or only the contacts with `external_ids`.
 
-    They take about 105 bytes of memory per contact, but only until the file has been scanned.
+    They take about 90 bytes of memory per contact, but only until the file has been scanned.
 
     Attributes:
-        numbers: The live contacts that were loaded, with or without a hash.
-        invalid: Those of them that have an invalid value.
+        numbers: The live contacts that were loaded.
+        hashes: The hash of each of them, or 0 if it has none.
         total: The number of all live contacts.
     """
 
     def __init__(self, tenant_id: UUID, external_ids: list[str] | None, on_page: Callable[[], None]) -> None:
-        self.numbers = BitMap64()
-        self.invalid = BitMap64()
-        self._numbers_by_hash: dict[int, int] = {}
-        parameters = {"tenant_id": tenant_id, "ids": external_ids, "limit": _PAGE_SIZE}
-        after = ""
-        while True:
-            ((after, count, packed, invalid),) = execute(_READ_PAGE, {**parameters, "after": after}, prepare=False)
-            values = unpack(f">{2 * count}Q", packed or b"")
-            hashes, numbers = values[::2], values[1::2]
-            self.numbers.update(numbers)
-            self.invalid.update(invalid or [])
-            self._numbers_by_hash.update(zip(hashes, numbers, strict=True))
-            if count < _PAGE_SIZE:
-                break
-            on_page()
+        self.numbers = array("Q")
+        self.hashes = array("Q")
+        self._unmatched: dict[int, int] = {}
+        # A thread adds each page while PostgreSQL reads the next one.
+        with ThreadPoolExecutor(1, "import-hashes") as pool:
+            list(pool.map(self._add, _read_pages(tenant_id, external_ids, on_page)))
         self.total = len(self.numbers) if external_ids is None else Contact.objects.filter(tenant_id=tenant_id).count()
 
-    def find(self, row_hashes: Iterable[int]) -> list[int]:
-        """Return the number of the contact that was imported from each row, or 0."""
-        return list(map(self._numbers_by_hash.get, row_hashes, repeat(0)))
+    def match(self, row_hashes: Iterable[int]) -> list[int | None]:
+        """Look up the contact that was imported from each row. A contact is matched only once.
+
+        Returns:
+            For each row, None if no contact matches, the contact's number if it has an invalid value, and otherwise 0.
+        """
+        return list(map(self._unmatched.pop, row_hashes, repeat(None)))
+
+    def find_matched(self) -> BitMap64:
+        unmatched = set(self._unmatched)  # usually small, unlike the dictionary's table
+        return BitMap64(self.numbers) - BitMap64(compress(self.numbers, map(unmatched.__contains__, self.hashes)))
+
+    def _add(self, page: _Page) -> None:
+        hashes, numbers, invalid = (unpack(f">{len(packed) // HASH_BYTES}Q", packed) for packed in page)
+        self.hashes.extend(hashes)
+        self.numbers.extend(numbers)
+        self._unmatched.update(zip(hashes, repeat(0)))
+        self._unmatched.update(zip(invalid[::2], invalid[1::2], strict=True))
+
+
+def _read_pages(tenant_id: UUID, external_ids: list[str] | None, on_page: Callable[[], None]) -> Iterator[_Page]:
+    parameters = {"tenant_id": tenant_id, "ids": external_ids, "limit": _PAGE_SIZE}
+    after, count = "", _PAGE_SIZE
+    while count == _PAGE_SIZE:
+        ((after, count, *page),) = execute(_READ_PAGE, {**parameters, "after": after}, prepare=False)
+        yield [packed or b"" for packed in page]
+        on_page()

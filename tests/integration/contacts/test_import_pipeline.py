@@ -13,7 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from datetime import timedelta
 from functools import partial
-from typing import Any
+from typing import IO, Any
 from unittest.mock import patch
 
 import pytest
@@ -119,10 +119,10 @@ def test_same_row_under_another_header_is_not_taken_for_unchanged(tenant: Tenant
 def test_small_merge_loads_only_the_hashes_of_its_own_contacts(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12345"))
 
-    with patch.object(RowHashes, "find", autospec=True, side_effect=RowHashes.find) as find:
+    with patch.object(RowHashes, "match", autospec=True, side_effect=RowHashes.match) as match:
         assert "1 added, 0 changed, 1 unchanged" in import_text(tenant, make_csv("56"))
 
-    stored = find.call_args.args[0]
+    stored = match.call_args.args[0]
     assert (len(stored.numbers), stored.total) == (1, 5)
 
 
@@ -319,6 +319,20 @@ def test_unchanged_row_does_not_hide_a_duplicate_id(tenant: Tenant, rows: tuple[
         import_text(tenant, "id,notes\n1,{}\n1,{}\n".format(*rows))
 
     assert read_values(tenant, "notes") == {"1": "old"}
+
+
+def test_duplicate_row_is_skipped_even_if_its_contact_changes_after_the_scan(tenant: Tenant) -> None:
+    import_text(tenant, "id,notes\n1,old\n")
+    scan = Pipeline.scan
+
+    def scan_and_change(pipeline: Pipeline, spool: IO[bytes]) -> None:
+        scan(pipeline, spool)
+        store.save_contacts(tenant.id, {"1": {"notes": "new"}})
+
+    with patch.object(Pipeline, "scan", scan_and_change):
+        assert "exact duplicate" in import_text(tenant, "id,notes\n1,old\n1,old\n")
+
+    assert read_values(tenant, "notes") == {"1": "new"}
 
 
 KILLED_WORKER = """
