@@ -185,5 +185,8 @@ def _migrate() -> None:
     """Upgrade the data of an older release. Every migration run also grants the roles their privileges."""
     command = [sys.executable, "manage.py", "migrate", "--no-input", "--skip-checks", "--verbosity=0"]
     environment = os.environ | {"EXPORT_ROLE": "owner"}
-    if subprocess.call(command, cwd=BASE_DIR, env=environment, timeout=_MIGRATE_TIMEOUT_SECONDS) != 0:
-        raise BackupError("The data was restored and is frozen, but `manage.py migrate` failed with the error above.")
+    try:
+        subprocess.run(command, cwd=BASE_DIR, env=environment, timeout=_MIGRATE_TIMEOUT_SECONDS, check=True)
+    except subprocess.SubprocessError as error:
+        problem = "took too long" if isinstance(error, subprocess.TimeoutExpired) else "failed with the error above"
+        raise BackupError(f"The data was restored and is frozen, but `manage.py migrate` {problem}.") from None
