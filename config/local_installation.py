@@ -4,6 +4,7 @@ Management commands can then run without configuration.
 """
 
 import os
+import re
 import shlex
 import sys
 from collections.abc import Mapping
@@ -25,11 +26,15 @@ A directory that contains this file holds real data. That data must never be del
 sample data.
 """
 
+# shlex would also take a `#` inside a word for a comment, which a shell does not.
+_QUOTED_OR_COMMENT = re.compile(
+    r"""(?P<quoted>'[^']*'|"(?:\\.|[^"\\])*"|\\.)|^[ \t]*#[^\n]*""", re.MULTILINE | re.DOTALL
+)
+
 
 def parse_env_file(text: str) -> dict[str, str]:
     """Parse `NAME=value` lines with shell quoting, or raise ValueError. Lines that start with `#` are comments."""
-    lines = [line for line in text.splitlines() if not line.lstrip().startswith("#")]
-    return dict(word.split("=", 1) for word in shlex.split("\n".join(lines)))
+    return dict(word.split("=", 1) for word in shlex.split(_QUOTED_OR_COMMENT.sub(r"\g<quoted>", text)))
 
 
 def read_env_file(path: Path) -> dict[str, str]:

@@ -77,7 +77,7 @@ def test_derived_secrets_are_distinct_and_reproducible() -> None:
 
 
 def test_show_settings_command_omits_settings_of_other_processes(tmp_path: Path) -> None:
-    (tmp_path / "key").write_text("first line\n\nit's the last\n")
+    (tmp_path / "key").write_text("first line\n\n# it's the last\n")
     with mock.patch.dict(os.environ, REQUIRED, PGP_SIGNING_KEY_FILE=str(tmp_path / "key")):
         expected = build_environment("worker", resolve_variables())
         with (tmp_path / "worker.env").open("w") as file:
@@ -86,7 +86,7 @@ def test_show_settings_command_omits_settings_of_other_processes(tmp_path: Path)
     os.environ.update(local_installation.read_env_file(tmp_path / "worker.env"))
 
     assert build_environment("worker", resolve_variables()) == expected
-    assert expected["PGP_SIGNING_KEY"] == "first line\n\nit's the last"
+    assert expected["PGP_SIGNING_KEY"] == "first line\n\n# it's the last"
     with pytest.raises(ImproperlyConfigured, match="API_DATABASE_URL"):
         build_environment("web", resolve_variables())
 
