@@ -193,7 +193,7 @@ def test_bulk_reconciliation_accepts_the_longest_allowed_file_list(
     file = SimpleUploadedFile("list.csv", "\n".join(lines).encode("latin-1"))
 
     assert staff.post(path, {"answer": "list", "file": file, **TICKET}).status_code == 302
-    assert f"Proved delivered · {count} export" in text_of(staff.get(path))
+    assert f"Proved delivered · {count:,} export" in text_of(staff.get(path))
     staff.post(path, REASON)
     run_bulk_actions()
 

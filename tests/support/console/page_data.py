@@ -3,6 +3,7 @@
 import uuid
 
 from django.db import connections
+from django.db.models import F
 
 from exports.actions import run_schedules
 from exports.files.safety import Check, Finding
@@ -60,6 +61,7 @@ class PageData:
                 cancel(job)
                 transitions.append_evidence(job, transitions.INCONCLUSIVE_EVIDENCE)
         run_as("worker", number_events)
+        Subscription.objects.update(cursor=F("newest"))  # only an event that was sent can be redelivered
         for event in FeedEvent.objects.filter(tenant=self.tenant):
             run_as("api", redeliver, Subscription.objects.earliest("id"), event)
         with connections["default"].cursor() as cursor:
