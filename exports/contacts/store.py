@@ -96,13 +96,14 @@ class Change(NamedTuple):
 
     `values` maps the key of each contact field to its new value. A field that is not listed keeps its
     current value. A blank string clears a field. `unstored` holds further values that only identify the person,
-    such as a second email address.
+    such as a second email address. Earlier ones are kept with a field's value, unless its key is in `complete`.
     """
 
     external_id: str
     values: Mapping[str, str]
     row_hash: bytes | None = None
     unstored: Sequence[tuple[FieldType, str]] = ()
+    complete: Collection[str] = ()
 
 
 class Stored(NamedTuple):
@@ -266,13 +267,14 @@ class ContactWriter:
         return Saved(outcome, row["id"], invalid, stored, originals, normalized), row, identifiers
 
     def _identify(self, change: Change, stored: Stored, originals: Values, normalized: Values) -> Identifiers:
-        """Return a contact's new identifiers. Those of unstored values stay if `change` omits a field of their type."""
+        """Return a contact's new identifiers. Those of unstored values stay while a field of their type does."""
         country = self._get_own_country(originals, normalized) or self._options.default_country
         new = self._reader.read(change.external_id, originals, normalized, country, change.unstored)
         if stored.identifiers is None:
             return new
         for name, keys in (("email_hashes", self._emails), ("phone_hashes", self._phones)):
-            if any(originals[index] and key not in change.values for index, key in keys.items()):
+            kept = (key for index, key in keys.items() if _is_same_value(index, stored, originals, normalized))
+            if any(key not in change.complete for key in kept):
                 old = self._reader.read(change.external_id, stored.originals, stored.normalized, country)
                 unstored = set(getattr(stored.identifiers, name)) - set(getattr(old, name))
                 getattr(new, name)[:] = sorted({*getattr(new, name), *unstored})
@@ -294,8 +296,9 @@ class ContactWriter:
             if index not in self._phones:
                 normalized[index] = None if text in SPREADSHEET_ERRORS else parse(text)
         country = self._get_own_country(originals, normalized)
+        has_new_country = country not in {None, old_country}  # without a country, a number stays as it was read
         for index, key in self._phones.items():
-            if (phone := originals[index]) and (key in values or country != old_country):
+            if (phone := originals[index]) and (key in values or has_new_country):
                 normalized[index] = normalize_phone(
                     phone, self._options.default_country if country is None else country
                 )
@@ -315,6 +318,11 @@ class ContactWriter:
 
     def _execute(self, statement: str, **parameters: object) -> list[Row]:
         return execute(statement, {"tenant_id": self._tenant_id, **parameters}, prepare=False)
+
+
+def _is_same_value(index: int, stored: Stored, originals: Values, normalized: Values) -> bool:
+    pairs = (originals, stored.originals), (normalized, stored.normalized)
+    return any(new[index] and new[index] == old[index] for new, old in pairs)
 
 
 def _make_parser(field_type: str, options: ParseOptions) -> Parser:
@@ -355,7 +363,7 @@ def save_contacts(
     tenant_id: UUID, contacts: Mapping[str, Mapping[str, str]], options: ParseOptions = DEFAULT_OPTIONS
 ) -> list[Saved]:
     """Add or update contacts, given as `{external ID: {field key: text}}`."""
-    changes = [Change(external_id, values) for external_id, values in contacts.items()]
+    changes = [Change(external_id, values, complete=values.keys()) for external_id, values in contacts.items()]
     results = []
     with changing_contacts(tenant_id) as linker:
         writer = ContactWriter(tenant_id, options, linker)

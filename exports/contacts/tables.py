@@ -58,6 +58,7 @@ class Table:
     notes: list[str] = field(default_factory=list)
     layout: Sequence[str] = ()
     hidden_rows: int = 0
+    _is_marker_settled: bool = field(default=False, init=False)
 
     def read(self, settings: ImportSettings, log: RowLog, tag_columns: Collection[str] = ()) -> Iterator[Batch]:
         """Yield the data rows in non-empty batches. Each row has one cell per column.
@@ -68,11 +69,19 @@ class Table:
             tag_columns: The columns to which continuation rows add their values.
         """
         marker = settings.null_marker
+        # Whoever chose to have no marker saw only the sample.
+        self._is_marker_settled = marker is not None and bool(marker or find_null_marker(self.sample))
         for batch in self._read_data(settings, log, tag_columns):
             if marker:
                 batch.records[:] = [_clear(marker, record) if marker in record else record for record in batch.records]
             if batch.records:
                 yield batch
+
+    def note_null_marker(self, records: Sequence[str]) -> None:
+        """Add a note if rows from `read()` have cells such as NULL. Searching rows that are unchanged would be slow."""
+        if not self._is_marker_settled and (seen := find_null_marker([records])):
+            self._is_marker_settled = True
+            self.notes.append(f"Cells that contain {seen} were read as text. If they are empty, set the null marker.")
 
     def _read_data(self, settings: ImportSettings, log: RowLog, tag_columns: Collection[str]) -> Iterator[Batch]:  # noqa: ARG002
         return self.batches

@@ -165,7 +165,8 @@ class Checks:
                 f"{share.capitalize()} known IDs in this file would become other people.", "Is it the right file?"
             )
         for key, watch in self._watches.items():
-            column = report.columns[key]
+            if (column := report.columns.get(key)) is None:
+                continue
             reidentified = None if is_other_people else self._check_identity(watch)
             if risk := self._check_emptied(watch, column, in_file) or reidentified or self._check_conditions(watch):
                 yield risk

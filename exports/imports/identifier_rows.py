@@ -111,6 +111,7 @@ class IdentifierImporter(Importer):
         indexes = [[index for index, each in enumerate(mapped) if each == part] for part in Row._fields]
         default_country = settings.default_country or ""
         for read in table.read(settings, report):
+            table.note_null_marker(read.records)
             rows = read.list_rows()
             *columns, countries = (_join_cells(rows, each) for each in indexes)
             codes = {text: (normalize_country(text) or "") if text else default_country for text in set(countries)}

@@ -13,6 +13,7 @@ from operator import itemgetter
 from typing import IO, Final, NamedTuple
 from uuid import UUID
 
+from django.db.models import Max
 from pyroaring import BitMap64
 
 from exports.contacts.fields import ContactDataError, get_fields
@@ -31,11 +32,12 @@ from exports.contacts.store import (
     Stored,
     is_valid_id,
 )
-from exports.contacts.tables import Table, find_null_marker
+from exports.contacts.tables import Table
 from exports.contacts.values import describe_unreadable, is_readable
 from exports.imports.checks import Checks
 from exports.imports.report import ColumnReport, Report
 from exports.imports.row_hashes import HASH_BYTES, RowHashes, hash_rows
+from exports.models import Contact
 from exports.sql import execute
 from exports.states import FieldType
 
@@ -91,10 +93,6 @@ class Pipeline:
         self._unreadable = BitMap64()  # the contacts whose rows have a readable ID and an unreadable value
 
         settings = report.settings
-        # Whoever chose to have no marker saw only the sample.
-        self._is_marker_settled = settings.null_marker is not None and bool(
-            settings.null_marker or find_null_marker(table.sample)
-        )
         fields = get_fields(tenant_id)
         # Not in the file's order, on which the choice between two addresses must not depend.
         headers = settings.sort_columns(name for name in table.header if settings.columns.get(name))
@@ -109,6 +107,13 @@ class Pipeline:
         ]
         for name in filter(headers.__contains__, table.header):
             report.columns.setdefault(settings.columns[name], ColumnReport([])).headers.append(name)
+        # A contact's country decides how its phone numbers are read, even if the table has no column for them.
+        self._country_headers = [name for name in headers if fields[settings.columns[name]].type == FieldType.COUNTRY]
+        self._unmapped_phones = {
+            key: field.position - 1
+            for key, field in fields.items()
+            if self._country_headers and field.type == FieldType.PHONE and key not in self._indexes
+        }
         id_column = str(settings.id_column)
         self._id_is_email = id_column in headers and fields[settings.columns[id_column]].type == FieldType.EMAIL
         id_index, *indexes = map(table.header.index, [id_column, *headers])
@@ -138,7 +143,7 @@ class Pipeline:
         pending_size = 0
         for batch in chain(first, batches):
             changed = self._find_changed(batch, stored)
-            self._note_null_marker(changed)
+            self._table.note_null_marker([record for _, _, record in changed])
             for row in changed:
                 pending.append(row)
                 pending_size += len(row[2])
@@ -161,7 +166,7 @@ class Pipeline:
         Raises:
             ContactDataError: Two different rows have the same ID.
         """
-        checks = Checks(self._tenant_id, self._indexes)
+        checks = Checks(self._tenant_id, self._indexes | self._unmapped_phones)
         # A thread parses each batch while PostgreSQL writes the previous one, and checks its foreign keys.
         execute("SET CONSTRAINTS ALL IMMEDIATE", prepare=False)
         with ThreadPoolExecutor(1, "import-parser") as parser:
@@ -203,13 +208,6 @@ class Pipeline:
         ]
         self._report.counts["unchanged"] += len(matches) - len(changed)
         return changed
-
-    def _note_null_marker(self, rows: list[_Row]) -> None:
-        if not self._is_marker_settled and (seen := find_null_marker([[record for _, _, record in rows]])):
-            self._is_marker_settled = True
-            self._table.notes.append(
-                f"Cells that contain {seen} were read as text. If they are empty, set the null marker."
-            )
 
     def _count_stored_invalid(self, lines: dict[int, int]) -> None:
         """Count the invalid values in unchanged rows. `lines` maps contact numbers to line numbers."""
@@ -264,15 +262,18 @@ class Pipeline:
             values = {key: text.replace(ABSENT, "") for key, text in values.items() if self._is_full or text != ABSENT}
         chosen: dict[str, str] = {}
         unstored = []
+        complete = list(self._keys if self._is_full else ())
         for index, key, field_type in self._alternatives:
             if (text := cells[index]) != ABSENT:
                 first, _, more = text.strip().partition(_VALUE_SEPARATOR)
+                if more or key in chosen:
+                    complete.append(key)
                 chosen[key] = chosen.get(key) or first
                 if more or first not in {"", chosen[key]}:
                     unstored += [(field_type, each) for each in text.split(_VALUE_SEPARATOR)]
                     self._report.remark(line, f"Several values for {key}. The first was imported.")
         values.update(chosen)
-        return Change(external_id, values, row_hash, unstored)
+        return Change(external_id, values, row_hash, unstored, complete)
 
     def _skip_duplicate(self, line: int, *, is_identical: bool) -> None:
         if not is_identical and self._report.settings.is_query_result:
@@ -285,7 +286,8 @@ class Pipeline:
                 f"Line {line} repeats the ID of another row with different values. "
                 "Remove one of the rows, or choose another ID column."
             )
-        self._report.skip(line, "exact duplicate of an earlier row")
+        limit = " in the imported columns" if self._ignores_columns else ""
+        self._report.skip(line, f"exact duplicate of an earlier row{limit}")
 
     def _write(self, batch: _Parsing, writer: ContactWriter, checks: Checks) -> None:
         report = self._report
@@ -296,22 +298,31 @@ class Pipeline:
                 continue
             self._imported.add(saved.number)
             report.counts[saved.outcome] += 1
+            indexes = self._indexes | self._report_reread_phones(saved)
             if saved.outcome is Outcome.ADDED:
                 report.record_replaced(line)
             elif saved.outcome is Outcome.CHANGED:
                 changed.append(saved)
-                self._count_changes(line, saved)
-            if saved.invalid and (keys := self._indexes.keys() & saved.invalid):
+                self._count_changes(line, saved, indexes)
+            if saved.invalid and (keys := indexes.keys() & saved.invalid):
                 report.counts["invalid"] += 1
                 for key in keys:
-                    report.columns[key].count("invalid", line, saved.originals[self._indexes[key]] or "", saved.number)
+                    report.columns[key].count("invalid", line, saved.originals[indexes[key]] or "", saved.number)
         checks.observe(changed)
         self._percent = batch.percent
         self.report_progress()
 
-    def _count_changes(self, line: int, saved: Saved) -> None:
+    def _report_reread_phones(self, saved: Saved) -> dict[str, int]:
+        """Add the unmapped phone fields that a new country has changed to the report, and return their indexes."""
+        old, new = saved.before.normalized, saved.normalized
+        indexes = {key: index for key, index in self._unmapped_phones.items() if old[index] != new[index]}
+        for key in indexes:
+            self._report.columns.setdefault(key, ColumnReport(self._country_headers))
+        return indexes
+
+    def _count_changes(self, line: int, saved: Saved, indexes: dict[str, int]) -> None:
         before = saved.before
-        for key, index in self._indexes.items():
+        for key, index in indexes.items():
             text = saved.originals[index]
             if text != before.originals[index] or saved.normalized[index] != before.normalized[index]:
                 column = self._report.columns[key]
@@ -322,8 +333,9 @@ class Pipeline:
     def _delete_missing(self, writer: ContactWriter) -> None:
         missing = iter(self._existing - self._imported - self._unreadable if self._is_full else ())
         while numbers := list(islice(missing, BATCH_SIZE)):
+            last_change = Contact.objects.filter(id__in=numbers).aggregate(Max("updated_at"))
+            self._report.record_replaced((numbers, last_change))
             self._report.counts["deleted"] += writer.delete(numbers)
-            self._report.record_replaced(numbers)
             self.report_progress()
 
 

@@ -1,6 +1,7 @@
 """What an import did or would do. A saved report has counts and line numbers, but no values (invariant I13)."""
 
 import json
+from bisect import insort
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass, field
@@ -69,8 +70,9 @@ class ColumnReport:
 
     def count(self, effect: Effect, line: int, text: str, number: int) -> None:
         self.counts[effect] += 1
-        if effect == "invalid" and len(self.invalid_lines) < MAX_LISTED_LINES:
-            self.invalid_lines.append(line)
+        if effect == "invalid":
+            insort(self.invalid_lines, line)  # unchanged rows are counted before changed ones
+            del self.invalid_lines[MAX_LISTED_LINES:]
         if effect not in self.examples:
             self.examples[effect] = Example(effect, line, text[:MAX_EXAMPLE_LENGTH], number)
 
@@ -134,7 +136,7 @@ class Report:
             "layout": ", ".join([*table.layout, date_order] if date_order else table.layout),
             "notes": table.notes,
             "columns": [
-                {"headers": column.headers, "field": key, "invalid_lines": sorted(column.invalid_lines)}
+                {"headers": column.headers, "field": key, "invalid_lines": column.invalid_lines}
                 | {effect: column.counts[effect] for effect in EFFECTS}
                 for key, column in self.columns.items()
             ],

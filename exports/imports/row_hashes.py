@@ -40,7 +40,7 @@ def hash_rows(records: Iterable[str], seed: int) -> list[int]:
 class RowHashes:
     """The hashes of the rows that a tenant's contacts were imported from, or only the contacts with `external_ids`.
 
-    They take about 90 bytes of memory per contact, but only until the file has been scanned.
+    They take about 90 bytes of memory per contact, of which `hashes` takes 8.
 
     Attributes:
         numbers: The live contacts that were loaded.
@@ -54,7 +54,9 @@ class RowHashes:
         self._unmatched: dict[int, int] = {}
         # A thread adds each page while PostgreSQL reads the next one.
         with ThreadPoolExecutor(1, "import-hashes") as pool:
-            list(pool.map(self._add, _read_pages(tenant_id, external_ids, on_page)))
+            tasks = [pool.submit(self._add, page) for page in _read_pages(tenant_id, external_ids, on_page)]
+        for task in tasks:
+            task.result()
         self.total = len(self.numbers) if external_ids is None else Contact.objects.filter(tenant_id=tenant_id).count()
 
     def match(self, row_hashes: Iterable[int]) -> list[int | None]:
@@ -66,8 +68,8 @@ class RowHashes:
         return list(map(self._unmatched.pop, row_hashes, repeat(None)))
 
     def find_matched(self) -> BitMap64:
-        unmatched = set(self._unmatched)  # usually small, unlike the dictionary's table
-        return BitMap64(self.numbers) - BitMap64(compress(self.numbers, map(unmatched.__contains__, self.hashes)))
+        unmatched = compress(self.numbers, map(self._unmatched.__contains__, self.hashes))
+        return BitMap64(self.numbers) - BitMap64(unmatched)
 
     def _add(self, page: _Page) -> None:
         hashes, numbers, invalid = (unpack(f">{len(packed) // HASH_BYTES}Q", packed) for packed in page)

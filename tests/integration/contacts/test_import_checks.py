@@ -412,7 +412,7 @@ def test_preview_has_a_line_per_column_and_examples_only_for_contact_viewers(rec
         "Mailing Street Street 1 - - line 152: 4 Elm Row → 19 Canal Side",
         "Mobile Phone 1 - 1 line 152: “ask at desk” is not a phone number",
         "Owner Alias Ignored 1 column without changes",
-        "Exact duplicate of an earlier row line 202 Below the last contact lines 203-204",
+        "Exact duplicate of an earlier row in the imported columns line 202 Below the last contact lines 203-204",
     ):
         assert text in page
     assert AuditEntry.objects.filter(action="Previewed contacts").count() == 1

@@ -321,7 +321,7 @@ def test_unchanged_row_does_not_hide_a_duplicate_id(tenant: Tenant, rows: tuple[
     assert read_values(tenant, "notes") == {"1": "old"}
 
 
-def test_duplicate_row_is_skipped_even_if_its_contact_changes_after_the_scan(tenant: Tenant) -> None:
+def test_repeated_id_is_judged_by_the_file_even_if_its_contact_changes_after_the_scan(tenant: Tenant) -> None:
     import_text(tenant, "id,notes\n1,old\n")
     scan = Pipeline.scan
 
@@ -330,9 +330,17 @@ def test_duplicate_row_is_skipped_even_if_its_contact_changes_after_the_scan(ten
         store.save_contacts(tenant.id, {"1": {"notes": "new"}})
 
     with patch.object(Pipeline, "scan", scan_and_change):
+        with pytest.raises(CommandError, match="Line 3 repeats the ID"):
+            import_text(tenant, "id,notes\n1,old\n1,other\n")
         assert "exact duplicate" in import_text(tenant, "id,notes\n1,old\n1,old\n")
 
     assert read_values(tenant, "notes") == {"1": "new"}
+
+
+def test_rows_that_differ_only_in_an_ignored_column_are_reported_as_such(tenant: Tenant) -> None:
+    report = import_text(tenant, "id,notes,Shoe size\n1,a,41\n1,a,42\n")
+
+    assert "duplicate of an earlier row in the imported columns" in report
 
 
 KILLED_WORKER = """
@@ -406,3 +414,47 @@ def test_phone_number_is_parsed_again_even_if_the_new_country_is_the_default(
     import_text(tenant, "id,country\n1,AT\n", "--default-country=AT")
 
     assert read_values(tenant, "phone", normalized=True) == {"1": "+43301234567"}
+
+
+NATIONAL_PHONES = "id,phone,country\n" + "".join(f"{number},0171 234567{number},Germany\n" for number in range(8))
+
+
+@pytest.mark.parametrize(("country", "invalid"), [("Austria", 0), ("France", 8)])
+def test_import_waits_if_new_countries_change_many_phone_numbers(tenant: Tenant, country: str, invalid: int) -> None:
+    import_text(tenant, NATIONAL_PHONES)
+
+    with pytest.raises(CommandError, match="Confirm the import"):
+        import_text(tenant, "id,country\n" + "".join(f"{number},{country}\n" for number in range(8)))
+
+    assert "“Phone” would" in get_latest().detail
+    counts = [(each["field"], each["changed"], each["invalid"]) for each in get_latest().columns]
+    assert counts == [("country", 8, 0), ("phone", 8, invalid)]
+
+
+def test_phone_number_stays_as_it_was_read_if_its_country_is_cleared(tenant: Tenant) -> None:
+    import_text(tenant, NATIONAL_PHONES)
+
+    import_text(tenant, "id,country\n1,\n")
+
+    assert read_values(tenant, "phone", normalized=True)["1"] == "+491712345671"
+    assert [each["field"] for each in get_latest().columns] == ["country"]
+
+
+def test_first_invalid_lines_include_changed_rows(tenant: Tenant) -> None:
+    unchanged = "".join(f"{number},n/a\n" for number in range(1, 101))
+    import_text(tenant, f"id,email\n0,ann@example.org\n{unchanged}")
+
+    import_text(tenant, f"id,email\n0,broken\n{unchanged}")
+
+    assert get_latest().columns[0]["invalid_lines"] == [*range(2, 102)]
+
+
+def test_deletion_gets_a_new_preview_if_its_contact_has_changed(tenant: Tenant) -> None:
+    import_text(tenant, "id,notes\n1,a\n2,b\n")
+    queue(tenant, "id,notes\n1,a\n", mode="full")
+    run_imports()
+    store.save_contacts(tenant.id, {"2": {"notes": "still a customer"}})
+
+    for expected in (("Waiting", "12"), ("Completed", "1")):
+        confirm_latest()
+        assert (get_latest().status, get_ids(tenant)) == expected

@@ -21,6 +21,7 @@ from exports.models import Contact, ContactImport, ImportMode, PrivacyRequest
 from exports.privacy.requests import record_objections
 from exports.privacy.subjects import Subject
 from tests.support.console.pages import signed_in, text_of
+from tests.support.contacts import import_text
 from tests.support.factories import (
     ApiTestClient,
     ApiTestClientFactory,
@@ -122,6 +123,23 @@ def test_objection_matches_any_spelling_and_a_second_address(crm: Crm) -> None:
 
     assert [len(crm.object(**each)["contacts"]) for each in subjects] == [1] * 6
     assert crm.send() == {"H"}
+
+
+@pytest.mark.parametrize(
+    ("merge", "is_sent"),
+    [
+        ("id,email,city\nA,P@example.org,Bonn\n", False),
+        ("id,email,email_other\nA,p@example.org,\n", True),
+        ("id,email\nA,other@example.org\n", True),
+    ],
+)
+def test_second_address_survives_a_merge_that_says_nothing_about_it(crm: Crm, merge: str, *, is_sent: bool) -> None:
+    crm.upload(f"A,{PAT},pat@home.example")
+    import_text(crm.recipient.tenant, merge, "--confirm")
+
+    crm.object(email="pat@home.example")
+
+    assert crm.send() == ({"A"} if is_sent else set())
 
 
 def test_second_address_survives_an_update_of_other_fields(crm: Crm) -> None:
