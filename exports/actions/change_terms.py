@@ -25,7 +25,6 @@ if TYPE_CHECKING:
 
 logger = logging.getLogger(__name__)
 
-RETRY_AFTER_SECONDS = 1
 """How long a client should wait before it retries. A row is normally locked for only milliseconds."""
 DOWNLOADS_STAY = "An export cannot be moved to or from a partner that takes downloads. Cancel it, and start a new one."
 
@@ -81,8 +80,6 @@ class TermsBusy:
 
     The change may or may not have been saved. The caller should retry with the same `expected_version`.
     """
-
-    retry_after_seconds: int = RETRY_AFTER_SECONDS
 
 
 TermsResult = Changed | NotChanged | ExportNotFound | TermsBusy

@@ -31,7 +31,6 @@ if TYPE_CHECKING:
 logger = logging.getLogger(__name__)
 access_log = logging.getLogger("exports.access")
 
-RETRY_AFTER_SECONDS = 1
 """How long a client should wait before retrying a cancellation that returned `Busy`.
 
 The delay is short because a row is normally locked for only milliseconds.
@@ -101,7 +100,6 @@ class Busy:
 
     request_id: UUID
     cause: BusyCause
-    retry_after_seconds: int = RETRY_AFTER_SECONDS
 
 
 CancellationResult = Recorded | NotFound | RequestIdReused | Busy

@@ -24,7 +24,7 @@ from exports.actions.request_cancellation import (
 )
 from exports.api import schema
 from exports.api.clients import ClientViewSet
-from exports.api.errors import RETRY_AFTER_SECONDS, error_response
+from exports.api.errors import error_response
 from exports.api.pagination import Pagination
 from exports.api.serializers import (
     CancellationBody,
@@ -218,8 +218,8 @@ class ExportViewSet(ClientViewSet):
                 return Response(CancellationRequestSerializer(recorded).data, status=200 if repeated else 201)
             case RequestIdReused():
                 return error_response(409, "RequestIdReused", ID_REUSED)
-            case Busy(_, _, retry_after_seconds):
-                return respond_busy(retry_after_seconds)
+            case Busy():
+                return respond_busy()
             case NotFound():
                 raise exceptions.NotFound
             case result:
@@ -249,8 +249,8 @@ class ExportViewSet(ClientViewSet):
                 return error_response(409, "NotChanged", reason or detail, export=represent([self.find(job_id)])[0])
             case ExportNotFound():
                 raise exceptions.NotFound
-            case TermsBusy(retry_after_seconds):
-                return respond_busy(retry_after_seconds)
+            case TermsBusy():
+                return respond_busy()
             case result:
                 assert_never(result)
 
@@ -283,14 +283,14 @@ class ExportViewSet(ClientViewSet):
                 return respond_not_replaced(result)
 
 
-def respond_busy(retry_after: int = RETRY_AFTER_SECONDS, **fields: str) -> Response:
+def respond_busy(**fields: str) -> Response:
     """Return a 503 response for a write that may or may not have been committed.
 
     Extra keyword arguments are added to the response body. For example, pass `id` so that the client can
     retry with the same idempotency key.
     """
     detail = "The result is not known. Retry the request with the same IDs and version."
-    return error_response(503, "Busy", detail, retry_after=retry_after, **fields)
+    return error_response(503, "Busy", detail, retry_after=1, **fields)
 
 
 def build_replacement_request(job: ExportJob, decided_by: str, body: dict[str, Any]) -> replacement.ReplacementRequest:

@@ -61,10 +61,7 @@ class Statement:
     name: str
     text: str
     transition: str
-    guard: str
-    locks: str
     roles: tuple[str, ...]
-    returns: str
 
     @property
     def parameters(self) -> frozenset[str]:
@@ -88,9 +85,8 @@ def load(path: Path) -> Statement:
     pattern = r"\s+".join(rf"{field}:\s+(?P<{field.lower()}>.+?)" for field in HEADER_FIELDS)
     if (header := re.fullmatch(pattern, read_header(source))) is None:
         raise ValueError(f"{path.name}: the header must state {', '.join(HEADER_FIELDS)} in this order")
-    fields = header.groupdict()
-    roles = tuple(re.findall(r"exports_\w+", fields.pop("role")))
-    return Statement(path.stem, strip_header(source).strip().rstrip(";"), roles=roles, **fields)
+    roles = tuple(re.findall(r"exports_\w+", header["role"]))
+    return Statement(path.stem, strip_header(source).strip().rstrip(";"), header["transition"], roles)
 
 
 def read_header(source: str) -> str:

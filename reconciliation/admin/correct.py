@@ -102,7 +102,7 @@ def _correct(request: HttpRequest, job: ExportJob, form: CorrectForm) -> HttpRes
         case DecisionResult.NEW_EVIDENCE:  # validating the form again shows the error
             return _render_form(request, job, CorrectForm(request.POST, case=load_attempt_case(job)))
         case DecisionResult.NO_RESPONSE:
-            return render_busy(request, BUSY_UNKNOWN, export_url(job.id), seconds=1)
+            return render_busy(request, BUSY_UNKNOWN, export_url(job.id))
         case DecisionResult.NOT_FOUND:
             return render_export_notice(request, job, TITLE, Notice("red", NOT_FOUND), status=404)
         case _:

@@ -90,7 +90,7 @@ def _reconcile(request: HttpRequest, job: ExportJob, form: ReconcileForm) -> Htt
         case DecisionResult.NOT_FOUND:
             return render_export_notice(request, job, TITLE, Notice("red", NOT_FOUND), status=404)
         case DecisionResult.NO_RESPONSE:
-            return render_busy(request, BUSY_UNKNOWN, export_url(job.id), seconds=1)
+            return render_busy(request, BUSY_UNKNOWN, export_url(job.id))
         case _:
             notice = _find_obstacle(load_attempt_case(job)) or Notice(
                 "amber", "Nothing was recorded. Reload the export."

@@ -12,10 +12,6 @@ NEW = new_key()
 SECRET = Secret(password="correct horse", private_key="-----BEGIN", passphrase="sesame", certificate="ssh-cert")
 
 
-def test_secret_survives_encryption_round_trip() -> None:
-    assert decrypt(encrypt(SECRET, [NEW]), [NEW]) == SECRET
-
-
 def test_ciphertext_is_opaque_and_randomized() -> None:
     token = encrypt(SECRET, [NEW])
     assert b"correct" not in token

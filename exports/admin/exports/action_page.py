@@ -171,7 +171,7 @@ def render_confirmation(
     return render_export_page(request, job, "admin/exports/check.html", title, form=form, **context)
 
 
-def render_busy(request: HttpRequest, message: str, back: str, seconds: int) -> HttpResponse:
+def render_busy(request: HttpRequest, message: str, back: str) -> HttpResponse:
     """Render a 503 page that offers to resubmit the request.
 
     The page does not query the database, which may be unavailable.
@@ -181,5 +181,5 @@ def render_busy(request: HttpRequest, message: str, back: str, seconds: int) -> 
         "back": back,
     }
     response = render(request, "admin/exports/busy.html", context, status=503)
-    response["Retry-After"] = str(seconds)
+    response["Retry-After"] = "1"
     return response

@@ -85,9 +85,9 @@ def _respond(request: HttpRequest, job: ExportJob, result: CancellationResult) -
     match result:
         case Recorded(recorded):
             return HttpResponseRedirect(export_url(job.id, "cancel_outcome", recorded.id))
-        case Busy(_, cause, retry_after_seconds):
+        case Busy(_, cause):
             message = BUSY if cause is BusyCause.REFUSED else BUSY_UNKNOWN
-            return render_busy(request, message, export_url(job.id), retry_after_seconds)
+            return render_busy(request, message, export_url(job.id))
         case RequestIdReused():
             links = (("Make a new request", export_url(job.id, "cancel") + next_request_query(request)),)
             return render_export_notice(request, job, TITLE, Notice("red", REQUEST_ID_REUSED, links=links), status=409)

@@ -148,8 +148,8 @@ def _change(request: HttpRequest, job: ExportJob, form: TermsForm) -> HttpRespon
             return _render_conflict(request, job, form, current)
         case ExportNotFound():
             return render_export_notice(request, job, TITLE, Notice("red", NOT_FOUND), status=404)
-        case TermsBusy(retry_after_seconds):
-            return render_busy(request, BUSY_UNKNOWN, export_url(job.id), retry_after_seconds)
+        case TermsBusy():
+            return render_busy(request, BUSY_UNKNOWN, export_url(job.id))
         case result:
             assert_never(result)
 

@@ -94,7 +94,7 @@ def _replace(request: HttpRequest, job: ExportJob, form: ReplaceForm) -> HttpRes
         case action.OriginalNotFound():
             return render_export_notice(request, job, TITLE, Notice("red", NOT_FOUND), status=404)
         case ResultUnknown():
-            return render_busy(request, BUSY_UNKNOWN, export_url(job.id), seconds=1)
+            return render_busy(request, BUSY_UNKNOWN, export_url(job.id))
         case result:
             assert_never(result)
     return render_export_notice(request, job, TITLE, notice, status=409)

@@ -196,7 +196,7 @@ class StartExportView(SelectionFormView):
                 notice = Notice("red", REQUEST_ID_REUSED, links=(("Start again", self.request.get_full_path()),))
                 return render_notice(self.request, self.get_title(), self.get_breadcrumbs(), notice, status=409)
             case creation.ResultUnknown():
-                return render_busy(self.request, BUSY_UNKNOWN, self.get_cancel_url(), seconds=1)
+                return render_busy(self.request, BUSY_UNKNOWN, self.get_cancel_url())
             case _:
                 assert_never(result)
 

@@ -13,7 +13,7 @@ from exports.admin.formats import render_component, time_tag
 from exports.admin.lists import ConsoleAdmin, paginate
 from exports.admin.status_text import describe_decision
 from exports.admin.views import ConsoleView
-from exports.delivery.evidence import decode
+from exports.delivery.evidence import MAX_DETAIL_LENGTH, decode
 from exports.models import CancellationRequest, Delivery, ExportAttemptEvent, OutboxMessage
 from exports.queries.evidence_text import describe_evidence, format_detail
 from exports.queries.exports import as_uuid
@@ -28,7 +28,6 @@ The limit applies only if the user is restricted to specific tenants and enters 
 events table has no tenant column, so no index can filter it by tenant.
 """
 MAX_SUMMARY_LENGTH = 120
-MAX_DETAIL_LENGTH = 65_536
 
 
 class ExportAttemptEventAdmin(ConsoleAdmin):

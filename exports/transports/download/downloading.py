@@ -40,6 +40,8 @@ class Access(StrEnum):
 
 
 class DownloadRefusedError(ExportError):
+    """The file may not be downloaded."""
+
     def __init__(self, access: Access) -> None:
         super().__init__()
         self.access = access

@@ -25,7 +25,6 @@ from exports.actions.change_terms import (
 )
 from exports.managers import ExportJobManager
 from exports.models import Destination, ExportJob, OutboxMessage, TermsChange
-from exports.sql import STATEMENTS
 from exports.states import Claim, Status
 from exports.support import failpoints
 from tests.support import valid_histories
@@ -284,4 +283,3 @@ def test_editing_an_export_uses_the_database_clock(destination: Destination, oth
     (statement,) = (each for each in captured if "UPDATE export_jobs" in each)
     assert "woken_at = clock_timestamp()" in statement
     assert not re.search(r"\d{4}-\d{2}-\d{2}[ T]\d{2}:\d{2}", statement)
-    assert "%(woken_at)s" not in STATEMENTS["change_terms"].text

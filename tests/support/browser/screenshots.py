@@ -9,7 +9,6 @@ from tests.support.browser.chromium import find_chromium
 from tests.support.demo import running_demo
 
 SCREENSHOTS: Final = PROJECT / "docs" / "pictures"
-MAX_BYTES: Final = 200_000
 
 
 def take_screenshots(page: Page) -> None:

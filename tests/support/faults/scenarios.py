@@ -72,9 +72,9 @@ class Scenario:
         return replace(get_settings(), max_attempts=self.max_attempts)
 
 
-def wake(job_id: uuid.UUID, using: str, acknowledge: Callable[[], None] = lambda: None) -> None:
+def wake(job_id: uuid.UUID, using: str) -> None:
     """Process one wake-up message with a new worker."""
-    run_as(using, run_wake_up, job_id, acknowledge, WorkerProcess())
+    run_as(using, run_wake_up, job_id, lambda: None, WorkerProcess())
 
 
 def _queued(recipient: Recipient) -> uuid.UUID:

@@ -8,10 +8,7 @@ from typing import Self
 
 
 class SilentServer:
-    """A TCP server that accepts connections but never responds. With `hangs_up`, it closes each connection at once."""
-
-    def __init__(self, *, hangs_up: bool = False) -> None:
-        self._hangs_up = hangs_up
+    def __init__(self) -> None:
         self._listener = socket.create_server(("127.0.0.1", 0))
         self.port: int = self._listener.getsockname()[1]
         self.connections: list[socket.socket] = []
@@ -30,8 +27,6 @@ class SilentServer:
                 return
             self.connections.append(connection)
             self.called.set()
-            if self._hangs_up:
-                connection.close()
 
     def count_open(self) -> int:
         """Return the number of connections that the client has not closed."""

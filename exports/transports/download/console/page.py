@@ -65,7 +65,7 @@ def download_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
 
 def _render_refusal(request: HttpRequest, job: ExportJob, access: Access) -> HttpResponseBase:
     if access is Access.BUSY:
-        return render_busy(request, "The database is busy. Try again.", export_url(job.id), seconds=1)
+        return render_busy(request, "The database is busy. Try again.", export_url(job.id))
     status, reason = _REFUSALS[access]
     links = (("Run again", repeat_url(job)),) if access in _NEEDS_NEW_FILE else ()
     notice = Notice("amber", "The file cannot be downloaded.", (reason,), links)
