@@ -34,6 +34,7 @@ _ADDRESS_SEPARATOR: Final = re.compile(r"[\s<>\[\](){},;:/|\\]+")
 _ADDRESS: Final = re.compile(r"['.]*([^@]*[^@'])'*@([\w.-]*\w)")
 _QUOTES: Final = str.maketrans("\u2018\u2019\u201a\u2039\u203a`\u3002", "''''''.", '"\u201c\u201d\u201e\u00ab\u00bb')
 _NOT_ALPHANUMERIC: Final = re.compile(r"[\W_]+")
+_BETWEEN_DIGITS: Final = re.compile(r"(?<=\d)[\W_]+(?=\d)")
 # Unicode does not decompose these letters, although people write them without the stroke.
 _STROKED_LETTERS: Final = str.maketrans("øłđħ\u0131", "oldhi")
 
@@ -70,7 +71,8 @@ class Hasher:
 
     def hash_postal(self, postal_code: str, street: str) -> int | None:
         """Return the hash of a postal address, or None unless it has both parts."""
-        postal_code, street = squeeze(postal_code), squeeze(street)
+        postal_code = squeeze(postal_code)
+        street = " ".join(map(squeeze, _BETWEEN_DIGITS.split(street)))  # 1/12 Mill St is not 11/2 Mill St
         return self.hash(IdentifierKind.POSTAL, f"{postal_code} {street}") if postal_code and street else None
 
     def hash_name(self, name: str) -> int | None:

@@ -20,7 +20,7 @@ import pycountry
 
 from exports.contacts.currencies import split_currency
 
-PARSER_VERSION: Final = (5, version("phonenumbers"), version("pycountry"))
+PARSER_VERSION: Final = (6, version("phonenumbers"), version("pycountry"))
 """The version of the parsing rules.
 
 Increase it when a rule changes, so that the next import does not skip unchanged rows.

@@ -44,5 +44,12 @@ def test_name_and_postal_address_ignore_case_accents_spaces_and_punctuation() ->
     assert HASHER.hash_postal("", "5 High St") is HASHER.hash_name(" - ") is None
 
 
+def test_numbers_in_a_street_stay_apart() -> None:
+    streets = ("1/12 Mill St", "11/2 Mill St", "112 Mill St")
+
+    assert len({HASHER.hash_postal("EH1 1AA", street) for street in streets}) == 3
+    assert HASHER.hash_postal("EH1 1AA", "1/12 Mill St") == HASHER.hash_postal("EH1 1AA", "1 - 12, Mill St.")
+
+
 def test_hash_depends_on_the_key_and_the_kind() -> None:
     assert len({HASHER.hash_id("ann"), HASHER.hash_name("ann"), Hasher(b"other").hash_id("ann")}) == 3
