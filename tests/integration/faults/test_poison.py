@@ -28,7 +28,6 @@ if TYPE_CHECKING:
     from config.dev.stack import Stack
 
 pytestmark = [
-    pytest.mark.exhaustive,
     pytest.mark.processes,
     pytest.mark.usefixtures("empty_broker"),
     pytest.mark.django_db(transaction=True, databases=ALIASES),
