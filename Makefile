@@ -81,7 +81,7 @@ coverage: .venv/.has-test
 mutants: .venv/.has-test
 	@exec $(PYTHON) -m pytest -m mutants --timeout=1800 tests/integration/mutants tests/integration/oracle $(or $(ARGS),-n 2)
 
-# The longest test creates 100,000 exports; set EXPORT_TEST_EXPORTS to shorten it.
+# The longest tests create up to 100,000 exports; set EXPORT_TEST_EXPORTS to shorten them.
 # Set EXPORT_TEST_SEED to reproduce the failure of a randomized test.
 soak: .venv/.has-test
 	@exec $(PYTHON) -m pytest -m soak --timeout=43200 $(ARGS)

@@ -7,6 +7,7 @@ from config.dev.partner import PartnerAccount
 from exports.actions.create_export import Created
 from exports.delivery.evidence import Document
 from exports.models import BulkAction, BulkActionItem, Destination, ExportAttemptEvent, ExportJob
+from exports.sql import execute
 from exports.states import EventKind, Status
 from tests.support import decisions, transitions
 from tests.support.console.pages import fields_of, run_bulk_actions, sign_in_as, text_of
@@ -185,6 +186,7 @@ def test_bulk_reconciliation_accepts_the_longest_allowed_file_list(
         )
     ]
     ExportJob.objects.update(status=Status.OUTCOME_UNKNOWN, lease_expires_at=None)
+    execute("ANALYZE export_jobs")  # as autovacuum would have done by the time there are thousands
     path = str(staff.post(f"{LIST}many/?kind=reconcile&matching=yes", {"status": "OutcomeUnknown"})["Location"])
     size = len(CONTENT)
     sha256 = SHA256.hex()

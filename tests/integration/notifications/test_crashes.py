@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import math
+import os
 import random
 import re
 import time
@@ -48,6 +49,7 @@ if TYPE_CHECKING:
 pytestmark = [pytest.mark.exhaustive, pytest.mark.django_db(transaction=True, databases=ALIASES)]
 TERMINAL_KINDS = [FeedKind(f"export.{status}") for status in TERMINAL]
 ERROR_RATE = 0.02
+SOAK_COUNT = int(os.environ.get("EXPORT_TEST_EXPORTS", "10000"))
 """The fraction of webhook requests that the receiver rejects."""
 
 
@@ -114,7 +116,7 @@ def is_finished(count: int) -> bool:
 
 
 @pytest.mark.usefixtures("short_leases")
-@pytest.mark.parametrize("count", [40, pytest.param(10_000, marks=pytest.mark.soak)])
+@pytest.mark.parametrize("count", [40, pytest.param(SOAK_COUNT, marks=pytest.mark.soak)])
 def test_subscribers_receive_all_outcomes_despite_crashes(count: int, partner: PartnerAccount) -> None:
     seed = random.randrange(1_000_000)
     print(f"seed {seed}")  # noqa: T201 - helps to diagnose a failure
