@@ -29,7 +29,8 @@ def follow_scenarios(page: Page, demo: Demo) -> None:
     submit(page, "Cancelled before it started.")
 
     start(page, demo, "Stop a running export")
-    submit(page, "Stopped before delivery.")
+    submit(page, "Stop requested in time.")
+    page.locator("#badge", has_text="Stopped").wait_for(timeout=60_000)
     assert not list(demo.directory.glob("partner/schneckenpost/*.csv"))
 
     start(page, demo, "Cancel too late")
