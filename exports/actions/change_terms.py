@@ -25,7 +25,6 @@ if TYPE_CHECKING:
 
 logger = logging.getLogger(__name__)
 
-"""How long a client should wait before it retries. A row is normally locked for only milliseconds."""
 DOWNLOADS_STAY = "An export cannot be moved to or from a partner that takes downloads. Cancel it, and start a new one."
 
 

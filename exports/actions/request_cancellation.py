@@ -31,11 +31,6 @@ if TYPE_CHECKING:
 logger = logging.getLogger(__name__)
 access_log = logging.getLogger("exports.access")
 
-"""How long a client should wait before retrying a cancellation that returned `Busy`.
-
-The delay is short because a row is normally locked for only milliseconds.
-"""
-
 
 class ChangedUnderLockError(ExportError):
     """Raised if an export changes while its row is locked, which indicates a bug.
