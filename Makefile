@@ -106,7 +106,7 @@ lock: .venv/.has-test
 	@sh requirements/lock.sh $(ARGS)
 
 clean:
-	@if [ -d "$$DEMO_DIR" ]; then exec $(PYTHON) -m config.dev.directory "$$DEMO_DIR"; fi
-	@if [ -d bench-data ]; then exec $(PYTHON) -m config.dev.directory bench-data; fi
+	@if [ -d "$$DEMO_DIR" ]; then exec $(PYTHON) -m config.embedded.directory "$$DEMO_DIR"; fi
+	@if [ -d bench-data ]; then exec $(PYTHON) -m config.embedded.directory bench-data; fi
 	@rm -rf .venv .mypy_cache .ruff_cache .pytest_cache .import_linter_cache .hypothesis test-artifacts bench-results site
 	@find config exports reconciliation tests -name __pycache__ -prune -exec rm -rf {} +

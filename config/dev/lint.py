@@ -6,8 +6,8 @@ import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from config.dev.processes import PROJECT
 from config.dev.stack import make_environment
+from config.embedded.processes import PROJECT
 
 CHECKS = (
     ("-m", "mypy", "--explicit-package-bases", "."),  # first, because it takes as long as all others together

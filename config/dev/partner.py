@@ -7,8 +7,8 @@ from pathlib import Path
 
 import asyncssh
 
-from config.dev.directory import LOOPBACK, StackDirectory
-from config.dev.processes import write_private
+from config.embedded.directory import LOOPBACK, StackDirectory
+from config.embedded.processes import write_private
 
 
 @dataclass(frozen=True)

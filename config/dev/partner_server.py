@@ -19,7 +19,7 @@ from typing import Any
 
 import asyncssh
 
-from config.dev.directory import LOOPBACK
+from config.embedded.directory import LOOPBACK
 
 
 @unique

@@ -10,11 +10,11 @@ from pathlib import Path
 from types import TracebackType
 from typing import NoReturn, Self
 
-from config.dev.broker import Broker
-from config.dev.directory import StackDirectory
 from config.dev.partner import PartnerServer
-from config.dev.postgres import ADMIN, DATABASE, Postgres
-from config.dev.processes import DevstackError, sleep_or_stop, write_private
+from config.embedded.broker import Broker
+from config.embedded.directory import StackDirectory
+from config.embedded.postgres import ADMIN, DATABASE, Postgres
+from config.embedded.processes import DevstackError, sleep_or_stop, write_private
 from config.env import URL_VARIABLE
 from config.local_installation import SETTINGS_FILE, format_env_file
 from exports.support.credentials import new_key

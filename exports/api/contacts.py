@@ -12,7 +12,6 @@ from exports.api.clients import ClientViewSet
 from exports.api.errors import RETRY_AFTER_SECONDS, error_response
 from exports.api.strict import StrictSerializer, TenantQuery
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
-from exports.contacts.import_settings import PARSE_SETTINGS
 from exports.contacts.locks import is_lock_timeout
 from exports.contacts.normalization import TAG_SEPARATORS, DateOrder, ParseOptions, normalize_country, normalize_id
 from exports.contacts.store import (
@@ -24,6 +23,7 @@ from exports.contacts.store import (
     save_contacts,
 )
 from exports.contacts.values import UNREADABLE, to_text
+from exports.imports.reading.import_settings import PARSE_SETTINGS
 from exports.models import AuditEntry, ClientScope, Contact
 from exports.queries.explanations import Answer, explain_for_partners
 

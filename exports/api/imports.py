@@ -23,13 +23,13 @@ from exports.api.contacts import CountryQuery, ParseQuery
 from exports.api.errors import TooLargeError, error_response
 from exports.api.pagination import Pagination
 from exports.api.strict import PageQuery, StrictSerializer
-from exports.contacts.charsets import ENCODINGS, find_encoding
-from exports.contacts.import_settings import DELIMITERS, ImportSettings, UnknownColumns
-from exports.contacts.lifecycle import cancel_import, confirm_import, submit_import
-from exports.contacts.uploads import CHUNK_BYTES
 from exports.contacts.values import MAX_FILE_BYTES, TOO_LARGE
 from exports.imports.background import describe_wait
+from exports.imports.lifecycle import cancel_import, confirm_import, submit_import
+from exports.imports.reading.charsets import ENCODINGS, find_encoding
+from exports.imports.reading.import_settings import DELIMITERS, ImportSettings, UnknownColumns
 from exports.imports.report import COUNTS
+from exports.imports.uploads import CHUNK_BYTES
 from exports.models import ClientScope, ContactImport, ImportMode, ImportSource, ImportStatus, ImportTarget
 from exports.queries.exports import as_uuid
 

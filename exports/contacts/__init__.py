@@ -1,1 +1,1 @@
-"""The contact store: fields, normalization, search, file imports and database syncs."""
+"""The contact store: fields, types, values, search and lists."""

@@ -14,7 +14,6 @@ from django.db.models import Exists, F, OuterRef, Q
 
 from exports.contacts.conditions import Stored, find_list_conditions, read_stored
 from exports.contacts.fields import ContactDataError
-from exports.contacts.lifecycle import finish_imports
 from exports.models import (
     AuditEntry,
     CreationRequest,
@@ -127,7 +126,7 @@ def delete_list(target: IdentifierList, actor: str) -> None:
         if locked is None:
             return
         _require_unused(locked)
-        finish_imports(locked.imports.all(), ImportStatus.CANCELED, detail="The list was deleted.")
+        locked.imports.all().finish(ImportStatus.CANCELED, detail="The list was deleted.")
         locked.imports.filter(status=ImportStatus.FAILED).update(is_dismissed=True)
         for _, first, last in _list_ranges():
             ListEntry.objects.filter(list=locked, hash__range=(first, last)).delete()

@@ -18,9 +18,9 @@ from django.utils import timezone
 
 from exports import metrics
 from exports.conf import IMPORT_THREADS
-from exports.contacts.lease import ImportStoppedError, lease_expiry
-from exports.contacts.lifecycle import finish_imports, start_scheduled_sync
 from exports.errors import describe_internal_error
+from exports.imports.lease import ImportStoppedError, lease_expiry
+from exports.imports.lifecycle import start_scheduled_sync
 from exports.imports.runner import run_import
 from exports.leases import claim_next, earliest, time_until
 from exports.models import ContactImport, DatabaseSync, ImportSource, ImportStatus
@@ -80,7 +80,7 @@ def describe_wait(record: ContactImport) -> str:
 def schedule_imports() -> None:
     _recover_interrupted()
     abandoned = ContactImport.objects.filter(status__in=PAUSED_STATUSES, created_at__lt=ClockTimestamp() - MAX_PAUSE)
-    finish_imports(abandoned, ImportStatus.FAILED, detail=f"The import was not confirmed within {MAX_PAUSE.days} days.")
+    abandoned.finish(ImportStatus.FAILED, detail=f"The import was not confirmed within {MAX_PAUSE.days} days.")
     now = timezone.now()
     due = DatabaseSync.objects.filter(next_run_at__lte=now, tenant__is_active=True)
     for sync_id in list(due.order_by("next_run_at").values_list("id", flat=True)):
@@ -146,7 +146,7 @@ def _recover_interrupted() -> None:
     expired = ContactImport.objects.filter(status=ImportStatus.RUNNING, lease_expires_at__lt=ClockTimestamp())
     # The file of a command-line import was only on the machine that ran the command.
     is_final = Q(interruptions__gte=MAX_INTERRUPTIONS) | Q(source=ImportSource.COMMAND, size=None)
-    finish_imports(expired.filter(is_final), ImportStatus.FAILED, detail="The importing process stopped unexpectedly.")
+    expired.filter(is_final).finish(ImportStatus.FAILED, detail="The importing process stopped unexpectedly.")
     expired.exclude(is_final).update(
         status=ImportStatus.QUEUED, queued_at=ClockTimestamp(), interruptions=F("interruptions") + 1
     )

@@ -5,17 +5,17 @@ from tempfile import TemporaryFile
 from typing import IO
 
 from exports.contacts.currencies import suggest_currency
-from exports.contacts.field_changes import changing_field, read_field
 from exports.contacts.fields import ContactDataError, add_field, get_fields
-from exports.contacts.lifecycle import supersede_imports
 from exports.contacts.locks import MAX_IMPORT_WAIT_SECONDS, lock_store, wait_for_lock
-from exports.contacts.mapping import describe_missing_columns, find_guessed_columns, resolve_settings, suggest_role
 from exports.contacts.store import ContactWriter, changing_contacts
-from exports.contacts.tables import Table, open_table
 from exports.contacts.values import ARRAY_SUFFIX
 from exports.files.list_conditions import count_listed
+from exports.imports.field_changes import changing_field, read_field
 from exports.imports.importer import Importer
+from exports.imports.lifecycle import supersede_imports
+from exports.imports.mapping import describe_missing_columns, find_guessed_columns, resolve_settings, suggest_role
 from exports.imports.pipeline import Pipeline
+from exports.imports.reading.tables import Table, open_table
 from exports.imports.report import Report, Risk
 from exports.models import ContactField, ContactStore, ImportMode
 from exports.models.base import ClockTimestamp

@@ -8,15 +8,15 @@ from typing import IO, Final, NamedTuple
 
 import phonenumbers
 
-from exports.contacts.aliases import ALIASES, KNOWN_HEADERS, count_known_headers, simplify
 from exports.contacts.fields import ContactDataError, get_fields
 from exports.contacts.identifiers import find_emails
 from exports.contacts.normalization import normalize_country
 from exports.contacts.phones import find_phones
-from exports.contacts.readers import ABSENT, SEPARATOR, Batch
-from exports.contacts.tables import MIN_PHONE_DIGITS, Table, open_table
 from exports.contacts.values import describe_unreadable, is_readable
 from exports.imports.importer import Importer
+from exports.imports.reading.aliases import ALIASES, KNOWN_HEADERS, count_known_headers, simplify
+from exports.imports.reading.readers import ABSENT, SEPARATOR, Batch
+from exports.imports.reading.tables import MIN_PHONE_DIGITS, Table, open_table
 from exports.imports.report import Report, Risk
 from exports.models import Contact, ContactImport, ImportStatus
 from exports.states import FieldType

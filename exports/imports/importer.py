@@ -5,9 +5,9 @@ from abc import ABC, abstractmethod
 from contextlib import AbstractContextManager
 from typing import IO, Final
 
-from exports.contacts.import_settings import ImportSettings
-from exports.contacts.lease import Progress
-from exports.contacts.tables import Table
+from exports.imports.lease import Progress
+from exports.imports.reading.import_settings import ImportSettings
+from exports.imports.reading.tables import Table
 from exports.imports.report import Report
 from exports.models import ContactImport
 from exports.sql import execute

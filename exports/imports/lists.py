@@ -6,13 +6,13 @@ from typing import IO, Final
 
 from exports.contacts.fields import ContactDataError
 from exports.contacts.identifiers import Hasher, Identifiers, get_hasher, remove_invisible
-from exports.contacts.import_settings import ImportSettings
-from exports.contacts.lifecycle import supersede_imports
 from exports.contacts.lists import NewEntries
 from exports.contacts.normalization import normalize_id
-from exports.contacts.tables import Table
 from exports.imports.identifier_rows import IdentifierImporter, Row, describe_invalid_phone
 from exports.imports.importer import Importer
+from exports.imports.lifecycle import supersede_imports
+from exports.imports.reading.import_settings import ImportSettings
+from exports.imports.reading.tables import Table
 from exports.imports.report import Report, Risk
 from exports.models import (
     AuditEntry,

@@ -8,10 +8,10 @@ from uuid import UUID
 
 from exports.contacts.fields import ContactDataError
 from exports.contacts.identifiers import find_emails, get_hasher
-from exports.contacts.lifecycle import supersede_imports
 from exports.contacts.locks import MAX_LOCK_WAIT_SECONDS, lock_links, wait_for_lock
-from exports.contacts.tables import Table
 from exports.imports.identifier_rows import IDENTIFYING_PARTS, IdentifierImporter, Row, describe_invalid_phone
+from exports.imports.lifecycle import supersede_imports
+from exports.imports.reading.tables import Table
 from exports.imports.report import Report, Risk
 from exports.models import AuditEntry, Contact, PrivacyRequest, RequestKind
 from exports.privacy.requests import record_objections

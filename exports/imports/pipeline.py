@@ -18,10 +18,7 @@ from pyroaring import BitMap64
 
 from exports.contacts.fields import ContactDataError, get_fields
 from exports.contacts.identifiers import get_hasher
-from exports.contacts.lease import Progress
-from exports.contacts.mapping import FALLBACK_TYPES
 from exports.contacts.normalization import PARSER_VERSION, normalize_email, normalize_id
-from exports.contacts.readers import ABSENT, SEPARATOR, Batch
 from exports.contacts.store import (
     BATCH_SIZE,
     Change,
@@ -32,9 +29,12 @@ from exports.contacts.store import (
     Stored,
     is_valid_id,
 )
-from exports.contacts.tables import Table
 from exports.contacts.values import describe_unreadable, is_readable
 from exports.imports.checks import Checks
+from exports.imports.lease import Progress
+from exports.imports.mapping import FALLBACK_TYPES
+from exports.imports.reading.readers import ABSENT, SEPARATOR, Batch
+from exports.imports.reading.tables import Table
 from exports.imports.report import ColumnReport, Report
 from exports.imports.row_hashes import HASH_BYTES, RowHashes, hash_rows
 from exports.models import Contact

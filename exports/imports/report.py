@@ -11,9 +11,9 @@ from operator import itemgetter
 from typing import Any, Final, Literal, NamedTuple
 
 from exports.contacts.identifiers import Hasher
-from exports.contacts.import_settings import ImportSettings
 from exports.contacts.normalization import DateOrder
-from exports.contacts.tables import Table
+from exports.imports.reading.import_settings import ImportSettings
+from exports.imports.reading.tables import Table
 
 COUNTS: Final = ("added", "changed", "unchanged", "deleted", "invalid", "skipped", "unreadable")
 MAX_LISTED_LINES: Final = 100

@@ -18,19 +18,19 @@ from django.db import Error, close_old_connections, transaction
 
 from exports.contacts.fields import ContactDataError
 from exports.contacts.identifiers import get_hasher, get_store
-from exports.contacts.import_settings import AUTOMATIC, ImportSettings
-from exports.contacts.lease import ImportLease, ImportStoppedError, Progress, lease_expiry
-from exports.contacts.lifecycle import finish_imports, supersede_previews
 from exports.contacts.locks import MAX_IMPORT_WAIT_SECONDS, is_lock_timeout, lock_fields, wait_for_lock
-from exports.contacts.sync import download
-from exports.contacts.tables import Table
-from exports.contacts.uploads import open_upload, store_excerpt, store_upload
 from exports.errors import NewerDataError, redact
 from exports.imports.contacts import ContactImporter, FieldImporter
 from exports.imports.importer import Importer
+from exports.imports.lease import ImportLease, ImportStoppedError, Progress, lease_expiry
+from exports.imports.lifecycle import supersede_previews
 from exports.imports.lists import ListFileImporter, RecipientImporter
 from exports.imports.objections import ObjectionImporter
+from exports.imports.reading.import_settings import AUTOMATIC, ImportSettings
+from exports.imports.reading.tables import Table
 from exports.imports.report import UNREADABLE, Report, Risk
+from exports.imports.sources.sync import download
+from exports.imports.uploads import open_upload, store_excerpt, store_upload
 from exports.models import ContactImport, IdentifierList, ImportMode, ImportSource, ImportStatus, ImportTarget
 from exports.sql import execute
 from exports.support.credentials import SecretError
@@ -121,12 +121,12 @@ def run_import(record: ContactImport, file: IO[bytes] | None = None, on_progress
         except ImportStoppedError:
             logger.info("import_stopped", extra={"import_id": str(record.id)})
         except KeyboardInterrupt:
-            finish_imports(lease.owned, ImportStatus.CANCELED, detail=f"Cancelled by {record.created_by}.")
+            lease.owned.finish(ImportStatus.CANCELED, detail=f"Cancelled by {record.created_by}.")
             raise
         except Exception as error:  # noqa: BLE001 - recorded without its message, which may quote a contact
             if isinstance(error, Error):
                 close_old_connections()
-            finish_imports(lease.owned, ImportStatus.FAILED, detail=_describe_failure(record, error))
+            lease.owned.finish(ImportStatus.FAILED, detail=_describe_failure(record, error))
 
 
 def _get_importer(record: ContactImport, checkpoint: Progress) -> Importer:
@@ -184,7 +184,7 @@ def _may_complete(record: ContactImport, report: Report, values: dict[str, Any])
 
 
 def _complete(importer: Importer, report: Report, lease: ImportLease, values: dict[str, Any]) -> None:
-    if not finish_imports(lease.owned, ImportStatus.COMPLETED, percent=100, **values):
+    if not lease.owned.finish(ImportStatus.COMPLETED, percent=100, **values):
         raise ImportStoppedError
     importer.on_completed(report)
 

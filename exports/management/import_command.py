@@ -8,10 +8,10 @@ from typing import Any, ClassVar
 from django.core.management.base import BaseCommand, CommandError
 from tqdm import tqdm
 
-from exports.contacts.charsets import ENCODINGS, find_encoding
 from exports.contacts.fields import ContactDataError
-from exports.contacts.import_settings import DELIMITERS, ImportSettings
 from exports.contacts.normalization import normalize_country
+from exports.imports.reading.charsets import ENCODINGS, find_encoding
+from exports.imports.reading.import_settings import DELIMITERS, ImportSettings
 from exports.imports.report import COUNTS
 from exports.imports.runner import check_file, import_file
 from exports.models import ContactImport, ImportStatus, Tenant

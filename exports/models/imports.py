@@ -2,9 +2,9 @@
 
 import uuid
 from datetime import datetime, timedelta
-from typing import Final
+from typing import Any, Final
 
-from django.db import models
+from django.db import models, transaction
 
 from exports.models.base import ClockTimestamp, VersionedJSONField
 from exports.models.lists import IdentifierList
@@ -100,6 +100,22 @@ class DatabaseSync(models.Model):
         return next(due_times(self.cron_line, self.time_zone, after), None) if self.cron_line else None
 
 
+class ContactImportQuerySet(models.QuerySet["ContactImport"]):
+    def finish(self, status: ImportStatus, **values: Any) -> bool:
+        """Give each unfinished import its final `status`, and delete its file. Return whether there was any."""
+        with transaction.atomic():
+            ids = list(self.filter(finished_at=None).select_for_update(no_key=True).values_list("id", flat=True))
+            ContactImport.objects.filter(id__in=ids).update(
+                status=status, finished_at=ClockTimestamp(), sample=[], **values
+            )
+            ContactImportChunk.objects.filter(contact_import_id__in=ids).delete()
+        return bool(ids)
+
+    def fail_open(self, reason: str) -> None:
+        """Fail the unfinished imports and delete their files. A queued import that has no file yet stays queued."""
+        self.exclude(status=ImportStatus.QUEUED, size=None).finish(ImportStatus.FAILED, detail=reason)
+
+
 class ContactImport(models.Model):
     """One import of contacts, of the entries of a list, or of objections.
 
@@ -120,7 +136,7 @@ class ContactImport(models.Model):
     mode = models.TextField(default=ImportMode.MERGE.value)
     status = models.TextField(default=ImportStatus.QUEUED.value)
     settings = VersionedJSONField(IMPORT_SETTINGS, default=dict)
-    """An `exports.contacts.import_settings.ImportSettings` object, serialized as JSON."""
+    """An `exports.imports.reading.import_settings.ImportSettings` object, serialized as JSON."""
     request_digest = models.TextField(default="")
     """A digest of the API request, or of the file that a command merges. It identifies a repetition."""
     size = models.BigIntegerField(null=True)
@@ -193,6 +209,8 @@ class ContactImport(models.Model):
     The contacts may then lack a withdrawal of consent, so the tenant's exports get a safety finding. An import of a
     list affects only the exports that use the list.
     """
+
+    objects = ContactImportQuerySet.as_manager()
 
     class Meta:
         db_table = "contact_imports"

@@ -10,10 +10,9 @@ from uuid import UUID
 
 from django.db import transaction
 
-from exports.contacts.lifecycle import fail_open_imports
 from exports.contacts.locks import MAX_LOCK_WAIT_SECONDS, lock_store, wait_for_lock
 from exports.contacts.store import delete_contacts
-from exports.models import DeletionCause, Destination, PrivacyRequest, RequestKind, StoredFile
+from exports.models import ContactImport, DeletionCause, Destination, PrivacyRequest, RequestKind, StoredFile
 from exports.privacy.selections import (
     PersonalValues,
     erase_from_drafts,
@@ -30,12 +29,13 @@ def erasing(tenant_id: UUID) -> Iterator[None]:
     Unfinished imports are cancelled and their files deleted, because they may contain the person.
     """
     reason = "A person who may be in this file was erased. Import the file again."
+    imports = ContactImport.objects.filter(tenant_id=tenant_id)
     # Committed on its own, so that a running import sees it and releases the lock.
-    fail_open_imports(tenant_id, reason)
+    imports.fail_open(reason)
     with transaction.atomic():
         wait_for_lock(lock_store, tenant_id, MAX_LOCK_WAIT_SECONDS)
         yield
-        fail_open_imports(tenant_id, reason)
+        imports.fail_open(reason)
 
 
 def erase_contacts(request: PrivacyRequest) -> None:

@@ -15,8 +15,8 @@ from pathlib import Path
 
 import pytest
 
-from config.dev.processes import DevstackError
 from config.dev.stack import Stack
+from config.embedded.processes import DevstackError
 from tests.bench import parts
 from tests.bench.bench import DURABLE, Bench, Sizes, set_up_django
 from tests.bench.results import PartResult, format_table, write_results

@@ -13,9 +13,9 @@ from pathlib import Path
 import psycopg
 import redis
 
-from config.dev.postgres import DATABASE
-from config.dev.processes import Process
 from config.dev.stack import Stack
+from config.embedded.postgres import DATABASE
+from config.embedded.processes import Process
 
 DURABLE = (
     "fsync=on",

@@ -6,9 +6,9 @@ The contacts are cached, so that later benchmarks can reuse them.
 from pathlib import Path
 
 from config import startup
-from exports.contacts.import_settings import ImportSettings, UnknownColumns
-from exports.contacts.lifecycle import submit_import
 from exports.imports.background import run_queued_imports
+from exports.imports.lifecycle import submit_import
+from exports.imports.reading.import_settings import ImportSettings, UnknownColumns
 from exports.models import ContactImport, ImportMode, ImportSource, ImportStatus, Tenant
 from tests.bench.bench import Bench
 from tests.bench.crm_file import get_crm_file

@@ -8,7 +8,7 @@ import psycopg
 from django.db import connections
 from psycopg import sql
 
-from config.dev.postgres import DATABASE
+from config.embedded.postgres import DATABASE
 from tests.bench.bench import Bench
 
 FillFunction = Callable[[Bench, psycopg.Connection], None]

@@ -7,8 +7,8 @@ from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, ExitStack, closing, contextmanager
 from dataclasses import dataclass
 
-from config.dev.directory import LOOPBACK, find_free_port, is_ready, listen_on_free_port
-from config.dev.processes import DevstackError, Process, wait_until
+from config.embedded.directory import LOOPBACK, find_free_port, is_ready, listen_on_free_port
+from config.embedded.processes import DevstackError, Process, wait_until
 from exports.models import Tenant
 from tests.bench.bench import Bench
 from tests.support.factories import ApiTestClientFactory

@@ -5,7 +5,7 @@ import shutil
 import subprocess
 from urllib.parse import urlsplit
 
-from config.dev.postgres import find_postgres_programs
+from config.embedded.postgres import find_postgres_programs
 from tests.support.dependencies import skip_or_fail
 
 

@@ -11,7 +11,7 @@ from uuid import UUID
 
 from django.db import connections
 
-from config.dev.processes import wait_until
+from config.embedded.processes import wait_until
 from exports.models import Destination, ExportJob, Tenant
 from exports.sql import execute
 from exports.states import Status

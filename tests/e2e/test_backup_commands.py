@@ -15,10 +15,10 @@ import pytest
 from django.db import connection
 from psycopg import sql
 
-from config.dev.directory import StackDirectory
-from config.dev.postgres import NON_DURABLE_OPTIONS, Postgres, find_postgres_programs
-from config.dev.processes import PROJECT
 from config.dev.stack import Stack
+from config.embedded.directory import StackDirectory
+from config.embedded.postgres import NON_DURABLE_OPTIONS, Postgres, find_postgres_programs
+from config.embedded.processes import PROJECT
 from config.env import Environment
 from exports.models import StoredFile
 from exports.models.downloads import DeletionCause

@@ -19,9 +19,9 @@ import psycopg
 import pytest
 import urllib3
 
-from config.dev.directory import find_free_port, is_ready
-from config.dev.postgres import NON_DURABLE_OPTIONS
 from config.dev.stack import Stack
+from config.embedded.directory import find_free_port, is_ready
+from config.embedded.postgres import NON_DURABLE_OPTIONS
 from config.env import URL_VARIABLE, Environment
 from config.processes import PROCESSES
 from tests.support.dependencies import skip_or_fail

@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 
-from config.dev.directory import find_free_port, is_ready
-from config.dev.postgres import NON_DURABLE_OPTIONS
-from config.dev.processes import PROJECT
 from config.dev.stack import Stack
+from config.embedded.directory import find_free_port, is_ready
+from config.embedded.postgres import NON_DURABLE_OPTIONS
+from config.embedded.processes import PROJECT
 from tests.support.installation import deliver_export, run_service, seed_partner, wait_for
 
 pytestmark = pytest.mark.image

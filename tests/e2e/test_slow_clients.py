@@ -14,10 +14,10 @@ from typing import Any
 import pytest
 import urllib3
 
-from config.dev.directory import LOOPBACK, find_free_port, is_listening
-from config.dev.processes import PROJECT
 from config.dev.stack import Stack
-from exports.contacts.uploads import open_upload
+from config.embedded.directory import LOOPBACK, find_free_port, is_listening
+from config.embedded.processes import PROJECT
+from exports.imports.uploads import open_upload
 from exports.models import ContactImport, Tenant
 from exports.states import Status
 from tests.support.console.pages import sign_in_as

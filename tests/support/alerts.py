@@ -9,7 +9,7 @@ from typing import Any
 from prometheus_client import generate_latest
 from prometheus_client.parser import text_string_to_metric_families
 
-from config.dev.processes import PROJECT
+from config.embedded.processes import PROJECT
 from exports import metrics
 from tests.support.dependencies import require_program
 from tests.support.roles import RoleClient

@@ -8,9 +8,9 @@ from typing import Any
 from django.core.management import call_command
 
 from exports.contacts.fields import get_fields
-from exports.contacts.lifecycle import submit_import
 from exports.contacts.store import delete_contacts
 from exports.imports import background
+from exports.imports.lifecycle import submit_import
 from exports.models import Contact, ContactImport, Tenant
 from tests.support.console.pages import submit_form
 from tests.support.roles import RoleClient, role

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from playwright.sync_api import Browser, Page
 
-from config.dev.directory import StackDirectory
+from config.embedded.directory import StackDirectory
 from tests.support.servers.stack_process import RunningCommand
 
 

@@ -14,7 +14,7 @@ from typing import Any
 import urllib3
 
 from config.dev.partner import PartnerAccount
-from config.dev.processes import PROJECT
+from config.embedded.processes import PROJECT
 from tests.support.processes import Process
 
 TIMEOUT_SECONDS = 180

@@ -12,7 +12,7 @@ from urllib.parse import urlsplit, urlunsplit
 
 from django.db import connections
 
-from config.dev.processes import PROJECT
+from config.embedded.processes import PROJECT
 from config.env import URL_VARIABLE
 from tests.support.waiting import wait_until
 

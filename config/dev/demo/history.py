@@ -6,7 +6,7 @@ from typing import Final
 
 import psycopg
 
-from config.dev.processes import DevstackError, wait_until
+from config.embedded.processes import DevstackError, wait_until
 
 DAYS: Final = 21
 TIMEOUT_SECONDS: Final = 180

@@ -10,7 +10,7 @@ from typing import Any, Self, cast
 
 from standardwebhooks import Webhook, WebhookVerificationError
 
-from config.dev.directory import LOOPBACK
+from config.embedded.directory import LOOPBACK
 
 
 class _Server:

@@ -33,9 +33,9 @@ from config.dev.demo.partners import (
     WRONG_COLUMNS,
 )
 from config.dev.demo.receivers import MailServer, WebhookReceiver
-from config.dev.directory import CONSOLE_PORTS, LOOPBACK, is_ready, listen_on_free_port
-from config.dev.processes import DevstackError, ShutdownRequestedError, sleep_or_stop, wait_until, write_private
 from config.dev.stack import Stack
+from config.embedded.directory import CONSOLE_PORTS, LOOPBACK, is_ready, listen_on_free_port
+from config.embedded.processes import DevstackError, ShutdownRequestedError, sleep_or_stop, wait_until, write_private
 from config.processes import PROCESSES, build_environment
 
 RETURNED_MAIL = "Returned mail"

@@ -64,6 +64,6 @@ def _open_database(directory: Path | None) -> AbstractContextManager[str]:
     if not (directory / SETTINGS_FILE).exists():
         raise CommandError(f"{directory} has no installation. Set RUN_DIR, or DATABASE_URL and MASTER_SECRET.")
     load_defaults(read_env_file(directory / SETTINGS_FILE))
-    from config.dev.backups import open_database  # noqa: PLC0415 - only `make run` has the embedded servers
+    from config.embedded.backups import open_database  # noqa: PLC0415 - only `make run` has the embedded servers
 
     return open_database(directory)

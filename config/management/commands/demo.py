@@ -8,7 +8,7 @@ from typing import Any
 from django.core.management.base import CommandError
 
 from config.dev.demo.run import run_demo
-from config.dev.processes import DevstackError, ShutdownRequestedError, handle_stop_signals
+from config.embedded.processes import DevstackError, ShutdownRequestedError, handle_stop_signals
 from config.management.base import StandaloneCommand
 
 

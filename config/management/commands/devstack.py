@@ -6,8 +6,8 @@ from typing import Any
 
 from django.core.management.base import CommandError
 
-from config.dev.processes import DevstackError, ShutdownRequestedError, handle_stop_signals
 from config.dev.stack import Stack
+from config.embedded.processes import DevstackError, ShutdownRequestedError, handle_stop_signals
 from config.management.base import StandaloneCommand
 
 

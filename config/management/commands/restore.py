@@ -31,7 +31,7 @@ class Command(ArchiveCommand):
     def handle(self, *_: Any, path: Path, **__: Any) -> None:
         with open_archive(path.expanduser()) as archive:
             if directory := find_embedded_installation():
-                from config.dev.backups import restore_directory  # noqa: PLC0415 - only `make run` has these servers
+                from config.embedded.backups import restore_directory  # noqa: PLC0415 - only `make run` has these servers
 
                 restore_directory(directory, archive)
             else:

@@ -7,8 +7,8 @@ from typing import Any
 import psycopg
 from django.core.management.base import CommandError
 
-from config.dev.installation import run_installation
-from config.dev.processes import DevstackError, ShutdownRequestedError, handle_stop_signals
+from config.embedded.installation import run_installation
+from config.embedded.processes import DevstackError, ShutdownRequestedError, handle_stop_signals
 from config.management.base import StandaloneCommand
 
 

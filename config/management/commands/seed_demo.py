@@ -8,7 +8,7 @@ from typing import Any
 from django.core.management.base import BaseCommand
 
 from config.dev.demo.seed import seed
-from config.dev.processes import write_private
+from config.embedded.processes import write_private
 
 
 class Command(BaseCommand):

@@ -14,16 +14,16 @@ from exports.admin.access import audit, tenant_scope
 from exports.admin.contacts.forms import ParseForm
 from exports.admin.views import Breadcrumbs, ConsoleFormView, ConsoleView
 from exports.contacts.currencies import list_currencies
-from exports.contacts.field_changes import (
+from exports.contacts.fields import ContactDataError, add_field
+from exports.contacts.locks import is_lock_timeout
+from exports.imports.field_changes import (
     find_partners_using,
     rename_field,
     request_conversion,
     request_deletion,
     request_role,
 )
-from exports.contacts.fields import ContactDataError, add_field
-from exports.contacts.import_settings import ImportSettings
-from exports.contacts.locks import is_lock_timeout
+from exports.imports.reading.import_settings import ImportSettings
 from exports.models import ContactField
 from exports.states import FieldRole, FieldType
 

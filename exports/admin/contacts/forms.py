@@ -6,26 +6,26 @@ from typing import Any, Final
 import pycountry
 from django import forms
 
-from exports.contacts.charsets import ENCODINGS
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
-from exports.contacts.import_settings import (
-    DELIMITERS,
-    NULL_MARKERS,
-    PARSE_SETTINGS,
-    REMEMBERED_SETTINGS,
-    ImportSettings,
-)
-from exports.contacts.mapping import (
+from exports.contacts.normalization import TAG_SEPARATORS, DateOrder, fold
+from exports.contacts.values import ARRAY_SEPARATOR, ARRAY_SUFFIX
+from exports.imports.mapping import (
     suggest_date_order,
     suggest_settings,
     suggest_types,
     validate_columns,
     with_new_fields,
 )
-from exports.contacts.normalization import TAG_SEPARATORS, DateOrder, fold
-from exports.contacts.readers import is_packed
-from exports.contacts.tables import find_null_marker, open_table
-from exports.contacts.values import ARRAY_SEPARATOR, ARRAY_SUFFIX
+from exports.imports.reading.charsets import ENCODINGS
+from exports.imports.reading.import_settings import (
+    DELIMITERS,
+    NULL_MARKERS,
+    PARSE_SETTINGS,
+    REMEMBERED_SETTINGS,
+    ImportSettings,
+)
+from exports.imports.reading.readers import is_packed
+from exports.imports.reading.tables import find_null_marker, open_table
 from exports.models import ContactImport, ImportMode
 from exports.states import FieldType
 

@@ -24,9 +24,9 @@ from exports.admin.views import (
     ConsoleView,
     reject_null_characters,
 )
-from exports.contacts.import_settings import ImportSettings
-from exports.contacts.lifecycle import cancel_import, confirm_import, dismiss_import, request_preview, submit_import
 from exports.imports.background import describe_wait
+from exports.imports.lifecycle import cancel_import, confirm_import, dismiss_import, request_preview, submit_import
+from exports.imports.reading.import_settings import ImportSettings
 from exports.models import ContactImport, DatabaseSync, ImportMode, ImportSource, ImportStatus, ImportTarget
 from exports.models.imports import PAUSED_STATUSES
 from exports.queries.keyset import Keyset

@@ -6,8 +6,8 @@ from typing import Any, Final, NamedTuple
 
 from exports.contacts.fields import get_fields
 from exports.contacts.phones import MIN_NATIONAL_DIGITS, find_phones
-from exports.contacts.uploads import read_excerpt
 from exports.imports.report import EFFECTS, MAX_EXAMPLE_LENGTH, SKIPPED, UNREADABLE, Example, format_lines
+from exports.imports.uploads import read_excerpt
 from exports.models import Contact, ContactField, ContactImport
 from exports.states import FieldType
 

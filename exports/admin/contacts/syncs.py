@@ -21,8 +21,8 @@ from exports.admin.schedules.forms import find_first_run
 from exports.admin.views import ConsoleFormView
 from exports.compat.allauth import ReauthenticationRequired
 from exports.conf import get_settings
-from exports.contacts.lifecycle import finish_imports, start_sync
 from exports.contracts.checks import list_time_zones
+from exports.imports.lifecycle import start_sync
 from exports.models import DatabaseEngine, DatabaseSync, ImportMode, ImportStatus, TlsMode
 from exports.support.credentials import Secret, encrypt
 
@@ -192,7 +192,7 @@ class DeleteSyncView(SyncMixin, ConsoleFormView):
     def form_valid(self, _form: forms.Form) -> HttpResponse:
         with transaction.atomic():
             sync = get_object_or_404(DatabaseSync.objects.select_for_update(), id=self.sync.id)
-            finish_imports(sync.imports.all(), ImportStatus.CANCELED, detail="The sync was deleted.")
+            sync.imports.all().finish(ImportStatus.CANCELED, detail="The sync was deleted.")
             audit(self.request, "Deleted database sync", sync)
             sync.delete()
         return redirect("admin:imports")

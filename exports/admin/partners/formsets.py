@@ -9,15 +9,15 @@ from django import forms
 
 from exports.admin.contract_text import FORMAT_LABELS, describe_choice
 from exports.admin.rows import Row, RowForm, RowFormSet, TypedSelect, make_formset
-from exports.contacts.aliases import simplify
 from exports.contacts.field_types import TYPES
 from exports.contacts.fields import EXTERNAL_ID, get_roles
-from exports.contacts.mapping import find_id_column, match_headers
 from exports.contracts.delivery import MAX_CONTROL_FILES, ControlContent, ControlFile
 from exports.contracts.file_format import Delimiter
 from exports.contracts.selection import MAX_COLUMNS, MAX_JOINED_FIELDS, MAX_LINES, Column
 from exports.files.columns import get_column_fields
 from exports.files.conditions import Fields
+from exports.imports.mapping import find_id_column, match_headers
+from exports.imports.reading.aliases import simplify
 from exports.states import ColumnFormat, FieldRole, FieldType
 
 _WITHOUT_FIELD: Final = {

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 import redis
 
-from config.dev.processes import wait_until
+from config.embedded.processes import wait_until
 from exports.models import Destination, Tenant
 from exports.states import Status
 from tests.bench import deployment

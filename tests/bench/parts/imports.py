@@ -14,7 +14,7 @@ from django.test import override_settings
 
 from config import startup
 from config.processes import PROCESSES
-from exports.contacts.lifecycle import cancel_import
+from exports.imports.lifecycle import cancel_import
 from exports.models import Contact, ContactImport, ExportJob, ImportStatus, Tenant
 from tests.bench import deployment
 from tests.bench.bench import Bench

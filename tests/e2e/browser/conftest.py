@@ -9,7 +9,7 @@ from django.contrib.auth.models import User
 from django.db import connections
 from playwright.sync_api import sync_playwright
 
-from config.dev.directory import StackDirectory
+from config.embedded.directory import StackDirectory
 from tests.support.browser.chromium import find_chromium
 from tests.support.browser.tab import BrowserTab
 from tests.support.dependencies import skip_or_fail

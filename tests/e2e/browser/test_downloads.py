@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from config.dev.directory import find_free_port
+from config.embedded.directory import find_free_port
 from tests.support.browser.contract_editor import finish_step, select_contacts
 from tests.support.browser.installation import (
     ActionCounter,

@@ -11,7 +11,7 @@ from django.contrib.auth.models import User
 from django.urls import reverse
 from django.utils.text import slugify
 
-from config.dev.processes import PROJECT
+from config.embedded.processes import PROJECT
 from exports.actions import bulk_action
 from exports.models import BulkAction, Destination
 from tests.support.browser.tab import SCHEMES, BrowserTab

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page
 
-from config.dev.directory import find_free_port
+from config.embedded.directory import find_free_port
 from tests.support.browser.contract_editor import set_up_partner
 from tests.support.browser.installation import (
     approve_contract,

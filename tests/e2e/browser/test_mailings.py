@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from config.dev.directory import find_free_port
+from config.embedded.directory import find_free_port
 from tests.support.browser.contract_editor import set_up_partner
 from tests.support.browser.installation import (
     ActionCounter,

@@ -10,8 +10,8 @@ from typing import Any
 
 import pytest
 
-from config.dev.directory import StackDirectory
-from config.dev.postgres import get_server_account
+from config.embedded.directory import StackDirectory
+from config.embedded.postgres import get_server_account
 
 
 @pytest.fixture

@@ -21,11 +21,11 @@ import requests
 from celery import Celery
 from kombu import Connection
 
-from config.dev.directory import StackDirectory, find_free_port
 from config.dev.partner import PartnerAccount
-from config.dev.postgres import DATABASE, NON_DURABLE_OPTIONS, Postgres
-from config.dev.processes import PROJECT
 from config.dev.stack import Stack
+from config.embedded.directory import StackDirectory, find_free_port
+from config.embedded.postgres import DATABASE, NON_DURABLE_OPTIONS, Postgres
+from config.embedded.processes import PROJECT
 from config.local_installation import read_env_file
 from exports.queue import broker
 from tests.support.browser.installation import make_run

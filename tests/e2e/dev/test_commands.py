@@ -18,8 +18,8 @@ import pytest
 import requests
 
 from config.dev.demo.run import SAMPLES, find_problem
-from config.dev.directory import find_free_port, is_listening
-from config.dev.processes import PROJECT
+from config.embedded.directory import find_free_port, is_listening
+from config.embedded.processes import PROJECT
 from config.local_installation import read_env_file
 from tests.support.installation import TIMEOUT_SECONDS, manage, run_service, wait_for
 from tests.support.plugins.servers import remove_abandoned_stacks

@@ -15,8 +15,8 @@ from pathlib import Path
 import psutil
 import pytest
 
-from config.dev import processes
-from config.dev.processes import DevstackError, Processes, wait_until
+from config.embedded import processes
+from config.embedded.processes import DevstackError, Processes, wait_until
 
 
 @pytest.fixture

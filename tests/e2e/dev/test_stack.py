@@ -15,9 +15,9 @@ import psutil
 import psycopg
 import pytest
 
-from config.dev import postgres
-from config.dev.directory import StackDirectory, is_listening
-from config.dev.postgres import Postgres, can_run, find_postgres_programs
+from config.embedded import postgres
+from config.embedded.directory import StackDirectory, is_listening
+from config.embedded.postgres import Postgres, can_run, find_postgres_programs
 from tests.support.servers.stack_process import SERVERS, RunningCommand, find_processes, get_database_url, run_stack
 
 

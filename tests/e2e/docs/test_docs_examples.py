@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from config.dev.processes import PROJECT
+from config.embedded.processes import PROJECT
 from exports.actions.change_contract import ApprovalResult
 from exports.conf import get_settings
 from exports.contracts.contract import flatten

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from django.contrib.auth.models import User
 
-from config.dev.processes import PROJECT
+from config.embedded.processes import PROJECT
 from exports.actions.create_export import Created
 from exports.delivery import evidence as seen
 from exports.delivery.evidence import Found, LaterCheck, Reply, StatResult

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from config.dev.processes import PROJECT
+from config.embedded.processes import PROJECT
 from exports.api.serializers import DESTINATION_ID, EXPORT_ID
 from exports.models import ClientScope, ExportJob
 from exports.states import Status

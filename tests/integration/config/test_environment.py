@@ -16,8 +16,8 @@ from django.core.mail import send_mail
 
 from config.cache import SharedCache
 from config.dev.demo.receivers import MailServer
-from config.dev.processes import PROJECT
 from config.dev.stack import Stack
+from config.embedded.processes import PROJECT
 from config.env import read_environment
 from config.service_urls import mail_options
 from exports.queue.broker import is_broker_ready
@@ -72,7 +72,7 @@ def test_command_help_works_without_a_configured_installation(tmp_path: Path) ->
 def test_clean_command_refuses_to_delete_a_real_installation(tmp_path: Path) -> None:
     (tmp_path / "passwords-and-ports.json").write_text("{}")
     (tmp_path / "settings.env").touch()
-    assert "real installation" in run_python({}, "-m", "config.dev.directory", tmp_path).stderr
+    assert "real installation" in run_python({}, "-m", "config.embedded.directory", tmp_path).stderr
     assert (tmp_path / "settings.env").exists()
 
 

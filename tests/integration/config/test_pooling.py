@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from config.dev.directory import find_free_port
 from config.dev.stack import Stack
+from config.embedded.directory import find_free_port
 from config.processes import EXIT_MISCONFIGURED, PROCESSES
 from tests.support.database.scratch import manage, scratch_database
 from tests.support.database.sessions import repeatable_read_by_default

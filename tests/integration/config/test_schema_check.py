@@ -10,9 +10,9 @@ from django.db import connection
 from django.db.migrations.recorder import MigrationRecorder
 from django.test import Client
 
-from config.dev.directory import find_free_port
-from config.dev.processes import PROJECT
 from config.dev.stack import Stack
+from config.embedded.directory import find_free_port
+from config.embedded.processes import PROJECT
 from config.processes import EXIT_MISCONFIGURED, PROCESSES
 from exports import __version__
 from tests.support.constants import ALIASES

@@ -11,8 +11,8 @@ import psycopg
 import pytest
 
 from config import startup
-from config.dev.directory import find_free_port
 from config.dev.stack import Stack
+from config.embedded.directory import find_free_port
 from config.env import URL_VARIABLE, read_environment
 from config.processes import EXIT_MISCONFIGURED, PROCESSES
 from tests.support.installation import run_python, run_service, wait_for

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from config.dev.processes import PROJECT
+from config.embedded.processes import PROJECT
 from exports.contacts.store import changing_contacts
 from exports.imports.runner import import_file
 from exports.models import ClientScope, Contact, ContactImport, ImportMode, Tenant

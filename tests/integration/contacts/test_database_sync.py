@@ -13,7 +13,7 @@ from django.contrib.sessions.models import Session
 from django.db import connections
 from django.utils import timezone
 
-from exports.contacts.lifecycle import fail_open_imports, start_sync
+from exports.imports.lifecycle import start_sync
 from exports.models import Contact, ContactImport, DatabaseSync, ImportStatus, Tenant
 from exports.support.network import LOOPBACK_NETWORKS
 from tests.support.console.pages import fields_of, submit_form, text_of
@@ -352,7 +352,7 @@ def test_scheduled_database_sync_does_not_apply_unconfirmed_changes(
     crm.execute("UPDATE people SET notes = 'unreviewed'")
     start_sync(DatabaseSync.objects.get(), "user:ann", needs_review=True)
     run_imports()
-    fail_open_imports(tenant.id, "The preview was wrong.")
+    ContactImport.objects.filter(tenant=tenant).fail_open("The preview was wrong.")
 
     run_on_schedule()
 

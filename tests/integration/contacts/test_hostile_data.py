@@ -14,7 +14,7 @@ import psutil
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
-from exports.contacts import readers
+from exports.imports.reading import readers
 from exports.models import ClientScope, ContactImport, Tenant
 from tests.support.console.pages import sign_in_as, text_of
 from tests.support.contacts import preview_and_confirm, run_imports

@@ -25,8 +25,8 @@ from tqdm import tqdm
 from exports.contacts import store
 from exports.contacts.fields import get_fields
 from exports.contacts.identifiers import get_hasher
-from exports.contacts.lease import Progress
-from exports.contacts.lifecycle import cancel_import, confirm_import
+from exports.imports.lease import Progress
+from exports.imports.lifecycle import cancel_import, confirm_import
 from exports.imports.pipeline import Pipeline
 from exports.imports.row_hashes import RowHashes
 from exports.imports.runner import import_file

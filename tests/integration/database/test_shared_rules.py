@@ -12,7 +12,7 @@ from uuid import uuid4
 import pytest
 from django.db import connection
 
-from config.dev.processes import PROJECT
+from config.embedded.processes import PROJECT
 from exports.contacts.matching import MIN_SHARING_NAMES
 from exports.delivery.evidence import Evidence, NotPublishedReason
 from exports.files.contact_set import PART_SIZE, ContactSet

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from config.dev.directory import find_free_port
+from config.embedded.directory import find_free_port
 from exports.transports.sftp import connection_test, connections
 from exports.transports.sftp.connection_test import run_connection_test
 from exports.transports.sftp.report import SftpReport, StepName

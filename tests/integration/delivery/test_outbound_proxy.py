@@ -13,7 +13,7 @@ from typing import Any, cast
 import pytest
 
 from config.dev.demo.receivers import WebhookReceiver
-from config.dev.directory import find_free_port
+from config.embedded.directory import find_free_port
 from exports.notifications.connections import NotificationError, post
 from exports.support.proxy import parse_proxy
 from exports.transports.sftp.client.connection import ConnectError

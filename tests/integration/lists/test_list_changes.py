@@ -5,9 +5,9 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.core.management import CommandError
 
 from exports.contacts.conditions import Condition
-from exports.contacts.field_changes import request_role
 from exports.contacts.fields import get_fields
 from exports.files.selections import build_selection, save_selection
+from exports.imports.field_changes import request_role
 from exports.imports.runner import import_file
 from exports.models import (
     AuditEntry,

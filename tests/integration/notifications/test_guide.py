@@ -10,7 +10,7 @@ import pytest
 from standardwebhooks import WebhookVerificationError
 
 from config.dev.demo.receivers import WebhookReceiver
-from config.dev.processes import PROJECT
+from config.embedded.processes import PROJECT
 from exports.models import Destination, Tenant
 from exports.notifications import sending
 from exports.notifications.feed import number_events

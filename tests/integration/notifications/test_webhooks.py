@@ -18,7 +18,7 @@ import pytest
 from django.utils import timezone
 
 from config.dev.demo.receivers import WebhookReceiver
-from config.dev.processes import PROJECT
+from config.embedded.processes import PROJECT
 from exports.models import Channel, FeedEvent, Subscription, SubscriptionSecret
 from exports.notifications import connections as receivers
 from exports.notifications.retries import MAX_RETRY_PERIOD

@@ -14,8 +14,8 @@ from django.db import connection, transaction
 from django.utils import timezone
 from prometheus_client.parser import text_string_to_metric_families
 
-from config.dev.directory import find_free_port
 from config.dev.stack import Stack
+from config.embedded.directory import find_free_port
 from exports.operations.prometheus import GAUGES
 from exports.states import Status
 from exports.worker.lease_renewer import RenewalFailure

@@ -17,12 +17,12 @@ from psycopg import sql
 from psycopg.conninfo import make_conninfo
 
 from config.dev.partner import PartnerAccount
-from config.dev.postgres import find_postgres_programs
 from config.dev.stack import Stack
+from config.embedded.postgres import find_postgres_programs
 from exports.actions.create_export import create_export
-from exports.contacts.lifecycle import submit_import
 from exports.contacts.store import save_contacts
 from exports.files.deltas import compose_comparison
+from exports.imports.lifecycle import submit_import
 from exports.imports.runner import import_file
 from exports.models import (
     Contact,

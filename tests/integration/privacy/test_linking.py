@@ -12,10 +12,10 @@ import pytest
 from django.db import transaction
 
 from config.dev.partner import PartnerAccount
-from exports.contacts.field_changes import rename_field
 from exports.contacts.fields import get_fields
 from exports.contacts.normalization import DEFAULT_OPTIONS
 from exports.contacts.store import Change, ContactWriter, changing_contacts, save_contacts
+from exports.imports.field_changes import rename_field
 from exports.imports.runner import import_file
 from exports.models import Contact, ContactImport, ImportMode, PrivacyRequest
 from exports.privacy.requests import record_objections

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from config.dev.processes import PROJECT
 from config.dev.stack import Stack
+from config.embedded.processes import PROJECT
 from exports.contracts.connection_report import ConnectionReport
 from exports.models import ConnectionTest, Destination, DestinationContract
 from tests.support.constants import ALIASES

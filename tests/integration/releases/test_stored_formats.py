@@ -13,10 +13,10 @@ from django.urls import reverse
 
 from config.dev.partner import PartnerAccount
 from exports import stored_formats
-from exports.contacts.field_changes import rename_field
 from exports.contracts.versions import read_contract
 from exports.delivery.evidence import encode
 from exports.errors import NewerDataError
+from exports.imports.field_changes import rename_field
 from exports.imports.runner import import_file
 from exports.models import (
     ContactField,

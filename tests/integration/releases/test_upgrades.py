@@ -13,14 +13,14 @@ from django.db import connection
 from django.urls import reverse
 
 from config.dev.partner import PartnerAccount
-from config.dev.processes import PROJECT
 from config.dev.stack import Stack
+from config.embedded.processes import PROJECT
 from exports import __version__
-from exports.contacts.import_settings import ImportSettings
 from exports.contracts.columns import derive_columns
 from exports.contracts.drafts import Draft, find_problems
 from exports.contracts.versions import load_versions, read_contract
 from exports.delivery.evidence import Unreadable, decode
+from exports.imports.reading.import_settings import ImportSettings
 from exports.models import (
     ContactImport,
     ContractDraft,

@@ -9,9 +9,9 @@ import pytest
 from django.db import connection
 from django.db.models import F
 
-from config.dev import high_water_mark
-from config.dev.high_water_mark import keep_high_water_mark
 from config.dev.stack import Stack
+from config.embedded import high_water_mark
+from config.embedded.high_water_mark import keep_high_water_mark
 from exports.models import DatabaseIdentity, DatabaseRewind
 from tests.support.waiting import wait_until
 

@@ -15,8 +15,8 @@ import redis
 from django.db import DatabaseError, connections
 from django.db.models import F
 
-from config.dev.directory import LOOPBACK, find_free_port, is_ready
 from config.dev.stack import Stack
+from config.embedded.directory import LOOPBACK, find_free_port, is_ready
 from exports.actions import run_schedules
 from exports.actions.holds import EndHoldRequest, NotEndable, end_hold
 from exports.database.rewinds import MARK_KEY, check_for_rewind

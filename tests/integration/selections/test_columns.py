@@ -13,11 +13,11 @@ from exports.actions import run_schedules
 from exports.actions.create_export import Created
 from exports.actions.create_replacement import find_refusal
 from exports.actions.holds import EndHoldRequest, end_hold
-from exports.contacts.field_changes import rename_field
 from exports.contacts.fields import ContactDataError, get_fields
 from exports.contacts.store import save_contacts
 from exports.errors import SelectionError
 from exports.files.source import ContactQuery
+from exports.imports.field_changes import rename_field
 from exports.models import ExportJob, ExportRejection, FormerIdentifiers, Hold, Schedule
 from exports.states import Status
 from tests.support import decisions

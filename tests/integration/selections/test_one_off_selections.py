@@ -12,7 +12,7 @@ import pytest
 from django.contrib.auth.models import Group, User
 from django.utils import timezone
 
-from config.dev.processes import PROJECT
+from config.embedded.processes import PROJECT
 from exports.actions import run_schedules
 from exports.actions.create_export import Created
 from exports.contacts.fields import get_fields

@@ -5,10 +5,10 @@ from typing import Any
 import pytest
 from django.urls import reverse
 
-from exports.contacts.field_changes import rename_field
 from exports.contacts.fields import ContactDataError, add_field, get_fields
 from exports.contacts.store import save_contacts
 from exports.files.selections import RULE_IS_FIXED, SEQUENTIAL
+from exports.imports.field_changes import rename_field
 from exports.models import Contact, ExportJob, Selection
 from exports.privacy.disclosures import find_disclosures
 from exports.states import FieldType, Status

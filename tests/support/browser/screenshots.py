@@ -4,7 +4,7 @@ from typing import Final
 
 from playwright.sync_api import Page, sync_playwright
 
-from config.dev.processes import PROJECT
+from config.embedded.processes import PROJECT
 from tests.support.browser.chromium import find_chromium
 from tests.support.demo import running_demo
 

@@ -15,7 +15,7 @@ import psycopg
 from psycopg import sql
 from psycopg.conninfo import make_conninfo
 
-from config.dev.processes import PROJECT
+from config.embedded.processes import PROJECT
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

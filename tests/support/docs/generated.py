@@ -11,7 +11,7 @@ from itertools import pairwise
 
 from prometheus_client.metrics import MetricWrapperBase
 
-from config.dev.processes import PROJECT
+from config.embedded.processes import PROJECT
 from config.env import VARIABLES, Environment
 from config.processes import PROCESSES
 from exports import metrics

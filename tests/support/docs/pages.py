@@ -3,7 +3,7 @@
 import re
 from pathlib import Path
 
-from config.dev.processes import PROJECT
+from config.embedded.processes import PROJECT
 
 DOCS = PROJECT / "docs"
 PAGES = [PROJECT / "README.md", PROJECT / "CONTRIBUTING.md", PROJECT / "SECURITY.md", *sorted(DOCS.glob("*.md"))]

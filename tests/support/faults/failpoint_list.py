@@ -7,7 +7,7 @@ from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from config.dev.processes import PROJECT
+from config.embedded.processes import PROJECT
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

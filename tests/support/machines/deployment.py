@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit, urlunsplit
 
-from config.dev.directory import find_free_port
+from config.embedded.directory import find_free_port
 from tests.support.processes import WEB_COMMAND, Process, worker_environment
 
 if TYPE_CHECKING:

@@ -19,9 +19,9 @@ import psycopg
 import pytest
 
 from config.dev.partner import PartnerAccount
-from config.dev.postgres import NON_DURABLE_OPTIONS
-from config.dev.processes import PROJECT, DevstackError
 from config.dev.stack import Stack, make_environment
+from config.embedded.postgres import NON_DURABLE_OPTIONS
+from config.embedded.processes import PROJECT, DevstackError
 from config.env import VARIABLES
 
 STACK = pytest.StashKey[Stack]()

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from config.dev.processes import PROJECT
+from config.embedded.processes import PROJECT
 
 SUMMARY_COUNTS = pytest.StashKey[list[dict[str, int]]]()
 """The pytest stash key for the counters that are printed after a test run.

@@ -16,8 +16,8 @@ from psycopg import sql
 from psycopg.conninfo import make_conninfo
 
 from config.dev.partner import PartnerAccount
-from config.dev.processes import PROJECT
 from config.dev.stack import Stack
+from config.embedded.processes import PROJECT
 from exports.contracts.versions import read_contract
 from tests.support.database.scratch import ScratchDatabase, scratch_database
 from tests.support.servers.clusters import run_program

@@ -15,9 +15,9 @@ import pytest
 from django.db import connections
 from psycopg.conninfo import make_conninfo
 
-from config.dev.directory import LOOPBACK, StackDirectory
-from config.dev.postgres import Postgres, find_postgres_programs, get_server_account
 from config.dev.stack import Stack
+from config.embedded.directory import LOOPBACK, StackDirectory
+from config.embedded.postgres import Postgres, find_postgres_programs, get_server_account
 from tests.support.faults.relay import Relay
 from tests.support.processes import through_relay
 

@@ -13,8 +13,8 @@ from pathlib import Path
 import psycopg
 import pymysql
 
-from config.dev.directory import StackDirectory
-from config.dev.postgres import Postgres, get_server_account
+from config.embedded.directory import StackDirectory
+from config.embedded.postgres import Postgres, get_server_account
 from tests.support.dependencies import require_program, skip_or_fail
 
 

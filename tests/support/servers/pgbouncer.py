@@ -8,9 +8,9 @@ from contextlib import contextmanager
 from pathlib import Path
 from urllib.parse import unquote, urlsplit, urlunsplit
 
-from config.dev.directory import find_free_port, is_listening
-from config.dev.postgres import get_server_account
-from config.dev.processes import wait_until
+from config.embedded.directory import find_free_port, is_listening
+from config.embedded.postgres import get_server_account
+from config.embedded.processes import wait_until
 from tests.support.dependencies import skip_or_fail
 
 PROGRAM = shutil.which("pgbouncer", path=f"{os.environ.get('PATH', '')}:/usr/sbin")

@@ -4,9 +4,9 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from config.dev.broker import find_valkey_server
-from config.dev.directory import LOOPBACK, StackDirectory
 from config.dev.stack import Stack
+from config.embedded.broker import find_valkey_server
+from config.embedded.directory import LOOPBACK, StackDirectory
 
 MASTER_NAME = "main"
 

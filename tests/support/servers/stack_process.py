@@ -16,9 +16,9 @@ from typing import Any
 
 import psutil
 
-from config.dev.postgres import can_run
-from config.dev.processes import PROJECT, DevstackError, ShutdownRequestedError, handle_stop_signals
 from config.dev.stack import Stack
+from config.embedded.postgres import can_run
+from config.embedded.processes import PROJECT, DevstackError, ShutdownRequestedError, handle_stop_signals
 
 SERVERS = ("-m", "tests.support.servers.stack_process")
 READY_SECONDS = 180  # a start takes seconds; the machine may be very busy

@@ -14,7 +14,7 @@ import asyncssh
 import psutil
 import pytest
 
-from config.dev.directory import find_free_port
+from config.embedded.directory import find_free_port
 from exports.contracts.contract import Contract
 from exports.support.credentials import Secret
 from tests.support.dependencies import require_program

@@ -14,12 +14,12 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from exports.contacts import readers
-from exports.contacts.charsets import ENCODINGS
 from exports.contacts.fields import ContactDataError
-from exports.contacts.import_settings import AUTOMATIC, DELIMITERS, ImportSettings
-from exports.contacts.tables import open_table
 from exports.contacts.values import NOT_TEXT
+from exports.imports.reading import readers
+from exports.imports.reading.charsets import ENCODINGS
+from exports.imports.reading.import_settings import AUTOMATIC, DELIMITERS, ImportSettings
+from exports.imports.reading.tables import open_table
 from tests.support.workbooks import make_workbook, make_zip, text_row
 
 HEADER = ["id", "email", "notes"]

@@ -9,7 +9,7 @@ from pathlib import Path
 import yaml
 from django.core.management import get_commands
 
-from config.dev.processes import PROJECT
+from config.embedded.processes import PROJECT
 from config.env import VARIABLES
 from config.local_installation import read_env_file
 from config.process_group import EXIT_TIMEOUT_SECONDS

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from django.core.management import get_commands, load_command_class
 
-from config.dev.processes import PROJECT
+from config.embedded.processes import PROJECT
 from config.env import VARIABLES
 from exports.access import GROUPS
 from exports.models import ClientScope

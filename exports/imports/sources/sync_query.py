@@ -3,7 +3,7 @@
 The driver connects only to an address that passed the SSRF check, and users cannot set driver options.
 A truncated result raises an error, so it is never imported as if it were complete.
 
-This module runs in a child process; see `exports.contacts.sync`.
+This module runs in a child process; see `exports.imports.sources.sync`.
 """
 
 import csv

@@ -13,11 +13,11 @@ from contextlib import ExitStack, closing
 from pathlib import Path
 from typing import NoReturn
 
-from config.dev.broker import Broker
-from config.dev.directory import CONSOLE_PORTS, RESTORING_FILE, StackDirectory, is_ready, listen_on_free_port
-from config.dev.high_water_mark import keep_high_water_mark
-from config.dev.postgres import DATABASE, Postgres
-from config.dev.processes import DevstackError, Process, sleep_or_stop, wait_until, write_private
+from config.embedded.broker import Broker
+from config.embedded.directory import CONSOLE_PORTS, RESTORING_FILE, StackDirectory, is_ready, listen_on_free_port
+from config.embedded.high_water_mark import keep_high_water_mark
+from config.embedded.postgres import DATABASE, Postgres
+from config.embedded.processes import DevstackError, Process, sleep_or_stop, wait_until, write_private
 from config.env import URL_VARIABLE, VARIABLES, Environment, read_environment, read_variable
 from config.local_installation import SETTINGS_FILE, format_env_file, load_defaults, read_env_file
 from config.process_group import EXIT_TIMEOUT_SECONDS

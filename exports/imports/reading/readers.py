@@ -13,11 +13,7 @@ from itertools import chain, islice
 from tempfile import TemporaryFile
 from typing import IO, Any, Final, NamedTuple
 
-from exports.contacts.aliases import count_known_headers
-from exports.contacts.archives import GZIP_SIGNATURE, ZIP_SIGNATURES
-from exports.contacts.charsets import detect_encoding
 from exports.contacts.fields import ContactDataError
-from exports.contacts.import_settings import DELIMITERS, ImportSettings
 from exports.contacts.values import (
     MAX_COLUMNS,
     MAX_FILE_BYTES,
@@ -27,6 +23,10 @@ from exports.contacts.values import (
     UNREADABLE,
     to_text,
 )
+from exports.imports.reading.aliases import count_known_headers
+from exports.imports.reading.archives import GZIP_SIGNATURE, ZIP_SIGNATURES
+from exports.imports.reading.charsets import detect_encoding
+from exports.imports.reading.import_settings import DELIMITERS, ImportSettings
 from exports.support.isolation import IsolatedError, run_isolated
 
 Row = tuple[int, list[str]]
@@ -159,7 +159,7 @@ def open_reader(file: IO[bytes], settings: ImportSettings, on_wait: Callable[[],
         if is_packed(file):
             content = stack.enter_context(TemporaryFile())
             failure = "The file is not a readable XLSX workbook, ZIP or gzip archive. It may be damaged or incomplete."
-            for part in _run_parser("exports.contacts.archives.unpack", file, failure, on_wait):
+            for part in _run_parser("exports.imports.reading.archives.unpack", file, failure, on_wait):
                 content.write(base64.b64decode(part))
             if content.tell():
                 file = content
@@ -336,7 +336,7 @@ class WorkbookReader(Reader):
     def read(self) -> Generator[Batch, None, None]:
         failure = "The file is not a readable XLSX workbook, or it is too large. Save it again, or as CSV."
         messages = _run_parser(
-            "exports.contacts.workbooks.read_sheet", self._file, failure, self._on_wait, self._settings.sheet
+            "exports.imports.reading.workbooks.read_sheet", self._file, failure, self._on_wait, self._settings.sheet
         )
         with closing(messages):
             yield from batched(self._read_rows(messages))

@@ -11,9 +11,9 @@ import psycopg
 
 from config.backups import database
 from config.backups.archive import Archive, BackupError
-from config.dev.directory import RESTORING_FILE, StackDirectory
-from config.dev.postgres import DATABASE, Postgres, find_postgres_programs, read_data_version
-from config.dev.processes import write_private
+from config.embedded.directory import RESTORING_FILE, StackDirectory
+from config.embedded.postgres import DATABASE, Postgres, find_postgres_programs, read_data_version
+from config.embedded.processes import write_private
 from config.local_installation import SETTINGS_FILE, format_env_file, load_defaults, read_env_file
 from config.postgres_programs import find_programs, read_major_version
 

@@ -15,9 +15,9 @@ from openpyxl.styles.numbers import BUILTIN_FORMATS
 from openpyxl.utils import column_index_from_string, get_column_letter
 from openpyxl.utils.datetime import MAC_EPOCH, WINDOWS_EPOCH
 
-from exports.contacts.number_formats import display_number
 from exports.contacts.values import MAX_COLUMNS, MAX_FILE_BYTES, MAX_LINE_LENGTH, NO_RESULT
 from exports.errors import ExportError
+from exports.imports.reading.number_formats import display_number
 from exports.support.isolation import limit_cpu
 
 MAX_LOADED_BYTES: Final = 50 * 1024 * 1024

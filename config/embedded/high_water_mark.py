@@ -14,7 +14,7 @@ from pathlib import Path
 
 import psycopg
 
-from config.dev.processes import write_private
+from config.embedded.processes import write_private
 from exports.states import Role
 
 _RECORD_EVERY_SECONDS = 1.0

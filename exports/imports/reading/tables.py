@@ -11,12 +11,13 @@ from dataclasses import dataclass, field
 from itertools import chain, takewhile
 from typing import IO, Final
 
-from exports.contacts.aliases import KNOWN_HEADERS, count_known_headers, simplify
 from exports.contacts.fields import ContactDataError
-from exports.contacts.import_settings import NULL_MARKERS, ImportSettings
-from exports.contacts.irregular_rows import RowLog, RowRepair
 from exports.contacts.normalization import normalize_email
-from exports.contacts.readers import (
+from exports.contacts.values import MAX_HEADER_LENGTH
+from exports.imports.reading.aliases import KNOWN_HEADERS, count_known_headers, simplify
+from exports.imports.reading.import_settings import NULL_MARKERS, ImportSettings
+from exports.imports.reading.irregular_rows import RowLog, RowRepair
+from exports.imports.reading.readers import (
     DECIMAL_POINT,
     MAX_SAMPLE_ROWS,
     SEPARATOR,
@@ -26,7 +27,6 @@ from exports.contacts.readers import (
     WorkbookReader,
     open_reader,
 )
-from exports.contacts.values import MAX_HEADER_LENGTH
 
 MAX_FOOTER_ROWS: Final = 20
 MAX_FOOTER_CELLS: Final = 3

@@ -3,9 +3,9 @@
 import platform
 from pathlib import Path
 
-from config.dev.directory import LOOPBACK, StackDirectory
-from config.dev.postgres import find_package
-from config.dev.processes import DevstackError, write_private
+from config.embedded.directory import LOOPBACK, StackDirectory
+from config.embedded.postgres import find_package
+from config.embedded.processes import DevstackError, write_private
 
 # With noeviction, a full server rejects new messages instead of dropping stored ones.
 _CONFIGURATION = """\

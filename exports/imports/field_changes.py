@@ -15,12 +15,11 @@ from django.db import transaction
 
 from exports.contacts.conditions import Stored, list_field_keys, read_stored, rewrite_stored
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields, validate_key
-from exports.contacts.import_settings import ImportSettings
-from exports.contacts.lifecycle import finish_imports
 from exports.contacts.locks import lock_fields, lock_store
-from exports.contacts.readers import MAX_SAMPLE_ROWS, Row, batched
 from exports.contacts.store import BATCH_SIZE
-from exports.contacts.tables import Table
+from exports.imports.reading.import_settings import ImportSettings
+from exports.imports.reading.readers import MAX_SAMPLE_ROWS, Row, batched
+from exports.imports.reading.tables import Table
 from exports.models import (
     Contact,
     ContactField,
@@ -78,7 +77,7 @@ def rename_field(field: ContactField, key: str) -> None:
         # A pending change would apply to whichever field takes over the old key.
         changes = ContactImport.objects.filter(tenant_id=field.tenant_id, source=ImportSource.FIELD)
         outdated = [each.id for each in changes.only("settings") if field.key in each.settings.get("columns", {})]
-        finish_imports(changes.filter(id__in=outdated), ImportStatus.FAILED, detail=_OUTDATED)
+        changes.filter(id__in=outdated).finish(ImportStatus.FAILED, detail=_OUTDATED)
         field.key = key
         field.save(update_fields=["key"])
 

@@ -11,8 +11,8 @@ from typing import IO, Final
 
 from exports.conf import get_settings
 from exports.contacts.fields import ContactDataError
-from exports.contacts.lease import Progress
 from exports.contacts.values import MAX_FILE_BYTES, TOO_LARGE
+from exports.imports.lease import Progress
 from exports.models import DatabaseEngine, DatabaseSync, TlsMode
 from exports.support.credentials import decrypt
 from exports.support.isolation import IsolatedError, run_isolated
@@ -31,7 +31,9 @@ def download(sync: DatabaseSync, file: IO[bytes], checkpoint: Progress) -> None:
     failure = f"Could not read from {sync.host}: the response is malformed, or its rows are too large."
     try:
         request = io.BytesIO(json.dumps(_build_request(sync)).encode())
-        parts = run_isolated("exports.contacts.sync_query.read_csv", request, failure, lambda: checkpoint(rows_read, 0))
+        parts = run_isolated(
+            "exports.imports.sources.sync_query.read_csv", request, failure, lambda: checkpoint(rows_read, 0)
+        )
         with closing(parts):
             for rows_read, text in parts:
                 file.write(text.encode())

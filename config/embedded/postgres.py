@@ -18,8 +18,8 @@ from typing import Any
 
 import psutil
 
-from config.dev.directory import LOOPBACK, StackDirectory
-from config.dev.processes import DevstackError, write_private
+from config.embedded.directory import LOOPBACK, StackDirectory
+from config.embedded.processes import DevstackError, write_private
 from config.local_installation import SETTINGS_FILE
 from config.postgres_programs import read_major_version
 

@@ -11,20 +11,20 @@ from typing import Final
 
 from django.db.models import QuerySet
 
-from exports.contacts.aliases import ALIASES, simplify
 from exports.contacts.currencies import suggest_currency
 from exports.contacts.field_types import normalize
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields, get_roles
-from exports.contacts.import_settings import (
+from exports.contacts.normalization import DateOrder, ParseOptions, fold, normalize_date
+from exports.contacts.values import ARRAY_SUFFIX
+from exports.imports.reading.aliases import ALIASES, simplify
+from exports.imports.reading.import_settings import (
     AUTOMATIC,
     NULL_MARKERS,
     REMEMBERED_SETTINGS,
     ImportSettings,
     UnknownColumns,
 )
-from exports.contacts.normalization import DateOrder, ParseOptions, fold, normalize_date
-from exports.contacts.tables import Table
-from exports.contacts.values import ARRAY_SUFFIX
+from exports.imports.reading.tables import Table
 from exports.models import ContactField, ContactImport, ImportMode, ImportSource, ImportStatus, ImportTarget
 from exports.states import FieldRole, FieldType
 

@@ -14,7 +14,7 @@ from http.client import HTTPConnection
 from pathlib import Path
 from typing import Any
 
-from config.dev.processes import DevstackError, Process, Processes, sleep_or_stop, wait_until, write_private
+from config.embedded.processes import DevstackError, Process, Processes, sleep_or_stop, wait_until, write_private
 from config.local_installation import SETTINGS_FILE
 
 LOOPBACK = "127.0.0.1"

@@ -8,24 +8,22 @@ unfinished import can become `Canceled`.
 """
 
 from typing import IO, Any, Final
-from uuid import UUID
 
 from django.db import transaction
-from django.db.models import Q, QuerySet
+from django.db.models import Q
 
-from exports.contacts.import_settings import ImportSettings
-from exports.contacts.uploads import store_upload
+from exports.imports.reading.import_settings import ImportSettings
+from exports.imports.uploads import store_upload
 from exports.models import (
     AuditEntry,
     ContactImport,
-    ContactImportChunk,
     DatabaseSync,
     ImportMode,
     ImportSource,
     ImportStatus,
 )
 from exports.models.base import ClockTimestamp
-from exports.models.imports import PAUSED_STATUSES
+from exports.models.imports import PAUSED_STATUSES, ContactImportQuerySet
 
 _IS_UNCONFIRMED: Final = Q(status=ImportStatus.WAITING, needs_review=False)
 """Matches waiting imports, except those that a user is in the middle of reviewing."""
@@ -54,8 +52,8 @@ def start_sync(sync: DatabaseSync, created_by: str, *, needs_review: bool = Fals
         if needs_review:
             # A failed run keeps holding exports, until a later one completes.
             detail = "Superseded by a later run."
-            finish_imports(unfinished.filter(holds_exports=True), ImportStatus.FAILED, detail=detail)
-            finish_imports(unfinished, ImportStatus.CANCELED, detail=detail)
+            unfinished.filter(holds_exports=True).finish(ImportStatus.FAILED, detail=detail)
+            unfinished.finish(ImportStatus.CANCELED, detail=detail)
         needs_review = needs_review or not sync.imports.filter(status=ImportStatus.COMPLETED).exists()
         # A changed sync must not run unattended until its preview has been confirmed.
         last_review = sync.imports.filter(needs_review=True).order_by("-created_at").first()
@@ -72,7 +70,7 @@ def start_scheduled_sync(sync: DatabaseSync) -> None:
         record = start_sync(sync, created_by)
         if record.status in PAUSED_STATUSES and not sync.imports.filter(holds_exports=True).exists():
             missed = sync.imports.filter(id=_create_run(sync, created_by, needs_review=False).id)
-            finish_imports(missed, ImportStatus.FAILED, detail=f"{record} of this sync must be reviewed first.")
+            missed.finish(ImportStatus.FAILED, detail=f"{record} of this sync must be reviewed first.")
 
 
 def _create_run(sync: DatabaseSync, created_by: str, *, needs_review: bool) -> ContactImport:
@@ -117,7 +115,7 @@ def cancel_import(record: ContactImport, canceled_by: str) -> bool:
     A cancelled import changes no contacts, even if it was running.
     """
     imports = ContactImport.objects.filter(id=record.id)
-    return finish_imports(imports, ImportStatus.CANCELED, detail=f"Cancelled by {canceled_by.removeprefix('user:')}.")
+    return imports.finish(ImportStatus.CANCELED, detail=f"Cancelled by {canceled_by.removeprefix('user:')}.")
 
 
 def dismiss_import(record: ContactImport, dismissed_by: str) -> bool:
@@ -144,11 +142,11 @@ def supersede_imports(record: ContactImport) -> None:
     covered.filter(status=ImportStatus.FAILED, is_dismissed=False).update(is_dismissed=True)
 
 
-def _cancel_unconfirmed(imports: QuerySet[ContactImport]) -> None:
-    finish_imports(imports.filter(_IS_UNCONFIRMED), ImportStatus.CANCELED, detail="Superseded by a later import.")
+def _cancel_unconfirmed(imports: ContactImportQuerySet) -> None:
+    imports.filter(_IS_UNCONFIRMED).finish(ImportStatus.CANCELED, detail="Superseded by a later import.")
 
 
-def _find_covered(record: ContactImport) -> QuerySet[ContactImport]:
+def _find_covered(record: ContactImport) -> ContactImportQuerySet:
     """Return the earlier imports whose data `record` repeats or replaces.
 
     They have the same list, or else the same target and source. A merge of a file covers only the same request, because
@@ -162,30 +160,7 @@ def _find_covered(record: ContactImport) -> QuerySet[ContactImport]:
     return earlier.filter(target=record.target, source=record.source, sync=record.sync)
 
 
-def fail_open_imports(tenant_id: UUID, reason: str) -> None:
-    """Mark a tenant's unfinished imports as failed, and delete their files.
-
-    Queued imports that have no file are left unchanged.
-    """
-    unfinished = ContactImport.objects.filter(tenant_id=tenant_id)
-    finish_imports(unfinished.exclude(status=ImportStatus.QUEUED, size=None), ImportStatus.FAILED, detail=reason)
-
-
-def finish_imports(imports: QuerySet[ContactImport], status: ImportStatus, **values: Any) -> bool:
-    """Mark each unfinished import as finished with the given `status`, and delete its uploaded data.
-
-    Return whether any import was updated.
-    """
-    with transaction.atomic():
-        ids = list(imports.filter(finished_at=None).select_for_update(no_key=True).values_list("id", flat=True))
-        ContactImport.objects.filter(id__in=ids).update(
-            status=status, finished_at=ClockTimestamp(), sample=[], **values
-        )
-        ContactImportChunk.objects.filter(contact_import_id__in=ids).delete()
-    return bool(ids)
-
-
-def _queue(imports: QuerySet[ContactImport], **values: Any) -> bool:
+def _queue(imports: ContactImportQuerySet, **values: Any) -> bool:
     return bool(
         imports.update(
             status=ImportStatus.QUEUED, queued_at=ClockTimestamp(), detail="", rows_read=0, percent=0, **values

@@ -6,9 +6,9 @@ from itertools import repeat
 from operator import itemgetter
 from typing import Final, Protocol
 
-from exports.contacts.aliases import PERSONAL_HEADERS, simplify
-from exports.contacts.readers import SEPARATOR, Batch, Reader, WorkbookReader
 from exports.contacts.values import MAX_LINE_LENGTH
+from exports.imports.reading.aliases import PERSONAL_HEADERS, simplify
+from exports.imports.reading.readers import SEPARATOR, Batch, Reader, WorkbookReader
 
 _SHORT: Final = "Rows with fewer cells than the header, whose missing cells were read as empty"
 _TRAILING: Final = "Rows that end with a surplus delimiter, which was ignored"
