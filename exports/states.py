@@ -421,26 +421,3 @@ class Operator(StrEnum):
     HAS_NONE = "has_none"
     NOT_ON_LIST = "not_on_list"
     ON_LIST = "on_list"
-
-
-class ColumnFormat(StrEnum):
-    """The format in which a column's values are written to the export file.
-
-    The formats that end in `_DIGITS` omit the leading plus sign of an E.164 phone number.
-    """
-
-    AS_STORED = "as_stored"
-    NORMALIZED = "normalized"
-    DATE_ISO = "yyyy-mm-dd"
-    DATE_COMPACT = "yyyymmdd"
-    DATE_DOTS = "dd.mm.yyyy"
-    DATE_SLASHES = "dd/mm/yyyy"
-    DATE_US = "mm/dd/yyyy"
-    E164 = "e164"
-    E164_DIGITS = "e164_digits"
-    BOOLEAN = "boolean"
-    SHA256 = "sha256"
-    SHA256_DIGITS = "sha256_digits"
-    CONSTANT = "constant"
-    PER_EXPORT = "per_export"
-    CHANGE = "change"

@@ -20,6 +20,7 @@ from exports.contacts.conditions import (
 from exports.contacts.field_types import TYPES
 from exports.contacts.fields import get_fields
 from exports.contracts.base import ShownAs
+from exports.contracts.column_formats import FORMATS, ColumnFormat
 from exports.contracts.contract import Contract, get_term
 from exports.contracts.delivery import ControlContent, ControlFile
 from exports.contracts.file_format import Encoding, LineBreaks, LineEnd
@@ -29,7 +30,7 @@ from exports.files.conditions import Fields
 from exports.files.counts import BuildCounts, StepKind
 from exports.files.review import Explanation
 from exports.models import Contact
-from exports.states import ColumnFormat, FieldType, Operator
+from exports.states import FieldType, Operator
 from exports.support.dates import format_day
 
 OPERATOR_LABELS: Final = {
@@ -51,23 +52,6 @@ OPERATOR_LABELS: Final = {
     Operator.NOT_EMPTY: "has a valid value",
     Operator.NOT_ON_LIST: "is not on list",
     Operator.ON_LIST: "is on list",
-}
-FORMAT_LABELS: Final = {
-    ColumnFormat.AS_STORED: "As imported",
-    ColumnFormat.NORMALIZED: "Normalized",
-    ColumnFormat.DATE_ISO: "Date: 2027-01-31",
-    ColumnFormat.DATE_COMPACT: "Date: 20270131",
-    ColumnFormat.DATE_DOTS: "Date: 31.01.2027",
-    ColumnFormat.DATE_SLASHES: "Date: 31/01/2027",
-    ColumnFormat.DATE_US: "Date: 01/31/2027",
-    ColumnFormat.E164: "E.164: +49301234567",
-    ColumnFormat.E164_DIGITS: "E.164: 49301234567",
-    ColumnFormat.BOOLEAN: "Words for true/false",
-    ColumnFormat.SHA256: "SHA-256",
-    ColumnFormat.SHA256_DIGITS: "SHA-256 without the +",
-    ColumnFormat.CONSTANT: "Fixed text",
-    ColumnFormat.PER_EXPORT: "Entered for each export",
-    ColumnFormat.CHANGE: "Change marker",
 }
 _CHOICE_LABELS: Final[dict[StrEnum, str]] = {
     Encoding.UTF_8: "UTF-8",
@@ -159,7 +143,7 @@ def describe_explanation(explanation: Explanation, contact: Contact) -> str:
 
 
 def describe_format(column: Column) -> str:
-    label = FORMAT_LABELS[column.format]
+    label = FORMATS[column.format].label
     return f"{label} “{column.value}”" if column.value else label
 
 

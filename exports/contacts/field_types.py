@@ -1,4 +1,4 @@
-"""The field types: how each is parsed, compared and written."""
+"""The field types: how each is parsed and compared."""
 
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -8,7 +8,7 @@ from typing import Final
 from exports.contacts import normalization
 from exports.contacts.normalization import DEFAULT_OPTIONS, ParseOptions, Parser
 from exports.contacts.phones import normalize_phone
-from exports.states import ColumnFormat, FieldType, Operator
+from exports.states import FieldType, Operator
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,7 +24,6 @@ class TypeDefinition:
 
     make_parser: Callable[[ParseOptions], Parser]
     operators: tuple[Operator, ...]
-    formats: tuple[ColumnFormat, ...]
     example: str
     is_category: bool = False
     superlative: str = ""
@@ -33,28 +32,24 @@ class TypeDefinition:
 _EQUALITY: Final = (Operator.IS, Operator.IS_NOT, Operator.ONE_OF, Operator.NONE_OF)
 _PRESENCE: Final = (Operator.EMPTY, Operator.NOT_EMPTY)
 _TEXT_OPERATORS: Final = (*_EQUALITY, Operator.CONTAINS, *_PRESENCE)
-_FORMATS: Final = (ColumnFormat.AS_STORED, ColumnFormat.NORMALIZED, ColumnFormat.SHA256)
 
 TYPES: Final[dict[str, TypeDefinition]] = {
     FieldType.TEXT: TypeDefinition(
-        make_parser=lambda _: normalization.normalize_text, operators=_TEXT_OPERATORS, formats=_FORMATS, example="text"
+        make_parser=lambda _: normalization.normalize_text, operators=_TEXT_OPERATORS, example="text"
     ),
     FieldType.EMAIL: TypeDefinition(
         make_parser=lambda _: normalization.normalize_email,
         operators=_TEXT_OPERATORS,
-        formats=_FORMATS,
         example="ann@example.org",
     ),
     FieldType.PHONE: TypeDefinition(
         make_parser=lambda options: partial(normalize_phone, country=options.default_country),
         operators=_TEXT_OPERATORS,
-        formats=(*_FORMATS, ColumnFormat.SHA256_DIGITS, ColumnFormat.E164, ColumnFormat.E164_DIGITS),
         example="+49 30 1234567",
     ),
     FieldType.COUNTRY: TypeDefinition(
         make_parser=lambda _: normalization.normalize_country,
         operators=(*_EQUALITY, *_PRESENCE),
-        formats=_FORMATS,
         example="DE",
         is_category=True,
     ),
@@ -68,14 +63,6 @@ TYPES: Final[dict[str, TypeDefinition]] = {
             Operator.OLDER_THAN_DAYS,
             *_PRESENCE,
         ),
-        formats=(
-            *_FORMATS,
-            ColumnFormat.DATE_ISO,
-            ColumnFormat.DATE_COMPACT,
-            ColumnFormat.DATE_DOTS,
-            ColumnFormat.DATE_SLASHES,
-            ColumnFormat.DATE_US,
-        ),
         example="2027-01-31",
         superlative="latest",
     ),
@@ -84,21 +71,18 @@ TYPES: Final[dict[str, TypeDefinition]] = {
             normalization.normalize_amount, decimal_separator=options.decimal_separator, currency=options.currency
         ),
         operators=(*_EQUALITY, Operator.GREATER, Operator.LESS, *_PRESENCE),
-        formats=_FORMATS,
         example="12.5",
         superlative="highest",
     ),
     FieldType.BOOLEAN: TypeDefinition(
         make_parser=lambda _: normalization.normalize_boolean,
         operators=(Operator.IS, Operator.IS_NOT, *_PRESENCE),
-        formats=(ColumnFormat.AS_STORED, ColumnFormat.NORMALIZED, ColumnFormat.BOOLEAN),
         example="yes",
         is_category=True,
     ),
     FieldType.TAGS: TypeDefinition(
         make_parser=lambda options: partial(normalization.normalize_tags, separator=options.tag_separator),
         operators=(Operator.HAS_ANY, Operator.HAS_ALL, Operator.HAS_NONE, *_PRESENCE),
-        formats=(ColumnFormat.AS_STORED,),
         example="donor, volunteer",
         is_category=True,
     ),

@@ -13,7 +13,8 @@ from pydantic import Field, model_validator
 
 from exports.contacts.conditions import Conditions, Group, OneRowPer, find_list_conditions
 from exports.contracts.base import UNLESS_DOWNLOADED, Applies, ContractPart, Line, Terms
-from exports.states import ColumnFormat, Operator
+from exports.contracts.column_formats import FORMATS, ColumnFormat
+from exports.states import Operator
 
 MAX_COLUMNS: Final = 200
 MAX_JOINED_FIELDS: Final = 6
@@ -23,8 +24,6 @@ DEFAULT_MARKER: Final = {"header": "change", "format": ColumnFormat.CHANGE.value
 COLUMN_VALUE: Final = re.compile(r"\A[A-Za-z0-9][A-Za-z0-9_-]{0,59}\Z")
 """What may be entered for each export. Nobody approves the text, so it must not hold a formula or an address."""
 COLUMN_VALUE_RULE: Final = "Enter up to 60 letters, digits, hyphens and underscores, starting with a letter or digit."
-
-_WITHOUT_FIELD: Final = (ColumnFormat.CONSTANT, ColumnFormat.PER_EXPORT, ColumnFormat.CHANGE)
 
 
 class TooLong(StrEnum):
@@ -76,7 +75,7 @@ class Column(ContractPart):
 
     @property
     def has_contact_data(self) -> bool:
-        return self.format not in _WITHOUT_FIELD
+        return bool(FORMATS[self.format].types)
 
     @property
     def words(self) -> list[str]:
@@ -132,7 +131,7 @@ class Column(ContractPart):
             raise ValueError("A column can join fields or take one line of a field, but not both.")
         if (self.joined_with or self.line) and self.format is not ColumnFormat.AS_STORED:
             raise ValueError("Joined fields and single lines are written as imported. Choose that format.")
-        if self.max_length and self.format not in (ColumnFormat.AS_STORED, ColumnFormat.NORMALIZED):
+        if self.max_length and not FORMATS[self.format].is_free_text:
             raise ValueError("Values in this format are never cut. Remove the maximum length.")
         return self
 

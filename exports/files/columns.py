@@ -8,45 +8,20 @@ from typing import Final
 
 from psycopg import sql
 
-from exports.contacts.field_types import TYPES
 from exports.contacts.fields import EXTERNAL_ID, is_spreadsheet_error_sql, normalized_sql, original_sql
+from exports.contracts.column_formats import FORMATS, ColumnFormat
 from exports.contracts.contract import ContentTerms
 from exports.contracts.file_format import LineBreaks
 from exports.contracts.selection import Column
 from exports.errors import SelectionError
 from exports.files.conditions import Fields, get_field
 from exports.models import ContactField
-from exports.states import ColumnFormat, FieldType
+from exports.states import FieldType
 
 FORMULA_STARTS: Final = "=+-@\t\r\n\uff1d\uff0b\uff0d\uff20"
 """The characters that make a spreadsheet treat a cell as a formula if they appear at its start.
 
 The last four are the full-width forms of `=`, `+`, `-` and `@`.
-"""
-
-_DATES: Final = {
-    ColumnFormat.DATE_ISO: "{0}",
-    ColumnFormat.DATE_COMPACT: "replace({0}, '-', '')",
-    ColumnFormat.DATE_DOTS: "right({0}, 2) || '.' || substr({0}, 6, 2) || '.' || left({0}, 4)",
-    ColumnFormat.DATE_SLASHES: "right({0}, 2) || '/' || substr({0}, 6, 2) || '/' || left({0}, 4)",
-    ColumnFormat.DATE_US: "substr({0}, 6, 2) || '/' || right({0}, 2) || '/' || left({0}, 4)",
-}
-_HASHES: Final = {
-    ColumnFormat.SHA256: "encode(sha256(convert_to({0}, 'UTF8')), 'hex')",
-    ColumnFormat.SHA256_DIGITS: "encode(sha256(convert_to(substr({0}, 2), 'UTF8')), 'hex')",
-}
-_TEMPLATES: Final = {
-    ColumnFormat.NORMALIZED: "{0}",
-    ColumnFormat.E164: "{0}",
-    ColumnFormat.E164_DIGITS: "substr({0}, 2)",
-    ColumnFormat.BOOLEAN: "CASE {0} WHEN 'true' THEN {1} WHEN 'false' THEN {2} END",
-    **_DATES,
-    **_HASHES,
-}
-"""The SQL template for each column format that uses the normalized value.
-
-`{0}` is the field's normalized value. For booleans, `{1}` and `{2}` are the texts to write for true and false.
-If the value is NULL, every template evaluates to NULL.
 """
 
 _BREAKS: Final = "\r\n\v\f\u0085\u2028\u2029"
@@ -63,7 +38,7 @@ def get_column_fields(column: Column, fields: Fields) -> list[ContactField]:
     """
     found = [get_field(key, fields) for key in column.field_keys]
     for field in found:
-        if column.format not in TYPES[field.type].formats:
+        if field.type not in FORMATS[column.format].types:
             raise SelectionError(f"{field.label} has the type {field.type} and cannot be written as {column.format}.")
         if (column.max_length or column.line) and (field.type != FieldType.TEXT or field.key == EXTERNAL_ID):
             raise SelectionError(f"{field.label} is always written whole. Only text can be cut or split into lines.")
@@ -120,6 +95,7 @@ def compose_counts(counts: Mapping[str, sql.Composable]) -> sql.Composed:
 def _compose_text(column: Column, fields: Fields, contract: ContentTerms) -> sql.Composable:
     """Return a cell's full text, which is NULL or empty if there is no value."""
     field, *joined = get_column_fields(column, fields)
+    definition = FORMATS[column.format]
     value: sql.Composable
     if joined:
         parts = sql.SQL(", ").join(_compose_trimmed(each) for each in (field, *joined))
@@ -128,12 +104,11 @@ def _compose_text(column: Column, fields: Fields, contract: ContentTerms) -> sql
         lines = sql.SQL("(regexp_split_to_array({}, {}))").format(_compose_trimmed(field), _BETWEEN_LINES)
         is_last = column.line == contract.list_lines(column.field)[-1]
         value = sql.SQL("array_to_string({}[{}:], ', ')" if is_last else "{}[{}]").format(lines, column.line)
-    elif column.format is ColumnFormat.AS_STORED:
-        value = _compose_stored(field)
     else:
-        value = sql.SQL(_TEMPLATES[column.format]).format(normalized_sql(field), *column.words)
-    is_free_text = column.format in (ColumnFormat.AS_STORED, ColumnFormat.NORMALIZED)
-    if is_free_text and (replacement := _LINE_BREAK_REPLACEMENTS.get(contract.line_breaks)):
+        value = sql.SQL(definition.sql).format(
+            *column.words, value=normalized_sql(field), stored=_compose_stored(field)
+        )
+    if definition.is_free_text and (replacement := _LINE_BREAK_REPLACEMENTS.get(contract.line_breaks)):
         value = sql.SQL("regexp_replace({}, {}, {}, 'g')").format(value, _LINE_BREAK, replacement)
     return _escape_formula(value, contract)
 

@@ -14,10 +14,10 @@ from uuid import UUID
 
 from psycopg import sql
 
+from exports.contracts.column_formats import ColumnFormat
 from exports.contracts.selection import Column
 from exports.files.columns import compose_cell, compose_constant, count_cut_cells
 from exports.files.source import ContactQuery
-from exports.states import ColumnFormat
 
 REMOVAL_NUMBER: Final = b"0" * 16
 """The hexadecimal placeholder for the contact number in a delta row that removes a contact.

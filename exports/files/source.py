@@ -15,6 +15,7 @@ from psycopg import sql
 
 from exports.contacts.conditions import POSTAL_ADDRESS, Condition, Entry, OneRowPer, find_list_conditions
 from exports.contacts.fields import get_fields, is_invalid_sql, is_spreadsheet_error_sql
+from exports.contracts.column_formats import ColumnFormat
 from exports.contracts.contract import ContentTerms
 from exports.contracts.file_format import Encoding
 from exports.files.columns import compose_cell, compose_counts, count_cut_cells
@@ -29,7 +30,6 @@ from exports.files.conditions import (
 from exports.files.counts import StepKind
 from exports.files.list_conditions import compose_is_invalid, compose_versions
 from exports.sql import execute
-from exports.states import ColumnFormat
 
 SUPPRESSED: Final = sql.SQL("SELECT exports_suppressed_contacts({tenant})")
 """An SQL query that returns the primary keys of a tenant's suppressed contacts."""

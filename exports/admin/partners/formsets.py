@@ -7,10 +7,10 @@ from typing import Any, Final
 
 from django import forms
 
-from exports.admin.contract_text import FORMAT_LABELS, describe_choice
+from exports.admin.contract_text import describe_choice
 from exports.admin.rows import Row, RowForm, RowFormSet, TypedSelect, make_formset
-from exports.contacts.field_types import TYPES
 from exports.contacts.fields import EXTERNAL_ID, get_roles
+from exports.contracts.column_formats import FORMATS, ColumnFormat
 from exports.contracts.delivery import MAX_CONTROL_FILES, ControlContent, ControlFile
 from exports.contracts.file_format import Delimiter
 from exports.contracts.selection import MAX_COLUMNS, MAX_JOINED_FIELDS, MAX_LINES, Column
@@ -18,11 +18,9 @@ from exports.files.columns import get_column_fields
 from exports.files.conditions import Fields
 from exports.imports.mapping import find_id_column, match_headers
 from exports.imports.reading.aliases import simplify
-from exports.states import ColumnFormat, FieldRole, FieldType
+from exports.states import FieldRole, FieldType
 
-_WITHOUT_FIELD: Final = {
-    f":{each}": each for each in (ColumnFormat.CONSTANT, ColumnFormat.PER_EXPORT, ColumnFormat.CHANGE)
-}
+_WITHOUT_FIELD: Final = {f":{name}": name for name, each in FORMATS.items() if not each.types}
 """The field picker's choices for columns that do not contain contact data.
 
 Maps each choice to a column format. The keys start with a colon, so they cannot collide with the key
@@ -30,7 +28,9 @@ of a contact field.
 """
 _LINES: Final = {f"line-{number}": number for number in range(1, MAX_LINES + 1)}
 """The format picker's choices for one line of a field."""
-_FORMATS: Final = {name: (*each.formats, *(_LINES if name == FieldType.TEXT else ())) for name, each in TYPES.items()}
+_TYPES_BY_FORMAT: Final = {name: sorted(each.types) for name, each in FORMATS.items()} | {
+    key: [FieldType.TEXT] for key in _LINES
+}
 _SEPARATORS: Final = {
     " ": "with a space",
     ", ": "with a comma",
@@ -51,11 +51,11 @@ class ColumnForm(RowForm):
     header = forms.CharField(label="Header in the file", required=False)
     format = forms.ChoiceField(
         choices=[
-            *(choice for choice in FORMAT_LABELS.items() if choice[0] not in _WITHOUT_FIELD.values()),
+            *((name, each.label) for name, each in FORMATS.items() if each.types),
             *((key, f"Line {number}") for key, number in _LINES.items()),
         ],
         required=False,
-        widget=TypedSelect.for_options(_FORMATS),
+        widget=TypedSelect(_TYPES_BY_FORMAT),
     )
     value = forms.CharField(label="Text or words", required=False)
     max_length = forms.IntegerField(
@@ -64,7 +64,7 @@ class ColumnForm(RowForm):
 
     def __init__(self, **kwargs: Any) -> None:
         super().__init__(**kwargs)
-        extra = [(key, FORMAT_LABELS[column_format]) for key, column_format in _WITHOUT_FIELD.items()]
+        extra = [(key, FORMATS[column_format].label) for key, column_format in _WITHOUT_FIELD.items()]
         self.add_field_picker(extra)
         names = [f"joined_{index}" for index in range(MAX_JOINED_FIELDS - 1)]
         self._joined = [name for name in names if name in self.initial or self.add_prefix(name) in self.data]

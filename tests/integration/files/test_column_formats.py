@@ -12,15 +12,19 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
+from exports.contacts.field_types import TYPES
+from exports.contacts.store import save_contacts
+from exports.contracts.column_formats import FORMATS, ColumnFormat
 from exports.contracts.file_format import Delimiter, Encoding, LineEnd
 from exports.errors import ExportBuildError
 from exports.files.preview import preview_file
 from exports.files.source import ContactQuery
 from exports.models import Contact, Tenant
+from exports.states import FieldType
 from tests.support.builds import build_file, build_text, read
 from tests.support.constants import COLUMNS
 from tests.support.contracts import make_contract
-from tests.support.factories import ContactFactory
+from tests.support.factories import ContactFactory, ContactFieldFactory
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "worker", "api"])
 
@@ -72,6 +76,31 @@ def test_arbitrary_text_round_trips_in_every_csv_dialect(
         [*(value if value.strip() else "" for value in row), *["+49301234567"] * has_phone] for row in rows
     ]
     assert file.rows == len(rows)
+
+
+def test_every_format_has_a_definition_and_a_label_of_its_own() -> None:
+    assert FORMATS.keys() == set(ColumnFormat)
+    assert len({each.label for each in FORMATS.values()}) == len(FORMATS)
+    assert all(bool(each.types) == bool(each.sql) for each in FORMATS.values())
+
+
+def test_every_format_writes_its_types_on_one_line_and_leaves_gaps_empty(tenant: Tenant) -> None:
+    for field_type in FieldType:
+        ContactFieldFactory.create(tenant=tenant, key=f"a_{field_type}", type=field_type)
+    values = {f"a_{name}": each.example for name, each in TYPES.items()} | {"a_text": "one\ntwo", "a_tags": "one\ntwo"}
+    save_contacts(tenant.id, {"1": values, "2": {}})
+    columns = [
+        {"field": f"a_{field_type}", "header": f"{field_type} as {name}", "format": name}
+        | ({"value": "Y/N"} if name is ColumnFormat.BOOLEAN else {})
+        for name, definition in FORMATS.items()
+        for field_type in definition.types
+    ]
+
+    filled, empty = csv.DictReader(io.StringIO(build_text(tenant, columns=columns, line_breaks="space")))
+
+    assert [header for header, cell in filled.items() if not cell] == []
+    assert [header for header, cell in filled.items() if "\n" in cell] == [], "These formats need is_free_text."
+    assert [header for header, cell in empty.items() if cell] == []
 
 
 def test_file_is_built_with_the_configured_columns(tenant: Tenant) -> None:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from exports.admin.contract_text import FORMAT_LABELS, OPERATOR_LABELS
+from exports.admin.contract_text import OPERATOR_LABELS
 from exports.contacts.conditions import WITH_DAYS, WITH_LIST, WITHOUT_VALUE
 from exports.contacts.field_types import TYPES, normalize
 from exports.contacts.fields import get_fields
@@ -41,6 +41,5 @@ def test_every_type_stores_its_example_and_runs_its_comparisons(tenant: Tenant, 
     counts = {operator: count(operator) for operator in definition.operators}
 
     assert value
-    assert FORMAT_LABELS.keys() >= set(definition.formats)
     # What a number of days matches depends on today's date.
     assert {operator for operator, found in counts.items() if found} - set(WITH_DAYS) == MATCH_THEMSELVES & set(counts)

@@ -1,0 +1,114 @@
+"""The formats in which a column can be written. docs/first-change.md shows how to add one."""
+
+from dataclasses import dataclass
+from enum import StrEnum
+from typing import Final
+
+from exports.states import FieldType
+
+
+class ColumnFormat(StrEnum):
+    """The format in which a column's values are written to the export file.
+
+    The formats that end in `_DIGITS` omit the leading plus sign of an E.164 phone number.
+    """
+
+    AS_STORED = "as_stored"
+    NORMALIZED = "normalized"
+    DATE_ISO = "yyyy-mm-dd"
+    DATE_COMPACT = "yyyymmdd"
+    DATE_DOTS = "dd.mm.yyyy"
+    DATE_SLASHES = "dd/mm/yyyy"
+    DATE_US = "mm/dd/yyyy"
+    E164 = "e164"
+    E164_DIGITS = "e164_digits"
+    BOOLEAN = "boolean"
+    SHA256 = "sha256"
+    SHA256_DIGITS = "sha256_digits"
+    CONSTANT = "constant"
+    PER_EXPORT = "per_export"
+    CHANGE = "change"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class FormatDefinition:
+    """Everything that depends on a column's format.
+
+    Attributes:
+        label: Its name in the console.
+        types: The types of field that it can write. Empty if the column has no field.
+        sql: The expression for a cell, which must be NULL if the value is. `{value}` is the normalized value and
+            `{stored}` the imported text. `{0}` and `{1}` are the column's `words`. Empty if the column has no field.
+        is_free_text: Whether a cell can hold any text. Its line breaks are then replaced as the contract says, and
+            the column may have a maximum length.
+    """
+
+    label: str
+    types: frozenset[FieldType]
+    sql: str
+    is_free_text: bool
+
+
+_ALL: Final = frozenset(FieldType)
+_DATE: Final = frozenset({FieldType.DATE})
+_PHONE: Final = frozenset({FieldType.PHONE})
+
+
+def _without_field(label: str) -> FormatDefinition:
+    return FormatDefinition(label=label, types=frozenset(), sql="", is_free_text=False)
+
+
+FORMATS: Final = {
+    ColumnFormat.AS_STORED: FormatDefinition(label="As imported", types=_ALL, sql="{stored}", is_free_text=True),
+    ColumnFormat.NORMALIZED: FormatDefinition(
+        label="Normalized", types=_ALL - {FieldType.TAGS}, sql="{value}", is_free_text=True
+    ),
+    ColumnFormat.DATE_ISO: FormatDefinition(label="Date: 2027-01-31", types=_DATE, sql="{value}", is_free_text=False),
+    ColumnFormat.DATE_COMPACT: FormatDefinition(
+        label="Date: 20270131", types=_DATE, sql="replace({value}, '-', '')", is_free_text=False
+    ),
+    ColumnFormat.DATE_DOTS: FormatDefinition(
+        label="Date: 31.01.2027",
+        types=_DATE,
+        sql="right({value}, 2) || '.' || substr({value}, 6, 2) || '.' || left({value}, 4)",
+        is_free_text=False,
+    ),
+    ColumnFormat.DATE_SLASHES: FormatDefinition(
+        label="Date: 31/01/2027",
+        types=_DATE,
+        sql="right({value}, 2) || '/' || substr({value}, 6, 2) || '/' || left({value}, 4)",
+        is_free_text=False,
+    ),
+    ColumnFormat.DATE_US: FormatDefinition(
+        label="Date: 01/31/2027",
+        types=_DATE,
+        sql="substr({value}, 6, 2) || '/' || right({value}, 2) || '/' || left({value}, 4)",
+        is_free_text=False,
+    ),
+    ColumnFormat.E164: FormatDefinition(label="E.164: +49301234567", types=_PHONE, sql="{value}", is_free_text=False),
+    ColumnFormat.E164_DIGITS: FormatDefinition(
+        label="E.164: 49301234567", types=_PHONE, sql="substr({value}, 2)", is_free_text=False
+    ),
+    ColumnFormat.BOOLEAN: FormatDefinition(
+        label="Words for true/false",
+        types=frozenset({FieldType.BOOLEAN}),
+        sql="CASE {value} WHEN 'true' THEN {0} WHEN 'false' THEN {1} END",
+        is_free_text=False,
+    ),
+    ColumnFormat.SHA256: FormatDefinition(
+        label="SHA-256",
+        types=_ALL - {FieldType.BOOLEAN, FieldType.TAGS},
+        sql="encode(sha256(convert_to({value}, 'UTF8')), 'hex')",
+        is_free_text=False,
+    ),
+    ColumnFormat.SHA256_DIGITS: FormatDefinition(
+        label="SHA-256 without the +",
+        types=_PHONE,
+        sql="encode(sha256(convert_to(substr({value}, 2), 'UTF8')), 'hex')",
+        is_free_text=False,
+    ),
+    ColumnFormat.CONSTANT: _without_field("Fixed text"),
+    ColumnFormat.PER_EXPORT: _without_field("Entered for each export"),
+    ColumnFormat.CHANGE: _without_field("Change marker"),
+}
+"""The definition of every format, in the order in which the contract editor offers them."""
